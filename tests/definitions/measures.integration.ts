@@ -3,68 +3,45 @@
 import { runAsWritten } from '../../src/application/run-scenario';
 import { isPreload } from '../../src/hash-table/messages/request-numbers';
 import { isClient } from '../../src/host/base/address';
-import { ATTEMPT_TICKS } from '../../src/node/client/cluster-client';
+
 import type { Document } from '../support/random-scenarios';
 import { scaledTrials } from '../support/trials';
-import { clientsOf, isDelete, operationsOf, type Read } from './clients/operations';
-import { mayHaveExpired } from './clients/registers';
-import { Siblings } from './clients/siblings';
+import { isStale } from './clients/reads';
+import { requestsOf, timeoutOf } from './clients/service';
 import { requireSeen, seedsUpTo } from './compare';
 import { eventsOf, type Log } from './definition';
 import { logOf } from './logs';
-import { holds, latestValues, liveReplicas, type State, tickStatesOf } from './replicas/states';
+import { holds, stateAt } from './model/cluster';
+import { ticksFrom } from './model/deadlines';
+import { operationsOf, readsOf } from './model/operations';
+import { acknowledgedOf, requiredAt } from './model/writes';
+import { liveReplicas } from './replicas/convergence';
 import { wildScenario } from './wild-scenarios';
 
 function latencyOf(log: Log, ofReads: boolean) {
-  const all = operationsOf(log);
-  const { libraryCount = 0, timeoutTicks } = clientsOf(log)!;
-  const ofClients = all
-    .filter(({ start }) => start.client > 0)
-    .map(({ start, end }) => {
-      const timeout = start.client <= libraryCount ? ATTEMPT_TICKS : timeoutTicks;
-      return { operation: start.operation, at: start.time, end: end?.time, timeout };
-    });
-  const scripted = log.run.plan.operations.map(({ operation, request, at, coordinator }) => {
-    const own = all.find(({ start }) => start.client === 0 && start.request === request);
-    const crash = eventsOf(log, 'crashed', 'stopped').find(
-      ({ id, node }) => own?.start.node === `n${node}` && id > own.start.id,
-    );
-    const end = coordinator === undefined ? at : (own?.end ?? crash)?.time;
-    return { operation, at, end, timeout: log.scenario.cluster.store!.operationTimeoutTicks };
-  });
-  const times = [...ofClients, ...scripted]
+  const times = requestsOf(log)
     .filter(({ operation }) => (operation === 'read') === ofReads)
-    .filter(({ at, end, timeout }) => end !== undefined || at + timeout < log.end)
-    .map(({ at, end = log.end }) => end - at)
+    .filter(
+      ({ client, at, endedAt }) => endedAt !== undefined || at + timeoutOf(log, client) < log.end,
+    )
+    .map(({ at, endedAt = log.end }) => endedAt - at)
     .sort((a, b) => a - b);
   const [p50, p95, p99] = [50, 95, 99].map((p) => times[Math.ceil((p * times.length) / 100) - 1]);
   return times.length === 0 ? undefined : { count: times.length, p50, p95, p99 };
 }
 
 function staleReadsOf(log: Log) {
-  const all = new Siblings(log);
-  function isStale(read: Read): boolean {
-    if (log.scenario.cluster.store!.clock === 'vector')
-      return (
-        [true, false].some((byDelete) => all.returnsReplaced(read, byDelete)) ||
-        all.lostIn(read).some((write) => !all.isExcused(write, read))
-      );
-    const before = all.acknowledgedBefore(read);
-    const current = all.notSuperseded(all.begunBy(read), before, read);
-    const mayBeEarly =
-      all.mayBeSkewed(read.end.id) && current.some((write) => mayHaveExpired(write, Infinity));
-    if (read.values.length === 0 && (before.every(isDelete) || mayBeEarly)) return false;
-    return !all.explaining(read).some((write) => current.includes(write));
-  }
-  const writes = operationsOf(log).flatMap(({ end }) =>
-    end?.outcome === 'ok' && end.operation !== 'read' && !isPreload(end) ? end : [],
+  const writes = operationsOf(log).flatMap((each) =>
+    each.outcome === 'ok' && each.operation !== 'read' && !isPreload(each) ? each.end! : [],
   );
   const bounds = [0.1, 1, 10, 100, 1000, 10_000].flatMap((ms) => [ms, 2 * ms, 5 * ms]);
-  const bucketed = all.reads.map((read) => {
-    const { key, id, time } = read.start;
-    const times = writes.filter((end) => end.key === key && end.id < id).map((end) => end.time);
+  const bucketed = readsOf(log).map((read) => {
+    const { id, time } = read.start;
+    const times = writes
+      .filter((end) => end.data.key === read.key && end.id < id)
+      .map((end) => end.time);
     const ms = ((time - Math.max(...times)) * log.scenario.tickMicros!) / 1000;
-    return { bound: bounds.find((bound) => ms < bound), isStale: isStale(read) };
+    return { bound: bounds.find((bound) => ms < bound), isStale: isStale(log, read) };
   });
   const count = (some: typeof bucketed) => ({
     reads: some.length,
@@ -77,19 +54,25 @@ function staleReadsOf(log: Log) {
   return { ...count(bucketed), byAge: byAge.filter(({ reads }) => reads > 0) };
 }
 
+function keysWithValues(log: Log, tick: number): string[] {
+  const keys = new Set(acknowledgedOf(log).map(({ key }) => key));
+  return [...keys].filter((key) => requiredAt(log, key, tick).length > 0);
+}
+
 function replicationOf(log: Log) {
   const { store, nodes } = log.scenario.cluster;
-  const shortIn = (state: State) =>
-    latestValues(state).filter((value) => {
-      const holders = liveReplicas(state, value.key).filter((node) => holds(state, node, value));
+  const shortAt = (tick: number) =>
+    keysWithValues(log, tick).filter((key) => {
+      const state = stateAt(log, tick);
+      const writes = requiredAt(log, key, tick);
+      const holders = liveReplicas(log, state, key).filter((node) =>
+        writes.every((write) => holds(state, node, write)),
+      );
       return holders.length < Math.min(store!.replicas, nodes);
     });
-  const changes = new Map(tickStatesOf(log).map((state) => [state.time, shortIn(state)]));
-  let short: ReturnType<typeof shortIn> = [];
-  const keysAt = Array.from({ length: log.end }, (_, tick) => {
-    short = changes.get(tick) ?? short;
-    return short.filter(({ expiresAt }) => tick < expiresAt).map(({ key }) => key);
-  });
+  const changes = new Map(ticksFrom(log, 0).map((tick) => [tick, shortAt(tick)]));
+  let short: string[] = [];
+  const keysAt = Array.from({ length: log.end }, (_, tick) => (short = changes.get(tick) ?? short));
   const disturbances = eventsOf(log, 'started', 'crashed', 'stopped', 'recovered', 'ringChanged');
   const counts = keysAt.map(() => 0);
   for (const key of new Set(keysAt.flat())) {
@@ -100,7 +83,7 @@ function replicationOf(log: Log) {
       for (let tick = from; tick < since + shortage.length; tick++) counts[tick]!++;
     }
   }
-  const rings = eventsOf(log, 'ringChanged').sort((a, b) => b.data.epoch - a.data.epoch);
+  const rings = eventsOf(log, 'ringChanged').toSorted((a, b) => b.data.epoch - a.data.epoch);
   const isChanging = (tick: number) =>
     (rings.find(({ time }) => time <= tick)?.data.moving.length ?? 0) > 0;
   const copies = eventsOf(log, 'sent').filter(({ data }) => data?.kind === 'copy');
@@ -115,10 +98,8 @@ function replicationOf(log: Log) {
 }
 
 function balanceOf(log: Log) {
-  const last = tickStatesOf(log).at(-1)!;
-  const keys = new Set(
-    latestValues(last).flatMap(({ key, expiresAt }) => (log.end < expiresAt ? key : [])),
-  );
+  const last = stateAt(log, log.end);
+  const keys = new Set(keysWithValues(log, log.end));
   const sent = eventsOf(log, 'sent').filter(({ node }) => !isClient(node));
   const shares = (nodes: readonly number[], items: readonly { node: number }[], all: number) =>
     Object.fromEntries(

@@ -48,7 +48,7 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from '../measures/settle-time';
-import { LastFault, WrittenDeadline } from './last-fault';
+import { LastFault, lastSilentFault, WrittenDeadline } from './last-fault';
 import { savedAssertion } from './saved-assertion';
 import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
@@ -85,8 +85,10 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   viewsAgree: (sinks, scenario, { withinTicks }) => {
     const views = viewsOf(sinks, scenario);
     const deadlineIn = writtenDeadline(sinks, withinTicks);
-    return (run, now) =>
-      viewsAgree(views, now, settleTicksOf(scenario), mergeTicksOf(scenario), deadlineIn(run));
+    return (run, now) => {
+      const ticks = settleTicksOf(scenario) + Math.max(0, lastSilentFault(run) - views.lastChange);
+      return viewsAgree(views, now, ticks, mergeTicksOf(scenario), deadlineIn(run));
+    };
   },
   failedRemoved: (sinks, scenario, { withinTicks = settleTicksOf(scenario) }) => {
     const views = viewsOf(sinks, scenario);

@@ -15,17 +15,20 @@ export class LastFault implements EventSink {
     if (!isClient(node)) this.time = time;
   }
 
-  /** The window of `network.loss` has no events, nor has a ring request that reached no node. */
-  timeIn({ plan, scenario: { network, durationTicks } }: RunRecord): number {
-    const window = network.loss?.probability
-      ? [network.loss.firstTick, network.loss.lastTick + 1]
-      : [];
-    return Math.max(
-      this.time,
-      plan.faults.findLast((step) => hasEffect(step, 'ring'))?.at ?? 0,
-      ...window.filter((tick) => tick < durationTicks),
-    );
+  timeIn(run: RunRecord): number {
+    return Math.max(this.time, lastSilentFault(run));
   }
+}
+
+/** The window of `network.loss` has no events, nor has a ring request that reached no node. */
+export function lastSilentFault({ plan, scenario: { network, durationTicks } }: RunRecord): number {
+  const window = network.loss?.probability
+    ? [network.loss.firstTick, network.loss.lastTick + 1]
+    : [];
+  return Math.max(
+    plan.faults.findLast((step) => hasEffect(step, 'ring'))?.at ?? 0,
+    ...window.filter((tick) => tick < durationTicks),
+  );
 }
 
 /** A written `within`, and the last fault, from which it counts. */

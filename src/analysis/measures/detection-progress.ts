@@ -51,6 +51,12 @@ export class DetectionProgress {
     if (this.hasDetected(observer) !== true) this.last = time - this.failedAt;
   }
 
+  /** Takes back the detection of an observer that has added the failed node again. */
+  awaitAgain(observer: Address): void {
+    if (!this.pending.has(observer)) this.by--;
+    this.pending.add(observer);
+  }
+
   /** Stops waiting for an observer that went down. Call this before its opinion is forgotten. */
   dropObserver(observer: Address, time: number): void {
     if (!this.pending.delete(observer) || this.hasDetected(observer) !== false) return;

@@ -37,8 +37,7 @@ export function hasObservers({ removed }: MeasuredFailure): boolean {
 class TrackedFailure {
   readonly suspicion: DetectionProgress;
   readonly removal: DetectionProgress;
-  /** The nodes that added the failed node back after removing it, and when one last removed it again. */
-  readonly relapses = { nodes: new Set<Address>(), removedAt: 0 };
+
   private readonly observers: number;
   private ended: MeasuredFailure | undefined;
 
@@ -70,10 +69,7 @@ class TrackedFailure {
   measured(): MeasuredFailure {
     if (this.ended !== undefined) return this.ended;
     const { node, at, observers, suspicion, removal } = this;
-    const removed = { ...removal.times() };
-    if (removed.all !== undefined)
-      removed.all = Math.max(removed.all, this.relapses.removedAt - at);
-    return { node, at, observers, suspected: suspicion.times(), removed };
+    return { node, at, observers, suspected: suspicion.times(), removed: removal.times() };
   }
 }
 
@@ -106,6 +102,8 @@ export class DetectionTracker implements EventSink {
   private readonly up = new NodeSet();
   /** The failure of each node that is down. */
   private readonly latest = new Map<Address, TrackedFailure>();
+  /** How many of the `crashes` preceded each node's latest start. */
+  private readonly missed = new Map<Address, number>();
   /** Failures that some observers have not detected yet. */
   private readonly open = new Set<TrackedFailure>();
 
@@ -126,7 +124,7 @@ export class DetectionTracker implements EventSink {
     else if (kind === 'suspected' || kind === 'removed' || kind === 'left')
       this.onDetection(kind, node, data.member, time);
     else if (kind === 'joined' && this.standing.hasDetected(node, data.member, 'removal'))
-      this.latest.get(data.member)?.relapses.nodes.add(node);
+      this.onAddedBack(node, data.member);
     this.standing.on(event);
   }
 
@@ -137,6 +135,7 @@ export class DetectionTracker implements EventSink {
 
   private onStart(node: Address, time: number): void {
     this.up.add(node);
+    if (this.crashes.length > 0) this.missed.set(node, this.crashes.length);
     this.hadTwoLiveNodes ||= this.up.size > 1;
     const failure = this.latest.get(node);
     if (failure === undefined) return;
@@ -162,14 +161,18 @@ export class DetectionTracker implements EventSink {
     this.crashes.push(failure);
   }
 
+  private onAddedBack(observer: Address, member: Address): void {
+    const failure = this.latest.get(member);
+    if (failure === undefined || !this.crashes.includes(failure, this.missed.get(observer))) return;
+    failure.removal.awaitAgain(observer);
+    this.open.add(failure);
+  }
+
   private onDetection(kind: string, observer: Address, member: Address, time: number): void {
     const failure = this.latest.get(member);
     if (failure !== undefined) {
       failure.suspicion.recordDetection(observer, time);
-      if (kind !== 'suspected') {
-        failure.removal.recordDetection(observer, time);
-        if (failure.relapses.nodes.has(observer)) failure.relapses.removedAt = time;
-      }
+      if (kind !== 'suspected') failure.removal.recordDetection(observer, time);
       this.closeIfComplete(failure);
     } else if (this.up.has(member)) {
       const since = time - this.lateTicks;

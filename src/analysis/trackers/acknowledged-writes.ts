@@ -24,11 +24,17 @@ export interface Write {
   readonly expiresAt: number;
 }
 
+/** Bounds memory use. A response follows its round within one message delay. */
+const IDLE_BALLOTS_MAX = 64;
+
 export class AcknowledgedWrites {
   /** TTLs of in-flight writes, by coordinator and request. */
   private readonly ttls = new Map<Address, Map<RequestKey, number>>();
   /** For each key, the ballots that carry a write and may still be chosen. */
   private readonly proposals = new Map<string, { ballot: Version; write: Write }[]>();
+
+  /** For each key, the latest ballots that changed nothing, and the version whose record they kept. */
+  private readonly idle = new Map<string, { ballot: Version; origin: Version }[]>();
 
   /** Returns the write that an event acknowledges, if any. */
   acknowledgedBy(
@@ -50,20 +56,34 @@ export class AcknowledgedWrites {
   }
 
   private onCompleted(node: Address, data: EventData['completed']): Write | undefined {
-    const { operation, outcome, version } = data;
+    const { key, operation, outcome } = data;
     const ttlTicks = this.ttls.get(node)?.get(requestKey(data)) ?? Infinity;
     this.ttls.get(node)?.delete(requestKey(data));
     if (operation === 'read' || outcome !== 'ok') return undefined;
+    // A retry can be answered by a later round, whose record is that of another write.
+    const version = this.originOf(key, data.version);
+    if (version !== data.version && operation !== 'put') return undefined;
     return { version, isValue: operation !== 'delete', expiresAt: version.timestamp + ttlTicks };
   }
 
   /** A round without changes of its own can complete the write of a round that failed. */
   private onProposed(data: EventData['proposed']): void {
     const { key, ballot, base } = data;
+    if (data.changes === 0) {
+      const earlier = this.idle.get(key)?.slice(1 - IDLE_BALLOTS_MAX) ?? [];
+      this.idle.set(key, [...earlier, { ballot, origin: this.originOf(key, base) }]);
+    }
     const open = this.proposals.get(key) ?? [];
     const write =
       proposedWrite(data) ?? open.find((each) => isSameVersion(each.ballot, base))?.write;
     if (write !== undefined) this.proposals.set(key, [...open, { ballot, write }]);
+  }
+
+  private originOf(key: string, version: Version): Version {
+    return (
+      this.idle.get(key)?.findLast(({ ballot }) => isSameVersion(ballot, version))?.origin ??
+      version
+    );
   }
 
   private onChosen({ key, ballot }: EventData['roundEnded']): Write | undefined {

@@ -59,6 +59,8 @@ interface Write {
 interface KeyHistory {
   /** The writes whose values are not known to be replaced, oldest first. */
   readonly values: Set<Write>;
+  /** The replaced values that a read in progress may still need, with the replacing acknowledgment. */
+  readonly overtaken: Map<Write, number>;
   /** The writes without a context that are in flight. */
   readonly overwrites: Set<Write>;
   /** The writes without a context whose outcome is unknown. They can take effect at any time. */
@@ -124,7 +126,7 @@ export class SiblingTracker implements EventSink {
   }
 
   private beginWrite({ id, time }: EventView, payload: OperationStart): void {
-    const { values, overwrites } = this.historyOf(payload.key);
+    const { values, overtaken, overwrites } = this.historyOf(payload.key);
     const { ttlTicks = 0, context } = payload.options ?? {};
     const basis = context && nameOf(context.version);
     const mayReplace = [...values].filter(({ seenIn }) => basis === undefined || seenIn.has(basis));
@@ -142,6 +144,8 @@ export class SiblingTracker implements EventSink {
       mustReplace: mayReplace.filter((each) => basis !== undefined || isAcknowledged(each)),
     };
     for (const each of mayReplace) each.replacers?.add(write);
+    for (const { seenIn, replacers } of overtaken.keys())
+      if (basis === undefined || seenIn.has(basis)) replacers?.add(write);
     if (isForgottenRetry(payload)) this.forgottenRetries++;
     this.provisional.begin(write);
     this.writes.set(requestKey(payload), write);
@@ -158,7 +162,7 @@ export class SiblingTracker implements EventSink {
     this.provisional.end(write, payload.outcome === 'fail');
     this.writes.delete(requestKey(payload));
     const history = this.historyOf(payload.key);
-    const { values, overwrites, replaced } = history;
+    const { values, overtaken, overwrites, replaced } = history;
     const { mayReplace, mustReplace, isDelete } = write;
     // Release the older writes, which would otherwise form a chain back to the start of the run.
     write.mayReplace = write.mustReplace = [];
@@ -167,15 +171,21 @@ export class SiblingTracker implements EventSink {
     if (payload.outcome === 'unknown') {
       if (isOverwrite) evictOldest(history.unknownOverwrites.add(write));
     } else if (payload.outcome === 'fail') {
-      for (const each of mayReplace) each.replacers?.delete(write);
+      for (const each of [...mayReplace, ...overtaken.keys()]) each.replacers?.delete(write);
       values.delete(write);
     } else {
       write.acknowledgment = id;
       if (write.start > (history.newest[effectOf(write)]?.start ?? 0))
         history.newest = { ...history.newest, [effectOf(write)]: write };
       for (const old of mustReplace) {
-        old.replacers = undefined;
-        if (values.delete(old)) evictOldest(replaced.set(old.value, { old, by: write }));
+        if (!values.delete(old)) continue;
+        evictOldest(replaced.set(old.value, { old, by: write }));
+        evictOldest(overtaken.set(old, id));
+      }
+      const [oldestRead] = this.reads.values();
+      for (const [old, replacedAt] of overtaken) {
+        if (replacedAt < (oldestRead?.event ?? Infinity)) old.replacers = undefined;
+        if (old.replacers === undefined) overtaken.delete(old);
       }
     }
   }
@@ -190,7 +200,7 @@ export class SiblingTracker implements EventSink {
     const { key, outcome, siblings = outcome === 'ok' ? [payload.value] : [] } = payload;
     if (read === undefined || !isAnswered(payload)) return;
     read.onWrong = this.onRead?.(requestKey(payload), time);
-    const { values, unknownOverwrites } = this.historyOf(key);
+    const { values, overtaken, unknownOverwrites } = this.historyOf(key);
     const returned = [...values].filter(({ value }) => siblings.includes(value));
     const version =
       payload.context?.version ?? ('version' in payload ? payload.version : undefined);
@@ -200,12 +210,13 @@ export class SiblingTracker implements EventSink {
     const where = { event: id, time, key };
     const winner = returned.findLast(({ hasContext }) => hasContext)?.acknowledgment;
     let isExcused = false;
-    for (const write of values) {
+    for (const write of [...values, ...overtaken.keys()]) {
       const { value, replacers, acknowledgment = Infinity } = write;
       if (replacers === undefined || siblings.includes(value)) continue;
       const causes = [write, ...replacers, ...unknownOverwrites];
       if (causes.some((each) => siblings.includes(each.value))) write.replacers = undefined;
       if (write.replacers === undefined || acknowledgment > read.event) continue;
+      if ((overtaken.get(write) ?? Infinity) < read.event) continue;
       const empty = causes.filter(({ emptyFrom }) => emptyFrom <= time);
       if (empty.length === 0 && this.mayBeSkewed(causes, time)) isExcused = true;
       else
@@ -254,6 +265,7 @@ export class SiblingTracker implements EventSink {
   private historyOf(key: string): KeyHistory {
     const history = this.keys.get(key) ?? {
       values: new Set(),
+      overtaken: new Map(),
       overwrites: new Set(),
       unknownOverwrites: new Set(),
       newest: {},

@@ -69,6 +69,12 @@ test('dissemination lasts until a node that was added back is removed again', ()
   expect(found.measures.failures[0]!.removed).toMatchObject({ first: 500, all: 8001 });
 });
 
+test('detection never finishes if a failed node is added back and kept', () => {
+  const found = runProtocol("at(1500, 3, 'removed'); at(1600, 3, 'alive')", CRASH);
+  expect(found).not.detectionTime({ all: '7s' });
+  expect(found).not.disseminationTime({ atMost: '7s' });
+});
+
 test('a deadline counts from the end of a window of loss', () => {
   const found = runProtocol(
     "at(2000, 3, 'removed'); at(6000, 3, 'alive')",

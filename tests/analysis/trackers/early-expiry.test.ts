@@ -6,7 +6,8 @@ import { feed } from '../../support/feed-event';
 test.each([
   [true, [2], 40],
   [true, [1, 2], 10_040],
-  [false, [2], Infinity],
+  [false, [2], 5000],
+  [false, [1, 2], 10_000],
 ])(
   'with clockGuard %s and a jump on %j, expiry may be %d ticks early',
   (clockGuard, nodes, ticks) => {

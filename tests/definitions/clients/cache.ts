@@ -3,7 +3,7 @@
 import { covers } from '../../../src/hash-table/data/record';
 import { cacheOf } from '../../../src/scenario/parts/client-cache';
 import { allOf, type Answer, eventsOf, type Log, passIf } from '../definition';
-import { hadClockFault } from '../model/clocks';
+import { expiryTolerance } from '../model/clocks';
 import {
   clientsOf,
   isDelete,
@@ -48,20 +48,32 @@ function isCoherent(log: Log, read: Read): boolean {
         write.end!.time + ttlTicks < read.start.time),
   );
   const fresh = writes.filter((write) => !required.some((later) => precedes(write, later)));
-  if (read.values.length === 0)
-    return (
-      required.length === 0 ||
-      fresh.some((write) => isDelete(write) || mayHaveExpired(log, write, read))
-    );
+  const isIncrement = ({ operation }: Operation) => operation === 'increment';
+  const isDone = ({ outcome, end }: Operation) => outcome === 'ok' && end!.id < read.end.id;
+  /** An increment may keep the TTL of any write that it can have found. */
+  const expired = new Set(writes.filter((write) => mayHaveExpired(log, write, read)));
+  for (const found of expired)
+    for (const write of writes.filter(isIncrement).filter(isDone))
+      if (
+        !precedes(write, found) &&
+        !writes.some((each) => precedes(found, each) && precedes(each, write))
+      )
+        expired.add(write);
+  const mayBeMissing =
+    required.length === 0 || fresh.some((write) => isDelete(write) || expired.has(write));
+  const [value] = read.values;
+  if (value === undefined) return mayBeMissing;
   const hasExpired = (write: Operation) =>
-    precedes(write, read) &&
-    write.end!.time + write.ttl < read.start.time &&
-    !hadClockFault(log, read.end.time);
-  const stores = (write: Operation) =>
-    write.operation === 'increment'
-      ? write.outcome !== 'ok' || write.end!.data.value === read.values[0]
-      : !isDelete(write) && write.value === read.values[0];
-  return fresh.some((write) => stores(write) && !hasExpired(write));
+    isDone(write) &&
+    write.end!.time + write.ttl + expiryTolerance(log, read.end.time) < read.start.time;
+  const open = writes.filter((write) => isIncrement(write) && !isDone(write));
+  const stored = fresh
+    .filter((write) => !isDelete(write) && !hasExpired(write) && !open.includes(write))
+    .map((write) => (isIncrement(write) ? write.end!.data : write).value);
+  const sums = [...stored, ...(mayBeMissing ? ['0'] : [])].flatMap((base) =>
+    open.map((_, i) => `${Number(base) + i + 1}`),
+  );
+  return [...stored, ...sums].includes(value);
 }
 
 export function cacheCoherent(log: Log): Answer {

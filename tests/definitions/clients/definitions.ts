@@ -2,11 +2,21 @@ import type { Definitions } from '../definition';
 import { cacheCoherent } from './cache';
 import { healthyQuorumServes } from './healthy-quorum';
 import * as locks from './locks';
-import * as reads from './reads';
+import {
+  acknowledgedWritesSurvive,
+  deletesStayDeleted,
+  noLostUpdates,
+  readsAreMonotone,
+  readsWereWritten,
+} from './reads';
 import { availability, outcome } from './service';
 
 export const DEFINITIONS = {
-  ...reads,
+  acknowledgedWritesSurvive,
+  deletesStayDeleted,
+  noLostUpdates,
+  readsAreMonotone,
+  readsWereWritten,
   ...locks,
   cacheCoherent,
   availability,

@@ -7,9 +7,9 @@ import type {
 import { isClient } from '../../../src/host/base/address';
 import { expendableZones } from '../../../src/scenario/model/scenario';
 import { allOf, type Answer, eventsOf, type Log } from '../definition';
-import { stateAt } from '../model/cluster';
+import { positionsOf, replicasOf, stateAt } from '../model/cluster';
 import { ticksFrom } from '../model/deadlines';
-import { unhealthyDuring } from '../model/health';
+import { isMajority, isQuorum, recoveryTimeOf, unhealthyDuring } from '../model/health';
 import { clientsOf, isAnswer, isSameRequest, operationsOf } from '../model/operations';
 
 interface Request {
@@ -55,13 +55,14 @@ function mustSucceed(
   isContended: boolean,
 ): boolean {
   const { cluster } = log.scenario;
-  const { replicas, readQuorum, writeQuorum } = cluster.store!;
+
   const unhealthy = unhealthyDuring(log, from, to, isContended);
   const isHealthy = (host: number) => !unhealthy.includes(host);
   const rings = new Set(
-    ticksFrom(log, from)
+    ticksFrom(log, Math.max(0, from - recoveryTimeOf(log)))
       .filter((tick) => tick <= to)
-      .map((tick) => stateAt(log, tick).ring),
+      .map((tick) => stateAt(log, tick))
+      .flatMap(({ ring, next = ring }) => [ring, next]),
   );
   return (
     hosts.every(isHealthy) &&
@@ -73,12 +74,13 @@ function mustSucceed(
         )
       )
         return true;
-      const positions =
-        key === undefined ? ring.addresses.map(({ last }) => last) : [ring.positionOf(key)];
-      const hasQuorum = (position: number) =>
-        ring.preferenceListAt(position, replicas).filter(({ address }) => isHealthy(address))
-          .length >= Math.max(readQuorum, writeQuorum);
-      return 2 * owners.filter(isHealthy).length > owners.length && positions.every(hasQuorum);
+      const keys = key === undefined ? positionsOf(ring) : [key];
+      return (
+        isMajority(owners, isHealthy) &&
+        keys.every((each) =>
+          isQuorum(log, replicasOf(log, ring, each), isHealthy, key === undefined),
+        )
+      );
     })
   );
 }

@@ -34,7 +34,9 @@ export function locksAreExclusive(log: Log): Answer {
       .filter((grant) => isHeld(log, grant))
       .map((grant) =>
         passIf(
-          !grants.some((other) => other.client !== grant.client && isHeld(log, other, grant.end)),
+          !grants.some(
+            (other) => ownerOf(other) !== ownerOf(grant) && isHeld(log, other, grant.end),
+          ),
         ),
       ),
   );

@@ -22,20 +22,22 @@ function visibleTo(log: Log, read: Read): Operation[] {
   );
 }
 
-/** Judges each read that follows an acknowledged delete, or an acknowledged write of a value. */
+function acknowledgedBefore(log: Log, read: Read, kind: 'delete' | 'value'): Operation[] {
+  return visibleTo(log, read).filter(
+    (write) => precedes(write, read) && isDelete(write) === (kind === 'delete'),
+  );
+}
+
+/** A pass needs a read that follows an acknowledged delete, or an acknowledged write of a value. */
 function readsAfter(
   log: Log,
   kind: 'delete' | 'value',
-  isRight: (read: Read, acknowledged: Operation[]) => boolean,
+  isRight: (log: Log, read: Read) => boolean,
 ): Answer {
-  return allOf(
-    readsOf(log).flatMap((read) => {
-      const acknowledged = visibleTo(log, read).filter(
-        (write) => precedes(write, read) && isDelete(write) === (kind === 'delete'),
-      );
-      return acknowledged.length === 0 ? [] : passIf(isRight(read, acknowledged));
-    }),
-  );
+  if (!readsOf(log).every((read) => isRight(log, read))) return 'fail';
+  return readsOf(log).some((read) => acknowledgedBefore(log, read, kind).length > 0)
+    ? 'pass'
+    : 'unknown';
 }
 
 /** The values that a write is based on, or undefined if it has no context. */
@@ -88,33 +90,46 @@ function isKept(log: Log, read: Read, write: Operation): boolean {
   });
 }
 
+function returnsReplaced(log: Log, read: Read, by: 'delete' | 'value'): boolean {
+  const isReplaced = (write: Operation) =>
+    acknowledgedBefore(log, read, by).some((later) => replaces(log, later, write));
+  return read.values
+    .map((value) => writersOf(log, read, value))
+    .some((writers) => writers.length > 0 && writers.every(isReplaced));
+}
+
+function losesNothing(log: Log, read: Read): boolean {
+  return acknowledgedBefore(log, read, 'value').every((write) => isKept(log, read, write));
+}
+
+function seesWrites(log: Log, read: Read): boolean {
+  if (returnsReplaced(log, read, 'value')) return false;
+  if (hasVectors(log)) return losesNothing(log, read);
+  if (read.values.length > 0) return writersOf(log, read, read.values[0]!).length > 0;
+  const acknowledged = acknowledgedBefore(log, read, 'value');
+  const emptying = visibleTo(log, read).filter(
+    (write) => isDelete(write) || mayHaveExpired(log, write, read),
+  );
+  return (
+    acknowledged.length === 0 ||
+    emptying.some((write) => !acknowledged.some((later) => precedes(write, later)))
+  );
+}
+
+export function isStale(log: Log, read: Read): boolean {
+  return !seesWrites(log, read) || returnsReplaced(log, read, 'delete');
+}
+
 export function acknowledgedWritesSurvive(log: Log): Answer {
-  return readsAfter(log, 'value', (read, acknowledged) => {
-    const isCurrent = (write: Operation) =>
-      !acknowledged.some((later) => replaces(log, later, write));
-    if (!read.values.every((value) => writersOf(log, read, value).some(isCurrent))) return false;
-    if (hasVectors(log)) return acknowledged.every((write) => isKept(log, read, write));
-    const empties = (write: Operation) => isDelete(write) || mayHaveExpired(log, write, read);
-    return read.values.length > 0 || visibleTo(log, read).filter(empties).some(isCurrent);
-  });
+  return readsAfter(log, 'value', seesWrites);
 }
 
 export function noLostUpdates(log: Log): Answer {
-  return readsAfter(log, 'value', (read, acknowledged) =>
-    acknowledged.every((write) => isKept(log, read, write)),
-  );
+  return readsAfter(log, 'value', losesNothing);
 }
 
 export function deletesStayDeleted(log: Log): Answer {
-  return readsAfter(log, 'delete', (read, deletes) =>
-    read.values.every((value) => {
-      const writers = writersOf(log, read, value);
-      return (
-        writers.length === 0 ||
-        writers.some((write) => !deletes.some((later) => replaces(log, later, write)))
-      );
-    }),
-  );
+  return readsAfter(log, 'delete', (_, read) => !returnsReplaced(log, read, 'delete'));
 }
 
 export function readsWereWritten(log: Log): Answer {

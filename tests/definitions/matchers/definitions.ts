@@ -17,7 +17,7 @@ import { MEMBERSHIP_DEFINITIONS } from '../membership/membership';
 import { RING_DEFINITIONS } from '../membership/ring';
 import { holds, replicasOf, stateAt } from '../model/cluster';
 import { ticksFrom } from '../model/deadlines';
-import { valuesOf } from '../model/writes';
+import { requiredAt } from '../model/writes';
 import { DEFINITIONS as REPLICA_DEFINITIONS } from '../replicas/definitions';
 import { toBeLinearizable } from './linearizable';
 import { toHaveJoined, toHaveRemoved } from './membership';
@@ -43,9 +43,7 @@ function toReplicate(
   key: string,
   { copies, within = Infinity }: { copies?: number; within?: number },
 ): Answer {
-  const values = valuesOf(log).filter((write) => write.key === key);
-  const valuesAt = (tick: number) =>
-    values.filter(({ time, until }) => time <= tick && tick < until);
+  const valuesAt = (tick: number) => requiredAt(log, key, tick);
   const hasCopies = (tick: number) => {
     const state = stateAt(log, tick);
     const count =
@@ -58,10 +56,7 @@ function toReplicate(
     );
   };
   if (valuesAt(log.end - 1).length === 0 || !hasCopies(log.end - 1)) return 'fail';
-  const ticks = [
-    ...ticksFrom(log, 0),
-    ...values.flatMap(({ time, until }) => [time, until]),
-  ].filter((tick) => tick < log.end);
+  const ticks = ticksFrom(log, 0);
   const complete = ticks.filter(hasCopies);
   return passIf(
     ticks.every((tick) => complete.some((later) => later >= tick && later <= tick + within)),
@@ -83,11 +78,7 @@ export const MATCHER_DEFINITIONS = {
   toHaveFalseRemovals: (log) => OPPOSITE[answerTo(log, { check: 'noFalseRemovals' })],
 
   toHaveOutcome: (log, _, operation: string, outcome: string) =>
-    passIf(
-      requestsOf(log).some(
-        ({ id, end }) => id === operation && (end?.data.outcome ?? 'unknown') === outcome,
-      ),
-    ),
+    passIf(requestsOf(log).some((each) => each.id === operation && each.outcome === outcome)),
 
   toHaveEventsInOrder(log, _, patterns: readonly Fields[]) {
     const left = [...patterns];

@@ -45,7 +45,12 @@ export function toBeLinearizable(
       step(state as Register, input as Operation, conditions),
   };
   const keys = [...new Set(completed.map(({ input }) => input.key))];
-  if (keys.length === 0) return 'unknown';
+  if (
+    !completed.some(
+      ({ input: { operation } }) => operation === 'read' || (conditions && operation !== 'put'),
+    )
+  )
+    return 'unknown';
   return passIf(
     keys.every((key) =>
       canLinearize(

@@ -1,9 +1,10 @@
 /** `toHaveJoined` and `toHaveRemoved`, from "Matchers" in docs/reference/testing.md. */
 
 import { nodeName } from '../../../src/host/base/address';
+import type { EventView } from '../../../src/host/base/events';
 import { allOf, type Answer, eventsOf, type Log } from '../definition';
-import { type Boot, bootsOf, isDuring, isInView, stateBefore } from '../model/cluster';
-import { byDeadline, detectionsOf } from '../model/detections';
+import { type Boot, bootsOf, isDuring, nextOn, stateBefore } from '../model/cluster';
+import { detectionsOf } from '../model/detections';
 
 interface Options {
   readonly by?: string | readonly string[];
@@ -13,33 +14,56 @@ interface Options {
 /** What each peer saw of one start or failure. */
 type Sightings = { peer: number; answer: Answer | 'excused'; isEarly?: boolean }[];
 
+/** A deadline is missed unless the wait ends before it, or the run does. */
+function answerFor(
+  log: Log,
+  seenAt: number | undefined,
+  cutAt: number | undefined,
+  deadline: number,
+) {
+  if (seenAt !== undefined && seenAt <= deadline) return 'pass';
+  if (cutAt !== undefined) return cutAt < deadline ? 'excused' : 'fail';
+  return deadline >= log.end && deadline < Infinity ? 'unknown' : 'fail';
+}
+
+function firstAmong(answers: readonly (Answer | 'excused')[], ...order: (Answer | 'excused')[]) {
+  return order.find((answer) => answers.includes(answer)) ?? 'excused';
+}
+
 function judge(
   occasions: readonly Sightings[],
   isNot: boolean,
   by: string | readonly string[],
 ): Answer {
-  const answers = occasions.map((all) => {
-    const named = by === 'all' || by === 'any' ? undefined : [by].flat();
-    const counted = all.filter(({ peer, isEarly }) =>
-      by === 'any'
-        ? isEarly !== true || all.every((each) => each.isEarly)
-        : (named?.includes(nodeName(peer)) ?? true),
-    );
-    const seen = counted.map(({ answer }) => answer);
-    if (named?.some((name) => !counted.some(({ peer }) => nodeName(peer) === name)) === true)
-      seen.push('excused');
-    const order =
-      by === 'any'
-        ? (['pass', 'unknown', 'fail'] as const)
-        : (['fail', 'unknown', 'excused', 'pass'] as const);
-    return order.find((answer) => seen.includes(answer)) ?? 'excused';
-  });
-  if (isNot && by !== 'all')
-    return (['pass', 'unknown'] as const).find((answer) => answers.includes(answer)) ?? 'fail';
-  return answers.every((answer) => answer === 'excused') ? 'fail' : allOf(answers);
+  const overTime = (answers: readonly (Answer | 'excused')[]) =>
+    isNot && by !== 'all'
+      ? firstAmong(answers, 'pass', 'unknown')
+      : firstAmong(answers, 'fail', 'unknown', 'pass');
+  const answer = overTime(
+    occasions.map((all) => {
+      const counted =
+        by !== 'any' || all.every(({ isEarly }) => isEarly)
+          ? all
+          : all.filter(({ isEarly }) => isEarly !== true);
+      const peers =
+        by === 'all' || by === 'any' ? counted.map(({ peer }) => nodeName(peer)) : [by].flat();
+      const seen = peers.map((name) =>
+        overTime(counted.filter(({ peer }) => nodeName(peer) === name).map((each) => each.answer)),
+      );
+      return by === 'any'
+        ? firstAmong(seen, 'pass', 'unknown', 'excused', 'fail')
+        : firstAmong(seen, 'fail', 'unknown', 'excused', 'pass');
+    }),
+  );
+  return answer === 'excused' ? 'fail' : answer;
 }
 
-function joinsOf(log: Log, boot: Boot, within?: number): Sightings {
+function joinsOf(log: Log, boot: Boot, within = Infinity): Sightings {
+  const next = nextOn(log, boot.start, 'started')?.id ?? Infinity;
+  const adds = ({ id, data }: EventView<'joined' | 'returned' | 'knewAll'>) =>
+    data.kind === 'knewAll'
+      ? boot.start.time === 0
+      : data.member === boot.node && id > boot.start.id && id < next;
   return bootsOf(log)
     .filter(
       (peer) =>
@@ -47,22 +71,17 @@ function joinsOf(log: Log, boot: Boot, within?: number): Sightings {
     )
     .flatMap((peer) => {
       const join = eventsOf(log, 'joined', 'returned', 'knewAll').find(
-        (event) =>
-          event.node === peer.node &&
-          isDuring(peer, event) &&
-          (event.kind === 'knewAll'
-            ? boot.start.time === 0 &&
-              isInView(stateBefore(log, { id: event.id + 1 }), peer.node, boot.node)
-            : event.data.member === boot.node && isDuring(boot, event)),
+        (event) => event.node === peer.node && isDuring(peer, event) && adds(event),
       );
-      const until = join?.time ?? Math.min(peer.end?.time ?? log.end, boot.end?.time ?? log.end);
-      const deadline =
-        within === undefined ? log.end - 1 : Math.max(peer.start.time, boot.start.time) + within;
-      const answer = byDeadline(
-        { is: join ? 'made' : until < log.end ? 'cut' : 'pending', until },
-        deadline,
+      const cut =
+        (peer.end?.time ?? Infinity) <= (boot.end?.time ?? Infinity) ? peer.end : boot.end;
+      const answer = answerFor(
+        log,
+        join?.time,
+        cut?.time,
+        Math.max(peer.start.time, boot.start.time) + within,
       );
-      return answer === 'excused' && until === peer.end?.time ? [] : { peer: peer.node, answer };
+      return answer === 'excused' && cut === peer.end ? [] : { peer: peer.node, answer };
     });
 }
 
@@ -96,9 +115,19 @@ export function toHaveRemoved(
     .map((failure): Sightings =>
       detectionsOf(log, failure).flatMap((detection) => {
         const { observer, is, until } = detection;
-        const answer = byDeadline(
-          detection,
-          within === undefined ? log.end - 1 : failure.time + within,
+        const late = eventsOf(log, 'removed', 'left').find(
+          (each) =>
+            each.node === observer.node &&
+            isDuring(observer, each) &&
+            each.data.member === failure.node &&
+            each.time >= until &&
+            each.id < (nextOn(log, failure, 'crashed', 'stopped')?.id ?? Infinity),
+        );
+        const answer = answerFor(
+          log,
+          is === 'early' ? until : late?.time,
+          is === 'pending' ? undefined : until,
+          failure.time + (within ?? Infinity),
         );
         return answer === 'excused' && until === observer.end?.time
           ? []

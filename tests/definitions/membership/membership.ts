@@ -3,8 +3,16 @@
 import { allNodes, isClient } from '../../../src/host/base/address';
 import type { EventView } from '../../../src/host/base/events';
 import { allOf, type Definitions, eventsOf, type Log, passIf } from '../definition';
-import { bootsOf, isDuring, isInView, nextOn, pausesOf, stateAt } from '../model/cluster';
-import { converges, settleTimeOf } from '../model/deadlines';
+import {
+  bootsOf,
+  isDuring,
+  isInView,
+  nextOn,
+  pausesOf,
+  type State,
+  stateAt,
+} from '../model/cluster';
+import { converges, lastFaultOf, mergeTimeOf, settleTimeOf } from '../model/deadlines';
 import { byDeadline, type Detection, detectionsOf } from '../model/detections';
 
 /** The reports that a live node is down, except those that may be about its previous boot. */
@@ -32,8 +40,18 @@ function pausedTicks(log: Log, node: number, from: number, to: number): number {
     );
 }
 
+/** An observer that had nothing to detect counts only if it stays up, or goes on to remove the node. */
 function amongNodesUp(log: Log, crash: EventView, of?: string): Detection[] {
-  return detectionsOf(log, crash, of).filter(({ observer }) => isDuring(observer, crash));
+  const restart = nextOn(log, crash, 'started') ?? { id: Number.MAX_SAFE_INTEGER };
+  const removers = detectionsOf(log, crash).flatMap(({ is, observer }) =>
+    is === 'made' ? observer : [],
+  );
+  return detectionsOf(log, crash, of)
+    .filter(({ observer }) => isDuring(observer, crash))
+    .filter(
+      ({ is, observer }) =>
+        is !== 'early' || isDuring(observer, restart) || removers.includes(observer),
+    );
 }
 
 function firstOf(crash: EventView, detections: readonly Detection[]): number {
@@ -42,11 +60,8 @@ function firstOf(crash: EventView, detections: readonly Detection[]): number {
 }
 
 /** Every node that stays up detects the crash by the deadline. */
-function allDetect(log: Log, crash: EventView, detections: readonly Detection[], deadline: number) {
-  const restart = nextOn(log, crash, 'started');
-  const isCutShort = detections.some(
-    ({ is, observer }) => is === 'cut' && restart !== undefined && isDuring(observer, restart),
-  );
+function allDetect(detections: readonly Detection[], deadline: number) {
+  const isCutShort = detections.some(({ is }) => is === 'restarted');
   return detections
     .map((each) => byDeadline(each, deadline))
     .filter((answer) => answer !== 'pass' || !isCutShort);
@@ -54,15 +69,19 @@ function allDetect(log: Log, crash: EventView, detections: readonly Detection[],
 
 export const MEMBERSHIP_DEFINITIONS = {
   viewsAgree(log, { withinTicks }) {
-    if (stateAt(log, log.end).live.length === 0) return 'unknown';
-    return converges(log, withinTicks, (tick) => {
-      const state = stateAt(log, tick);
-      return state.live.every((node) =>
-        allNodes(log.scenario.cluster.nodes).every(
-          (member) => isInView(state, node, member) === state.live.includes(member),
-        ),
+    const last = stateAt(log, log.end);
+    if (last.live.length === 0) return 'unknown';
+    const agree = (state: State, members = allNodes(log.scenario.cluster.nodes)) =>
+      state.live.every((node) =>
+        members.every((member) => isInView(state, node, member) === state.live.includes(member)),
       );
-    });
+    const disturbedAt = Math.max(
+      lastFaultOf(log),
+      falseReports(log, 'removed', 'left').at(-1)?.time ?? 0,
+    );
+    const merge = agree(last, [...last.live]) ? 0 : mergeTimeOf(log);
+    const since = withinTicks === undefined ? disturbedAt + merge : lastFaultOf(log);
+    return converges(log, withinTicks, (tick) => agree(stateAt(log, tick)), since);
   },
 
   failedRemoved: (log, { withinTicks = settleTimeOf(log) }) =>
@@ -70,7 +89,8 @@ export const MEMBERSHIP_DEFINITIONS = {
       eventsOf(log, 'crashed', 'stopped').flatMap((failure) =>
         detectionsOf(log, failure).map((detection) => {
           const paused = pausedTicks(log, detection.observer.node, failure.time, detection.until);
-          return byDeadline(detection, failure.time + withinTicks + paused);
+          const answer = byDeadline(detection, failure.time + withinTicks + paused);
+          return answer === 'excused' && detection.is === 'restarted' ? 'pass' : answer;
         }),
       ),
     ),
@@ -112,8 +132,7 @@ export const MEMBERSHIP_DEFINITIONS = {
     allOf(
       eventsOf(log, 'crashed').flatMap((crash) => {
         const detections = amongNodesUp(log, crash, of);
-        const all =
-          allTicks === undefined ? [] : allDetect(log, crash, detections, crash.time + allTicks);
+        const all = allTicks === undefined ? [] : allDetect(detections, crash.time + allTicks);
         if (firstTicks === undefined) return all;
         const deadline = crash.time + firstTicks;
         const first = Math.min(
@@ -134,7 +153,7 @@ export const MEMBERSHIP_DEFINITIONS = {
     allOf(
       eventsOf(log, 'crashed').flatMap((crash) => {
         const detections = amongNodesUp(log, crash);
-        return allDetect(log, crash, detections, firstOf(crash, detections) + atMostTicks);
+        return allDetect(detections, firstOf(crash, detections) + atMostTicks);
       }),
     ),
 } satisfies Definitions;

@@ -4,9 +4,9 @@ import type { RingChangedEvent } from '../../../src/hash-table/ring/consensus/ri
 import type { EventView } from '../../../src/host/base/events';
 import { startingNodes } from '../../../src/scenario/model/scenario';
 import { allOf, type Definitions, eventsOf, type Log, memoized, passIf } from '../definition';
-import { bootsOf, nextOn, stateAt, wipesOf } from '../model/cluster';
-import { converges, ringStepsOf } from '../model/deadlines';
-import { nodesOf, unhealthyDuring } from '../model/health';
+import { isInView, positionsOf, replicasOf, stateAt, wipesOf } from '../model/cluster';
+import { converges, lastFaultOf, mergeTimeOf, ringStepsOf } from '../model/deadlines';
+import { isMajority, isQuorum, nodesOf, unhealthyDuring } from '../model/health';
 
 type Ring = Pick<RingChangedEvent, 'epoch' | 'added' | 'taken' | 'places' | 'moving' | 'replacing'>;
 const INITIAL: Ring = { epoch: 1, added: [], taken: [], places: [], moving: [], replacing: [] };
@@ -36,6 +36,20 @@ function ringOn(log: Log, node: number, tick: number): Ring {
   return adoption !== undefined && adoption.id > (wipesOf(log).findLast(isPast)?.id ?? 0)
     ? adoption.data
     : INITIAL;
+}
+
+function isStarting(log: Log, node: number, tick: number): boolean {
+  return !isInView(stateAt(log, tick), node, node);
+}
+
+/** Whether every range that moves has a healthy quorum to stream from, and healthy new replicas. */
+function canMove(log: Log, tick: number, isHealthy: (node: number) => boolean): boolean {
+  const { ring, next = ring } = stateAt(log, tick);
+  return positionsOf(ring, next).every((position) => {
+    const before = replicasOf(log, ring, position);
+    const gainers = replicasOf(log, next, position).filter((node) => !before.includes(node));
+    return gainers.length === 0 || (gainers.every(isHealthy) && isQuorum(log, before, isHealthy));
+  });
 }
 
 type Step = ReturnType<typeof ringStepsOf>[number];
@@ -71,13 +85,21 @@ const requestsOf = memoized((log: Log) => {
   return ringStepsOf(log).map((step, i, steps) => {
     const { at, by } = step;
     const members = membersOf(step);
+    const willOwn = (ring: Ring, node: number) =>
+      ownersOf(log, ring).includes(node) !== ring.moving.includes(node) &&
+      !ring.replacing.some(({ of }) => of === node);
     const leadsThere = (ring: Ring) =>
+      'addOwner' in step
+        ? willOwn(ring, step.addOwner) && !willOwn(ring, step.replaces ?? 0)
+        : !members.some((node) => willOwn(ring, node));
+    const seemsRedundant = (ring: Ring) =>
       members.every(
         (node) =>
-          (ownersOf(log, ring).includes(node) !== ring.moving.includes(node)) ===
-          'addOwner' in step,
+          ring.moving.includes(node) || ownersOf(log, ring).includes(node) === 'addOwner' in step,
       );
-    const isQueued = (ring: Ring) => leadsThere(ring) && ring.moving.includes(members[0]!);
+    const receipt = eventsOf(log, 'command').find(
+      ({ node, time, data }) => node === by && time >= at && data.kind !== 'operation',
+    );
     const downAt =
       eventsOf(log, 'crashed', 'stopped').find(({ node, time }) => node === by && time >= at)
         ?.time ?? Infinity;
@@ -89,22 +111,32 @@ const requestsOf = memoized((log: Log) => {
       ({ node, time, data }) =>
         node === by && time >= at && time <= Math.min(downAt, replacedAt) && appliesTo(step, data),
     );
-    const acceptedAt = isQueued(newestRing(log, at))
+    const acceptedAt = leadsThere(newestRing(log, at))
       ? at
       : (decisionsOf(log).find(({ time, data }) => time >= at && leadsThere(data))?.time ??
         Infinity);
     if (rejection !== undefined && rejection.time <= acceptedAt) rejections.delete(rejection);
     const answeredAt = Math.min(acceptedAt, rejection?.time ?? Infinity);
-    const isLost =
-      answeredAt === Infinity &&
-      (by === undefined ||
-        Math.min(downAt, replacedAt) < Infinity ||
-        isQueued(ringOn(log, by, at)));
-    const isRepeated = later.some(
-      (each) =>
-        'addOwner' in each === 'addOwner' in step && String(membersOf(each)) === String(members),
-    );
-    return { by, members, answeredAt, isLost, isRepeated };
+    const rings = [
+      newestRing(log, at),
+      ringOn(log, by ?? 0, at),
+      ...eventsOf(log, 'ringChanged')
+        .filter(({ time }) => time >= at)
+        .map(({ data }) => data),
+    ];
+    const mayBeLost =
+      receipt === undefined ||
+      isStarting(log, receipt.node, receipt.time) ||
+      Math.min(downAt, replacedAt) < Infinity ||
+      rings.some(seemsRedundant);
+    const command = JSON.stringify(step, [
+      'addOwner',
+      'replaces',
+      'removeOwner',
+      'forceRemove',
+      'nodes',
+    ]);
+    return { by, command, answeredAt, mayBeLost };
   });
 });
 
@@ -121,28 +153,32 @@ export const RING_DEFINITIONS = {
 
   ringChangesFinish(log, { withinTicks, healthyOnly = false }) {
     const ignored = healthyOnly ? unhealthyDuring(log, Infinity, Infinity) : [];
-    const isBlocked = (nodes: readonly number[], ring: Ring) =>
-      nodes.some((node) => ignored.includes(node)) ||
-      2 * ownersOf(log, ring).filter((node) => ignored.includes(node)).length >=
-        ownersOf(log, ring).length;
-    const isStarting = (node: number, tick: number) =>
-      log.scenario.cluster.preset !== undefined &&
-      (nextOn(log, bootsOf(log).findLast((boot) => boot.node === node)!.start, 'recovered')?.time ??
-        Infinity) > tick;
-    const requests = requestsOf(log).map(({ by, answeredAt, isLost, isRepeated }) => {
-      if (isLost) return isRepeated ? 'excused' : 'unknown';
-      if (answeredAt === Infinity && isBlocked([by!], newestRing(log, log.end))) return 'excused';
-      return converges(log, withinTicks, (tick) => answeredAt <= tick);
+    const isHealthy = (node: number) => !ignored.includes(node);
+    const canDecide = isMajority(ownersOf(log, newestRing(log, log.end)), isHealthy);
+    const allowance = mergeTimeOf(log) + 256 * log.scenario.cluster.store!.offerRetryTicks;
+    const changedAt = Math.max(lastFaultOf(log), decisionsOf(log).at(-1)?.time ?? 0);
+    const since = withinTicks === undefined ? changedAt + allowance : lastFaultOf(log);
+    const requests = requestsOf(log).map(({ by = 0, command }, i, all) => {
+      const attempts = all.slice(i).filter((each) => each.command === command);
+      const answeredAt = Math.min(...attempts.map((each) => each.answeredAt));
+      if (answeredAt === Infinity && !(canDecide && isHealthy(by))) return 'excused';
+      if (answeredAt === Infinity && attempts.every(({ mayBeLost }) => mayBeLost)) return 'unknown';
+      return converges(log, withinTicks, (tick) => answeredAt <= tick, since);
     });
-    const rings = stateAt(log, log.end)
-      .live.filter((node) => !ignored.includes(node) && !isStarting(node, log.end))
-      .map((node) =>
-        converges(log, withinTicks, (tick) => {
-          const newest = newestRing(log, tick);
-          if (newest.moving.length > 0 && !isBlocked(newest.moving, newest)) return false;
-          return isStarting(node, tick) || contentOf(ringOn(log, node, tick)) === contentOf(newest);
-        }),
-      );
-    return allOf([...requests, ...rings]);
+    const hasFinalRing = (node: number, tick: number) => {
+      const newest = newestRing(log, tick);
+      if (newest.moving.length > 0 && canDecide && canMove(log, tick, isHealthy)) return false;
+      return contentOf(ringOn(log, node, tick)) === contentOf(newestRing(log, log.end));
+    };
+    const nodes = stateAt(log, log.end).live.filter(
+      (node) => isHealthy(node) && !isStarting(log, node, log.end),
+    );
+    const rings = nodes.map((node) =>
+      converges(log, withinTicks, (tick) => hasFinalRing(node, tick), since),
+    );
+    return allOf([
+      ...requests,
+      ...(decisionsOf(log).some(({ data }) => data.epoch > 1) ? rings : []),
+    ]);
   },
 } satisfies Definitions;

@@ -1,8 +1,9 @@
 /** The state of the cluster after each event: its live nodes, their views, rings and records. */
 
+import { binarySearch } from '../../../src/common/binary-search';
 import { covers, NO_VERSION } from '../../../src/hash-table/data/record';
 import { ObservedRing } from '../../../src/hash-table/ring/observed-ring';
-import type { TokenRing } from '../../../src/hash-table/ring/placement/token-ring';
+import { newOwner, type TokenRing } from '../../../src/hash-table/ring/placement/token-ring';
 import type { EventView } from '../../../src/host/base/events';
 import type { Version } from '../../../src/host/stored-record';
 import { ringPlan, startingNodes } from '../../../src/scenario/model/scenario';
@@ -19,6 +20,8 @@ export interface State {
   readonly opinions: readonly { node: number; member: number; is: Opinion }[];
   /** The newest ring that any node has adopted or, under `ring: auto`, that of the live nodes. */
   readonly ring: TokenRing;
+  /** The ring after the change that is in progress, if any. */
+  readonly next?: TokenRing | undefined;
   /** What the nodes store, even while they are down. */
   readonly copies: readonly { node: number; key: string; version: Version }[];
 }
@@ -83,34 +86,53 @@ function changeBy(log: Log, state: State, event: EventView): Partial<State> | un
   }
 }
 
+function ringAfter(
+  ring: TokenRing,
+  { moving: [node], replacing }: EventView<'ringChanged'>['data'],
+) {
+  if (node === undefined) return undefined;
+  if (ring.ownerOf(node) !== undefined) return ring.withChanges({ left: [node] });
+  const left = replacing.filter((each) => each.node === node).map(({ of }) => of);
+  const owner = newOwner(node, 0, ring.space.zoneOf(node));
+  return ring.withChanges({ left, joined: [{ ...owner, place: left[0] ?? node }] });
+}
+
 export const statesOf = memoized((log: Log): State[] => {
   const ring = new ObservedRing(ringPlan(log.scenario.cluster));
   const states: State[] = [
     { id: 0, time: -1, live: [], opinions: [], ring: ring.current, copies: [] },
   ];
+  let next: TokenRing | undefined;
   for (const event of log.events) {
     const change = changeBy(log, states.at(-1)!, event);
     if (change === undefined) continue;
     if (change.live !== undefined) ring.onUp(change.live);
-    if (event.kind === 'ringChanged') ring.onRingChanged(event.data);
+    if (event.kind === 'ringChanged' && ring.onRingChanged(event.data))
+      next = ringAfter(ring.current, event.data);
     states.push({
       ...states.at(-1)!,
       ...change,
       id: event.id,
       time: event.time,
       ring: ring.current,
+      next,
     });
   }
   return states;
 });
 
+function lastStateBefore(log: Log, isLater: (state: State) => boolean): State {
+  const states = statesOf(log);
+  return states[binarySearch(0, states.length, (i) => isLater(states[i]!)) - 1]!;
+}
+
 export function stateBefore(log: Log, event: { readonly id: number }): State {
-  return statesOf(log).findLast(({ id }) => id < event.id)!;
+  return lastStateBefore(log, ({ id }) => id >= event.id);
 }
 
 /** Returns the state at the end of a tick. */
 export function stateAt(log: Log, tick: number): State {
-  return statesOf(log).findLast(({ time }) => time <= tick)!;
+  return lastStateBefore(log, ({ time }) => time > tick);
 }
 
 export function opinionOf(state: State, node: number, member: number): Opinion | undefined {
@@ -121,8 +143,19 @@ export function isInView(state: State, node: number, member: number): boolean {
   return (opinionOf(state, node, member) ?? 'removed') !== 'removed';
 }
 
-export function replicasOf({ scenario }: Log, ring: TokenRing, key: string): number[] {
-  return ring.preferenceList(key, scenario.cluster.store!.replicas).map(({ address }) => address);
+/** Returns the replicas of a key, or of a position on the ring. */
+export function replicasOf({ scenario }: Log, ring: TokenRing, key: string | number): number[] {
+  const position = typeof key === 'string' ? ring.positionOf(key) : key;
+  return ring
+    .preferenceListAt(position, scenario.cluster.store!.replicas)
+    .map(({ address }) => address);
+}
+
+/** Returns a position in each token range. */
+export function positionsOf(...rings: TokenRing[]): number[] {
+  return rings.flatMap(({ owners, space }) =>
+    owners.flatMap(({ address, place = address }) => [...space.tokensOf(place)]),
+  );
 }
 
 export function versionOn(state: State, node: number, key: string): Version | undefined {

@@ -1,8 +1,11 @@
 /** "Deadlines" in docs/reference/membership.md. */
 
+import { parameterOf } from '../../../src/membership/core/parameters';
+import { typicalLinkTicks } from '../../../src/simulation/network/delay';
 import { protocolOf } from '../../../src/membership/protocols';
 import { type Answer, eventsOf, type Log, lossChanges, memoized, passIf } from '../definition';
 import { statesOf } from './cluster';
+import { writeTicksOf } from './writes';
 
 export function ringStepsOf({ run }: Log) {
   return run.plan.faults.filter(
@@ -20,14 +23,26 @@ export const lastFaultOf = memoized((log: Log) =>
   ),
 );
 
-export function settleTimeOf({ scenario: { cluster } }: Log): number {
-  return 2 * protocolOf(cluster.membership).noticeTicks(cluster.membership, cluster.nodes);
+export function settleTimeOf({ scenario: { cluster, network, disk } }: Log): number {
+  const { membership, nodes, store } = cluster;
+  const removal = protocolOf(membership).noticeTicks(membership, nodes);
+  const retries = Number(parameterOf(membership, 'joinRetryTicks')) + (store?.offerRetryTicks ?? 0);
+  return 2 * (removal + retries + 10 * (typicalLinkTicks(network) + disk.latencyTicks));
 }
 
-/** The given tick, and each later one in which the state changes. */
+export function mergeTimeOf({ scenario: { cluster } }: Log): number {
+  return protocolOf(cluster.membership).mergeTicks?.(cluster.membership, cluster.nodes) ?? 0;
+}
+
+const ticksOf = memoized((log: Log) =>
+  [...new Set([...statesOf(log).map(({ time }) => time), ...writeTicksOf(log)])].sort(
+    (a, b) => a - b,
+  ),
+);
+
+/** The given tick, and each later one in which the state or the required writes change. */
 export function ticksFrom(log: Log, first: number): number[] {
-  const ticks = new Set([first, ...statesOf(log).map(({ time }) => time)]);
-  return [...ticks].filter((tick) => tick >= first && tick < log.end);
+  return [first, ...ticksOf(log).filter((tick) => tick > first)].filter((tick) => tick < log.end);
 }
 
 /**

@@ -6,8 +6,8 @@ import { type Boot, bootsOf, isDuring, nextOn, opinionOf, statesOf } from './clu
 
 export interface Detection {
   readonly observer: Boot;
-  /** `early`: before the failure. `cut`: the member restarted, or the observer went down. */
-  readonly is: 'early' | 'made' | 'cut' | 'pending';
+  /** It is made before or after the failure, or the member restarts or the observer goes down first. */
+  readonly is: 'early' | 'made' | 'restarted' | 'down' | 'pending';
   /** The tick of the first detection after the failure, or Infinity. */
   readonly first: number;
   /** The tick until which the observer last believed in the member. */
@@ -33,6 +33,7 @@ export function detectionsOf(log: Log, failure: EventView, of = 'removal'): Dete
       ({ believes }, i) => !believes && beliefs[i - 1]?.believes === true,
     );
     const first = made[0]?.time ?? Infinity;
+    if (of === 'suspicion' && made.length > 0) return { observer, is: 'made', first, until: first };
     if (!beliefs.at(-1)!.believes)
       return {
         observer,
@@ -40,12 +41,19 @@ export function detectionsOf(log: Log, failure: EventView, of = 'removal'): Dete
         first,
         until: (made.at(-1) ?? failure).time,
       };
-    const until = Math.min(restart?.time ?? log.end, observer.end?.time ?? log.end);
-    return { observer, is: until < log.end ? 'cut' : 'pending', first, until };
+    if (restart !== undefined && isDuring(observer, restart))
+      return { observer, is: 'restarted', first, until: restart.time };
+    return {
+      observer,
+      is: observer.end ? 'down' : 'pending',
+      first,
+      until: observer.end?.time ?? log.end,
+    };
   });
 }
 
-export function byDeadline({ is, until }: Pick<Detection, 'is' | 'until'>, deadline: number) {
+export function byDeadline({ is, until }: Detection, deadline: number) {
   if (until > deadline) return 'fail';
-  return ({ early: 'pass', made: 'pass', cut: 'excused', pending: 'unknown' } as const)[is];
+  if (is === 'restarted' || is === 'down') return 'excused';
+  return is === 'pending' ? 'unknown' : 'pass';
 }

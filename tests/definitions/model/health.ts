@@ -11,7 +11,8 @@ interface Outage {
   readonly hosts: readonly number[];
   readonly from: number;
   readonly to: number;
-  /** For a fault that only slows its hosts, the time of one round trip and one synced write. */
+  /** For a fault that only slows its hosts, its kind and what it adds to a round trip or a synced write. */
+  readonly kind?: string;
   readonly delay?: number;
 }
 
@@ -31,7 +32,7 @@ function longest(delay: Log['scenario']['network']['delay']): number {
 }
 
 function outagesBy(log: Log, step: ResolvedFault, later: readonly ResolvedFault[]): Outage[] {
-  const { cluster, network } = log.scenario;
+  const { cluster } = log.scenario;
   const from = step.at;
   const to = later.find((each) => 'heal' in each && each.heal === step.id)?.at ?? Infinity;
   if ('partition' in step) {
@@ -47,9 +48,7 @@ function outagesBy(log: Log, step: ResolvedFault, later: readonly ResolvedFault[
     const { bandwidth = Infinity, delay, ...others } = step.link;
     const isWide = (bandwidth * cluster.store!.operationTimeoutTicks) / 1000 >= 20 * 1024 * 1024;
     if (!isWide || Object.keys(others).length > 0) return [outage];
-    return delay === undefined
-      ? []
-      : [{ ...outage, delay: longest(delay) + longest(network.delay) }];
+    return delay === undefined ? [] : [{ ...outage, kind: 'link', delay: 2 * longest(delay) }];
   }
   if ('disk' in step)
     return nodesOf(step.disk).flatMap((node) =>
@@ -59,13 +58,22 @@ function outagesBy(log: Log, step: ResolvedFault, later: readonly ResolvedFault[
         const end = later.find(
           (each) => 'disk' in each && field in each && nodesOf(each.disk).includes(node),
         );
-        const slowness = typeof value === 'number' && {
-          delay: 2 * longest(network.delay) + (field === 'slowTicks' ? 2 : 1) * value,
-        };
+        const slowness = typeof value === 'number' &&
+          field !== 'stallTicks' && {
+            kind: field,
+            delay: (field === 'slowTicks' ? 2 : 1) * value,
+          };
         return { hosts: [node], from, to: end?.at ?? Infinity, ...slowness };
       }),
     );
-  if ('stop' in step) return [{ hosts: nodesOf(step.stop), from, to: from }];
+  if ('clock' in step) return [{ hosts: nodesOf(step.clock), from, to: from }];
+  if ('stop' in step)
+    return nodesOf(step.stop).map((node) => ({
+      hosts: [node],
+      from,
+      to:
+        later.find((each) => 'start' in each && nodesOf(each.start).includes(node))?.at ?? Infinity,
+    }));
   if ('burst' in step && (step.valueBytes ?? 0) > 16 * 1024)
     return [{ hosts: step.burst, from, to: from }];
   return [];
@@ -108,23 +116,55 @@ const waitsOf = memoized((log: Log): Outage[] => [
     from: start.time,
     to: nextOn(log, start, 'joined')?.time ?? Infinity,
   })),
-  ...[...wipesOf(log), ...eventsOf(log, 'storageDamaged', 'tableDamaged')].map((loss) => ({
+  ...[...wipesOf(log), ...eventsOf(log, 'storageDamaged')].map((loss) => ({
     hosts: [loss.node],
     from: loss.time,
     to: ringStepsOf(log).length > 0 ? Infinity : (nextOn(log, loss, 'rebuilt')?.time ?? Infinity),
   })),
 ]);
 
+export function recoveryTimeOf({ scenario }: Log): number {
+  return Math.max(10_000, 2 * scenario.cluster.store!.operationTimeoutTicks);
+}
+
 /** Returns the hosts that are unhealthy at any time between two ticks. */
-export function unhealthyDuring(log: Log, from: number, to: number, isContended = false): number[] {
+export function unhealthyDuring(log: Log, from: number, to: number, isContended = true): number[] {
   const timeout = log.scenario.cluster.store!.operationTimeoutTicks;
-  const recovery = Math.max(10_000, 2 * timeout);
-  const hosts = outagesOf(log)
-    .filter((each) => each.from <= to && from <= each.to + recovery)
-    .filter(({ delay = Infinity }) => delay > timeout / (isContended ? 12 : 7))
-    .flatMap((each) => each.hosts);
+  const spare =
+    Math.floor(timeout / (isContended ? 12 : 7)) - 2 * longest(log.scenario.network.delay);
+  const outages = outagesOf(log).filter(
+    (each) => each.from <= to && from <= each.to + (each.delay ?? 0) + recoveryTimeOf(log),
+  );
+  const mild = outages.filter(({ delay = Infinity }) => delay <= spare);
+  const added = [...new Set(mild.map(({ kind }) => kind))]
+    .map((kind) => Math.max(...mild.map((each) => (each.kind === kind ? each.delay! : 0))))
+    .reduce((sum, delay) => sum + delay, 0);
+  const severe = outages.filter((each) => !mild.includes(each) && each.hosts.length > 0);
+  const hosts = (added > spare / (severe.length > 0 ? 3 : 1) ? outages : severe).flatMap(
+    (each) => each.hosts,
+  );
   if (hosts.every(isClient)) return hosts;
   return hosts.concat(
     waitsOf(log).flatMap((each) => (each.from <= to && from <= each.to ? each.hosts : [])),
+  );
+}
+
+export function isMajority(
+  nodes: readonly number[],
+  isHealthy: (node: number) => boolean,
+): boolean {
+  return 2 * nodes.filter(isHealthy).length > nodes.length;
+}
+
+export function isQuorum(
+  { scenario }: Log,
+  replicas: readonly number[],
+  isHealthy: (node: number) => boolean,
+  isScan = false,
+): boolean {
+  const { readQuorum, writeQuorum } = scenario.cluster.store!;
+  return (
+    replicas.filter(isHealthy).length >=
+    Math.min(replicas.length, Math.max(readQuorum, isScan ? 0 : writeQuorum))
   );
 }

@@ -3,7 +3,7 @@
 import type { AtomicCommand } from '../../../src/hash-table/messages/store-events';
 import type { EventView } from '../../../src/host/base/events';
 import { eventsOf, type Log, memoized } from '../definition';
-import { mayHaveEnded } from './clocks';
+import { expiryTolerance } from './clocks';
 
 export interface Operation {
   readonly client: number;
@@ -95,5 +95,5 @@ export function isDelete({ operation }: Operation): boolean {
 }
 
 export function mayHaveExpired(log: Log, write: Operation, read: Read): boolean {
-  return mayHaveEnded(log, write.ttl, write.start.time, read.end.time);
+  return write.start.time + write.ttl <= read.end.time + expiryTolerance(log, read.end.time);
 }

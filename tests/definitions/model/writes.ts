@@ -23,20 +23,28 @@ export const acknowledgedOf = memoized((log: Log): Write[] => {
     eventsOf(log, 'proposed').find(
       ({ data }) => data.key === key && isSameVersion(data.ballot, version),
     )?.data;
-  return eventsOf(log, 'completed', 'roundEnded').flatMap(({ id, time, data }) => {
+  /** A round without changes keeps the record of an earlier write. */
+  const originOf = (key: string, version: Version): Version => {
+    const proposal = proposalOf(key, version);
+    return proposal?.changes === 0 ? originOf(key, proposal.base) : version;
+  };
+  const writes = eventsOf(log, 'completed', 'roundEnded').flatMap(({ id, time, data }) => {
     const { key } = data;
     if (data.kind === 'roundEnded') {
-      const effect = proposalOf(key, data.ballot)?.effects.findLast(({ isApplied }) => isApplied);
+      const version = originOf(key, data.ballot);
+      const effect = proposalOf(key, version)?.effects.findLast(({ isApplied }) => isApplied);
       if (data.reason !== '' || effect === undefined) return [];
       return {
         id,
         time,
         key,
-        version: data.ballot,
+        version,
         goneAt: effect.after === undefined ? 0 : effect.expiresAt || Infinity,
       };
     }
-    const { version, operation, outcome } = data;
+    const { operation, outcome } = data;
+    const version = originOf(key, data.version);
+    if (version !== data.version && operation !== 'put') return [];
     if (operation === 'read' || outcome !== 'ok' || proposalOf(key, version) !== undefined)
       return [];
     const { ttlTicks = 0, expiresAt = 0 } =
@@ -45,6 +53,14 @@ export const acknowledgedOf = memoized((log: Log): Write[] => {
     const expiry = ttlTicks === 0 ? Infinity : expiresAt || version.timestamp + ttlTicks;
     return { id, time, key, version, goneAt: operation === 'delete' ? 0 : expiry };
   });
+  return writes.filter(
+    (write) =>
+      write.version.vector !== undefined ||
+      write ===
+        writes.find(
+          ({ key, version }) => key === write.key && isSameVersion(version, write.version),
+        ),
+  );
 });
 
 export function supersedes(a: Versioned, b: Versioned): boolean {
@@ -70,15 +86,37 @@ export function mayBePurged(log: Log, { key, version }: Versioned, tick: number)
   );
 }
 
-/** Each acknowledged value, with the tick `until` which it is not replaced, deleted or expired. */
-export const valuesOf = memoized((log: Log) =>
+function hasSiblings({ version: { vector = [] } }: Write): boolean {
+  return vector.some(({ hasSibling }) => hasSibling);
+}
+
+/** Each acknowledged write, with the tick at which it is replaced or, with vector clocks, its key is empty. */
+const lifetimesOf = memoized((log: Log) =>
   acknowledgedOf(log).map((write, _, all) => {
     const purges = eventsOf(log, 'purged').filter(
       ({ data }) => data.key === write.key && covers(data.version, write.version),
     );
-    const ends = [...all.filter((later) => supersedes(later, write)), ...purges].map(
-      ({ time }) => time,
-    );
-    return { ...write, until: Math.min(write.goneAt, ...ends) };
+    const ends = [
+      ...all.filter((later) => supersedes(later, write) && !hasSiblings(later)),
+      ...purges,
+    ];
+    return { ...write, until: Math.min(...ends.map(({ time }) => time)) };
   }),
 );
+
+/** Returns the writes that a key's replicas must hold: none if it is deleted or has expired. */
+export function requiredAt(log: Log, key: string, tick: number): Write[] {
+  const writes = lifetimesOf(log).filter((write) => write.key === key && write.time <= tick);
+  const current = writes.filter(({ until }) => tick < until);
+  if (current.every(({ goneAt }) => goneAt <= tick)) return [];
+  return writes.filter((write) =>
+    hasSiblings(write)
+      ? current.includes(write)
+      : tick < write.goneAt && !isPurged(log, write, tick),
+  );
+}
+
+/** The ticks at which the required writes can change without any node storing a record. */
+export function writeTicksOf(log: Log): number[] {
+  return acknowledgedOf(log).flatMap(({ time, goneAt }) => [time, goneAt]);
+}

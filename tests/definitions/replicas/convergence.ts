@@ -1,35 +1,35 @@
 /** `replicated` and `replicasAgree`, from "Checks of replicas" in docs/reference/results.md. */
 
-import { isSameVersion } from '../../../src/hash-table/data/record';
+import { covers, isSameVersion, NO_VERSION } from '../../../src/hash-table/data/record';
 import { allOf, type Definition, eventsOf, type Log, memoized } from '../definition';
 import { hadClockFault } from '../model/clocks';
 import { holds, replicasOf, type State, stateAt } from '../model/cluster';
 import { converges, lastFaultOf } from '../model/deadlines';
-import { isPurged, valuesOf } from '../model/writes';
+import { acknowledgedOf, isPurged, requiredAt, type Write } from '../model/writes';
 
-function liveReplicas(log: Log, state: State, key: string): number[] {
+export function liveReplicas(log: Log, state: State, key: string): number[] {
   return replicasOf(log, state.ring, key).filter((node) => state.live.includes(node));
+}
+
+/** Whether a write is on `copies` live nodes or, by default, on all live replicas and at least one. */
+function isReplicated(log: Log, write: Write, tick: number, copies?: number): boolean {
+  const state = stateAt(log, tick);
+  const holders = state.live.filter((node) => holds(state, node, write));
+  if (copies !== undefined) return holders.length >= copies;
+  const replicas = liveReplicas(log, state, write.key);
+  return replicas.length > 0 && replicas.every((node) => holders.includes(node));
 }
 
 export const replicated: Definition<'replicated'> = (log, { copies, withinTicks }) =>
   allOf(
-    valuesOf(log).map((write) => {
-      const isReplicated = (tick: number) => {
-        if (tick >= write.until) return true;
-        const state = stateAt(log, tick);
-        const holders = state.live.filter((node) => holds(state, node, write));
-        if (copies !== undefined) return holders.length >= copies;
-        const replicas = liveReplicas(log, state, write.key);
-        return replicas.length > 0 && replicas.every((node) => holders.includes(node));
-      };
-      const answer = converges(
-        log,
-        withinTicks,
-        isReplicated,
-        Math.max(lastFaultOf(log), write.time),
-      );
-      if (answer === 'pass') return write.until < log.end ? 'excused' : 'pass';
-      return withinTicks === undefined && write.goneAt < Infinity && hadClockFault(log, log.end)
+    acknowledgedOf(log).map((write) => {
+      const isRequired = (tick: number) =>
+        requiredAt(log, write.key, tick).some(({ id }) => id === write.id);
+      const holdsAt = (tick: number) => isReplicated(log, write, tick, copies) || !isRequired(tick);
+      const answer = converges(log, withinTicks, holdsAt, Math.max(lastFaultOf(log), write.time));
+      if (answer === 'pass') return isRequired(log.end) ? 'pass' : 'excused';
+      const hasTtl = requiredAt(log, write.key, log.end).every(({ goneAt }) => goneAt < Infinity);
+      return withinTicks === undefined && hasTtl && hadClockFault(log, log.end)
         ? 'unknown'
         : answer;
     }),
@@ -39,11 +39,12 @@ export const replicated: Definition<'replicated'> = (log, { copies, withinTicks 
 const versionsOf = memoized((log: Log) =>
   eventsOf(log, 'served', 'copied', 'recalled').filter(
     (event, _, all) =>
+      !covers(NO_VERSION, event.data.version) &&
       event ===
-      all.find(
-        ({ data }) =>
-          data.key === event.data.key && isSameVersion(data.version, event.data.version),
-      ),
+        all.find(
+          ({ data }) =>
+            data.key === event.data.key && isSameVersion(data.version, event.data.version),
+        ),
   ),
 );
 
@@ -54,12 +55,15 @@ export const replicasAgree: Definition<'replicasAgree'> = (log, { withinTicks })
       const storesOf = ({ copies, live }: State) =>
         copies.filter(
           ({ node, key, version }) =>
-            live.includes(node) && key === data.key && isSameVersion(version, data.version),
+            live.includes(node) && key === data.key && covers(version, data.version),
         );
       const agrees = (tick: number) => {
         const state = stateAt(log, tick);
         const stores = storesOf(state);
-        if (stores.length === 0) return true;
+        const before = stateAt(log, Math.max(time, tick - (withinTicks ?? 0)));
+        const hadIt = (node: number) => holds(before, node, data);
+        // Every copy may have been lost, and a newer write has its own deadline.
+        if (stores.length === 0 || !before.copies.some(({ node }) => hadIt(node))) return true;
         const replicas = liveReplicas(log, state, data.key);
         const hasPurged = (node: number) =>
           isPurged(log, data, tick) &&

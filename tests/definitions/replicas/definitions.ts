@@ -19,16 +19,22 @@ import { acknowledgedOf, isPurged, mayBePurged, supersedes, type Write } from '.
 import { replicasAgree, replicated } from './convergence';
 import { goesQuiet } from './goes-quiet';
 
-/** The reads that coordinators answered, each with the writes acknowledged before it began. */
-function quorumReads(log: Log) {
+/** The reads that coordinators finished, each with the writes acknowledged before it began. */
+function quorumReads(log: Log, since: 'asked' | 'invoked') {
   return eventsOf(log, 'completed')
-    .filter(({ data }) => data.operation === 'read' && isAnswer(data))
-    .map((read) => {
-      const start = eventsOf(log, 'invoked').findLast(
+    .filter(({ data }) => data.operation === 'read')
+    .flatMap((read) => {
+      const attempt = eventsOf(log, 'invoked').findLast(
         ({ id, node, data }) =>
           id < read.id && node === read.node && isSameRequest(data, read.data),
       )!;
+      const asked = operationsOf(log).find(
+        (each) => since === 'asked' && isSameRequest(each, read.data),
+      );
+      if ((asked?.end ?? read).id < read.id) return [];
+      const start = asked?.start ?? attempt;
       return {
+        start,
         read,
         earlier: acknowledgedOf(log).filter(
           ({ id, key }) => id < start.id && key === read.data.key,
@@ -38,7 +44,7 @@ function quorumReads(log: Log) {
 }
 
 function damageOf(log: Log) {
-  return eventsOf(log, 'storageDamaged', 'tableDamaged');
+  return eventsOf(log, 'storageDamaged');
 }
 
 /** The restarts that follow bit rot. */
@@ -115,15 +121,17 @@ export const DEFINITIONS = {
 
   quorumsMeet: (log) =>
     allOf(
-      quorumReads(log).flatMap(({ read: { time, data }, earlier }) =>
-        earlier.map((write) => {
-          if (covers(data.version, write.version)) return 'pass';
-          return isPurged(log, write, time) ||
-            (data.outcome === 'fail' && mayBePurged(log, write, time))
-            ? 'excused'
-            : 'fail';
-        }),
-      ),
+      quorumReads(log, 'asked')
+        .filter(({ read }) => isAnswer(read.data))
+        .flatMap(({ read: { time, data }, earlier }) =>
+          earlier.map((write) => {
+            if (covers(data.version, write.version)) return 'pass';
+            return isPurged(log, write, time) ||
+              (data.outcome === 'fail' && mayBePurged(log, write, time))
+              ? 'excused'
+              : 'fail';
+          }),
+        ),
     ),
 
   quorumsKeepAcknowledged: (log) =>
@@ -161,7 +169,7 @@ export const DEFINITIONS = {
         const previous = eventsOf(log, 'recovered').findLast(isPast)?.id ?? 0;
         const isRecent = (event: EventView) => isPast(event) && event.id > previous;
         const foundRot =
-          rottenStarts(log).some(isPast) &&
+          rottenStarts(log).some(isRecent) &&
           [...damageOf(log), ...eventsOf(log, 'tornTail')].some(isRecent);
         const next = nextOn(log, replay, 'recovered')?.id ?? Infinity;
         const recalled = eventsOf(log, 'recalled').filter(
@@ -182,16 +190,23 @@ export const DEFINITIONS = {
 
   damageIsNotHidden(log) {
     const damage = [...rottenStarts(log), ...damageOf(log)];
+    const isWiped = (since: EventView, before: number) =>
+      wipesOf(log).some(({ id, node }) => node === since.node && id >= since.id && id < before);
     return allOf(
-      quorumReads(log).flatMap(({ read: { id, time, data }, earlier }) =>
+      quorumReads(log, 'invoked').flatMap(({ start, read: { time, data }, earlier }) =>
         earlier
           .filter((write) => write.goneAt > 0 && !earlier.some((later) => supersedes(later, write)))
           .filter((write) =>
-            damage.some((each) => each.id < id && holds(stateBefore(log, each), each.node, write)),
+            damage.some(
+              (each) =>
+                each.id < start.id &&
+                !isWiped(each, start.id) &&
+                holds(stateBefore(log, each), each.node, write),
+            ),
           )
           .map((write) =>
             passIf(
-              data.outcome === 'ok' ||
+              data.reason !== 'no such key' ||
                 covers(data.version, write.version) ||
                 write.goneAt <= time ||
                 isPurged(log, write, time),

@@ -31,8 +31,8 @@ export function failedRemoved(
   const isInTime = (ticks: number) => ticks <= settleTicks;
   const cutShort = views.cutShortTicks.filter(isInTime).length;
   const delayed = views.pausedRemovals.filter(([net, whole]) => isInTime(net) && !isInTime(whole));
-  tally.examined = views.failuresRemoved + views.cutShortTicks.length - cutShort;
-  tally.excuse('cut short by a restart or crash', cutShort);
+  tally.examined = views.failuresResolved + views.cutShortTicks.length - cutShort;
+  tally.excuse('cut short by a crash', cutShort);
   tally.excuse('delayed by a pause', delayed.length);
   const up = views.up();
   const problems: PendingProblem[] = [];
@@ -58,7 +58,7 @@ export function failedRemoved(
   }
   const found =
     problems.length === 0
-      ? pass(CHECK, 'every failed node was removed from every view')
+      ? pass(CHECK, 'every failed node was removed from every view, or restarted in time')
       : reportPendingProblems(CHECK, now, problems);
   return tally.conclude(found, 'failures to check');
 }

@@ -69,9 +69,9 @@ export class ViewTracker implements EventSink {
   falseRemovalCount = 0;
   /** Removals of live nodes that are not false, by reason. */
   readonly excusedRemovals = { afterRestart: 0, onLeave: 0 };
-  /** How often an observer removed a failed node, or had removed it already. */
-  failuresRemoved = 0;
-  /** The wait for each removal that the failed node's restart or the observer's failure ended. */
+  /** How often an observer removed a failed node, had removed it already, or outlasted its outage. */
+  failuresResolved = 0;
+  /** The wait for each removal that the observer's failure ended. */
   readonly cutShortTicks: number[] = [];
   /** The time of each removal during which the observer was paused, without and with the pauses. */
   readonly pausedRemovals: (readonly [number, number])[] = [];
@@ -122,7 +122,7 @@ export class ViewTracker implements EventSink {
       for (const member of boot.view.keys()) this.recordRemovalTime(event, node, member);
       boot.failedAt = time;
       for (const { failedAt, removed, view } of this.boots.values())
-        if (failedAt === undefined && removed.has(node) && !view.has(node)) this.failuresRemoved++;
+        if (failedAt === undefined && removed.has(node) && !view.has(node)) this.failuresResolved++;
       boot.changedBy = id;
       this.lastChange = time;
       return;
@@ -217,8 +217,8 @@ export class ViewTracker implements EventSink {
     const failedAt = this.boots.get(member)?.failedAt;
     if (failedAt === undefined || !this.boots.get(observer)!.view.has(member)) return;
     const ticks = this.runningTicks(observer, failedAt, time);
-    if (kind === 'removed' || kind === 'left') {
-      this.failuresRemoved++;
+    if (kind !== 'crashed' && kind !== 'stopped') {
+      this.failuresResolved++;
       if (ticks < time - failedAt) this.pausedRemovals.push([ticks, time - failedAt]);
     } else this.cutShortTicks.push(ticks);
     const slowest = this.slowestRemovals.get(member);

@@ -16,7 +16,7 @@ import { formatTime } from '../../../common/time-format';
 import type { RunRecord } from '../../../history/run';
 import type { ClusterHealth } from '../../state/cluster-health';
 import { formatNodeList } from '../format-nodes';
-import type { Moment, WrittenDeadline } from '../last-fault';
+import { lastSilentFault, type Moment, type WrittenDeadline } from '../last-fault';
 import { Tally } from '../violations';
 import { type AdoptedRing, hasSameContent, INITIAL_RING } from './adopted-ring';
 import { type RingRequest, RingRequests } from './ring-requests';
@@ -128,7 +128,9 @@ export class RingChangesFinish implements EventSink {
     const behind = rings.flatMap(([node, { ring }]) => (hasSameContent(ring, newest) ? [] : node));
     const decidedAt =
       deadline?.decidedAt ??
-      Math.max(this.lastChange, this.requests.newest.time) + this.settleTicks + 1;
+      Math.max(this.lastChange, lastSilentFault(run), this.requests.newest.time) +
+        this.settleTicks +
+        1;
     const problems = [
       ...this.ringProblems(newest, canMove, behind),
       ...requests.flatMap(ignoredCommand),

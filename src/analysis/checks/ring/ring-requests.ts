@@ -14,7 +14,7 @@ type Command = RingCommand | ForceCommand;
 interface Receipt extends Moment {
   readonly command: Command;
   readonly node: Address;
-  /** False once the node may have dropped the command, as redundant or superseded. */
+  /** False once the node may have dropped the command as redundant. */
   isOpen: boolean;
   rejection?: Moment;
 }
@@ -43,10 +43,11 @@ export class RingRequests {
 
   onCommand({ id, node, time }: EventView, command: Command, own: AdoptedRing): void {
     const isOpen = ![own, this.newest.ring].some((ring) => this.seemsRedundant(ring, command));
-    for (const each of this.receipts) {
-      const areForced = each.command.kind === 'forceRemove' && command.kind === 'forceRemove';
-      if (areForced && each.node === node) each.isOpen = false;
-    }
+    // A node keeps only its latest forced removal.
+    if (command.kind === 'forceRemove')
+      this.receipts = this.receipts.filter(
+        (each) => each.node !== node || each.command.kind !== 'forceRemove' || each.rejection,
+      );
     this.receipts.push({ command, node, time, event: id, isOpen });
   }
 
@@ -55,11 +56,15 @@ export class RingRequests {
     if (ring.epoch > this.newest.ring.epoch) this.history.push({ ring, time, event: id });
   }
 
+  /** A rejection answers one command, and a node takes its commands in order. */
   onRejected({ id, node, time, data }: EventView<'moveRefused'>): void {
-    for (const each of this.receipts) {
-      if (each.node === node && mayReject(data, each.command))
-        each.rejection ??= { time, event: id };
-    }
+    const waiting = this.receipts
+      .filter((each) => each.node === node && mayReject(data, each.command))
+      .filter(
+        (each) => (each.rejection ?? this.acceptanceOf(each.command, each.time)) === undefined,
+      );
+    const answered = waiting.find(({ isOpen }) => isOpen) ?? waiting[0];
+    if (answered !== undefined) answered.rejection = { time, event: id };
   }
 
   /** A node keeps commands only in memory. */
@@ -69,7 +74,6 @@ export class RingRequests {
 
   /** Returns what became of the requests among the executed fault steps. */
   among(steps: readonly ResolvedFault[]): RingRequest[] {
-    const { history } = this;
     const requested = steps.filter((step) => hasEffect(step, 'ring'));
     return requested.map((step) => {
       const { at, by } = step;
@@ -77,9 +81,7 @@ export class RingRequests {
       const receipts = this.receipts.filter(
         (each) => each.time >= at && canonicalJson(each.command) === canonicalJson(command),
       );
-      const acceptance = history.find(
-        ({ ring }, i) => (history[i + 1]?.time ?? Infinity) >= at && this.includes(ring, command),
-      );
+      const acceptance = this.acceptanceOf(command, at);
       const [outcome] = [acceptance, ...receipts.map(({ rejection }) => rejection)]
         .filter((each) => each !== undefined)
         .sort((a, b) => a.event - b.event);
@@ -97,6 +99,12 @@ export class RingRequests {
 
   isOwner({ added, taken }: AdoptedRing, node: Address): boolean {
     return added.includes(node) || (this.initialOwners.includes(node) && !taken.includes(node));
+  }
+
+  private acceptanceOf(command: Command, since: number): Moment | undefined {
+    return this.history.find(
+      ({ ring }, i, all) => (all[i + 1]?.time ?? Infinity) >= since && this.includes(ring, command),
+    );
   }
 
   /** Whether the change that a command asks for is queued, in progress or complete. */

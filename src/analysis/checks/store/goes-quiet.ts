@@ -48,6 +48,8 @@ const LOCAL_WORK = ['write', 'expiry'];
 
 /** The work of expiries and purges, which can fall due long after the last request. */
 const CLEANUP_WORK = ['write', 'expiry', 'purge'];
+/** The work that no expiry or purge causes. */
+const RECOVERY_WORK = ['startup', 'stream', 'rebuild', 'hint'];
 
 /** A period in which a node kept showing one kind of activity. */
 interface Activity {
@@ -79,6 +81,8 @@ export class GoesQuiet implements EventSink {
     'scanned',
     'tombstoned',
     'purged',
+    'served',
+    'copied',
   ] as const;
   /** The latest period of each kind of unfinished work, by node and text. */
   private readonly work = new Map<string, Activity>();
@@ -88,8 +92,10 @@ export class GoesQuiet implements EventSink {
   private ended: Activity[] = [];
   private readonly probes = new Map<Address, { readonly id: number; readonly time: number }>();
   private lastRequest = 0;
-  /** When a tombstone was last stored or purged, if that was after the last request. */
+  /** When a value last expired or a tombstone was purged, if that was after the last request. */
   private lastCleanup = -Infinity;
+  /** The handler and key of the latest `tombstoned` event, and `lastCleanup` before it. */
+  private tombstone = { cause: -1, key: '', before: -Infinity };
   /** When a node was last seen without free memory. */
   private fullUntil = 0;
 
@@ -106,7 +112,8 @@ export class GoesQuiet implements EventSink {
       this.observe(event, data.work, describeWork(data), WORK_SAMPLE_TICKS);
     else if (kind === 'timer') this.onTraffic(event, data);
     else if (kind === 'sent' && data!.kind !== 'tcpSegment') this.onTraffic(event, data!.kind);
-    else if (kind === 'tombstoned' || kind === 'purged') this.lastCleanup = time;
+    else if (kind === 'purged') this.lastCleanup = time;
+    else if (kind === 'tombstoned' || kind === 'served' || kind === 'copied') this.onStored(event);
     else {
       this.lastRequest = time;
       this.lastCleanup = -Infinity;
@@ -154,7 +161,7 @@ export class GoesQuiet implements EventSink {
     const postponed = activities.filter(
       (each) => !isProblem(each) && isProblem({ ...each, countsFrom: 0 }),
     );
-    tally.excuse('that followed a late tombstone or purge', postponed.length);
+    tally.excuse('that followed a late expiry or purge', postponed.length);
     const required = unfinished.filter(
       ({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)),
     );
@@ -168,6 +175,21 @@ export class GoesQuiet implements EventSink {
     if (isWhole) return pass(CHECK, `the cluster went quiet after ${stop}`);
     const why = hasMemory ? 'a fault never ended' : 'a node has no free memory';
     return pass(CHECK, `${why}, so only local work was checked`);
+  }
+
+  /** A tombstone is no expiry if the node then reports that a request or a repair brought it. */
+  private onStored({
+    kind,
+    cause,
+    time,
+    data: { key },
+  }: EventView<'tombstoned' | 'served' | 'copied'>): void {
+    const { tombstone } = this;
+    if (kind === 'tombstoned') {
+      this.tombstone = { cause, key, before: this.lastCleanup };
+      this.lastCleanup = time;
+    } else if (cause === tombstone.cause && key === tombstone.key)
+      this.lastCleanup = tombstone.before;
   }
 
   private onTraffic(event: EventView<'sent' | 'timer'>, name: string): void {
@@ -201,7 +223,9 @@ export class GoesQuiet implements EventSink {
       return;
     }
     if (known !== undefined) this.ended.push(known);
-    const isCleanup = CLEANUP_WORK.includes(code) || time <= this.lastCleanup + gapTicks;
+    const isCleanup =
+      CLEANUP_WORK.includes(code) ||
+      (!RECOVERY_WORK.includes(code) && time <= this.lastCleanup + gapTicks);
     const countsFrom = isCleanup ? time : 0;
     activities.set(name, {
       node,

@@ -1,5 +1,6 @@
 /** Checks the locks of a run as their holders see them: mutual exclusion and fencing tokens. */
 
+import { binarySearch } from '../../../common/binary-search';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import type { EventSink, ViewFor } from '../../../host/base/events';
@@ -115,9 +116,12 @@ export class LockChecks implements EventSink {
   }
 
   /** The first tick at which the lock may no longer belong to the owner. */
-  private validUntil({ owner, ttlTicks, askedAt, answeredAt }: Grant): number {
+  private validUntil({ owner, ttlTicks, askedAt }: Grant): number {
+    const { clocks } = this;
     // Another extension by the same owner may restart the TTL on a slower clock.
-    const expiry = this.clocks.lowest(askedAt, answeredAt + ttlTicks) + ttlTicks;
-    return Math.min(this.clocks.firstTickAt(expiry, askedAt), this.releases.get(owner) ?? Infinity);
+    const mayHaveEnded = (tick: number) =>
+      clocks.highest(askedAt, tick) - clocks.lowest(askedAt, tick) >= ttlTicks;
+    const expiry = binarySearch(askedAt, askedAt + ttlTicks, mayHaveEnded);
+    return Math.min(expiry, this.releases.get(owner) ?? Infinity);
   }
 }

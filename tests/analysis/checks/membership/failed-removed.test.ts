@@ -80,7 +80,7 @@ test('fails if the removal or restart comes after the settle time', () => {
         .starts(2),
       700,
     ).verdict,
-  ).toBe('unknown');
+  ).toBe('pass');
   expect(
     verdictOf(
       story()
@@ -104,7 +104,7 @@ test('does not require removing a node that was never in the view or has restart
     .crashes(2)
     .at(110)
     .starts(2);
-  expect(verdictOf(again, 700)).toMatchObject({ verdict: 'unknown', examined: 0 });
+  expect(verdictOf(again, 700)).toMatchObject({ verdict: 'pass', examined: 1 });
 });
 
 test('passes if a removed node restarts and fails again before rejoining', () => {
@@ -157,8 +157,8 @@ test('counts an excuse only if it keeps the check from failing', () => {
   const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(3);
   story.pauses(1).at(110).resumes(1).at(120).crashes(2).at(130).removes(1, 3).removes(1, 2);
   expect([30, 20, 19].map((within) => failedRemoved(story.sink, 700, within).excused)).toEqual([
-    { 'cut short by a restart or crash': 1 },
-    { 'cut short by a restart or crash': 1, 'delayed by a pause': 1 },
+    { 'cut short by a crash': 1 },
+    { 'cut short by a crash': 1, 'delayed by a pause': 1 },
     undefined,
   ]);
 });

@@ -59,6 +59,15 @@ expect: [{ ringChangesFinish: { within: ${within} } }]
     expect(verdictOf(fault, '6s')).toMatch(/^unknown: .*too early to decide/);
   });
 
+  test('one rejection does not answer two commands', () => {
+    const force = (at: string, node: string) =>
+      `{ at: ${at}, forceRemove: { nodes: ${node}, by: n1 } }`;
+    const faults = `{ at: 1s, leave: n4 }, ${force('1500ms', 'n4')}, ${force('1501ms', 'n2')}`;
+    expect(verdictOf(`${faults}, { at: 2s, start: n4 }`)).toMatch(
+      /^unknown: .* to remove n4 was lost/,
+    );
+  });
+
   test('the rejection of another command about the same node is no answer', () => {
     const forced = '{ at: 3500ms, forceRemove: { nodes: n5, by: n1 } }';
     expect(verdictOf(`${drop('messages: [ringAccept]')}, ${forced}`)).toBe(

@@ -54,3 +54,9 @@ test('a delayed response may carry a lower token, and its lock may have expired'
     'pass',
   ]);
 });
+
+test('a clock that is set back later does not excuse two holders', () => {
+  const h = afterFirstLock();
+  secondLock(h, 50);
+  expect(h.skews(60, 2, { stepTicks: -500 }).sink.exclusionVerdict().verdict).toBe('fail');
+});
