@@ -133,7 +133,10 @@ function scenarioOf(seed: string): Document {
 
 const seen = new Set<string>();
 
-test.each(seedsUpTo(scaledTrials(96)))('seed %s', (seed) => {
+/** Few seeds have a stale read under vector clocks. */
+const STALE_SIBLINGS_SEED = 51;
+
+test.each(seedsUpTo(scaledTrials(96), [STALE_SIBLINGS_SEED]))('seed %s', (seed) => {
   const log = logOf(scenarioOf(seed), seed);
   const { staleReads, ...others } = runAsWritten(log.scenario, { seed }).measures.keyValue!;
   const replication = replicationOf(log);

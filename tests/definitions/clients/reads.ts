@@ -85,7 +85,8 @@ function isKept(log: Log, read: Read, write: Operation): boolean {
         other.key === read.key &&
         other.end.id <= read.end.id &&
         other.values.includes(later.value) &&
-        (hadClockFault(log, read.end.time) || !other.values.includes(write.value)),
+        (hadClockFault(log, read.end.time) ||
+          (other.end.id > write.start.id && !other.values.includes(write.value))),
     );
   });
 }
