@@ -6,6 +6,7 @@ import { CLIENT_RETRY } from '../../../node/client/retry-loop';
 import type { ExplainContext } from '../types';
 import { MessagePurposes } from './message-purposes';
 import { LONG_SHARE, type QueueWait, QueueWaits, timeoutOf } from './queue-waits';
+import { isPreload } from '../../../hash-table/messages/request-numbers';
 
 /** An overload has ended once all waits have been short for this many timeouts. */
 const CALM_TIMEOUTS = 4;
@@ -65,7 +66,7 @@ export class Overloads implements EventSink {
     this.waits.on(event);
     const overload = this.all.at(-1);
     if (overload === undefined || time > overload.until + this.longTicks) return;
-    if (kind === 'asked' || (kind === 'invoked' && data.client <= 0)) {
+    if (kind === 'asked' || (kind === 'invoked' && data.client <= 0 && !isPreload(data))) {
       overload.operations++;
       overload.operationsByKey.set(data.key, (overload.operationsByKey.get(data.key) ?? 0) + 1);
     } else if (kind === 'timer' && data === CLIENT_RETRY && isClient(node)) overload.retries++;
