@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { courseRun, startUp } from './course';
+import { cpuQueue } from './cpu-queue';
 import { kernelAveraging } from './kernel-averaging';
 import { linearizability } from './linearizability';
 import { malformedConf } from './malformed-conf';
@@ -40,6 +41,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     'Averaging gossip on the internal kernel, # nodes',
     kernelAveraging,
   ),
+  ...bySize([10, 1_000], 'An event with `cluster.cpu`, # concurrent requests', cpuQueue),
   ...bySize([1, 100], 'Linearizability check, #-key history', linearizability),
   ['Slowest runaway Lua script, until a limit stops it', runawayScripts],
   ['Slowest malformed `.conf` file of up to 60 kB', malformedConf],

@@ -8,7 +8,6 @@ import type { Address } from '../host/base/address';
 import type { Message } from '../host/base/message';
 import { Queue } from '../host/base/queue';
 import type { Delivery } from './delivery';
-import { unwrap } from './envelope';
 import { ENTRY, LANE, type World } from './simulated-host';
 
 /** The speed of each node. Times may be fractions of a tick. */
@@ -37,6 +36,7 @@ interface Job {
   readonly type: number;
   readonly sentId: number;
   readonly message: Message;
+  readonly bytes: number;
   readonly arrivalTick: number;
 }
 
@@ -72,11 +72,11 @@ export class Cpu {
   }
 
   /** Takes a message off the network, or drops it if its queue is full. */
-  receive(from: Address, type: number, sentId: number, message: Message): void {
+  receive(from: Address, type: number, sentId: number, message: Message, bytes: number): void {
     const { net, scheduler } = this.world;
     const { urgentKinds, queue: limit = QUEUE_DEFAULT } = this.model;
     const queue = urgentKinds?.has(message.kind) === true ? this.urgent : this.ordinary;
-    const job = { from, type, sentId, message, arrivalTick: scheduler.now };
+    const job = { from, type, sentId, message, bytes, arrivalTick: scheduler.now };
     net.leave(from, this.node);
     if (this.current === undefined && this.pausedAt === undefined) this.begin(job);
     else if (queue.length < limit) queue.push(job);
@@ -121,18 +121,11 @@ export class Cpu {
     this.current = job;
     if (job === undefined) return;
     this.begun++;
-    this.serviceParts = Math.round(this.ticksFor(job.message) * this.slowdown * PARTS);
+    const { perMessageTicks, perKilobyteTicks = 0 } = this.model;
+    const ticks = perMessageTicks + (perKilobyteTicks * job.bytes) / 1_000;
+    this.serviceParts = Math.round(ticks * this.slowdown * PARTS);
     this.endParts = Math.max(this.endParts, this.world.scheduler.now * PARTS) + this.serviceParts;
     this.scheduleCompletion();
-  }
-
-  private ticksFor(content: Message): number {
-    const { perMessageTicks, perKilobyteTicks = 0 } = this.model;
-    if (perKilobyteTicks === 0) return perMessageTicks;
-    const { bytesOf, messages } = this.world.entry;
-    const message = unwrap(content);
-    const bytes = bytesOf?.(message) ?? messages.size(message);
-    return perMessageTicks + (perKilobyteTicks * bytes) / 1_000;
   }
 
   private scheduleCompletion(): void {

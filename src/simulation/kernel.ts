@@ -13,7 +13,7 @@ import { Cpu, type CpuModel } from './cpu';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
-import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
+import { EmulNet, type NetworkOptions, type Transport, TYPES } from './network/emulnet';
 import type { LinkGuarantees } from './network/link-guarantees';
 import {
   type EventData,
@@ -491,17 +491,17 @@ export class Kernel {
     const node = scheduler.node(entry);
     const x = scheduler.x(entry);
     const boot = scheduler.y(entry);
-    const data = scheduler.data(entry);
+    let data = scheduler.data(entry);
     const cause = scheduler.cause(entry);
     const ref = scheduler.takeRef(entry);
     const tag = scheduler.tag(entry);
-    if (
-      this.cpus !== undefined &&
-      tag === ENTRY.delivery &&
-      this.needsCpu(node, boot, ref as Message)
-    ) {
-      this.cpuOf(node)!.receive(x, data, cause, ref as Message);
-      return;
+    if (this.cpus !== undefined && tag === ENTRY.delivery) {
+      const bytes = Math.floor(data / TYPES);
+      data %= TYPES;
+      if (this.needsCpu(node, boot, ref as Message)) {
+        this.cpuOf(node)!.receive(x, data, cause, ref as Message, bytes);
+        return;
+      }
     }
     if (this.world.paused.size > 0 && tag !== ENTRY.action && this.world.paused.has(node)) {
       const reader = tag === ENTRY.delivery && this.options.socketReader?.(node, ref as Message);
@@ -577,7 +577,7 @@ export class Kernel {
     const { scheduler } = this;
     return {
       bootOf: (node) => this.world.boots[this.world.slotOf(node)]!,
-      scheduleDelivery: (from, to, boot, type, content, sentId, ticks) => {
+      scheduleDelivery: (from, to, boot, type, content, sentId, ticks, bytes) => {
         const time = scheduler.now + ticks;
         const rank = this.world.rankOf(to);
         const { deliveries } = LANE;
@@ -589,7 +589,8 @@ export class Kernel {
           to,
           from,
           boot,
-          type,
+          // An entry has no field to spare, and computing the size again would be slow.
+          this.cpus === undefined ? type : type + TYPES * bytes,
           sentId,
           content,
         );

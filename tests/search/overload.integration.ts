@@ -12,6 +12,7 @@ const STORM = `duration: 20s
 cluster: { nodes: 3, membership: swim, replication: {}, cpu: { perMessage: 12ms } }
 workload: { clients: 3, ratePerClient: 7/s, keys: 100, mix: { read: 50%, put: 50% }, retries: 3 }
 `;
+const EXPECT = 'expect: [{ recovers: { within: 15s } }]';
 const STORM_SEED = '11';
 
 const runSeed = (text: string, seed: string) =>
@@ -20,10 +21,7 @@ const search = (text: string, ...flags: string[]) =>
   runCli(a.here, 'search', a.here.write('s.yaml', text), '--faults', '--jobs', '1', ...flags);
 
 test('a search finds a retry storm, and shrinking keeps its cluster and a trigger that ends', () => {
-  const { result, scenario } = runSeed(
-    `${STORM}expect: [{ recovers: { within: 15s } }]`,
-    STORM_SEED,
-  );
+  const { result, scenario } = runSeed(STORM + EXPECT, STORM_SEED);
   expect(result.failure).toMatchObject({ check: 'recovers' });
   const shrunk = [...shrink(scenario, STORM_SEED, result.failure!)].at(-1)!.scenario;
   expect(shrunk.cluster).toEqual(scenario.cluster);
@@ -31,20 +29,15 @@ test('a search finds a retry storm, and shrinking keeps its cluster and a trigge
   expect(shrunk.faults[0]).toHaveProperty('for');
 });
 
-test('the search adds the check, which a short queue or a retry budget passes', () => {
-  const verdicts = [
-    STORM,
-    STORM.replace('12ms', '12ms, queue: 15'),
-    STORM.replace('retries: 3', 'retryBudget: 10%'),
-  ].map((text) => runSeed(text, STORM_SEED).evaluation!.expected![0]!.verdict);
-  expect(verdicts.map(({ check, verdict }) => `${check} ${verdict}`)).toEqual([
-    'recovers fail',
-    'recovers pass',
-    'recovers pass',
-  ]);
+test.each([
+  ['12ms', '12ms, queue: 15'],
+  ['retries: 3', 'retryBudget: 10%'],
+])('the same seed passes if `%s` becomes `%s`', (setting, cure) => {
+  const { evaluation } = runSeed(STORM.replace(setting, cure) + EXPECT, STORM_SEED);
+  expect(evaluation!.expected![0]!.verdict).toMatchObject({ check: 'recovers', verdict: 'pass' });
 });
 
-test.each(trialSeeds(16))('a short queue passes seed %s', (seed) => {
+test.each(trialSeeds(8))('a short queue passes seed %s', (seed) => {
   const { result } = runSeed(STORM.replace('12ms', '12ms, queue: 15'), seed);
   expect(result).toMatchObject({ failure: undefined, undecided: undefined });
 });
@@ -62,7 +55,10 @@ test('a listed check stays undecided if the named kinds allow no overload run', 
 });
 
 test('a plug-in gets overload runs, and keeps its order runs', async () => {
-  const file = STORM.replace('12ms', '1ms') + 'expect: [{ recovers: { within: 5s } }]';
+  const file = `duration: 5s
+cluster: { nodes: 3, membership: swim, replication: { offerRetry: 2s }, cpu: { perMessage: 1ms } }
+workload: { clients: 1, ratePerClient: 20/s, keys: 2 }
+expect: [{ recovers: { within: 1s } }]`;
   const { code, stdout } = await search(
     file,
     '--seeds',

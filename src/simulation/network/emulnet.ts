@@ -114,7 +114,8 @@ export interface Oversized {
   readonly bytes: number;
 }
 
-const TYPES = 256;
+/** Message types are numbered below this. */
+export const TYPES = 256;
 
 /** The services that the kernel provides to the network. */
 export interface Transport {
@@ -129,6 +130,7 @@ export interface Transport {
     content: unknown,
     sentId: number,
     ticks: number,
+    bytes: number,
   ): void;
   /** Visits every scheduled, undelivered message, in no particular order. */
   forEachInFlight(visit: (from: number, to: number) => void): void;
@@ -298,7 +300,7 @@ export class EmulNet {
     if (from === to && this.options.selfMessages === 'local') {
       this.enter(from, to);
       const boot = this.transport.bootOf(to);
-      this.transport.scheduleDelivery(from, to, boot, type, content, sentId, 0);
+      this.transport.scheduleDelivery(from, to, boot, type, content, sentId, 0, bytes);
     } else if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true) {
       const { kind, encodedBytes = bytes } = parcel;
       if (encodedBytes > (this.oversized.get(kind)?.bytes ?? 0))
@@ -366,12 +368,21 @@ export class EmulNet {
    */
   private accept(from: number, to: number, parcel: Parcel, sentId: number): void {
     const { time } = this.log;
-    const { type, content } = parcel;
+    const { type, content, bytes } = parcel;
     const link = this.linkOf(from, to, parcel);
     if (link === this.lossless && this.fastPathTicks > 0 && this.plannedLosses.size === 0) {
       this.enter(from, to);
       const boot = this.transport.bootOf(to);
-      this.transport.scheduleDelivery(from, to, boot, type, content, sentId, this.fastPathTicks);
+      this.transport.scheduleDelivery(
+        from,
+        to,
+        boot,
+        type,
+        content,
+        sentId,
+        this.fastPathTicks,
+        bytes,
+      );
       return;
     }
     const inTick = this.plannedLosses.size === 0 ? undefined : this.plannedLosses.get(time);
@@ -410,13 +421,13 @@ export class EmulNet {
       kind,
       sendTicks + draws.ticks(link, from, to, time, order),
     );
-    transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks);
+    transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks, bytes);
     if (!draws.isDuplicated(link, from, to, time, order)) return;
     if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
     this.countDuplicate(from, to);
     const drawnTicks = sendTicks + draws.copyTicks(link, from, to, time, order);
     const copyTicks = this.delayOf(from, to, kind, drawnTicks);
-    transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
+    transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks, bytes);
   }
 
   private delayOf(from: number, to: number, kind: string, ticks: number): number {

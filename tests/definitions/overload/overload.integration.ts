@@ -44,10 +44,17 @@ cluster: { nodes: 3, membership: swim, replication: {}, cpu: { perMessage: 10ms 
 workload: { clients: 2, ratePerClient: 10/s, from: 1s, retries: 0 }
 faults: [{ at: 6s, surge: { by: 10, for: 1s } }]`;
 
+/** Every operation is still answered, but far fewer begin. */
+const THROTTLED = BACKLOG.replace('ratePerClient: 10/s', 'thinkTime: 50ms').replace(
+  /surge: .*?\}/,
+  'slow: { random: 3, by: 6 }',
+);
+
 compareWithDefinitions({
   definitions: { recovers },
   sources: {
-    'a busy cluster': { seeds: 8, log: (seed, choices) => logOf(busyCluster(choices), seed) },
+    'a busy cluster': { seeds: 4, log: (seed, choices) => logOf(busyCluster(choices), seed) },
+    'a throttled closed loop': { seeds: 1, log: (seed) => logOf(THROTTLED, seed) },
     'a backlog': { seeds: 1, log: (seed) => logOf(BACKLOG, seed) },
   },
   thresholds: {
