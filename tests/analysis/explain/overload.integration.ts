@@ -1,6 +1,6 @@
 import { runScenario } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
-import { explanationOf } from '../../support/explained-runs';
+import { explained, explanationOf, unwrap } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 
 function explain(
@@ -96,13 +96,15 @@ expect: [noFalseRemovals]`;
   });
 
   test('nothing, if the messages waited only for a pause', () => {
-    const text = explain('availability', {
-      cluster: 'cpu: { perMessage: 100us }',
-      workload: 'retries: 1',
-      faults: '{ at: 6s, pause: { nodes: [n2, n3], for: 2s } }',
-    });
-    expect(text).toContain('no quorum');
-    expect(text).not.toMatch(/What kept|overload/);
+    const scenario = scenarioOf(`duration: 9s
+cluster: { nodes: 3, replication: { n: 3 }, cpu: { perMessage: 100us } }
+workload: { clients: 3, ratePerClient: 6/s }
+faults: [{ at: 6s, pause: { nodes: [n2, n3], for: 2s } }]`);
+    const { events } = runScenario(scenario, { seed: '1' });
+    const resumed = events.where({ kind: 'answered' }).find(({ time }) => time > 8_000)!;
+    const text = unwrap(explained(scenario, '1', resumed.id));
+    expect(text).toContain('resumed at 8 s');
+    expect(text).not.toContain('What kept');
   });
 });
 
