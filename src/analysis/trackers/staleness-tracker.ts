@@ -53,6 +53,8 @@ interface Write {
   /** The earliest and the latest time at which the value expires, if all clocks are correct. */
   expiresFrom: number;
   expiresBy: number;
+  /** For an increment, the unacknowledged writes whose TTL it may have kept, unless they fail. */
+  mayKeep?: Set<Write>;
 }
 
 interface KeyHistory {
@@ -132,6 +134,7 @@ export class StalenessTracker implements EventSink {
     const { writes, increments, ownWrites } = history;
     const isIncrement = increments.delete(write);
     if (payload.outcome === 'fail') {
+      write.expiresFrom = Infinity;
       writes.delete(write);
       return;
     }
@@ -145,8 +148,7 @@ export class StalenessTracker implements EventSink {
       write.expiresFrom = begunAt;
     for (const other of writes.add(write)) {
       // An increment keeps the expiry of the value that it finds.
-      if (isIncrement && other.supersededBy > write.start)
-        write.expiresFrom = Math.min(write.expiresFrom, other.expiresFrom);
+      if (isIncrement && other.supersededBy > write.start) keepExpiry(write, other);
       if (other.end > write.start) continue;
       other.supersededAt = Math.min(other.supersededAt, time);
       other.supersededBy = Math.min(other.supersededBy, id);
@@ -164,7 +166,9 @@ export class StalenessTracker implements EventSink {
     const measure = (errorTicks: number): Freshness => {
       const found: Freshness[] = [];
       for (const write of writes) {
-        const { expiresFrom, expiresBy } = write;
+        const { expiresBy, mayKeep = [] } = write;
+        let { expiresFrom } = write;
+        for (const each of mayKeep) expiresFrom = Math.min(expiresFrom, each.expiresFrom);
         const mayHaveExpired = expiresFrom < Infinity && expiresFrom <= time + errorTicks;
         if (mayHaveExpired && leadsToResult(undefined)) found.push(freshnessOf(read, write));
         else if (leadsToResult(write.value))
@@ -191,6 +195,14 @@ export class StalenessTracker implements EventSink {
     };
     this.keys.set(key, history);
     return history;
+  }
+}
+
+function keepExpiry(increment: Write, found: Write): void {
+  for (const each of [found, ...(found.mayKeep ?? [])]) {
+    if (each.expiresFrom >= increment.expiresFrom) continue;
+    if (each.end < Infinity) increment.expiresFrom = each.expiresFrom;
+    else (increment.mayKeep ??= new Set()).add(each);
   }
 }
 

@@ -88,7 +88,14 @@ compareWithDefinitions({
       log: (seed, random) => withWrongRead(logOf(scriptedScenario(random), seed), random, 1),
     },
     cache: { seeds: 4, only: ['cacheCoherent', 'readsAreMonotone'], log: cachedLog },
-    'wrong cached read': { seeds: 8, only: ['cacheCoherent'], log: cachedLog, edit: withWrongRead },
+    'wrong cached read': {
+      seeds: 8,
+      // An increment overlaps a write with a TTL that then fails.
+      pinned: [3006],
+      only: ['cacheCoherent'],
+      log: cachedLog,
+      edit: withWrongRead,
+    },
     'wrong grant': {
       seeds: 8,
       only: LOCKS,

@@ -1,6 +1,6 @@
 /** What reads may return, from "Checks of clients" in docs/reference/results.md. */
 
-import { covers, NO_VERSION } from '../../../src/hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../../src/hash-table/data/record';
 import { allOf, type Answer, eventsOf, type Log, passIf } from '../definition';
 import { hadClockFault } from '../model/clocks';
 import {
@@ -13,7 +13,7 @@ import {
   readsOf,
   writesOf,
 } from '../model/operations';
-import { isPurged, mayBePurged } from '../model/writes';
+import { isPurged, mayBePurged, supersedes } from '../model/writes';
 
 /** The writes and deletes that may have taken effect when a read ended. */
 function visibleTo(log: Log, read: Read): Operation[] {
@@ -61,7 +61,13 @@ function hasVectors(log: Log): boolean {
 }
 
 function replaces(log: Log, later: Operation, write: Operation): boolean {
-  const context = hasVectors(log) ? contextOf(log, later) : undefined;
+  const wasRead = (read: Read) =>
+    read.key === write.key &&
+    precedes(read, later) &&
+    read.values.includes(write.value) &&
+    writersOf(log, read, write.value).length === 1;
+  if (!hasVectors(log)) return precedes(write, later) || readsOf(log).some(wasRead);
+  const context = contextOf(log, later);
   return context === undefined
     ? precedes(write, later)
     : write.outcome === 'ok' && context.includes(write.value);
@@ -92,8 +98,15 @@ function isKept(log: Log, read: Read, write: Operation): boolean {
 }
 
 function returnsReplaced(log: Log, read: Read, by: 'delete' | 'value'): boolean {
+  const acknowledged = visibleTo(log, read).filter((write) => precedes(write, read));
   const isReplaced = (write: Operation) =>
-    acknowledgedBefore(log, read, by).some((later) => replaces(log, later, write));
+    acknowledged.some((later) => replaces(log, later, write)) &&
+    acknowledgedBefore(log, read, by).some(
+      (later) => replaces(log, later, write) || precedes(write, later),
+    );
+  const isRejected = ({ key, value, outcome }: Operation) =>
+    key === read.key && outcome === 'fail' && read.values.includes(value);
+  if (!hasVectors(log) && writesOf(log).filter(isRejected).some(isReplaced)) return true;
   return read.values
     .map((value) => writersOf(log, read, value))
     .some((writers) => writers.length > 0 && writers.every(isReplaced));
@@ -179,7 +192,7 @@ export function readsAreMonotone(log: Log): Answer {
         )
         .map((earlier) => {
           if (
-            covers(read.version, earlier.version) ||
+            !(compareVersions(read.version, earlier.version) < 0 || supersedes(earlier, read)) ||
             read.values.length + earlier.values.length === 0
           )
             return 'pass';

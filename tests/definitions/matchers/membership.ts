@@ -1,9 +1,9 @@
 /** `toHaveJoined` and `toHaveRemoved`, from "Matchers" in docs/reference/testing.md. */
 
-import { nodeName } from '../../../src/host/base/address';
+import { nodeName, parseAddress } from '../../../src/host/base/address';
 import type { EventView } from '../../../src/host/base/events';
 import { allOf, type Answer, eventsOf, type Log } from '../definition';
-import { type Boot, bootsOf, isDuring, nextOn, stateBefore } from '../model/cluster';
+import { type Boot, bootsOf, isDuring, nextOn, opinionOf, statesOf } from '../model/cluster';
 import { detectionsOf } from '../model/detections';
 
 interface Options {
@@ -114,7 +114,7 @@ export function toHaveRemoved(
     .filter(({ node }) => nodeName(node) === name)
     .map((failure): Sightings =>
       detectionsOf(log, failure).flatMap((detection) => {
-        const { observer, is, until } = detection;
+        const { observer, is, first, until } = detection;
         const late = eventsOf(log, 'removed', 'left').find(
           (each) =>
             each.node === observer.node &&
@@ -129,21 +129,29 @@ export function toHaveRemoved(
           is === 'pending' ? undefined : until,
           failure.time + (within ?? Infinity),
         );
+        const peer = observer.node;
+        // A peer that adds the node back has still removed it once.
+        const once: Sightings =
+          first < until && first <= failure.time + (within ?? Infinity)
+            ? [{ peer, answer: 'pass' }]
+            : [];
         return answer === 'excused' && until === observer.end?.time
-          ? []
-          : { peer: observer.node, answer, isEarly: is === 'early' };
+          ? once
+          : [...once, { peer, answer, isEarly: is === 'early' }];
       }),
     );
-  const whileLive = bootsOf(log)
-    .filter(({ node }) => within === undefined && nodeName(node) === name)
-    .map((boot): Sightings => {
-      const removers = eventsOf(log, 'removed', 'left')
-        .filter((each) => each.data.member === boot.node && isDuring(boot, each))
-        .map(({ node }) => node);
-      const peers = [...removers, ...stateBefore(log, boot.end ?? { id: Infinity }).live].filter(
-        (node) => node !== boot.node,
-      );
-      return peers.map((peer) => ({ peer, answer: removers.includes(peer) ? 'pass' : 'excused' }));
-    });
-  return judge([...failures, ...whileLive], isNot, by ?? (isNot ? 'any' : 'all'));
+  const atAnyTime: Sightings = bootsOf(log).flatMap((peer) => {
+    const opinions = statesOf(log)
+      .filter((state) => isDuring(peer, state))
+      .flatMap((state) => opinionOf(state, peer.node, parseAddress(name)!) ?? []);
+    const hasRemoved = opinions.includes('removed');
+    if (nodeName(peer.node) === name || opinions.length === 0 || (peer.end && !hasRemoved))
+      return [];
+    return { peer: peer.node, answer: hasRemoved ? 'pass' : 'excused' };
+  });
+  return judge(
+    within === undefined ? [...failures, atAnyTime] : failures,
+    isNot,
+    by ?? (isNot ? 'any' : 'all'),
+  );
 }

@@ -4,7 +4,7 @@ import type { RingChangedEvent } from '../../../src/hash-table/ring/consensus/ri
 import type { EventView } from '../../../src/host/base/events';
 import { startingNodes } from '../../../src/scenario/model/scenario';
 import { allOf, type Definitions, eventsOf, type Log, memoized, passIf } from '../definition';
-import { isInView, positionsOf, replicasOf, stateAt, wipesOf } from '../model/cluster';
+import { isInView, positionsOf, replicasOf, stateAt } from '../model/cluster';
 import { converges, lastFaultOf, mergeTimeOf, ringStepsOf } from '../model/deadlines';
 import { isMajority, isQuorum, nodesOf, unhealthyDuring } from '../model/health';
 
@@ -33,7 +33,8 @@ function newestRing(log: Log, tick: number): Ring {
 function ringOn(log: Log, node: number, tick: number): Ring {
   const isPast = (event: EventView) => event.node === node && event.time <= tick;
   const adoption = eventsOf(log, 'ringChanged').findLast(isPast);
-  return adoption !== undefined && adoption.id > (wipesOf(log).findLast(isPast)?.id ?? 0)
+  return adoption !== undefined &&
+    adoption.id > (eventsOf(log, 'started').findLast(isPast)?.id ?? 0)
     ? adoption.data
     : INITIAL;
 }

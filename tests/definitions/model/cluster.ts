@@ -79,6 +79,7 @@ function changeBy(log: Log, state: State, event: EventView): Partial<State> | un
       return stores(event.data.key);
     case 'recovered':
       return { copies: state.copies.filter(isOther) };
+    case 'rebuilt':
     case 'ringChanged':
       return {};
     default:

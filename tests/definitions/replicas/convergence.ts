@@ -23,9 +23,14 @@ function isReplicated(log: Log, write: Write, tick: number, copies?: number): bo
 export const replicated: Definition<'replicated'> = (log, { copies, withinTicks }) =>
   allOf(
     acknowledgedOf(log).map((write) => {
-      const isRequired = (tick: number) =>
-        requiredAt(log, write.key, tick).some(({ id }) => id === write.id);
-      const holdsAt = (tick: number) => isReplicated(log, write, tick, copies) || !isRequired(tick);
+      const due = requiredAt(log, write.key, write.time);
+      const stillDue = (tick: number) =>
+        requiredAt(log, write.key, tick).filter((each) => due.includes(each));
+      const isRequired = (tick: number) => stillDue(tick).some(({ goneAt }) => tick < goneAt);
+      const holdsAt = (tick: number) =>
+        due.every(
+          (each) => isReplicated(log, each, tick, copies) || !stillDue(tick).includes(each),
+        ) || !isRequired(tick);
       const answer = converges(log, withinTicks, holdsAt, Math.max(lastFaultOf(log), write.time));
       if (answer === 'pass') return isRequired(log.end) ? 'pass' : 'excused';
       const hasTtl = requiredAt(log, write.key, log.end).every(({ goneAt }) => goneAt < Infinity);
@@ -69,12 +74,19 @@ export const replicasAgree: Definition<'replicasAgree'> = (log, { withinTicks })
           isPurged(log, data, tick) &&
           !state.copies.some((each) => each.node === node && each.key === data.key);
         return (
-          stores.every(({ node }) => replicas.includes(node)) &&
-          replicas.every((node) => holds(state, node, data) || hasPurged(node))
+          stores.every(
+            ({ node, version }) =>
+              replicas.includes(node) || !(hadIt(node) || isSameVersion(version, data.version)),
+          ) && replicas.every((node) => holds(state, node, data) || hasPurged(node))
         );
       };
       const answer = converges(log, withinTicks, agrees, Math.max(lastFaultOf(log), time));
-      const isLost = storesOf(stateAt(log, log.end)).length === 0 && !isPurged(log, data, log.end);
+      const last = stateAt(log, log.end);
+      const isDeleted =
+        isPurged(log, data, log.end) ||
+        acknowledgedOf(log).findLast(({ key }) => key === data.key)?.goneAt === 0;
+      const isLost =
+        storesOf(last).length === 0 && !(isDeleted && liveReplicas(log, last, data.key).length > 0);
       return answer === 'pass' && isLost ? 'excused' : answer;
     }),
   );

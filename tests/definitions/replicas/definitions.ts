@@ -65,7 +65,10 @@ function rottenStarts(log: Log): EventView[] {
 function isRebuilding(log: Log, node: number, key: string, tick: number): boolean {
   const isPast = (event: EventView) => event.node === node && event.time <= tick;
   const back = eventsOf(log, 'rebuilt', 'served').findLast(
-    (each) => isPast(each) && (each.kind === 'rebuilt' || each.data.key === key),
+    (each) =>
+      isPast(each) &&
+      (each.kind === 'rebuilt' ||
+        (each.data.key === key && each.data.operation === 'read' && isAnswer(each.data))),
   );
   return [...wipesOf(log), ...damageOf(log)].some(
     (loss) => isPast(loss) && loss.id > (back?.id ?? 0),
@@ -124,13 +127,23 @@ export const DEFINITIONS = {
       quorumReads(log, 'asked')
         .filter(({ read }) => isAnswer(read.data))
         .flatMap(({ read: { time, data }, earlier }) =>
-          earlier.map((write) => {
-            if (covers(data.version, write.version)) return 'pass';
-            return isPurged(log, write, time) ||
-              (data.outcome === 'fail' && mayBePurged(log, write, time))
-              ? 'excused'
-              : 'fail';
-          }),
+          earlier
+            .filter(
+              (write) =>
+                !earlier.some(
+                  (next) =>
+                    next.id > write.id &&
+                    !covers(write.version, next.version) &&
+                    mayBePurged(log, write, next.time),
+                ),
+            )
+            .map((write) => {
+              if (covers(data.version, write.version)) return 'pass';
+              return isPurged(log, write, time) ||
+                (data.outcome === 'fail' && mayBePurged(log, write, time))
+                ? 'excused'
+                : 'fail';
+            }),
         ),
     ),
 

@@ -31,7 +31,8 @@ const cleanupsOf = memoized((log: Log) =>
 );
 
 /** Each stretch of time in which a node kept doing one kind of work. */
-const workOf = memoized((log: Log) => {
+function workOf(log: Log, within: number) {
+  const lastRequest = lastRequestOf(log);
   const stretches: {
     node: number;
     name: string;
@@ -42,7 +43,9 @@ const workOf = memoized((log: Log) => {
   }[] = [];
   for (const { kind, node, time, data } of eventsOf(log, 'workPending', 'sent', 'timer')) {
     const name = kind === 'workPending' ? data.work : kind === 'sent' ? data!.kind : data;
-    if (PERIODIC.includes(name) || time <= lastRequestOf(log)) continue;
+    const idleFrom =
+      lastRequest + (kind === 'workPending' ? 0 : Math.min(within, WORK_SAMPLE_TICKS));
+    if (PERIODIC.includes(name) || time <= idleFrom) continue;
     const gap =
       WORK_SAMPLE_TICKS +
       (kind === 'workPending' ? 0 : 2 * log.scenario.cluster.store!.offerRetryTicks);
@@ -54,7 +57,7 @@ const workOf = memoized((log: Log) => {
     else stretches.push({ node, name, key, from: time, to: time, gap });
   }
   return stretches;
-});
+}
 
 export const goesQuiet: Definition<'goesQuiet'> = (log, { withinTicks = Infinity }) => {
   const since = Math.max(lastFaultOf(log), lastRequestOf(log));
@@ -62,7 +65,7 @@ export const goesQuiet: Definition<'goesQuiet'> = (log, { withinTicks = Infinity
   const unhealthy = unhealthyDuring(log, Infinity, Infinity);
   const healthy = stateAt(log, log.end).live.filter((node) => !unhealthy.includes(node));
 
-  const work = workOf(log)
+  const work = workOf(log, withinTicks)
     .filter(
       ({ node, name }) =>
         healthy.includes(node) && (unhealthy.length === 0 || ['write', 'expiry'].includes(name)),
@@ -80,7 +83,8 @@ export const goesQuiet: Definition<'goesQuiet'> = (log, { withinTicks = Infinity
     const last = eventsOf(log, 'sent').findLast(
       (each) => each.node === node && each.data?.kind === 'ping',
     );
-    if (log.end - (last?.time ?? 0) <= PROBE_TICKS) return 'pass';
+    if (last !== undefined && last.time > since && log.end - last.time <= PROBE_TICKS)
+      return 'pass';
     return since + withinTicks < log.end ? 'fail' : 'unknown';
   });
   return allOf([...work, ...probes]);

@@ -81,7 +81,13 @@ function quieteningLog(seed: string, random: Choices): Log {
 compareWithDefinitions({
   definitions: DEFINITIONS,
   sources: {
-    'a wild scenario': { seeds: 25, only: STORE, log: (seed) => logOf(wild(seed), seed) },
+    'a wild scenario': {
+      seeds: 25,
+      // A pending replica gets an old version (2014). Only an unacknowledged write is lost (3066).
+      pinned: [2014, 3066],
+      only: STORE,
+      log: (seed) => logOf(wild(seed), seed),
+    },
     'a run that ends long after its last event': {
       seeds: 10,
       only: ['replicated', 'replicasAgree'],

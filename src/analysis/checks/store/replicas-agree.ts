@@ -28,9 +28,10 @@ export function replicasAgree(copies: ReplicaTracker, now: number, timing: Timin
   const open: PendingProblem[] = [];
   const tally = new Tally();
   const lastMove = timing.lastFault ?? Math.max(copies.lastRecoveryAt, copies.lastFailureAt);
-  for (const [key, { changedAt, writtenBy, isWritten }] of copies.keys) {
-    const isAbsent = !isWritten && copies.liveReplicas(key).length > 0;
-    if (isAbsent || copies.nodesStoring(key).length > 0) tally.examined++;
+  for (const [key, { changedAt, writtenBy, isWritten, acknowledged }] of copies.keys) {
+    const isDeleted =
+      !isWritten && acknowledged !== NO_VERSION && copies.liveReplicas(key).length > 0;
+    if (isDeleted || copies.nodesStoring(key).length > 0) tally.examined++;
     else tally.excuse('that no live node stores');
     const decidedAt = Math.max(changedAt, lastMove) + allowedTicks(copies, timing) + 1;
     for (const [i, problem] of findDisagreements(copies, key).entries())
@@ -51,7 +52,9 @@ export function replicasAgree(copies: ReplicaTracker, now: number, timing: Timin
 export const findOldDisagreement: FindLag = (copies, key, due) => {
   const { held, purged } = copies.keys.get(key)!;
   const versions = copies.liveReplicas(key).map((node) => held.get(node) ?? NO_VERSION);
-  const isStray = (node: Address) => due.held.has(node) && !copies.replicasOf(key).includes(node);
+  const isOld = (node: Address) =>
+    due.held.has(node) || [...due.held.values()].some((old) => isSameVersion(old, held.get(node)!));
+  const isStray = (node: Address) => isOld(node) && !copies.replicasOf(key).includes(node);
   return findDisagreements(copies, key).find(({ code }) =>
     code === 'strayCopy'
       ? copies.nodesStoring(key).some(isStray)
