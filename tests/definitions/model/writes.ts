@@ -74,15 +74,19 @@ export function isPurged(log: Log, { key, version }: Versioned, tick: number): b
   );
 }
 
-/** Whether a tombstone with this version or a newer one has outlived `tombstoneGrace`. */
+/** Whether a delete or expired value with this version or a newer one has outlived `tombstoneGrace`. */
 export function mayBePurged(log: Log, { key, version }: Versioned, tick: number): boolean {
   const { graceTicks = Infinity } = log.scenario.cluster.store!;
-  return eventsOf(log, 'tombstoned').some(
-    ({ time, data }) =>
-      time <= tick &&
-      data.key === key &&
-      covers(data.version, version) &&
-      data.version.timestamp + graceTicks <= tick,
+  const stored = eventsOf(log, 'tombstoned').map(({ time, data }) => ({
+    ...data,
+    time,
+    goneAt: 0,
+  }));
+  return [...stored, ...acknowledgedOf(log)].some(
+    (each) =>
+      each.key === key &&
+      covers(each.version, version) &&
+      Math.max(each.time, each.goneAt, each.version.timestamp + graceTicks) <= tick,
   );
 }
 
