@@ -1,6 +1,6 @@
 /** Decides why an operation was not answered, from what happened to its nodes while it ran. */
 
-import type { Reason, RequestId } from '../../../hash-table/messages/store-messages';
+import type { Reason, ReplicaReply, RequestId } from '../../../hash-table/messages/store-messages';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { type Address, isClient } from '../../../host/base/address';
 import type { EventName, EventView } from '../../../host/base/events';
@@ -35,6 +35,8 @@ export interface OpenOperation {
   coordinator: Address | undefined;
   /** The nodes to which that coordinator sent the operation. */
   asked: Address[];
+  /** Why each replica that refused the latest attempt of a write did so. Undefined for a read. */
+  readonly refusals: Map<Address, Reason> | undefined;
 }
 
 /** Reasons that only report a timeout, and so say nothing about its cause. */
@@ -106,7 +108,7 @@ export class UnansweredCauses {
    * Returns the first cause that applies to an operation that has just ended. A missing quorum
    * comes first, because no choice of the client would have helped.
    */
-  causeOf(operation: OpenOperation, reason: Reason): Cause {
+  causeOf(operation: OpenOperation, reported: Reason): Cause {
     const { start, origin, contact = origin, coordinator = contact } = operation;
     const wasDown = (node: Address) =>
       !isClient(node) && (this.upSince.get(node) ?? Infinity) > start;
@@ -122,6 +124,11 @@ export class UnansweredCauses {
         text: 'too many replicas of the key were down or recovering',
         nodes: down,
       };
+    // A coordinator also reports `no quorum` if refusals left too few replicas.
+    const refusals = [...(operation.refusals?.values() ?? [])];
+    const isRefused =
+      TIMEOUTS.includes(reported) && replicas.length - refusals.length < operation.quorum;
+    const reason = isRefused ? (refusals[0] ?? reported) : reported;
     if (!TIMEOUTS.includes(reason))
       return {
         name: REFUSALS[reason] ?? reason,
@@ -214,10 +221,13 @@ export class UnansweredCauses {
         contact: undefined,
         coordinator: undefined,
         asked: [],
+        refusals: data.operation === 'read' ? undefined : new Map(),
       });
     }
     const operation = this.open.get(id);
-    if (kind === 'invoked' && operation) [operation.coordinator, operation.asked] = [node, []];
+    if (kind !== 'invoked' || operation === undefined) return;
+    [operation.coordinator, operation.asked] = [node, []];
+    operation.refusals?.clear();
   }
 
   private onSent({ node, to, data }: EventView<'sent'>): void {
@@ -226,6 +236,9 @@ export class UnansweredCauses {
     if (operation === undefined) return;
     if (data.kind === 'replicaRequest') {
       if (node === operation.coordinator && !operation.asked.includes(to)) operation.asked.push(to);
+    } else if (data.kind === 'replicaReply') {
+      const { ok, reason } = data as ReplicaReply;
+      if (!ok) operation.refusals?.set(node, reason);
     } else if (node === operation.origin && isClient(node)) operation.contact = to;
   }
 }
