@@ -55,30 +55,12 @@ export interface ClientOperation {
 
 /** The operations of a run so far, in the order in which they were issued. */
 export function operationsOf(
-  { plan }: RunRecord,
+  run: RunRecord,
   events: Pick<History, 'replayInto'>,
 ): ClientOperation[] {
   const payload = events.replayInto(new OperationEvents());
-  const ofSteps = plan.operations.map(({ id, request, operation, key, value, coordinator, at }) => {
-    const end = payload.completed.get(requestKey({ client: 0, request }));
-    const asked = { id, request, operation, key, value, invokedAt: at };
-    return withEnd(asked, coordinator, end, end?.replaced);
-  });
-  const ofClients = payload.asked.map((event) => {
-    const { client, request, operation, key, value, time } = event;
-    const name = requestKey(event);
-    const id = `client ${client}, request ${request}`;
-    const asked = { id, client, request, operation, key, value, invokedAt: time };
-    const end = payload.answered.get(name) ?? UNFINISHED;
-    return withEnd(
-      asked,
-      payload.coordinators.get(name),
-      end,
-      payload.completed.get(name)?.replaced,
-    );
-  });
   // The sort is stable, so scripted operations precede client operations of the same tick.
-  return [...ofSteps, ...ofClients].sort((a, b) => a.invokedAt - b.invokedAt);
+  return [...payload.scripted(run), ...payload.take()].sort((a, b) => a.invokedAt - b.invokedAt);
 }
 
 type IssuedOperation = Omit<
@@ -115,18 +97,18 @@ function withEnd(
 const UNFINISHED = { outcome: 'unknown' } as const;
 
 /** Collects the events of all operations. */
-class OperationEvents implements EventSink {
+export class OperationEvents implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   /** Client operations, in the order issued. */
-  readonly asked: Timed<'asked'>[] = [];
+  private readonly asked: Timed<'asked'>[] = [];
   /**
    * The coordinator of each request. For a retried request, this is the node that returned the
    * final result, or the last node tried if none did.
    */
-  readonly coordinators = new Map<RequestKey, Address>();
-  readonly completed = new Map<RequestKey, Timed<'completed'>>();
+  private readonly coordinators = new Map<RequestKey, Address>();
+  private readonly completed = new Map<RequestKey, Timed<'completed'>>();
   /** The result of each client operation, as the client saw it. */
-  readonly answered = new Map<RequestKey, Timed<'answered'>>();
+  private readonly answered = new Map<RequestKey, Timed<'answered'>>();
 
   on({ kind, node, time, data }: ViewFor<OperationEvents>): void {
     const name = requestKey(data);
@@ -136,6 +118,35 @@ class OperationEvents implements EventSink {
       this.coordinators.set(name, node);
       if (kind === 'completed') this.completed.set(name, { ...data, time });
     }
+  }
+
+  scripted({ plan }: RunRecord): ClientOperation[] {
+    return plan.operations.map(({ id, request, operation, key, value, coordinator, at }) => {
+      const end = this.completed.get(requestKey({ client: 0, request }));
+      const asked = { id, request, operation, key, value, invokedAt: at };
+      return withEnd(asked, coordinator, end, end?.replaced);
+    });
+  }
+
+  /** Returns the first `count` operations of clients, and forgets them. */
+  take(count = Infinity): ClientOperation[] {
+    const { coordinators, completed, answered } = this;
+    return this.asked.splice(0, count).map((event) => {
+      const { client, request, operation, key, value, time } = event;
+      const name = requestKey(event);
+      const id = `client ${client}, request ${request}`;
+      const asked = { id, client, request, operation, key, value, invokedAt: time };
+      const end = answered.get(name) ?? UNFINISHED;
+      const whole = withEnd(asked, coordinators.get(name), end, completed.get(name)?.replaced);
+      for (const table of [coordinators, completed, answered]) table.delete(name);
+      return whole;
+    });
+  }
+
+  /** Takes the operations before the first one that is still in progress. */
+  takeFinished(): ClientOperation[] {
+    const open = this.asked.findIndex((event) => !this.answered.has(requestKey(event)));
+    return this.take(open < 0 ? Infinity : open);
   }
 
   private hasAnswer(name: RequestKey): boolean {

@@ -9,9 +9,9 @@ export function formatCsv(rows: readonly (readonly Cell[])[]): string {
 
 function formatCsvCell(cell: Cell): string {
   if (typeof cell === 'number') return String(cell);
-  // Prevent CSV injection: spreadsheets treat these prefixes as formulas, and file names are
-  // untrusted.
-  const isFormula = /^\s*[=+\-@]/.test(cell);
+  // Prevent CSV injection: spreadsheets treat these prefixes as formulas, and file names, keys
+  // and values are untrusted. In some locales, a semicolon separates cells.
+  const isFormula = /^\s*[=+\-@＝＋－＠]/.test(cell);
   const text = `${isFormula ? "'" : ''}${escapeControlCharacters(cell)}`;
-  return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -2,7 +2,7 @@
 
 import { groups } from 'd3-array';
 import { escapeControlCharacters } from '../../../common/input-error';
-import type { CompareRow } from './compare-rows';
+import { type CompareRow, labelOf } from './compare-rows';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { formatMetricValue } from '../../charts/scale';
 import { assignRoles, type Setting } from './setting-roles';
@@ -69,7 +69,7 @@ export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
     const { unit } = ofOne[0]!;
     // Reword the unit for display only. JSON and CSV keep the original wording for compatibility.
     const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
-    return { name: `${figure}, ${shownUnit}`, rows: ofOne };
+    return { name: `${labelOf(figure)}, ${shownUnit}`, rows: ofOne };
   });
 }
 
@@ -86,10 +86,12 @@ function formatRange(range: readonly [low: number, high: number] | undefined): s
 
 const CSV_HEADS = ['runs', 'median', 'low', 'high', 'mean', 'predicted low', 'predicted high'];
 
+export function csvCell(value: Cell | undefined): Cell {
+  return value === Infinity ? 'never' : (value ?? '');
+}
+
 export function csvRows(names: readonly string[], rows: readonly CompareRow[]): Cell[][] {
   const head = ['measure', 'unit', ...names, ...CSV_HEADS];
-  const cell = (value: number | undefined): Cell =>
-    value === undefined ? '' : value === Infinity ? 'never' : value;
   return [
     head,
     ...rows.map(({ figure, unit, values, runs, median, interval, mean, predicted }) => [
@@ -97,12 +99,7 @@ export function csvRows(names: readonly string[], rows: readonly CompareRow[]): 
       unit,
       ...values,
       runs,
-      cell(median),
-      cell(interval?.[0]),
-      cell(interval?.[1]),
-      cell(mean),
-      cell(predicted?.[0]),
-      cell(predicted?.[1]),
+      ...[median, interval?.[0], interval?.[1], mean, predicted?.[0], predicted?.[1]].map(csvCell),
     ]),
   ];
 }
@@ -122,6 +119,7 @@ export function toJsonDocument(
     seeds: { first: seeds[0], last: seeds.at(-1), count: seeds.length },
     rows: rows.map(({ figure, values, median, interval, ...row }) => ({
       measure: figure,
+      ...(labelOf(figure) !== figure && { label: labelOf(figure) }),
       settings: Object.fromEntries(names.map((name, i) => [name, values[i]])),
       ...row,
       median: finite(median),

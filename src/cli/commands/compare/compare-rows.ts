@@ -46,17 +46,11 @@ interface Column {
 
 /** Builds the result rows, ordered by metric so that the settings being compared are adjacent. */
 export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
-  const columns = [
-    ...customColumns(compared),
-    ...figureColumns(),
-    ...OPERATIONS,
-    ...kindColumns(compared),
-  ];
   const known = compared.map((each) => ({
     ...each,
     predictions: ownerOf(each.scenario.cluster) ? {} : predictMetrics(each.scenario),
   }));
-  const rows = columns.flatMap((column) =>
+  const rows = columnsOf(compared).flatMap((column) =>
     known.flatMap((each) => buildRow(column, each, each.predictions)),
   );
   const met = buildShareRows('as expected', ({ result }) => result === 'pass', compared);
@@ -65,6 +59,38 @@ export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
     return buildShareRows(`${check} as expected`, ({ unmet }) => !unmet.includes(check), compared);
   });
   return [...rows, ...met, ...ofChecks];
+}
+
+/** Returns a head, and a row for each run with its settings, its result and the measures in `rows`. */
+export function runRows(
+  names: readonly string[],
+  seeds: readonly string[],
+  compared: readonly ComparedRuns[],
+  rows: readonly CompareRow[],
+): (string | number | undefined)[][] {
+  const units = new Map(rows.map(({ figure, unit }) => [figure, unit]));
+  const all = columnsOf(compared);
+  const columns = [...units.keys()].flatMap((name) => all.filter(({ figure }) => figure === name));
+  const heads = columns.map(({ figure }) => `${labelOf(figure)} (${units.get(figure)!})`);
+  const body = compared.flatMap(({ values, scenario, runs }) =>
+    runs.map((run, i) => {
+      const cells = columns.map(({ of, unit }) => {
+        const value = of(run);
+        return value && displayUnit(unit, scenario)[1](value);
+      });
+      return [...values, seeds[i], run.result, run.unmet.join(' '), ...cells];
+    }),
+  );
+  return [[...names, 'seed', 'result', 'unmet', ...heads], ...body];
+}
+
+/** Adds to a measure's name what the name, which scripts depend on, does not say. */
+export function labelOf(figure: string): string {
+  return /^latency p(50|99)$/.test(figure) ? `${figure} of successes` : figure;
+}
+
+function columnsOf(compared: readonly ComparedRuns[]): Column[] {
+  return [...customColumns(compared), ...figureColumns(), ...OPERATIONS, ...kindColumns(compared)];
 }
 
 function customColumns(compared: readonly ComparedRuns[]): Column[] {

@@ -10,9 +10,9 @@ import { parsePath } from '../../../scenario/formats/yaml/parse-path';
 import type { ParsedScenarioFile } from '../../../scenario/formats/yaml/read';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import type { ComparedRun } from './compared-run';
-import { type ComparedRuns, compareRows, TRAFFIC_OF_KIND } from './compare-rows';
+import { type ComparedRuns, compareRows, runRows, TRAFFIC_OF_KIND } from './compare-rows';
 import { type Combination, executeComparison, loadComparedPlugins } from './comparison-runs';
-import { csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
+import { csvCell, csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
 import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
 import { formatJson } from '../../terminal/json';
@@ -73,6 +73,7 @@ function compareFlags(flags: Argv) {
       ),
       svg: textFlag('Also write charts of the results to this SVG file, as one figure'),
       page: textFlag('Also write charts of the results to this HTML file', { alias: 'html' }),
+      'runs-csv': textFlag('Also write one row for each run to this CSV file'),
       csv: {
         type: 'boolean',
         conflicts: 'json',
@@ -96,22 +97,23 @@ function compareFlags(flags: Argv) {
 
 type Flags = ReturnType<typeof compareFlags> extends Argv<infer F> ? F : never;
 
-const CHART_FLAGS = ['page', 'svg'] as const;
-type ChartFiles = Partial<Record<(typeof CHART_FLAGS)[number], SingleOutputFile>>;
+const FILE_FLAGS = ['page', 'svg', 'runs-csv'] as const;
+type Outputs = Partial<Record<(typeof FILE_FLAGS)[number], SingleOutputFile>>;
 
 async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
   const file = requireOneFile(flags);
-  const outputs: ChartFiles = {};
+  const outputs: Outputs = {};
   try {
-    if (
-      flags.svg !== undefined &&
-      flags.page !== undefined &&
-      resolve(flags.svg) === resolve(flags.page)
-    )
-      throw new InputError('--svg', 'this is also the file of --page; choose a different path');
-    for (const flag of CHART_FLAGS) {
+    for (const flag of FILE_FLAGS) {
       const path = flags[flag];
-      if (path !== undefined) outputs[flag] = new SingleOutputFile(`--${flag}`, path, [file]);
+      if (path === undefined) continue;
+      const same = Object.entries(outputs).find(([, each]) => resolve(each.path) === resolve(path));
+      if (same !== undefined)
+        throw new InputError(
+          `--${flag}`,
+          `this is also the file of --${same[0]}; choose a different path`,
+        );
+      outputs[flag] = new SingleOutputFile(`--${flag}`, path, [file]);
     }
     return await runComparison(file, flags, outputs);
   } finally {
@@ -122,7 +124,7 @@ async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number>
 async function runComparison(
   file: string,
   flags: ArgumentsCamelCase<Flags>,
-  outputs: ChartFiles,
+  outputs: Outputs,
 ): Promise<number> {
   const varied = (flags.vary ?? []).map(parseVaryFlag);
   const combinations = combineSettings(varied);
@@ -134,7 +136,7 @@ async function runComparison(
       `the comparison would exceed the limit of ${RUNS_MAX} runs; use fewer seeds or --vary values`,
     );
   }
-  const [chartFlag] = Object.keys(outputs);
+  const chartFlag = Object.keys(outputs).find((flag) => flag !== 'runs-csv');
   if (chartFlag !== undefined && combinations.length > SHOWN_MAX) {
     throw new InputError(
       `--${chartFlag}`,
@@ -153,13 +155,12 @@ async function runComparison(
   const measures = parseMeasures(flags.measures ?? [], scenarios);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
   for (const line of idleStepLines(runs)) warn(line);
-  const all = compareRows(
-    combinations.map((combination, i): ComparedRuns => ({
-      values: combination.map(({ text }) => text),
-      scenario: scenarios[i]!,
-      runs: runs.slice(i * seeds.length, (i + 1) * seeds.length),
-    })),
-  );
+  const compared = combinations.map((combination, i): ComparedRuns => ({
+    values: combination.map(({ text }) => text),
+    scenario: scenarios[i]!,
+    runs: runs.slice(i * seeds.length, (i + 1) * seeds.length),
+  }));
+  const all = compareRows(compared);
   const rows = measures.length === 0 ? all : selectRows(all, measures);
   const shown = rows.filter(({ figure }) => measures.length > 0 || !TRAFFIC_OF_KIND.test(figure));
   const settings = varied.map(({ name, settings: each }, index) => {
@@ -189,6 +190,9 @@ async function runComparison(
   outputs.page?.write(
     renderComparisonPage(report, verdict.text + verdict.next, readViewerAsset('page.css')),
   );
+  outputs['runs-csv']?.write(
+    formatCsv(runRows(names, seeds, compared, rows).map((row) => row.map(csvCell))),
+  );
   outputs.svg?.write(renderComparisonSvg(report));
   const notes = new Set(runs.flatMap((run) => run.notes ?? []).map((note) => `note: ${note}`));
   if (flags.json === true || flags.csv === true) for (const note of notes) warn(note);
@@ -199,8 +203,10 @@ async function runComparison(
     printLine(escapeControlCharacters(`${title}: ${facts}`));
     printLine(formatComparisonTable(settings, shown));
     for (const note of notes) printLine(note);
-    for (const { path } of Object.values(outputs))
-      printLine(escapeControlCharacters(`Wrote the charts to ${path}.`));
+    for (const [flag, { path }] of Object.entries(outputs))
+      printLine(
+        escapeControlCharacters(`Wrote the ${flag === 'runs-csv' ? 'runs' : 'charts'} to ${path}.`),
+      );
     printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
   }
   return exitCodeOf(runs.map(({ result }) => result ?? 'pass'));

@@ -40,6 +40,7 @@ const COLUMNS_MAX = 4;
 
 const STYLE = `${LINE_CHART_STYLE}
 .key { position: sticky; top: 0; margin: 12px 0; background: var(--paper); }
+.group { margin: 24px 0 12px; border-bottom: 1px solid var(--line); font-size: 16px; font-weight: 600; }
 .measures { display: flex; flex-wrap: wrap; gap: 24px 0; }
 .measures section { max-width: 100%; }
 .measures h2 { margin: 0 8px; font-size: 14px; }
@@ -54,7 +55,8 @@ export function renderComparisonPage(
   style: string,
 ): string {
   const { title, facts, settings } = report;
-  const metrics = groupByMetric(report.rows);
+  const metrics = groupByMetric(report.rows).sort((a, b) => differenceOf(b) - differenceOf(a));
+  const differing = metrics.filter((metric) => differenceOf(metric) > 0).length;
   const charts = metrics.map((metric) => chartsOf(metric, report));
   const shown = (pictures: readonly Picture[], more = '') =>
     element('div', { class: `pictures ${more}` }, pictures.map(toSvg));
@@ -67,12 +69,25 @@ export function renderComparisonPage(
       element('details', {}, element('summary', {}, 'Table'), tableOf(rows, settings)),
     ),
   );
+  const group = (heading: string, some: readonly Markup[]) =>
+    some.length === 0
+      ? []
+      : [element('p', { class: 'group' }, heading), element('div', { class: 'measures' }, some)];
   const body = [
     element('p', { class: 'verdict' }, escapeControlCharacters(verdict)),
     shown(legendOf(settings, charts.flat()), 'key'),
-    element('div', { class: 'measures' }, sections),
+    ...group('Measures that differ, largest difference first', sections.slice(0, differing)),
+    ...group('Measures without a clear difference', sections.slice(differing)),
   ];
   return renderHtmlPage({ title, facts, body, style: style + STYLE });
+}
+
+/** The widest gap between the confidence intervals of two settings, relative to its ends; 0 if none. */
+function differenceOf({ rows }: MetricRows): number {
+  const top = Math.max(...rows.map(({ median, interval }) => interval?.[0] ?? median));
+  const bottom = Math.min(...rows.map(({ median, interval }) => interval?.[1] ?? median));
+  if (top <= bottom) return 0;
+  return top === Infinity ? 1 : (top - bottom) / Math.max(top, -bottom);
 }
 
 /** A measure that has several panels gets its own row of the figure. */

@@ -1,4 +1,4 @@
-/** Writes the optional outputs of `run`: the events file, run.json and the HTML viewer. */
+/** Writes the optional outputs of `run`: the events file, run.json, CSV and the HTML viewer. */
 
 import { basename, dirname } from 'node:path';
 import type { RunRecord } from '../../../history/run';
@@ -12,6 +12,7 @@ import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
+import { OperationsCsv } from './operations-csv';
 import { VERSION } from '../../terminal/cli-name';
 
 export interface SaveOptions {
@@ -21,6 +22,8 @@ export interface SaveOptions {
   readonly save: string | undefined;
   /** The HTML file given to `--page`. */
   readonly page: string | undefined;
+  /** The file given to `--operations-csv`. */
+  readonly operationsCsv?: string | undefined;
   readonly level: EventLevel;
   /** Maximum number of events to write; further events are only counted. */
   readonly maxLog: number;
@@ -36,7 +39,8 @@ export class RunSaver {
   readonly sinks: readonly EventSink[];
   private readonly checks: RunChecks | undefined;
   private readonly lines: EventLogWriter | undefined;
-  private readonly eventsFile: OutputFiles | undefined;
+  private readonly csv: OperationsCsv | undefined;
+  private readonly flagFiles: OutputFiles[] = [];
   private readonly pageFile: OutputFiles | undefined;
   private readonly targets: readonly Target[];
   private buffered = '';
@@ -52,26 +56,33 @@ export class RunSaver {
     private readonly directory: OutputFiles,
     inputs: readonly string[],
   ) {
-    const { events, page, save, level, maxLog } = options;
-    this.eventsFile = this.openFlagFile('--events', events, inputs);
+    const { events, page, save, level, maxLog, operationsCsv } = options;
+    const eventsFile = this.openFlagFile('--events', events, inputs);
     this.pageFile = this.openFlagFile('--page', page, inputs);
+    const csvFile = this.openFlagFile('--operations-csv', operationsCsv, inputs);
+    this.csv =
+      csvFile &&
+      new OperationsCsv(seeded.scenario.tickMicros, (text) => {
+        csvFile.write(basename(operationsCsv!), text);
+      });
     this.targets = [
       ...(save === undefined ? [] : [{ files: directory, name: EVENTS_FILE }]),
-      ...(this.eventsFile === undefined || events === undefined
+      ...(eventsFile === undefined || events === undefined
         ? []
-        : [{ files: this.eventsFile, name: basename(events) }]),
+        : [{ files: eventsFile, name: basename(events) }]),
     ];
     if (save !== undefined) this.checks = new RunChecks(seeded.scenario);
     if (this.targets.length > 0) {
       const header = { scenario: seeded.scenario.name, seed: seeded.seed, level };
       this.lines = new EventLogWriter(header, maxLog, (line) => (this.buffered += `${line}\n`));
     }
-    const lines = this.lines === undefined ? [] : [this.lines];
-    this.sinks = [...lines, ...(this.checks?.sinks ?? [])];
+    const writers = [this.lines, this.csv?.sink].filter((sink) => sink !== undefined);
+    this.sinks = [...writers, ...(this.checks?.sinks ?? [])];
   }
 
-  /** Writes the buffered events. */
+  /** Writes the buffered events and operations. */
   flush(): void {
+    this.csv?.flush();
     for (const { files, name } of this.targets) files.write(name, this.buffered);
     this.buffered = '';
   }
@@ -86,6 +97,7 @@ export class RunSaver {
         renderViewerHtml(expecting(this.seeded, run)),
       );
     }
+    this.csv?.flush(run);
     lines?.finish();
     this.flush();
     if (lines === undefined || checks === undefined) return;
@@ -116,20 +128,18 @@ export class RunSaver {
   }
 
   /**
-   * Renames the temporary events file and HTML viewer to their final names. The caller must commit
+   * Renames the temporary files of the flags to their final names. The caller must commit
    * the files in the run's output directory separately.
    */
   commit(): void {
-    this.eventsFile?.commit();
-    this.pageFile?.commit();
+    for (const file of this.flagFiles) file.commit();
   }
 
   discard(): void {
-    this.eventsFile?.discard();
-    this.pageFile?.discard();
+    for (const file of this.flagFiles) file.discard();
   }
 
-  /** Opens the file given to `--events` or `--page`. */
+  /** Opens the file that a flag names. */
   private openFlagFile(
     flag: string,
     path: string | undefined,
@@ -137,12 +147,13 @@ export class RunSaver {
   ): OutputFiles | undefined {
     if (path === undefined) return undefined;
     const given = `${flag} ${path}`;
-    if (this.directory.has(path) || this.eventsFile?.has(path) === true) {
+    if ([this.directory, ...this.flagFiles].some((files) => files.has(path))) {
       throw new InputError(
         given,
         'this path is also used for another output of this run; choose a different path',
       );
     }
-    return new OutputFiles(dirname(path), [basename(path)], given, inputs);
+    this.flagFiles.push(new OutputFiles(dirname(path), [basename(path)], given, inputs));
+    return this.flagFiles.at(-1);
   }
 }

@@ -72,6 +72,7 @@ function runFlags(flags: Argv) {
       events: textFlag('Write the events to this file, one JSON object per line', {
         conflicts: 'seeds',
       }),
+      'operations-csv': textFlag('Write one row for each operation to this CSV file'),
       level: {
         choices: LEVELS,
         requiresArg: true,
@@ -94,11 +95,13 @@ interface SaveFlags {
   readonly events?: string | undefined;
   readonly save?: string | undefined;
   readonly page?: string | undefined;
+  readonly operationsCsv?: string | undefined;
   readonly level?: EventLevel | undefined;
   readonly maxLog?: string | undefined;
 }
 
-function parseSaveOptions({ events, save, page, level, maxLog }: SaveFlags): SaveOptions {
+function parseSaveOptions(flags: SaveFlags): SaveOptions {
+  const { events, save, page, operationsCsv, level, maxLog } = flags;
   if (events === undefined && save === undefined && (level ?? maxLog) !== undefined) {
     throw new InputError(
       '--level and --max-log',
@@ -107,7 +110,7 @@ function parseSaveOptions({ events, save, page, level, maxLog }: SaveFlags): Sav
   }
   const limit =
     maxLog === undefined ? MAX_LOG : parseIntegerFlag('--max-log', maxLog, 0, 999_999_999);
-  return { events, save, page, level: level ?? 'outcomes', maxLog: limit };
+  return { events, save, page, operationsCsv, level: level ?? 'outcomes', maxLog: limit };
 }
 
 export interface RunFlags extends ReportFlags {
@@ -121,9 +124,13 @@ const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
 async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.plugins);
-  if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
+  const { page, operationsCsv } = flags.saveOptions;
+  if (
+    (page ?? operationsCsv) !== undefined &&
+    (flags.seeds !== undefined || scenarios.length > 1)
+  ) {
     throw new InputError(
-      '--page',
+      page === undefined ? '--operations-csv' : '--page',
       'this flag can be used only with a single run; pass one scenario and omit --seeds',
     );
   }
