@@ -36,6 +36,8 @@ export class StaleReadCollector implements EventSink {
   readonly kinds: readonly EventName[];
   private readonly tracker: StaleReadDetector | SiblingTracker;
   private readonly input: EventSink;
+  /** The preload events that the tracker has not seen; null once an operation has used the key. */
+  private readonly deferred = new Map<string, EventView[] | null>();
   private readonly writtenAt = new Map<string, number>();
   /** The bucket of each read in progress; Infinity if its key has not been written. */
   private readonly reading = new Map<RequestKey, number>();
@@ -61,8 +63,10 @@ export class StaleReadCollector implements EventSink {
   }
 
   on(event: EventView): void {
+    const isOperation = hasKind(event, OPERATION_KINDS);
+    if (isOperation && this.defers(event)) return;
     this.input.on(event);
-    if (!hasKind(event, OPERATION_KINDS) || isPreload(event.data)) return;
+    if (!isOperation || isPreload(event.data)) return;
     const { kind, time, data } = event;
     if (kind === endEventKind(data)) {
       if (data.operation === 'read') this.reading.delete(requestKey(data));
@@ -85,6 +89,16 @@ export class StaleReadCollector implements EventSink {
       isLowerBound: skewed > 0 || Object.values(tracker.undecidedCounts).some((count) => count > 0),
       byAge: all.filter(({ belowMs }) => belowMs < Infinity).sort((a, b) => a.belowMs - b.belowMs),
     };
+  }
+
+  /** Holds back the preloading of a key until it is used, because most preloaded keys never are. */
+  private defers(event: EventView<(typeof OPERATION_KINDS)[number]>): boolean {
+    const held = this.deferred.get(event.data.key);
+    if (held === null) return false;
+    const isHeld = isPreload(event.data);
+    this.deferred.set(event.data.key, isHeld ? (held ?? []).concat(event.copy()) : null);
+    if (!isHeld) for (const each of held ?? []) this.input.on(each);
+    return isHeld;
   }
 
   private count(id: RequestKey, time: number): () => void {

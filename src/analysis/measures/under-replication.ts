@@ -82,7 +82,7 @@ export class UnderReplication implements EventSink {
     const isShort =
       state?.isWritten === true &&
       tick < state.expiresAt &&
-      (state.underReplicatedSince !== undefined || tracker.liveReplicas(key).length < this.copies);
+      (state.underReplicatedSince !== undefined || this.lacksLiveReplica(key));
     const known = shortages.get(key);
     if (known !== undefined && (!isShort || known.expiresAt < tick)) this.close(key, known, tick);
     if (!isShort) return;
@@ -95,6 +95,11 @@ export class UnderReplication implements EventSink {
     shortage.expiresAt = state.expiresAt;
     if (this.isDisturbed) shortage.disturbedAt = Math.min(shortage.disturbedAt, tick);
     shortages.set(key, shortage);
+  }
+
+  private lacksLiveReplica(key: string): boolean {
+    const replicas = this.tracker.replicasOf(key);
+    return replicas.length < this.copies || replicas.some((node) => !this.tracker.up.has(node));
   }
 
   private close(
