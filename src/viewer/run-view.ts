@@ -14,6 +14,7 @@ import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
 import { describePlacement, drawRing, hostNear, type HostPositions } from './panels/ring';
+import { tokenWalkItems } from './panels/token-walk';
 import { showConflict } from './panels/conflict-timeline';
 import type { Debugger } from './panels/debugger';
 import type { StateTable } from './worker/state-table';
@@ -266,11 +267,13 @@ export class RunView implements PlayerListener {
     showKeys(this.view, keys, (key) => {
       this.selectKey(key);
     });
-    const text = keys.placement === undefined ? '' : describePlacement(keys.placement);
-    const caption = findPart(this.view, 'replicas');
-    if (text === caption.textContent) return;
-    caption.textContent = text;
-    this.placement = keys.placement;
+    const { placement } = keys;
+    if (JSON.stringify(placement) === JSON.stringify(this.placement)) return;
+    this.placement = placement;
+    findPart(this.view, 'replicas').textContent = placement ? describePlacement(placement) : '';
+    findPart(this.view, 'token-walk').replaceChildren(
+      ...(placement ? tokenWalkItems(placement) : []),
+    );
     this.draw();
   }
 

@@ -25,6 +25,7 @@ import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
 import { queueLengths } from './data/queue-lengths';
 import { buildColumns } from './data/event-columns';
+import { stabilizationOf } from './data/stabilization';
 import { faultBands, interruptBands, outageBands } from './data/fault-bands';
 import { ReactorError } from '../simulation/execution-context';
 import {
@@ -182,6 +183,11 @@ function runOnce(given: ViewerRun): void {
       .sort((a, b) => a.from - b.from),
     queues: queueLengths(history, scenario),
     ring: ringOrder(scenario),
+    stabilization: stabilizationOf(
+      history,
+      scenario,
+      error ? application.now + 1 : (run.counts.ticks ?? scenario.durationTicks),
+    ),
     hasPluginState: showsState(scenario.cluster),
     zones: nodeZonesOf(scenario.cluster.zones),
     hasPartialViews: ownerOf(scenario.cluster) !== undefined,
@@ -247,9 +253,10 @@ function conflictOf(check: LinearizableCheck): ViewerConflict | undefined {
   return { ...timeline, rows };
 }
 
-/** Returns all nodes, ordered by their first token on the ring. */
+/** Returns all nodes, in the order of their tokens if each has only one. */
 function ringOrder({ cluster }: Scenario): number[] {
   const nodes = addressesOf(cluster);
+  if (cluster.ring.tokens > 1) return [...nodes];
   const ring = ringOf(ringPlan(cluster).space, nodes);
   const primaries = tokenRangeShares(ring).map((arc) => parseAddress(ownersOf(ring, arc, 1)[0]!)!);
   // Append nodes that own no range because all of their tokens collide with other nodes' tokens.

@@ -8,7 +8,7 @@ import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring
 import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
 
 export class ReplicaPlacement {
-  private readonly ring: ObservedRing;
+  readonly ring: ObservedRing;
   private readonly cache = new Map<string, readonly Address[]>();
 
   /** @param count the replication factor; if the ring has fewer nodes, every node is a replica */

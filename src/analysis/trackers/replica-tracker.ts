@@ -77,7 +77,7 @@ export class ReplicaTracker implements EventSink {
   private readonly writes = new AcknowledgedWrites();
   /** The storage ID that each node last started with. */
   private readonly storages = new Map<Address, number>();
-  private readonly placement: ReplicaPlacement;
+  readonly placement: ReplicaPlacement;
 
   /**
    * @param replicaCount number of nodes that should hold each key

@@ -2,6 +2,7 @@
  * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
  */
 
+import { COORDINATOR } from '../../scenario/parts/clients';
 import { type EventView, type EventName, hasKind, eventKey } from '../../host/base/events';
 import { isSegment, messageName } from '../../host/base/segment';
 import type { History } from '../../history/history';
@@ -134,7 +135,11 @@ export function buildColumns(
   const lastEnds = new Int32Array(Math.ceil(length / BLOCK)).map((_, block) => {
     return end.subarray(block * BLOCK, (block + 1) * BLOCK).reduce((a, b) => Math.max(a, b), -1);
   });
-  const hosts = [...new Set(node)].filter((host) => host > 0).sort((a, b) => a - b);
+  // c0 starts and preloads keys even in a run in which it serves no operation.
+  const isUsed = node.some((host, event) => host === COORDINATOR && columns.subtype[event] !== 0);
+  const hosts = [...new Set(node)]
+    .filter((host) => host > 0 && (isUsed || host !== COORDINATOR))
+    .sort((a, b) => a - b);
   return {
     ...columns,
     lastEnds,

@@ -41,7 +41,6 @@ const TOP_MARGIN = 38;
 const LABELS_MAX = 24;
 const CLIENT_LABELS_MAX = 8;
 const ROLES = ['primary', 'secondary', 'tertiary'];
-const KEY_CHARACTERS_MAX = 14;
 const ZONE_CHARACTERS_MAX = 2;
 /** Maximum number of in-flight messages drawn. */
 const MESSAGES_MAX = 500;
@@ -136,33 +135,30 @@ function placedOf(all: readonly RingNode[], own: readonly PlacedNode[]): RingNod
 }
 
 /** The text equivalent of the key and the replicas on the ring. */
-export function describePlacement({ key, replicas, isOwned }: KeyPlacement): string {
+export function describePlacement({ key, replicas, isOwned, hasManyTokens }: KeyPlacement): string {
   const roles = replicas.map((node, i) => `${nodeName(node)} ${roleOf(i)}`);
   const basis = isOwned
     ? 'This is the newest ring, which a coordinator may not know yet.'
     : 'This ring has only the running nodes. A coordinator uses its own view, which may still include a crashed node.';
-  return `Replicas of ${JSON.stringify(key)}: ${roles.join(', ') || 'none'}. ${basis}`;
+  const order = hasManyTokens ? ' Each node has many tokens, so nodes are drawn by number.' : '';
+  return `Replicas of ${JSON.stringify(key)}: ${roles.join(', ') || 'none'}. ${basis}${order}`;
 }
 
-function roleOf(index: number): string {
+export function roleOf(index: number): string {
   return ROLES[index] ?? `replica ${index + 1}`;
 }
 
-/** Nodes are evenly spaced, so the key is drawn just before its primary, not at its token. */
+/**
+ * Numbers the replicas. If the nodes are in token order, it draws the key just before its primary,
+ * because they are evenly spaced.
+ */
 function drawPlacement(
   { context, color }: DrawingContext,
-  { key, replicas }: KeyPlacement,
+  { replicas, hasManyTokens }: KeyPlacement,
   points: HostPositions,
   center: Point,
   count: number,
 ): void {
-  const label = (text: string, { x, y }: Point, width: number) => {
-    const radius = Math.hypot(x - center.x, y - center.y);
-    const [dx, dy] = [(center.x - x) / radius, (center.y - y) / radius];
-    const gap = width + 3;
-    const half = context.measureText(text).width / 2;
-    context.fillText(text, x + dx * (gap + half), y + dy * (gap + 8));
-  };
   const [primary] = replicas;
   if (primary === undefined) return;
   context.save();
@@ -174,15 +170,17 @@ function drawPlacement(
     context.beginPath();
     context.arc(point.x, point.y, 16, 0, 2 * Math.PI);
     context.stroke();
-    if (count <= LABELS_MAX) label(roleOf(i), point, 18);
+    const [dx, dy] = [center.x - point.x, center.y - point.y];
+    const inward = 27 / Math.hypot(dx, dy);
+    if (count <= LABELS_MAX)
+      context.fillText(String(i + 1), point.x + dx * inward, point.y + dy * inward);
   }
   const { x, y } = points.get(primary)!;
   const angle = Math.atan2(x - center.x, center.y - y) - Math.PI / Math.min(count, 12);
   const [dx, dy] = pointRadial(angle, Math.hypot(x - center.x, y - center.y));
   const at = { x: center.x + dx, y: center.y + dy };
   context.fillStyle = color('cut');
-  context.fillRect(at.x - 5, at.y - 5, 10, 10);
-  label(key.length > KEY_CHARACTERS_MAX ? `${key.slice(0, KEY_CHARACTERS_MAX)}…` : key, at, 8);
+  if (!hasManyTokens) context.fillRect(at.x - 5, at.y - 5, 10, 10);
   context.restore();
 }
 

@@ -1,11 +1,11 @@
-/** The timeline chart that plots the latency of successful operations on a logarithmic scale. */
+/** The timeline chart that plots the latency of finished operations on a logarithmic scale. */
 
 import { extent, medianIndex } from 'd3-array';
 import { scaleLog } from 'd3-scale';
 import { formatDuration } from '../../common/time-format';
 import type { EventColumns } from '../data/event-columns';
 import type { Lane } from './lane';
-import { OUTCOMES } from '../data/outcomes';
+import { OUTCOME_COLORS, OUTCOMES } from '../data/outcomes';
 import type { DrawingContext } from '../ui/canvas';
 
 /** Height in pixels of one power of ten on the logarithmic latency axis. */
@@ -18,32 +18,37 @@ const MARGIN = 6;
 const LARGE_DOTS_MAX = 300;
 
 export interface Latencies {
-  /** The completion time of each successful operation. */
+  /** The completion time of each finished operation. */
   readonly ends: readonly number[];
-  /** The latency of each successful operation in ticks, at least 1. */
+  /** The latency of each finished operation in ticks, at least 1. */
   readonly ticks: readonly number[];
+  /** The color of each one's outcome. */
+  readonly fills: readonly string[];
 }
 
 export function latenciesOf({ at, end, subtype }: EventColumns): Latencies {
-  const ok = OUTCOMES.indexOf('ok') + 1;
+  const fills: string[] = [];
   const [ends, ticks]: [number[], number[]] = [[], []];
   for (let begun = 0; begun < end.length; begun++) {
     const ended = end[begun]!;
-    // Keep only successful operations. Sent messages also have an end event, but their `subtype` is
-    // not 0.
-    if (ended < 0 || subtype[begun] !== 0 || subtype[ended] !== ok) continue;
+    // Sent messages also have an end event, but their `subtype` is not 0.
+    if (ended < 0 || subtype[begun] !== 0 || subtype[ended] === 0) continue;
+    fills.push(OUTCOME_COLORS[OUTCOMES[subtype[ended]! - 1]!]);
     ends.push(at[ended]!);
     ticks.push(Math.max(1, Math.floor(at[ended]!) - Math.floor(at[begun]!)));
   }
-  return { ends, ticks };
+  return { ends, ticks, fills };
 }
 
 export function formatMedian(ticks: readonly number[], tickMicros: number | undefined): string {
   return `median ${formatDuration(ticks[medianIndex(ticks)]!, tickMicros)}`;
 }
 
-/** Creates the timeline's latency chart. There must be at least one successful operation. */
-export function latencyLane({ ends, ticks }: Latencies, tickMicros: number | undefined): Lane {
+/** Creates the timeline's latency chart. There must be at least one finished operation. */
+export function latencyLane(
+  { ends, ticks, fills }: Latencies,
+  tickMicros: number | undefined,
+): Lane {
   const [shortest = 1, longest = 1] = extent(ticks);
   const y = scaleLog()
     .domain([shortest, Math.max(longest, shortest + 1)])
@@ -53,14 +58,14 @@ export function latencyLane({ ends, ticks }: Latencies, tickMicros: number | und
   const height = Math.max(HEIGHT_MIN, decades * DECADE_HEIGHT);
   return {
     names: [
-      ['latency (ok operations)'],
+      ['latency (all outcomes)'],
       [formatMedian(ticks, tickMicros)],
       [`max ${formatDuration(longest, tickMicros)}`],
     ],
     height: height + 2 * MARGIN,
     draw: (pen, x, top) => {
       y.range([top + MARGIN + height, top + MARGIN]);
-      drawPoints(pen, ends.map(x), ticks.map(y));
+      drawPoints(pen, ends.map(x), ticks.map(y), fills);
       drawLines(pen, x(0), y, y.ticks(decades), tickMicros);
     },
   };
@@ -70,9 +75,10 @@ function drawPoints(
   { context, color, width }: DrawingContext,
   across: readonly number[],
   down: readonly number[],
+  fills: readonly string[],
 ): void {
   const size = across.length > LARGE_DOTS_MAX ? 2 : 4;
-  context.fillStyle = color('good');
+  const colors = new Map(Object.values(OUTCOME_COLORS).map((name) => [name, color(name)]));
   const drawn = new Set<number>();
   for (const [i, x] of across.entries()) {
     const [left, top] = [Math.round(x - size / 2), Math.round(down[i]! - size / 2)];
@@ -80,6 +86,7 @@ function drawPoints(
     const pixel = top * width + left;
     if (drawn.has(pixel)) continue;
     drawn.add(pixel);
+    context.fillStyle = colors.get(fills[i]!)!;
     context.fillRect(left, top, size, size);
   }
 }

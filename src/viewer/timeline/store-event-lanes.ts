@@ -11,14 +11,18 @@ export function storeEventLanes({ at, kind, kinds, subtype, storeEvents }: Event
   const code = kinds.indexOf('storeEvent');
   return storeEvents.slice(0, LANES_MAX).map((name, i) => {
     const times = at.filter((_, event) => kind[event] === code && subtype[event] === i + 1);
-    return {
-      names: [[`${formatNumber(times.length)} ${name}`, 'cut']],
-      height: MARK_HEIGHT,
-      draw: ({ context, color }, x, top) => {
-        context.fillStyle = color('cut');
-        for (const left of new Set(times.map((time) => Math.round(x(time)))))
-          context.fillRect(left, top, 2, MARK_HEIGHT - 1);
-      },
-    };
+    return marksLane(`${formatNumber(times.length)} ${name}`, 'cut', times);
   });
+}
+
+export function marksLane(name: string, fill: string, times: Iterable<number>): Lane {
+  return {
+    names: [[name, fill]],
+    height: MARK_HEIGHT,
+    draw: ({ context, color }, x, top) => {
+      context.fillStyle = color(fill);
+      for (const left of new Set(Array.from(times, (time) => Math.round(x(time)))))
+        context.fillRect(left, top, 2, MARK_HEIGHT - 1);
+    },
+  };
 }

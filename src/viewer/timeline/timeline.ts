@@ -19,6 +19,7 @@ import { OUTCOMES } from '../data/outcomes';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
 import { COUNTED, type TimelineCounts, countByBucket } from '../data/time-counts';
+import { describeStabilization, stabilizationLanes } from './stabilization-lanes';
 import { storeEventLanes } from './store-event-lanes';
 import { axisTicks, type TimeScale } from '../ui/time-scale';
 
@@ -56,7 +57,7 @@ export class Timeline {
 
   /** Redraws the timeline at the current width of its parent. */
   draw(): void {
-    const { columns, faults } = this.outcome;
+    const { columns, faults, stabilization } = this.outcome;
     const { durationTicks, tickMicros } = this.run.scenario;
     const inner = Math.max(BAR_PITCH, this.canvas.parentElement!.clientWidth - 2 * EDGE);
     this.x = scaleLinear([0, durationTicks], [EDGE, EDGE + inner]).clamp(true);
@@ -75,6 +76,7 @@ export class Timeline {
       ...(this.queues.length === 0
         ? []
         : [queueLane(this.queues, this.run.scenario.cluster.nodes)]),
+      ...(stabilization ? stabilizationLanes(stabilization) : []),
       ...(this.run.scenario.cluster.nodes === 0 ? [] : [membersLane(counts)]),
     ];
     this.drawLanes(lanes);
@@ -122,12 +124,14 @@ export class Timeline {
       const count = this.counts?.[name][bar] ?? 0;
       return count === 0 ? [] : [formatCount(name, count)];
     });
+    const { stabilization } = this.outcome;
     const { ends, ticks } = this.latencies;
     const latenciesInBucket = ticks.filter((_, i) => ends[i]! >= from && ends[i]! < to);
     const faults = this.outcome.faults.filter((fault) => fault.from < to && fault.to >= from);
     return [
       formatTime(Math.floor(this.timeAt(x)), tickMicros),
       counted.join(', '),
+      ...(stabilization ? describeStabilization(stabilization, from, to) : []),
       latenciesInBucket.length === 0
         ? ''
         : `latency: ${formatMedian(latenciesInBucket, tickMicros)}`,

@@ -7,6 +7,7 @@ import type { History } from '../../history/history';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
+import type { Owner } from '../../hash-table/ring/placement/token-ring';
 import type { Version } from '../../host/stored-record';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 
@@ -39,6 +40,10 @@ export interface KeysResponse {
 
 export interface KeyPlacement {
   readonly key: string;
+  readonly position: number;
+  /** The tokens from that position to the last replica. */
+  readonly tokens: readonly { readonly token: number; readonly owner: Owner }[];
+  readonly hasManyTokens: boolean;
   /** Primary first. */
   readonly replicas: readonly Address[];
   /** Whether nodes agree on the ring's owners, instead of each deriving a ring from its view. */
@@ -82,12 +87,17 @@ export class KeyHoldings {
     const rows = latest.map(([key, copies]) => {
       return { key, holdings: this.holdings(key, copies, copies.expiresAt <= now) };
     });
-    const isOwned = ringPlan(this.scenario.cluster).owners !== undefined;
-    const placement =
-      selected === ''
-        ? undefined
-        : { key: selected, replicas: this.copies.replicasOf(selected), isOwned };
+    const placement = selected === '' ? undefined : this.placementOf(selected);
     return { place, rows, count: found.length, placement };
+  }
+
+  private placementOf(key: string): KeyPlacement {
+    const { cluster } = this.scenario;
+    const ring = this.copies.placement.ring.current;
+    const [position, replicas] = [ring.positionOf(key), this.copies.replicasOf(key)];
+    const tokens = ring.walkFrom(position, replicas.length);
+    const isOwned = ringPlan(cluster).owners !== undefined;
+    return { key, position, tokens, hasManyTokens: cluster.ring.tokens > 1, replicas, isOwned };
   }
 
   private emptyCopies(): ReplicaTracker {

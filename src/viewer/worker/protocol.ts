@@ -1,5 +1,6 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
+import type { Stabilization } from '../data/stabilization';
 import type { RingPlace } from '../../plugins/running/plugin-api';
 import type { CompiledModule } from '../../plugins/loading/compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
@@ -152,7 +153,8 @@ export interface ViewerOutcome {
   readonly conflict: ViewerConflict | undefined;
   readonly faults: readonly FaultBand[];
   readonly queues?: readonly QueueLengths[];
-  /** Node addresses, ordered by their first token on the ring. */
+  readonly stabilization?: Stabilization;
+  /** Node addresses, in the order of their tokens if each has only one. */
   readonly ring: readonly number[];
   readonly columns: EventColumns;
   /**

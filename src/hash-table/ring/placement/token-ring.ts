@@ -173,6 +173,19 @@ export class TokenRing {
     return list;
   }
 
+  /** Returns the tokens clockwise from a position, up to the one that completes its replicas. */
+  walkFrom(position: number, count: number): { token: number; owner: Owner }[] {
+    const missing = new Set(this.preferenceListAt(position, count));
+    const walk = [];
+    for (let i = this.firstAtOrAfter(position); missing.size > 0; i++) {
+      if (i === this.tokens.length) i = 0;
+      const owner = this.owners[this.holders[i]!]!;
+      walk.push({ token: this.tokens[i]!, owner });
+      missing.delete(owner);
+    }
+    return walk;
+  }
+
   private listFrom(first: number, count: number): readonly Owner[] {
     const { owners, tokens, holders, zoned } = this;
     const length = Math.min(count, owners.length);
