@@ -254,6 +254,36 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     );
   });
 
+  test('charts stabilization, and lists the tokens that give a key its replicas', async () => {
+    const { page } = tab;
+    a.here.write(
+      's.yaml',
+      `duration: 9s
+cluster: { nodes: 4, coordinator: client, replication: { n: 3, r: 1, w: 1 }, ring: { hash: murmur3, tokens: 16 } }
+network: { latency: { distribution: exponential, floor: 1ms, mean: 40ms } }
+workload: { clients: 3, ratePerClient: 20/s, keys: 3 }
+faults: [{ at: 8s, crash: [n1, n2] }]`,
+    );
+    await open('s.yaml');
+    const { stdout } = await runCli(a.here, 'run', 's.yaml', '--no-logs');
+    const [, stale, keys] = /stale reads +(\d+).*\nreplication +up to (\d+)/.exec(stdout)!;
+    expect(await page.locator('.time-line').getAttribute('aria-label')).toContain(
+      `up to ${keys!} under-replicated keys, ${stale!} stale reads`,
+    );
+    expect(await page.locator('.hosts').textContent()).toMatch(/n4\s*c1/);
+
+    await page.locator('.token-walk b').first().waitFor();
+    const texts = (selector: string) => page.locator(`.token-walk ${selector}`).allTextContents();
+    const [position, ...tokens] = (await texts('span:first-child')).map((text) =>
+      Number(text.replaceAll(',', '')),
+    );
+    const ring = await runCli(a.here, 'ring', 's.yaml', '--json');
+    const { arcs } = JSON.parse(ring.stdout) as { arcs: { last: number; replicas: string[] }[] };
+    const next = arcs.filter(({ last }) => last >= position!).slice(0, tokens.length);
+    expect(tokens).toEqual(next.map(({ last }) => last));
+    expect((await texts('li:not(.muted) b')).slice(1)).toEqual(next[0]!.replicas);
+  });
+
   describe('a Raft that votes twice in a term', () => {
     beforeEach(() => {
       const source = readFileSync('examples/raft-store.ts', 'utf8');

@@ -17,6 +17,7 @@ export interface ArrowLabel {
 export function drawLabels(
   { context, color, width }: DrawingContext,
   labels: readonly ArrowLabel[],
+  left: number,
 ): void {
   const highlighted = labels.filter(({ isHighlighted }) => isHighlighted).slice(-LABELS_MAX);
   const drawn: { x: number; y: number; half: number }[] = [];
@@ -29,7 +30,7 @@ export function drawLabels(
     const overlaps = drawn.some(
       (other) => Math.abs(other.x - x) < other.half + half && Math.abs(other.y - y) < LINE_HEIGHT,
     );
-    if (overlaps || x + half > width) continue;
+    if (overlaps || x - half < left || x + half > width) continue;
     drawn.push({ x, y, half });
     context.fillStyle = color(isHighlighted ? 'accent' : 'muted');
     context.strokeText(text, x - half, y);

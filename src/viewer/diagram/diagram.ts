@@ -145,7 +145,7 @@ export class Diagram {
     context.moveTo(x(moment), AXIS_HEIGHT - 4);
     context.lineTo(x(moment), pen.height);
     context.stroke();
-    drawLabels(pen, this.labels);
+    drawLabels(pen, this.labels, this.labelWidth);
     context.restore();
     return x;
   }

@@ -23,12 +23,12 @@ export function tokenWalkItems({ position, tokens, replicas }: KeyPlacement): HT
     const rank = replicas.indexOf(address);
     const isFirst = tokens.findIndex(({ owner }) => owner.address === address) === i;
     if (rank >= 0 && isFirst) return item('', token, name, `${rank + 1}. ${roleOf(rank)}`);
-    const why = rank >= 0 ? 'already a replica' : 'its zone has a replica';
+    const why = rank >= 0 ? 'already a replica' : 'zone is taken';
     return i < TOKENS_MAX ? item('muted', token, name, `skipped: ${why}`) : [];
   });
   const omitted = tokens.length - items.length;
   return [
-    item('', position, 'the key', 'next tokens, clockwise:'),
+    item('', position, '■ key', 'next tokens, clockwise:'),
     ...items,
     ...(omitted === 0 ? [] : [element('li', 'muted', `${omitted} more skipped`)]),
   ];

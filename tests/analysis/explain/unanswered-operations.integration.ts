@@ -106,3 +106,20 @@ faults: [${faults}]`;
     });
   },
 );
+
+test.each([
+  ['no such key', 'operator', 'crash: { nodes: n3, wipe: true, restartAfter: 1s }'],
+  ['small ring', 'auto', 'crash: n3'],
+])('a write that is refused with "%s" has not timed out', async (cause, ring, fault) => {
+  a.here.write(
+    'x.yaml',
+    `duration: 41s
+cluster: { nodes: 3, ring: ${ring}, replication: { n: 3, w: 3, rebalance: false } }
+workload:
+  operations:
+    - { at: 5s, operation: put, key: k, value: a, coordinator: n1 }
+    - { at: 40s, operation: update, key: k, value: b, coordinator: n1 }
+faults: [{ at: 6s, ${fault} }]`,
+  );
+  expect((await runCli(a.here, 'explain', 'x.yaml')).stdout).toContain(`  ${cause}: 1, at 40 s`);
+});

@@ -51,13 +51,19 @@ test('a single node owns the whole ring', () => {
   expect(peakBand(1, 150).map((end) => Math.round(1e9 * end) / 1e9)).toEqual([1, 1]);
 });
 
-test.each([2, 3, 10, 100])(
-  'with one token and %i nodes, the peak band follows the product and union bounds on spacings',
+test.each([2, 3, 5, 10, 100, 201])(
+  'with one token and %i nodes, 5% of peaks are on each side of the band',
   (nodes) => {
-    const quantile = (above: number) => nodes * (1 - above ** (1 / (nodes - 1)));
+    /** The exact distribution of the largest spacing, by inclusion and exclusion. */
+    const chanceBelow = (peak: number) => {
+      let sum = 0;
+      for (let k = 0, ways = 1; k * peak < nodes; ways *= (k - nodes) / ++k)
+        sum += ways * (1 - (k * peak) / nodes) ** (nodes - 1);
+      return sum;
+    };
     const [low, high] = peakBand(nodes, 1);
-    expect(low).toBeCloseTo(Math.max(1, quantile(1 - 0.05 ** (1 / nodes))), 9);
-    expect(high).toBeCloseTo(quantile(0.05 / nodes), 9);
+    expect(Math.abs(chanceBelow(low) - 0.05)).toBeLessThan(0.015);
+    expect(chanceBelow(high)).toBeCloseTo(0.95, 2);
   },
 );
 
@@ -72,7 +78,7 @@ test.each([
   'the peak band for %i nodes with %i tokens matches the measured range %d to %d',
   (nodes, tokens, from, to) => {
     const [low, high] = peakBand(nodes, tokens);
-    expect(low).toBeLessThan(from + 0.005);
+    expect(Math.abs(low - from)).toBeLessThan(0.015 * from);
     // The measurements sampled a few thousand rings; for example, 2.58 is exactly 2.61.
     expect(Math.abs(high - to)).toBeLessThan(0.015 * to);
   },

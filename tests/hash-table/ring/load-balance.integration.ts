@@ -83,7 +83,6 @@ describe.each(KINDS)('on rings of %i nodes with %i tokens', (nodes, tokens) => {
     const { mean } = meanOf(peaks.map((peak) => Number(peak >= low && peak <= high)));
     expect(mean).toBeGreaterThan(0.9 - 4 * Math.sqrt((0.9 * 0.1) / peaks.length));
     if (tokens === 1) expectNear(peaks, meanPeakOfOneToken(nodes));
-    // The low end is a bound, so at most 5% of peaks fall below it.
     const off = 4 * Math.sqrt((0.05 * 0.95) / peaks.length);
     expect(peaks.filter((peak) => peak < low).length / peaks.length).toBeLessThan(0.05 + off);
     // The high end estimates the 95th percentile.

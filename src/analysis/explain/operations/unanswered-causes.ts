@@ -135,6 +135,15 @@ export class UnansweredCauses {
         text: 'the store refused the operation',
         nodes: [],
       };
+    const { customStore, store } = this.cluster;
+    // With vector clocks, a write can time out before it is sent to its replicas.
+    const sendsAtOnce = !customStore && (store?.clock !== 'vector' || !operation.refusals);
+    if (reason === 'no quorum' && replicas.length === 0 && sendsAtOnce)
+      return {
+        name: 'small ring',
+        text: "the coordinator's ring had too few nodes for a quorum",
+        nodes: [coordinator],
+      };
     if (wasDown(contact))
       return {
         name: 'dead node',

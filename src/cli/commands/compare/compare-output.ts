@@ -69,7 +69,8 @@ export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
     const { unit } = ofOne[0]!;
     // Reword the unit for display only. JSON and CSV keep the original wording for compatibility.
     const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
-    return { name: `${labelOf(figure)}, ${shownUnit}`, rows: ofOne };
+    const isInName = unit === 'keys' || unit === 'bytes';
+    return { name: isInName ? figure : `${labelOf(figure)}, ${shownUnit}`, rows: ofOne };
   });
 }
 

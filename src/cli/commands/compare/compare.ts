@@ -188,7 +188,12 @@ async function runComparison(
   const offered = all.filter(({ figure }) => isOpen && figure === 'offered load');
   const report = { title, facts, seeds: seeds.length, settings, rows: shown, offered };
   outputs.page?.write(
-    renderComparisonPage(report, verdict.text + verdict.next, readViewerAsset('page.css')),
+    renderComparisonPage(
+      report,
+      verdict.text + verdict.next,
+      readViewerAsset('page.css'),
+      measures.length > 0,
+    ),
   );
   outputs['runs-csv']?.write(
     formatCsv(runRows(names, seeds, compared, rows).map((row) => row.map(csvCell))),

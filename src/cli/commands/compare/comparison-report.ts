@@ -48,14 +48,19 @@ const STYLE = `${LINE_CHART_STYLE}
 .measures td, .measures th { text-align: end; white-space: nowrap; }
 `;
 
-/** @param style the base CSS shared by all pages */
+/**
+ * @param style the base CSS shared by all pages
+ * @param keepsOrder whether the user chose the order of the measures
+ */
 export function renderComparisonPage(
   report: ComparisonReport,
   verdict: string,
   style: string,
+  keepsOrder = false,
 ): string {
   const { title, facts, settings } = report;
-  const metrics = groupByMetric(report.rows).sort((a, b) => differenceOf(b) - differenceOf(a));
+  const metrics = groupByMetric(report.rows);
+  if (!keepsOrder) metrics.sort((a, b) => differenceOf(b) - differenceOf(a));
   const differing = metrics.filter((metric) => differenceOf(metric) > 0).length;
   const charts = metrics.map((metric) => chartsOf(metric, report));
   const shown = (pictures: readonly Picture[], more = '') =>
@@ -76,8 +81,12 @@ export function renderComparisonPage(
   const body = [
     element('p', { class: 'verdict' }, escapeControlCharacters(verdict)),
     shown(legendOf(settings, charts.flat()), 'key'),
-    ...group('Measures that differ, largest difference first', sections.slice(0, differing)),
-    ...group('Measures without a clear difference', sections.slice(differing)),
+    ...(keepsOrder
+      ? group('Selected measures', sections)
+      : [
+          ...group('Measures that differ, largest difference first', sections.slice(0, differing)),
+          ...group('Measures without a clear difference', sections.slice(differing)),
+        ]),
   ];
   return renderHtmlPage({ title, facts, body, style: style + STYLE });
 }

@@ -5,14 +5,18 @@ import { suggestName } from '../../../common/nearest-word';
 import { describePlugins } from '../../../scenario/builder/plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { warn } from '../../terminal/terminal';
-import { BUILT_IN_MEASURES, type CompareRow, TRAFFIC_OF_KIND } from './compare-rows';
+import { BUILT_IN_MEASURES, type CompareRow, labelOf, TRAFFIC_OF_KIND } from './compare-rows';
 
 /**
  * Returns the names in the flags, in order. It rejects a wrong name before anything runs, unless a
  * plug-in may measure something of that name.
  */
 export function parseMeasures(flags: readonly string[], scenarios: readonly Scenario[]): string[] {
-  const names = [...new Set(flags.flatMap((flag) => flag.split(',')).map((name) => name.trim()))];
+  const nameOf = (label: string) =>
+    BUILT_IN_MEASURES.find((name) => labelOf(name) === label) ?? label;
+  const names = [
+    ...new Set(flags.flatMap((flag) => flag.split(',')).map((name) => nameOf(name.trim()))),
+  ];
   const isKnown = (name: string) =>
     BUILT_IN_MEASURES.includes(name) || TRAFFIC_OF_KIND.test(name) || name.endsWith('as expected');
   const unknown = names.find((name) => !isKnown(name));

@@ -97,15 +97,15 @@ test('reports latency and availability if the scenario has operations', async ()
   const sizes = SCENARIO.replace('heartbeat }', 'heartbeat, replication: {} }');
   a.here.write('store.yaml', `${sizes}workload: { operations: [${operation}] }\n`);
   const { stdout } = await runCli(a.here, 'compare', 'store.yaml', ...VARY, '--seeds', '1');
-  // "Key not found" counts as available, but only successful operations have a latency.
+  // "Key not found" counts as available, but not as a success.
   expect(stdout).toMatch(/^availability, % of operations +10s +100 +- +-$/m);
-  expect(stdout).not.toContain('latency');
+  expect(stdout).not.toContain('of successes');
   a.here.write('writes.yaml', a.here.read('store.yaml').replace('read, key: k', 'create, key: k'));
   const written = await runCli(a.here, 'compare', 'writes.yaml', ...VARY, '--seeds', '1');
-  expect(written.stdout).toMatch(/^latency p50, s +10s +0\.00\d+ /m);
+  expect(written.stdout).toMatch(/^latency p50 of successes, s +10s +0\.00\d+ /m);
 });
 
-test('--page contains the same figures as the table', async () => {
+test('--page contains the same figures as the table, with those that differ first', async () => {
   const { code, stdout, stderr } = await compare(...VARY, '--seeds', '6', '--page', 'x.html');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toContain('\nWrote the charts to x.html.\nAll 12 runs ');
@@ -114,7 +114,12 @@ test('--page contains the same figures as the table', async () => {
     [...row.matchAll(/<td>([^<]*)</g)].map(([, text]) => text),
   );
   const printed = stdout.split('\n').slice(2, -3);
-  expect(rows).toEqual(printed.map((line) => line.trim().split(/ {2,}/).slice(-4)));
+  expect(rows.map(String).sort()).toEqual(
+    printed.map((line) => line.trim().split(/ {2,}/).slice(-4).join()).sort(),
+  );
+  expect(page).toMatch(
+    /that differ.*<h2>all removed.*<h2>messages.*without a clear difference.*<h2>first suspicion/s,
+  );
   expect(page.match(/class="median"/g)).toHaveLength(rows.length / 2);
 });
 

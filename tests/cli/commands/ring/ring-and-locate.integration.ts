@@ -21,7 +21,7 @@ test("shows the token ranges and load of the course's ring, and the effect of th
   expect(cells(lines[3]).join('|')).toBe('0|0|0.2%|n6 n4 n5');
   expect(cells(lines[13]).join('|')).toBe('495|511|3.3%|n6 n4 n5');
   expect(stdout).toContain(
-    'largest share       2.75 x mean; expected 2.93, 90% within 1.39 to 4.45\n',
+    'largest share       2.75 x mean; expected 2.93, 90% within 1.91 to 4.45\n',
   );
   expect(stdout).toContain('When n11 joins:');
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
