@@ -279,7 +279,11 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     );
     const ring = await runCli(a.here, 'ring', 's.yaml', '--json');
     const { arcs } = JSON.parse(ring.stdout) as { arcs: { last: number; replicas: string[] }[] };
-    const next = arcs.filter(({ last }) => last >= position!).slice(0, tokens.length);
+    // The last range ends with the ring, and not at a token.
+    const next = [...arcs.slice(0, -1).filter(({ last }) => last >= position!), ...arcs].slice(
+      0,
+      tokens.length,
+    );
     expect(tokens).toEqual(next.map(({ last }) => last));
     expect((await texts('li:not(.muted) b')).slice(1)).toEqual(next[0]!.replicas);
   });

@@ -6,7 +6,7 @@
 import { RandomRoot } from '../../simulation/random';
 import { power } from './portable-math';
 
-/** With more nodes, their shares are almost independent. */
+/** With more nodes, the lower end treats shares as independent, which gives a close bound. */
 const SAMPLED_NODES_MAX = 200;
 const SAMPLED_RINGS = 10_000;
 const QUANTILES = 1000;

@@ -108,16 +108,16 @@ faults: [${faults}]`;
 );
 
 test.each([
-  ['no such key', 'operator', 'crash: { nodes: n3, wipe: true, restartAfter: 1s }'],
+  ['no such key', 'operator', 'partition: { groups: [[n1, n2], [n3]], for: 2s }'],
   ['small ring', 'auto', 'crash: n3'],
 ])('a write that is refused with "%s" has not timed out', async (cause, ring, fault) => {
   a.here.write(
     'x.yaml',
     `duration: 41s
-cluster: { nodes: 3, ring: ${ring}, replication: { n: 3, w: 3, rebalance: false } }
+cluster: { nodes: 3, ring: ${ring}, replication: { n: 3, w: 3 } }
 workload:
   operations:
-    - { at: 5s, operation: put, key: k, value: a, coordinator: n1 }
+    - { at: 7s, quorum: 2, operation: put, key: k, value: a, coordinator: n1 }
     - { at: 40s, operation: update, key: k, value: b, coordinator: n1 }
 faults: [{ at: 6s, ${fault} }]`,
   );

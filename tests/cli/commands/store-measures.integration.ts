@@ -65,7 +65,8 @@ test('the summary shows timeouts and missing replicas, but not in a course run',
     /^replication +up to (\d+) keys under-replicated for 5 s, \1 at the end$/m,
   );
   const course = await runCli(a.here, 'run', 'testcases/create.conf');
-  expect(course.stdout).toMatch(/^ops answered .*\nload /m);
+  expect(course.stdout).toContain('ops answered');
+  expect(course.stdout).not.toMatch(/^(latency|stale reads|balance) /m);
 });
 
 test('compare writes each run', async () => {
