@@ -1,6 +1,6 @@
 import type { Choices } from '../choices';
 import { compareWithDefinitions } from '../compare';
-import { logOf } from '../logs';
+import { logOf, verdictsOf } from '../logs';
 import { recovers } from './recovers';
 
 /** Three nodes near their capacity, which often fail to recover, or never carry their load. */
@@ -49,6 +49,18 @@ const THROTTLED = BACKLOG.replace('ratePerClient: 10/s', 'thinkTime: 50ms').repl
   /surge: .*?\}/,
   'slow: { random: 3, by: 6 }',
 );
+
+test.each([
+  ['pass', '{ at: 0s, surge: { by: 4, for: 4s } }'],
+  ['fail', '{ at: 0s, surge: { by: 4 } }, { at: 4s, slow: { random: 3, by: 60 } }'],
+])('the earlier rate counts in full only while its surge lasts: %s for %s', (verdict, faults) => {
+  const log = logOf(`duration: 15s
+cluster: { nodes: 3, membership: swim, replication: {}, cpu: { perMessage: 300us } }
+workload: { clients: 2, thinkTime: 100ms, from: 2s }
+faults: [${faults}]`);
+  const check = { check: 'recovers', withinTicks: 0 } as const;
+  expect([verdictsOf(log, [check])[0]!.verdict, recovers(log, check)]).toEqual([verdict, verdict]);
+});
 
 compareWithDefinitions({
   definitions: { recovers },

@@ -53,7 +53,15 @@ export const recovers: Definition<'recovers'> = (log, { withinTicks }) => {
   for (let from = deadline; from + period <= Math.min(log.end, lastTick + 1); from += period)
     after.push(measure(from, from + period));
   if (after.length === 0) return 'unknown';
-  return after.every(({ share, rate }) => share >= 0.9 * before.share && rate >= before.rate / 2)
+  const surgeBefore = (tick: number) => {
+    const steps = log.run.plan.faults.filter(({ at }) => at < tick);
+    const active = steps.filter(
+      ({ id }) => !steps.some((each) => 'heal' in each && each.heal === id),
+    );
+    return Math.max(1, ...active.map((step) => ('surge' in step ? step.surge : 1)));
+  };
+  const earlierRate = before.rate * Math.min(1, surgeBefore(deadline + 1) / surgeBefore(first));
+  return after.every(({ share, rate }) => share >= 0.9 * before.share && rate >= earlierRate / 2)
     ? 'pass'
     : 'fail';
 };

@@ -14,6 +14,7 @@ import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { overdueAtEndOf, type PendingOperation } from '../../measures/overdue';
+import { faultTimeline } from '../../state/fault-timeline';
 
 const CHECK = 'recovers';
 /** In units of a second, or of the clients' timeout if that is longer. */
@@ -95,12 +96,14 @@ export class Recovers implements EventSink {
       return undecided(
         `load after the time allowed for recovery; keep the clients running until ${formatTime(deadline + periodTicks, tickMicros)}`,
       );
+    // Once a surge has ended, the clients no longer ask for the earlier rate.
+    const rate = before.rate * Math.min(1, surgeAt(run, last) / surgeAt(run, first - 1));
     let [examined, answered] = [0, 0];
     for (let from = deadline; from + periodTicks <= end; from += periodTicks) {
       const after = this.measure(run, from, from + periodTicks);
       examined += after.count;
       answered += after.answered;
-      if (after.share >= REGAINED.share * before.share && after.rate >= REGAINED.rate * before.rate)
+      if (after.share >= REGAINED.share * before.share && after.rate >= REGAINED.rate * rate)
         continue;
       const reason = `the cluster had not recovered ${formatDuration(from - last, tickMicros)} after the last fault: it answered ${after.text}, but ${before.text}`;
       return { ...reportProblem(CHECK, 'fail', 'outage', reason, after.evidence), examined };
@@ -129,6 +132,14 @@ export class Recovers implements EventSink {
       text: `${answered} of ${count} operations from ${formatTime(from, tickMicros)} to ${formatTime(until, tickMicros)}`,
     };
   }
+}
+
+/** Returns the factor by which surges multiply the load, after the faults of a tick. */
+function surgeAt({ plan }: RunRecord, tick: number): number {
+  const factors = faultTimeline(plan.faults.filter(({ at }) => at <= tick)).flatMap(
+    ({ step, endedBy }) => ('surge' in step && endedBy === undefined ? step.surge : []),
+  );
+  return Math.max(1, ...factors);
 }
 
 /** Returns the ticks at which faults began or ended, in order. */
