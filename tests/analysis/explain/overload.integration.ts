@@ -95,6 +95,19 @@ expect: [noFalseRemovals]`;
     expect(text).toContain('Active faults:');
   });
 
+  test('a slowdown, although harmless faults came after it', () => {
+    const text = explain('availability', {
+      cluster: 'cpu: { perMessage: 100us }',
+      faults: `{ at: 9s, slow: { nodes: [n2, n3], by: 1000 } },
+  { at: 9010ms, pause: { nodes: n1, for: 2ms } },
+  { at: 9020ms, slow: { nodes: n1, by: 2, for: 10ms } }`,
+    });
+    expect(text).toContain(
+      'n2 and n3 slowed down by a factor of 1000. That fault was still active',
+    );
+    expect(text).toContain('Other faults at that time: n1 was paused and n1 slowed down');
+  });
+
   test('nothing, if the messages waited only for a pause', () => {
     const scenario = scenarioOf(`duration: 9s
 cluster: { nodes: 3, replication: { n: 3 }, cpu: { perMessage: 100us } }

@@ -1,14 +1,16 @@
 /** Says what kept a node or a link busy, and whether the fault that started it had ended. */
 
 import { pluralize } from '../../../common/pluralize';
-import { isClient } from '../../../host/base/address';
+import { isClient, nodeName } from '../../../host/base/address';
+import type { ResolvedFault } from '../../../scenario/model/fault-plan';
+import { nodesIn } from '../../state/fault-steps';
 import type { Subject } from '../disruptions/disruptions';
 import { describeEvent, quoteValue } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../format/describe-ring-change';
 import { joinWithAnd } from '../format/join-with-and';
 import type { Passes } from '../passes';
-import { durationOf, timeOf } from '../times';
+import { durationOf, type Moment, timeOf } from '../times';
 import type { ExplainContext, Section } from '../types';
 import { type BusyQueue, type Overload, Overloads } from './overloads';
 
@@ -18,6 +20,14 @@ const HOT_SHARE = 0.1;
 const HOT_RATIO = 2;
 /** With fewer operations, a key stands out by chance. */
 const HOT_OPERATIONS = 20;
+
+interface Disruption {
+  readonly start: Moment;
+  readonly end: Moment | undefined;
+  readonly text: string;
+  /** The factor of a surge or a slowdown; 0 if the slow nodes kept up, and 1 for any other fault. */
+  readonly factor: number;
+}
 
 /** Returns a section about the subject's queue with the longest wait, if any wait was long. */
 export function* explainOverload(
@@ -41,7 +51,7 @@ export function* explainOverload(
     describeWaits(queue, context),
     ...describeWork(queue),
     ...(operations > 0 && retries > 0 ? [attempts] : []),
-    describeTrigger(queue.overload, overloads.calmTicks, context),
+    ...describeTrigger(queue.overload, overloads.calmTicks, context),
   ];
   return [{ role: 'cause', title: `What kept ${queue.name} busy`, lines }];
 }
@@ -81,36 +91,58 @@ function describeWork({ work, workTicks, overload }: BusyQueue): string[] {
   ];
 }
 
-/** The trigger is the disruption that began or ended most recently before the overload. */
-function describeTrigger(
-  { from, until }: Overload,
-  calmTicks: number,
-  context: ExplainContext,
-): string {
-  const { changes, trace, tickMicros } = context;
-  const faults = changes
-    .spansAffecting(undefined)
-    .map(({ step, start, end }) => ({ start, end, text: describeFault(step, tickMicros) }));
-  const outages = trace.lifecycles
-    .outagesSince(0)
-    .map(({ start, end }) => ({ start, end, text: describeEvent(start, context) }));
+/**
+ * The trigger is the strongest slowdown or surge that had just begun. Without one, it is the
+ * disruption that began or ended most recently. Timing is no proof, so the others are named too.
+ */
+function describeTrigger(overload: Overload, calmTicks: number, context: ExplainContext): string[] {
+  const { from, until } = overload;
+  const disruptions = disruptionsOf(overload, context);
   // The first message that waited long may have arrived just before the fault.
-  const latest = from + calmTicks / 8;
-  const changedAt = ({ start, end }: (typeof faults)[number]) =>
+  const [earliest, latest] = [from - calmTicks, from + calmTicks / 8];
+  const strengthOf = ({ start, factor }: Disruption) => (start.time >= earliest ? factor : 1);
+  const changedAt = ({ start, end }: Disruption) =>
     end !== undefined && end.time <= latest ? end.time : start.time;
-  const [trigger, ...others] = [...faults, ...outages]
-    .filter(({ start, end }) => start.time <= latest && (end?.time ?? from) >= from - calmTicks)
-    .sort((a, b) => changedAt(b) - changedAt(a));
-  if (trigger === undefined) return 'No fault was active when the overload began.';
-  const { start, end } = trigger;
-  const together = others.filter(
+  const candidates = disruptions
+    .filter(({ start, end }) => start.time <= latest && (end?.time ?? from) >= earliest)
+    .sort((a, b) => strengthOf(b) - strengthOf(a) || changedAt(b) - changedAt(a));
+  if (candidates[0] === undefined) return ['No fault was active when the overload began.'];
+  const { start, end } = candidates[0];
+  const together = candidates.filter(
     (each) => each.start.time === start.time && each.end?.time === end?.time,
   );
-  const text = joinWithAnd([trigger, ...together].slice(0, NAMED_MAX).map((each) => each.text));
-  const began = `The overload followed a fault at ${timeOf(start.time, context)}: ${text}.`;
-  if (end === undefined) return `${began} That fault was still active.`;
-  const ticks = Math.min(Math.ceil(until), trace.now) - end.time;
-  if (ticks <= 0) return began;
-  const isAnyActive = [...faults, ...outages].some((each) => each.end === undefined);
-  return `${began} That trigger had already ended at ${timeOf(end.time, context)}, but the queues were still long ${durationOf(ticks, context)} later.${isAnyActive ? ' Another fault was still active.' : ''}`;
+  const others = candidates.filter((each) => !together.includes(each));
+  const list = (some: Disruption[]) =>
+    joinWithAnd(some.slice(0, NAMED_MAX).map(({ text }) => text));
+  const began = `The overload followed a fault at ${timeOf(start.time, context)}: ${list(together)}.`;
+  const also = others.length > 0 ? [`Other faults at that time: ${list(others)}.`] : [];
+  if (end === undefined) return [`${began} That fault was still active.`, ...also];
+  const ticks = Math.min(Math.ceil(until), context.trace.now) - end.time;
+  if (ticks <= 0) return [began, ...also];
+  const isAnyActive = disruptions.some((each) => each.end === undefined);
+  return [
+    `${began} That trigger had already ended at ${timeOf(end.time, context)}, but the queues were still long ${durationOf(ticks, context)} later.${isAnyActive ? ' Another fault was still active.' : ''}`,
+    ...also,
+  ];
+}
+
+function disruptionsOf({ queues }: Overload, context: ExplainContext): Disruption[] {
+  const { changes, trace, tickMicros } = context;
+  const factorOf = (step: ResolvedFault) => {
+    if ('surge' in step) return step.surge;
+    if (!('slow' in step)) return 1;
+    return nodesIn(step.slow).some((node) => queues.has(nodeName(node))) ? step.factor : 0;
+  };
+  const faults = changes
+    .spansAffecting(undefined)
+    .map(({ step, start, end }) => ({
+      start,
+      end,
+      text: describeFault(step, tickMicros),
+      factor: factorOf(step),
+    }));
+  const outages = trace.lifecycles
+    .outagesSince(0)
+    .map(({ start, end }) => ({ start, end, text: describeEvent(start, context), factor: 1 }));
+  return [...faults, ...outages];
 }
