@@ -7,6 +7,7 @@ import { Choices } from '../choices';
 import { eventsOf } from '../definition';
 import { edited, logOf, verdictsOf } from '../logs';
 import { wildScenario } from '../wild-scenarios';
+import { healthyQuorumServes } from './healthy-quorum';
 import { productionScenario } from './sources';
 
 const ISOLATE_N3 = { at: '2500ms', partition: { groups: [['n1', 'n2'], ['n3']] } };
@@ -96,6 +97,27 @@ test('cacheCoherent accepts commands such as EXPIRE, and still finds a wrong rea
   ];
   const verdicts = logs.map((each) => verdictsOf(each, [{ check: 'cacheCoherent' }])[0]!.verdict);
   expect(verdicts).toEqual(['pass', 'fail']);
+});
+
+test.each([
+  ['slow: { nodes: [n2, n3], by: 2 }', 'cpu: { perMessage: 10us }', 'pass'],
+  ['slow: { nodes: n3, by: 2 }', 'cpu: { perMessage: 10us }', 'fail'],
+  ['surge: { by: 2 }', 'cpu: { perMessage: 10us }', 'pass'],
+  ['surge: { by: 2 }', '', 'fail'],
+])('healthyQuorumServes, with an error during %s and with "%s": %s', (fault, cpu, verdict) => {
+  const log = logOf(`duration: 4s
+cluster: { nodes: 3, preset: production, ${cpu} }
+workload:
+  clients: 1
+  ratePerClient: 5/s
+  from: 1500ms
+  operations: [{ at: 3s, coordinator: n1, operation: put, key: k, value: v }]
+faults: [{ at: 2500ms, ${fault} }]`);
+  const end = eventsOf(log, 'completed').find(({ data }) => data.client === 0)!;
+  const error = edited(end, { data: { ...end.data, outcome: 'unknown', reason: 'no quorum' } });
+  const wrong = { ...log, events: log.events.map((event) => (event === end ? error : event)) };
+  expect(verdictsOf(wrong, [{ check: 'healthyQuorumServes' }])).toMatchObject([{ verdict }]);
+  expect(healthyQuorumServes(wrong)).toBe(verdict);
 });
 
 test('sometimes cites the first matching event, if there is one', () => {

@@ -66,6 +66,8 @@ function outagesBy(log: Log, step: ResolvedFault, later: readonly ResolvedFault[
         return { hosts: [node], from, to: end?.at ?? Infinity, ...slowness };
       }),
     );
+  if ('slow' in step) return [{ hosts: nodesOf(step.slow), from, to }];
+  if ('surge' in step) return cluster.cpu ? [{ hosts: allNodes(cluster.nodes), from, to }] : [];
   if ('clock' in step) return [{ hosts: nodesOf(step.clock), from, to: from }];
   if ('stop' in step)
     return nodesOf(step.stop).map((node) => ({
