@@ -1,5 +1,5 @@
 import { validateScenario } from '../../src/scenario/builder/cluster';
-import { generateScenario } from '../../src/search/generate/generate-scenario';
+import { generate, generateScenario } from '../../src/search/generate/generate-scenario';
 import { runSeedSync } from '../../src/search/seed-run';
 import { shrink } from '../../src/search/shrink/shrink';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
@@ -90,4 +90,9 @@ test('settings that do not tolerate delays are checked only for recovery under o
   const scenario = scenarioOf(`${STORM}expect: [acknowledgedWritesSurvive]`);
   expect(generateScenario(scenario, '1').expect).toEqual([{ check: 'recovers' }]);
   expect(generateScenario(scenario, '2').cluster.cpu).toBeUndefined();
+});
+
+test('an overload run does not report the other trigger as ruled out', () => {
+  const { kinds } = generate(scenarioOf(STORM), '1');
+  expect([kinds.get('slowdown')?.length, kinds.get('surge')?.length].sort()).toEqual([0, 1]);
 });

@@ -177,7 +177,8 @@ function generateOverload(
   named: GenerateOptions['kinds'],
 ): GeneratedScenario {
   const shape = 'recovery';
-  const kind = oneOf(random.stream('search: trigger'), triggersOf(scenario, named));
+  const triggers = triggersOf(scenario, named);
+  const kind = oneOf(random.stream('search: trigger'), triggers);
   const id = `${prefixFor(scenario.faults)}${kind} 1`;
   const loaded = withTrigger(scenario, random, kind, id);
   const others =
@@ -188,7 +189,9 @@ function generateOverload(
   ];
   // The report must not say that the scenario rules out the kinds that other runs have.
   const possible = faultsFor(scenario, scenario, random, { beyond: false, shape, tolerance }).kinds;
-  const kinds = new Map([...possible.keys()].map((name) => [name, [] as string[]])).set(kind, [id]);
+  const kinds = new Map(
+    [...possible.keys(), ...triggers].map((name) => [name, name === kind ? [id] : []]),
+  );
   const workTicks = loaded.durationTicks;
   return { scenario: withFaults(loaded, [], expect), kinds, deferred: [], shape, workTicks };
 }
