@@ -27,12 +27,15 @@ export interface ZoneWarning {
 /** The conditions in which a node is up, but does not count toward a read or a write quorum. */
 const UNAVAILABLE = ['rebuilding', 'needsSalvage', 'diskStalled', 'noSpace'];
 
+/** A cluster without zones, or within one zone, is not meant to survive the loss of a zone. */
+export function spansZones(facts: RingFacts): boolean {
+  return new Set(memberZones(facts).values()).size > 1;
+}
+
 export function zoneWarnings(facts: RingFacts): ZoneWarning[] {
+  if (!spansZones(facts)) return [];
   const zones = memberZones(facts);
-  const all = new Set(zones.values());
-  // A cluster without zones, or within one zone, is not meant to survive the loss of a zone.
-  if (all.size <= 1) return [];
-  const names = [...all].filter((zone) => zone !== undefined).sort();
+  const names = [...new Set(zones.values())].filter((zone) => zone !== undefined).sort();
   const similar = names.filter((a) =>
     names.some((b) => a !== b && a.toLowerCase() === b.toLowerCase()),
   );

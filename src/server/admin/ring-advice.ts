@@ -24,6 +24,7 @@ import {
 import {
   layoutWarnings,
   liveZoneLoads,
+  spansZones,
   spareZones,
   type ZoneWarning,
   zoneWarnings,
@@ -63,7 +64,7 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
     force_removing: list(forcedLeavers(state)),
     ...zoneFields(facts, list),
   };
-  if (warnings.length > 0) fields['warnings'] = String(warnings.length);
+  if (facts.ring.hasZones || warnings.length > 0) fields['warnings'] = String(warnings.length);
   const advice = [
     ...problems.map((problem) => adviceFor(problem, facts, list)),
     ...warnings.map((warning) => zoneAdvice(warning, list)),
@@ -272,10 +273,11 @@ export function forceWarnings(
   const remaining = votersOf(stateAfterMovement(forced));
   const canceled = state.moving.filter((node) => ![...forced.moving, ...members].includes(node));
   const ids = list(members);
+  const layout = spansZones(facts) ? layoutWarnings({ ...facts, state: forced }) : [];
   return [
     `This removes ${ids} from the ring without copying the data stored there. Remaining nodes: ${list(remaining)}. No files are deleted.`,
     ...lossWarnings(facts),
-    ...layoutWarnings({ ...facts, state: forced }).map((each) => zoneAdvice(each, list).join(' ')),
+    ...layout.map((each) => zoneAdvice(each, list).join(' ')),
     ...(canceled.length > 0
       ? [`The pending ring changes of these nodes will be canceled: ${list(canceled)}.`]
       : []),

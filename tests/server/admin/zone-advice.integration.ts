@@ -41,7 +41,18 @@ function statusOf(sim: ProductionCluster, node = 1) {
 }
 
 test.each(['abc a', 'aabbc', 'aaa'])('the layout %s has no warning', (layout) => {
-  expect(statusOf(clusterOf(layout))).toMatchObject({ health: 'ok', problems: [] });
+  expect(statusOf(clusterOf(layout))).toMatchObject({
+    health: 'ok',
+    problems: [],
+    countsDownNodes: true,
+  });
+});
+
+test('force-remove does not warn about the only zone', () => {
+  const sim = clusterOf('aaaa')
+    .inject({ crash: { nodes: [4] } })
+    .wait(20);
+  expect(forceWarnings(sim.active(1)!.ringFacts(), [4], list).join()).not.toContain('loss of zone');
 });
 
 test('the status and the log have the zone of a spare', () => {

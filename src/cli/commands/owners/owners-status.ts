@@ -14,6 +14,8 @@ export interface OwnersStatus {
   readonly members: readonly string[];
   readonly owners: readonly string[];
   readonly zones: readonly NamedZoneLoad[];
+  /** Whether `zones` takes account of the nodes that are down, which release 0.9 does not. */
+  readonly countsDownNodes: boolean;
   /** The zone of each owner and spare that has one. */
   readonly nodeZones: ReadonlyMap<string, string>;
   /**
@@ -72,6 +74,7 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     members: listOf('members').filter((id) => !down.includes(id)),
     owners: listOf('owners'),
     zones,
+    countsDownNodes: lines.has('warnings'),
     nodeZones,
     changes: [...listOf('movement', '\n'), ...listOf('next_movements', ', ')],
     awaited: listOf('movement_waits_for'),

@@ -175,7 +175,14 @@ function printStatus(status: OwnersStatus, flags: string): void {
   ]);
   const down = all.filter((id) => !members.includes(id));
   printLine(formatTable(nodeZones.size === 0 ? COLUMNS : [...COLUMNS, ZONE_COLUMN], rows));
-  if (zones.length > 0) printLine(formatZoneTable(zones, all.length, down));
+  if (zones.length > 0) {
+    if (down.length === 0 || status.countsDownNodes)
+      printLine(formatZoneTable(zones, all.length, down));
+    else
+      printProse(
+        'This node runs an older release, which cannot tell whether the loss of a zone is safe while nodes are down. Ask an upgraded node.',
+      );
+  }
   const progress = describeProgress(status);
   if (progress !== undefined) printLine(progress);
   printProblems(status.problems, flags);
@@ -244,7 +251,8 @@ async function pollUntilDone(
       if (progress !== lastProgress) printLine(progress!);
       lastProgress = progress;
       const blocker = status.isBlocked ? status.problems[0]?.problem : undefined;
-      if (blocker !== undefined && blocker !== shownBlocker) printProblems(status.problems, flags);
+      const problems = status.problems.filter((each) => !status.warnings.includes(each));
+      if (blocker !== undefined && blocker !== shownBlocker) printProblems(problems, flags);
       shownBlocker = blocker;
       await pause(POLL_MS);
     }

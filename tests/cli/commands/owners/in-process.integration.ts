@@ -102,6 +102,34 @@ test('follows a change to completion, printing each state once', async () => {
   expect(ring.changes).toEqual([{ kind: 'remove', member: 'node2' }]);
 });
 
+test.each([
+  [{}, true],
+  [{ down: 'node2', warnings: '0' }, true],
+  [{ down: 'node2' }, false],
+])('calls the loss of a zone safe only if the node can tell: %j', async (fields, isSafe) => {
+  const state = { ...STABLE, zone_1: 'a 1 0 node1', ...fields };
+  const output = JSON.stringify(await runOwners(new ScriptedRing({ outcome: 'begun' }, [state])));
+  expect(output.includes('every key keeps its quorum')).toBe(isSafe);
+  expect(output.includes('older release')).toBe(!isSafe);
+});
+
+test('a blocked change prints each warning once, before the way out', async () => {
+  const blocked = {
+    ...MOVING,
+    ring_health: 'blocked',
+    warnings: '1',
+    problem_1: 'Stuck.',
+    fix_1: 'Cancel it.',
+    command_1: '',
+    problem_2: 'Misspelled.',
+    fix_2: 'Replace it.',
+    command_2: '',
+  };
+  const ring = new ScriptedRing({ outcome: 'begun' }, [blocked, STABLE]);
+  const output = JSON.stringify(await runOwners(ring, 'remove', 'node2'));
+  expect(output.match(/Stuck|Misspelled/g)).toEqual(['Misspelled', 'Stuck']);
+});
+
 test('reports an aborted change', async () => {
   const ring = new ScriptedRing({ outcome: 'begun' }, [STABLE]);
   expect(await runOwners(ring, 'replace', 'node1', 'node4')).toMatchObject({
