@@ -16,6 +16,7 @@ import {
   isRequiredUnderFaults,
   withOmittedChecks,
 } from './generate/checks';
+import { omitsWrittenFaults } from './generate/cluster/overload';
 import type { GenerateOptions } from './generate/generate-scenario';
 import { GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
@@ -113,7 +114,10 @@ function* localRun(seed: SearchSeed): OptionalRun {
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */
 function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun {
   if (seed.mode === 'none' || seed.checksAll !== true) return undefined;
-  const scenario = withOmittedChecks(seed.scenario, main?.scenario ?? seed.scenario);
+  const generated = main?.scenario ?? seed.scenario;
+  // A check that passed without the written faults says nothing about them.
+  const expect = omitsWrittenFaults(seed.scenario, generated) ? [] : generated.expect;
+  const scenario = withOmittedChecks(seed.scenario, { ...generated, expect });
   if (scenario === undefined) return undefined;
   const named = typeof seed.mode === 'string' ? undefined : seed.mode;
   const requires: Requirements = ({ index }) => {

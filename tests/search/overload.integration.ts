@@ -54,6 +54,14 @@ test('a listed check stays undecided if the named kinds allow no overload run', 
   expect(result.undecided).toMatchObject({ check: 'recovers' });
 });
 
+test('an overload run does not hide the outage that a written fault causes', () => {
+  const scenario = scenarioOf(`${STORM.replace('12ms', '100us')}
+faults: [{ at: 9s, slow: { random: 3, by: 5000 } }]
+expect: [{ recovers: { within: 1s } }]`);
+  const { result } = runSeedSync({ scenario, seed: '1' }, 'survivable', { checksAll: true });
+  expect(result.failure).toMatchObject({ check: 'recovers', isAsWritten: true });
+});
+
 test('a plug-in gets overload runs, and keeps its order runs', async () => {
   const file = `duration: 5s
 cluster: { nodes: 3, membership: swim, replication: { offerRetry: 2s }, cpu: { perMessage: 1ms } }

@@ -96,6 +96,12 @@ export function withTrigger(
   return endingAt(loaded, lastTick + 1);
 }
 
+/** Whether `withTrigger` or `withoutCpu` has removed a step of the written scenario. */
+export function omitsWrittenFaults({ cluster, faults }: Scenario, generated: Scenario): boolean {
+  const isKept = ({ id }: FaultStep) => generated.faults.some((step) => step.id === id);
+  return cluster.cpu !== undefined && !faults.every(isKept);
+}
+
 /** Returns the scenario with nodes of unlimited speed, which no step can slow down. */
 export function withoutCpu(scenario: Scenario): Scenario {
   const { cpu, ...cluster } = scenario.cluster;
