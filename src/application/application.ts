@@ -137,6 +137,7 @@ export class Application {
     this.script = new ScriptRunner(this.kernel, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
       sendsSeenTime: hasHybridTime(store),
+      startsTogether: scenario.network.selfMessages === 'local',
     });
     this.faults.clients = extensions?.startClients(this.timeline.clients);
     this.schedule = extensions?.runSchedule();

@@ -3,6 +3,7 @@
 import { createApplication } from '../../src/application/create-application';
 import { ringOf } from '../../src/hash-table/ring/placement/initial-ring';
 import type { EventView } from '../../src/host/base/events';
+import { runScenario } from '../../src/index';
 import { ringPlan } from '../../src/scenario/model/scenario';
 import { range } from '../support/course-logs';
 import { scenarioOf } from '../support/yaml-files';
@@ -121,5 +122,20 @@ workload:
       expect(latencies.length).toBeGreaterThan(600);
       expect(Math.max(...gaps)).toBeLessThan(Math.sqrt(Math.log(2000) / (2 * latencies.length)));
     }
+  });
+});
+
+test('R + W > N prevents stale reads even if a local write takes no time', () => {
+  const scenario = scenarioOf(`duration: 3s
+cluster: { nodes: 3, replication: { r: 3, w: 1 } }
+network: { selfMessages: local }
+workload:
+  operations:
+    - { at: 2s, operation: put, key: k, value: a, coordinator: n3 }
+    - { at: 2s, operation: put, key: k, value: b, coordinator: n1 }
+    - { at: 2500ms, operation: read, key: k, coordinator: n1 }`);
+  expect(runScenario(scenario).measures.keyValue).toMatchObject({
+    writeLatency: { count: 2, p99: 0 },
+    staleReads: { reads: 1, stale: 0 },
   });
 });

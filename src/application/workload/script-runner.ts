@@ -26,6 +26,11 @@ export interface ScriptOptions {
    * coordinator's hybrid logical clock assigns a higher one.
    */
   readonly sendsSeenTime: boolean;
+  /**
+   * Whether all operations of a tick start before any message is handled. If messages can take no
+   * time, one write could otherwise end before the next begins, yet have the same timestamp.
+   */
+  readonly startsTogether?: boolean;
 }
 
 export class ScriptRunner {
@@ -34,6 +39,8 @@ export class ScriptRunner {
   private seen: HybridTime = NO_VERSION;
   /** The context of each completed read, by the id of its step. */
   private readonly contexts = new Map<string, StoredRecord>();
+  /** With `startsTogether`, the operations that have yet to start, by tick. */
+  private readonly due = new Map<number, OperationStep[]>();
 
   constructor(
     private readonly kernel: Kernel,
@@ -58,8 +65,13 @@ export class ScriptRunner {
 
   /** Schedules an additional operation, for the current tick or later. */
   add(step: OperationStep): void {
+    const steps = this.due.get(step.at) ?? [];
+    steps.push(step);
+    if (steps.length > 1) return;
+    if (this.options.startsTogether === true) this.due.set(step.at, steps);
     this.kernel.at(step.at, 'application', () => {
-      this.run(step);
+      this.due.delete(step.at);
+      for (const each of steps) this.run(each);
     });
   }
 
