@@ -92,3 +92,11 @@ test.each([
   expect(stderr).toMatch(message);
   expect([code, read('s.yaml')]).toEqual([2, OUTAGE]);
 });
+
+test('a table of R and W fits 80 columns, and the runs have the units of the table', async () => {
+  const vary = '--vary cluster.replication.r=1 --vary cluster.replication.w=2';
+  const command = `compare s.yaml ${vary} --seeds 1 --runs-csv r.csv --measures`.split(' ');
+  const { lines } = await runCli(a.here, ...command, 'stale reads,messages of gossip');
+  expect(lines[1]).toMatch(/^measure +r +w +median +95% interval$/);
+  expect(linesOf('r.csv')[0]).toContain('messages of gossip (per node per second)');
+});

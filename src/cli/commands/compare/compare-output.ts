@@ -2,7 +2,7 @@
 
 import { groups } from 'd3-array';
 import { escapeControlCharacters } from '../../../common/input-error';
-import { type CompareRow, labelOf } from './compare-rows';
+import { type CompareRow, labelOf, unitLabel } from './compare-rows';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { formatMetricValue } from '../../charts/scale';
 import { assignRoles, type Setting } from './setting-roles';
@@ -20,7 +20,10 @@ export function formatComparisonTable(
   const { x, lines } = assignRoles(settings);
   const isFull =
     rows.length <= FULL_ROWS_MAX || lines === undefined || x.values.length > VALUE_COLUMNS_MAX;
-  if (isFull) return tableOf(settings, STATISTICS, rows, ([row]) => formatStatistics(row!));
+  if (isFull) {
+    const heads = rows.some(({ predicted }) => predicted) ? STATISTICS : STATISTICS.slice(0, -1);
+    return tableOf(settings, heads, rows, ([row]) => formatStatistics(row!).slice(0, heads.length));
+  }
   const mediansOf = (ofLine: readonly CompareRow[]) =>
     x.values.map((value) => {
       const row = ofLine.find(({ values }) => values[x.index] === value);
@@ -42,7 +45,7 @@ function tableOf(
 ): string {
   const columns: Column[] = [
     { head: 'measure', align: 'left' },
-    ...[...settings.map(({ name }) => name), ...heads].map((head): Column => ({
+    ...[...shortNames(settings), ...heads].map((head): Column => ({
       head: escapeControlCharacters(head),
       align: 'right',
     })),
@@ -58,6 +61,14 @@ function tableOf(
   return formatTable(columns, cells);
 }
 
+/** Leaves out the sections that several settings share, so that their columns fit a terminal. */
+function shortNames(settings: readonly Setting[]): string[] {
+  let paths = settings.map(({ name }) => name.split('.'));
+  while (paths.length > 1 && paths.every((path) => path.length > 1 && path[0] === paths[0]![0]))
+    paths = paths.map((path) => path.slice(1));
+  return paths.map((path) => path.join('.'));
+}
+
 export interface MetricRows {
   /** The name of the metric, followed by its unit. */
   readonly name: string;
@@ -67,10 +78,8 @@ export interface MetricRows {
 export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
   return groups(rows, ({ figure }) => figure).map(([figure, ofOne]) => {
     const { unit } = ofOne[0]!;
-    // Reword the unit for display only. JSON and CSV keep the original wording for compatibility.
-    const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
     const isInName = unit === 'keys' || unit === 'bytes';
-    return { name: isInName ? figure : `${labelOf(figure)}, ${shownUnit}`, rows: ofOne };
+    return { name: isInName ? figure : `${labelOf(figure)}, ${unitLabel(unit)}`, rows: ofOne };
   });
 }
 

@@ -71,7 +71,9 @@ export function runRows(
   const units = new Map(rows.map(({ figure, unit }) => [figure, unit]));
   const all = columnsOf(compared);
   const columns = [...units.keys()].flatMap((name) => all.filter(({ figure }) => figure === name));
-  const heads = columns.map(({ figure }) => `${labelOf(figure)} (${units.get(figure)!})`);
+  const heads = columns.map(
+    ({ figure }) => `${labelOf(figure)} (${unitLabel(units.get(figure)!)})`,
+  );
   const body = compared.flatMap(({ values, scenario, runs }) =>
     runs.map((run, i) => {
       const cells = columns.map(({ of, unit }) => {
@@ -87,6 +89,11 @@ export function runRows(
 /** Adds to a measure's name what the name, which scripts depend on, does not say. */
 export function labelOf(figure: string): string {
   return /^latency p(50|99)$/.test(figure) ? `${figure} of successes` : figure;
+}
+
+/** Rewords a unit. `--json` and `--csv` keep the original wording for compatibility. */
+export function unitLabel(unit: string): string {
+  return unit === 'a node and second' ? 'per node per second' : unit;
 }
 
 function columnsOf(compared: readonly ComparedRuns[]): Column[] {
