@@ -108,7 +108,26 @@ test('the shipped scenarios get no warning, unless it explains their anomaly', (
   expect(warned).toEqual([join('anomalies', 'S12-ring-changes-at-once.fault.yaml')]);
 });
 
+test('a TTL is ignored if the clients only read preloaded keys', () => {
+  const warnings = (preload: boolean, mix: string) => {
+    const load = `keys: { count: 5, preload: ${preload} }, mix: { ${mix} }, ttl: 1s`;
+    return warningsIn(
+      fileOf('replication: {}', `workload: { clients: 1, thinkTime: 1s, ${load} }`),
+    );
+  };
+  expect(warnings(true, 'read: 100%').join()).toContain('workload.ttl: is ignored');
+  expect(warnings(false, 'read: 100%')).toEqual([]);
+  expect(warnings(true, 'read: 90%, put: 10%')).toEqual([]);
+});
+
 describe('an error', () => {
+  test("about the mix has the file's key and line", () => {
+    const workload = 'workload:\n  clients: 1\n  thinkTime: 1s\n  mix: { increment: 100% }';
+    expect(problemsIn(fileOf('replication: {}', workload)).join()).toMatch(
+      /:6:\d+: workload\.mix: /,
+    );
+  });
+
   test.each([
     ['replication: { r: 1, w: 1 }', 'replication.quorum: strict'],
     ['replication: { n: 1, w: 1 }', 'replication.r: 2'],

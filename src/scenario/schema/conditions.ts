@@ -164,6 +164,11 @@ const SCENARIO_CONDITIONS: readonly Condition<Scenario>[] = [
     holds: clients(({ retries }) => retries > 0),
   },
   {
+    keys: ['workload.ttl'],
+    when: 'if the clients write, and not to preloaded values',
+    holds: clients(({ keys, mix }) => keys.preload !== true || mix.read < 1),
+  },
+  {
     keys: ['workload.stamp'],
     when: 'to clients other than the `libraryClients` and `grpcClients`',
     holds: clients(

@@ -349,7 +349,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     'keys.preload': probe(true),
     zones: probe(['b'], { ...ZONES, 'network.zoneLatency': '5ms' }),
     retryBudget: probe('1%', {}, LIBRARY, { [`${W}.retries`]: 0 }),
-    ttl: probe('50ms'),
+    ttl: probe('50ms', {}, { [`${W}.keys.preload`]: true, [`${W}.mix`]: { read: '100%' } }),
     stamp: probe('client', {}, ATOMIC, LIBRARY, { [`${W}.grpcClients`]: 2 }),
     timeout: probe('20ms', {}, LIBRARY),
     retries: probe(0, {}, LIBRARY),

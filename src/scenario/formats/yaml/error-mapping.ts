@@ -64,8 +64,7 @@ export function toFileProblem({ location, problem, message }: InputError): Probl
 export function fileKeysOf(options: unknown, path: Path = []): string[] {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) return [];
   return Object.entries(options).flatMap(([field, value]) => {
-    // A file has the clients' options directly under `workload`.
-    const inner = field === 'clients' ? path : [...path, field];
+    const inner = [...path, field];
     const key = value === undefined ? undefined : toFilePath(inner)?.join('.');
     return key === undefined ? [] : [key, ...fileKeysOf(value, inner)];
   });
@@ -78,5 +77,7 @@ function toFilePath([root, ...inner]: Path): Path | undefined {
   const keys = inner.map((key) =>
     typeof key === 'number' ? key : (FILE_KEYS[key] ?? fileKeyOf(key)),
   );
+  // A file has the clients' options directly under `workload`.
+  if (section === 'workload' && keys[0] === 'clients' && keys.length > 1) keys.shift();
   return path && [...path, ...keys];
 }
