@@ -1,4 +1,5 @@
-import { runScenario } from '../../../src/index';
+import store from '../../../examples/quorum-store';
+import { cluster, runScenario } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
 import { explained, explanationOf, unwrap } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
@@ -106,6 +107,21 @@ expect: [noFalseRemovals]`;
       'n2 and n3 slowed down by a factor of 1000. That fault was still active',
     );
     expect(text).toContain('Other faults at that time: n1 was paused and n1 slowed down');
+  });
+
+  test("a custom store's messages, of which the share of repair is unknown", () => {
+    const scenario = cluster(
+      {
+        duration: '7s',
+        nodes: 3,
+        replication: {},
+        cpu: { perMessage: '30ms' },
+        workload: { clients: 2, ratePerClient: '15/s', retries: 0 },
+      },
+      { store },
+    );
+    const last = runScenario(scenario, { seed: '1' }).events.where({ kind: 'answered' }).at(-1)!;
+    expect(unwrap(explained(scenario, '1', last.id))).toContain('% of that work.');
   });
 
   test('nothing, if the messages waited only for a pause', () => {

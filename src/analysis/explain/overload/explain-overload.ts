@@ -49,7 +49,7 @@ export function* explainOverload(
   const attempts = `Clients made ${(1 + retries / operations).toFixed(1)} attempts per operation.`;
   const lines = [
     describeWaits(queue, context),
-    ...describeWork(queue),
+    ...describeWork(queue, context),
     ...(operations > 0 && retries > 0 ? [attempts] : []),
     ...describeTrigger(queue.overload, overloads.calmTicks, context),
   ];
@@ -70,7 +70,7 @@ function describeWaits(queue: BusyQueue, context: ExplainContext): string {
   return `Between ${timeOf(overload.from, context)} and ${timeOf(until, context)}, its queue ${joinWithAnd(facts)}.${others.length > 0 ? also : ''}`;
 }
 
-function describeWork({ work, workTicks, overload }: BusyQueue): string[] {
+function describeWork({ work, workTicks, overload }: BusyQueue, context: ExplainContext): string[] {
   if (workTicks === 0) return [];
   const share = (ticks = 0) => `${Math.round((100 * ticks) / workTicks)}%`;
   const ranked = (map: ReadonlyMap<string, number>) => [...map].sort(([, a], [, b]) => b - a);
@@ -82,9 +82,12 @@ function describeWork({ work, workTicks, overload }: BusyQueue): string[] {
     (overload.operationsByKey.get(key) ?? 0) >= HOT_OPERATIONS &&
     keyTicks >= HOT_SHARE * workTicks &&
     keyTicks * rest.length >= HOT_RATIO * restTicks;
+  // Only a plug-in knows which of its messages are repair.
+  const { store, customStore } = context.scenario.cluster;
+  const repair = store && !customStore ? `, and repair ${share(work.use.get('repair'))}` : '';
   return [
     `It spent its time on ${joinWithAnd(named)} messages.`,
-    `Retries made up ${share(work.use.get('retries'))} of that work, and repair ${share(work.use.get('repair'))}.`,
+    `Retries made up ${share(work.use.get('retries'))} of that work${repair}.`,
     ...(isHot
       ? [`The key ${quoteValue(key)} was hot: it took ${share(keyTicks)} of the work.`]
       : []),
@@ -133,14 +136,12 @@ function disruptionsOf({ queues }: Overload, context: ExplainContext): Disruptio
     if (!('slow' in step)) return 1;
     return nodesIn(step.slow).some((node) => queues.has(nodeName(node))) ? step.factor : 0;
   };
-  const faults = changes
-    .spansAffecting(undefined)
-    .map(({ step, start, end }) => ({
-      start,
-      end,
-      text: describeFault(step, tickMicros),
-      factor: factorOf(step),
-    }));
+  const faults = changes.spansAffecting(undefined).map(({ step, start, end }) => ({
+    start,
+    end,
+    text: describeFault(step, tickMicros),
+    factor: factorOf(step),
+  }));
   const outages = trace.lifecycles
     .outagesSince(0)
     .map(({ start, end }) => ({ start, end, text: describeEvent(start, context), factor: 1 }));
