@@ -13,6 +13,8 @@ workload:
   to: 16s
   ratePerClient: 4/s
   keys: 100
-  mix: { read: 50%, put: 35%, compareAndSet: 15% }
+  # A search may put all of these operations on one key. With increments or compare-and-set, the
+  # linearizability checker could then run out of its budget.
+  mix: { read: 50%, put: 30%, delete: 10%, setIfAbsent: 10% }
   retries: 2
 expect: [viewsAgree, linearizable]
