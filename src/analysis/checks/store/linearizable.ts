@@ -150,8 +150,12 @@ export class LinearizableCheck {
     const { store, recorded, customStore } = this.scenario.cluster;
     const isAtomic = store?.atomic === true && recorded === undefined && customStore === undefined;
     const expiring = new Set<string | undefined>();
+    // A longer TTL cannot end during the run, by any clock.
+    const { clocks, lastTick, earlyTicks } = rules;
+    const ttlTicksMax = clocks.highest(0, lastTick) - clocks.lowest(0, lastTick) + earlyTicks;
     for (const { key, command, ttlTicks } of recorded === undefined ? operations : [])
-      if ((command ?? ttlTicks) !== undefined) expiring.add(key);
+      if (command !== undefined || (ttlTicks !== undefined && ttlTicks <= ttlTicksMax))
+        expiring.add(key);
     const ofExpiringKeys = operations.filter(({ key }) => expiring.has(key));
     const exact = isAtomic ? expiring : rewrittenKeys(ofExpiringKeys);
     const ofPlainKeys = operations.filter(({ key }) => !isAtomic || !expiring.has(key));

@@ -154,3 +154,12 @@ test('a gRPC WATCH that was retried after a crash still guards its transaction',
     }).verdict;
   expect([verdictWith(false), verdictWith(true)]).toEqual(['pass', 'fail']);
 });
+
+test('a TTL that outlasts the run does not make concurrent writes harder to check', () => {
+  const check = new LinearizableCheck(ATOMIC, { budget: 10_000 });
+  const h = new CommandHistoryBuilder(check.recorder);
+  const writes = Array.from({ length: 30 }, (_, i) => h.at(10).puts('k', `v${i}`, 3_600_000));
+  for (const write of writes) h.at(20).ends(write);
+  h.reads(30, 30, 'k', 'v0');
+  expect(check.verdict().verdict).toBe('pass');
+});
