@@ -105,7 +105,7 @@ export class Search {
   private readonly queues = new Map<number, Queue[]>();
   /** For each state, the position in `bounded` of the last mandatory operation that requires it. */
   private readonly lastReader = new Map<number, number>();
-  /** For each state, the position of its last writer; Infinity if a writer has no deadline. */
+  /** For each state, the position of its last writer; Infinity if that one has no deadline. */
   private readonly lastWriter = new Map<number, number>();
   /** The `uses` with which each configuration has failed, by `called` and then by `keyOf`. */
   private readonly deadEnds = new Map<number, Map<string, (Use | undefined)[]>>();
@@ -116,11 +116,17 @@ export class Search {
     private readonly meter: Meter,
   ) {
     const groups = new Map<number, Queue>();
+    const requiredUntil = new Map<number, number>();
+    for (const { isOptional, requires, deadline } of problem.entries)
+      if (!isOptional)
+        requiredUntil.set(requires, Math.max(deadline, requiredUntil.get(requires) ?? deadline));
     for (const entry of problem.entries) {
       const { deadline, isOptional, group, requires, writes } = entry;
       const position = deadline === Infinity ? Infinity : this.bounded.push(entry) - 1;
       if (!isOptional) this.lastReader.set(requires, position);
-      this.lastWriter.set(writes, Math.max(position, this.lastWriter.get(writes) ?? 0));
+      // A writer that is called after its state's last reader has returned cannot serve a reader.
+      if (entry.call <= (requiredUntil.get(writes) ?? Infinity))
+        this.lastWriter.set(writes, Math.max(position, this.lastWriter.get(writes) ?? 0));
       if (deadline < Infinity) continue;
       if (!groups.has(group)) {
         groups.set(group, { entries: [], used: 0 });

@@ -154,3 +154,17 @@ test.each(['register', 'put and delete'] as const)(
     expect(check((i) => i > 2900)).toMatchObject({ conflict: { isMinimal: true } });
   },
 );
+
+test('a late retry of a write does not keep the search from pruning', () => {
+  const values = Array.from({ length: 30 }, (_, i) => `v${i}`);
+  const history = values.flatMap((value, i): HistoryOperation[] => [
+    { input: { type: 'put', value }, output: true, invokedAt: 0, completedAt: 100 + i },
+    { input: { type: 'read' }, output: value, invokedAt: i === 0 ? 200 : 0, completedAt: 210 },
+  ]);
+  history.push(
+    { input: { type: 'put', value: 'v0' }, invokedAt: 300 },
+    { input: { type: 'put', value: 'last' }, output: true, invokedAt: 300, completedAt: 310 },
+  );
+  const model: AnyModel = storeModel;
+  expect(checkLinearizability(model, history, { budget: 100_000 }).verdict).toBe('pass');
+});
