@@ -101,6 +101,6 @@ test('settings that do not tolerate delays are checked only for recovery under o
 });
 
 test('an overload run does not report the other trigger as ruled out', () => {
-  const { kinds } = generate(scenarioOf(STORM), '1');
+  const { kinds } = generate(scenarioOf(`${STORM}expect: [readsWereWritten]`), '1');
   expect([kinds.get('slowdown')?.length, kinds.get('surge')?.length].sort()).toEqual([0, 1]);
 });
