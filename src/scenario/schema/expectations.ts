@@ -96,8 +96,9 @@ function buildExpectation(
   if (needsStore(check) && !hasStore) {
     values.report(path, `${check} needs a store: ${STORE_HINT}`, STORE_PATH);
   }
-  const { required, build } = CHECKS[check];
-  const expectation = { check, ...build(parameters, setting, [...path, check]) } as Expectation;
+  const { required } = CHECKS[check];
+  const built = CHECKS[check].build(parameters, setting, [...path, check]);
+  const expectation = { check, ...built } as Expectation;
   // The schema cannot detect missing parameters when a file gives only the check's name.
   if (required.every((key) => key in parameters)) reportParameters(path, expectation, setting);
   else values.report(path, `${check} needs ${required.map((key) => `\`${key}\``).join(' and ')}`);
