@@ -14,7 +14,7 @@ export function pluginAveraging(nodes: number): string {
     .replace(/nodes: \d+/, `nodes: ${nodes}`)
     .replace(/duration: .*/, `duration: ${EXCHANGES / nodes}s`);
   const command = [resolve('Application'), 'run', 'a.yaml', '--no-logs'];
-  const { stdout, seconds, megabytes } = usageOf(command, { 'a.yaml': scenario });
-  const micros = (1e6 * seconds) / Number(/^events +(\d+)/m.exec(stdout)![1]);
+  const { seconds, megabytes } = usageOf(command, { 'a.yaml': scenario });
+  const micros = (1e6 * seconds) / (3 * EXCHANGES);
   return `${seconds.toPrecision(2)} s, ${micros.toFixed(2)} µs per event, ${formatNumber(megabytes)} MB`;
 }
