@@ -75,6 +75,8 @@ export class ClientServices {
         timeoutTicks: settings.store!.operationTimeoutTicks,
         replicas: settings.store!.replicas,
         isCongested: () => active.isCongested(),
+        // If other processes take the CPU, smaller batches lower the throughput and not the latency.
+        concurrencyMin: 128,
       },
       ring: this.operator,
       library: libraryHandler(active, this.store),

@@ -157,7 +157,9 @@ export class ClusterScan {
       const estimate = coverage && this.sizeOf(coverage);
       if (coverage === undefined || !this.shouldList(coverage)) done(estimate);
       else
-        this.page(0, PAGE_KEYS_MAX, (page) => { done(page?.next === 0 ? page.keys.length : estimate); });
+        this.page(0, PAGE_KEYS_MAX, (page) => {
+          done(page?.next === 0 ? page.keys.length : estimate);
+        });
     };
     this.send({ from: 0, count: 0, retries: 0, done: onCovered });
   }

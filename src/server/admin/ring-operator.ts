@@ -145,7 +145,9 @@ export class RingOperator implements RingControl {
     // A warning may have ended unnoticed, because the end of a peer's rebuild is not an event.
     if (isDown) this.loggedNotices.clear();
     if (isDown || event.kind === 'joined' || event.kind === 'ringChanged')
-      this.logTimer ??= setTimeout(() => { this.logZones(); }, ZONE_LOG_DELAY_MS).unref();
+      this.logTimer ??= setTimeout(() => {
+        this.logZones();
+      }, ZONE_LOG_DELAY_MS).unref();
     const ofRing = event as RingEvent;
     if (ofRing.kind === 'ringChanged') this.completeStarted();
     if (ofRing.kind !== 'moveRefused') return;

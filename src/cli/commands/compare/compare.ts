@@ -183,7 +183,7 @@ async function runComparison(
     return words.join(' ') + formatPluginFlags(pluginPathsOf(scenarios[combination]!));
   });
   const isOpen = scenarios.every(
-    ({ workload }) => 'clients' in workload && workload.clients?.loop === 'open',
+    ({ workload }) => 'clients' in workload && workload.clients.loop === 'open',
   );
   const offered = all.filter(({ figure }) => isOpen && figure === 'offered load');
   const report = { title, facts, seeds: seeds.length, settings, rows: shown, offered };

@@ -37,6 +37,8 @@ export interface AdmissionOptions {
   readonly bytesMax?: number | undefined;
   /** Whether the cluster is short of CPU time, which enables the `ConcurrencyLimit`. */
   readonly isCongested?: () => boolean;
+  /** Replaces the lowest value of that limit, on a host that handles operations in batches. */
+  readonly concurrencyMin?: number;
 }
 
 export interface Applicant {
@@ -94,7 +96,11 @@ export class Lane {
     private readonly shareBytesMax: number,
     private readonly options: AdmissionOptions,
   ) {
-    this.limit = new ConcurrencyLimit(options.timeoutTicks, options.isCongested ?? (() => false));
+    this.limit = new ConcurrencyLimit(
+      options.timeoutTicks,
+      options.isCongested ?? (() => false),
+      options.concurrencyMin,
+    );
   }
 
   /** Starts the operation, or leaves it in its connection's share until there is capacity. */

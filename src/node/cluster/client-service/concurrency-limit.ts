@@ -34,6 +34,7 @@ export class ConcurrencyLimit {
   constructor(
     private readonly timeoutTicks: number,
     readonly isCongested: () => boolean,
+    private readonly limitMin = LIMIT_MIN,
   ) {}
 
   /** @param isContinuation see `Applicant.isContinuation` */
@@ -42,7 +43,7 @@ export class ConcurrencyLimit {
       ? Math.max(
           this.limit ?? Math.max(this.inFlight, INITIAL_LIMIT_MIN),
           this.peak * PEAK_SHARE_MIN,
-          LIMIT_MIN,
+          this.limitMin,
         )
       : undefined;
     return this.inFlight < (isContinuation ? 2 : 1) * (this.limit ?? Infinity);
