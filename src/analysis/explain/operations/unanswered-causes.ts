@@ -127,7 +127,9 @@ export class UnansweredCauses {
     // A coordinator also reports `no quorum` if refusals left too few replicas.
     const refusals = [...(operation.refusals?.values() ?? [])];
     const isRefused =
-      TIMEOUTS.includes(reported) && replicas.length - refusals.length < operation.quorum;
+      TIMEOUTS.includes(reported) &&
+      !wasDown(coordinator) &&
+      replicas.length - refusals.length < operation.quorum;
     const reason = isRefused ? (refusals[0] ?? reported) : reported;
     if (!TIMEOUTS.includes(reason))
       return {
