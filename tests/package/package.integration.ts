@@ -65,6 +65,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/ringsim.js',
     'dist/vitest.mjs',
     'docs/quorums.svg',
+    'docs/retry-storm.svg',
     'docs/stale-read.svg',
     'docs/viewer.png',
     'docs/which-protocol.svg',
