@@ -10,8 +10,9 @@ export function formatCsv(rows: readonly (readonly Cell[])[]): string {
 function formatCsvCell(cell: Cell): string {
   if (typeof cell === 'number') return String(cell);
   // Prevent CSV injection: spreadsheets treat these prefixes as formulas, and file names, keys
-  // and values are untrusted. In some locales, a semicolon separates cells.
-  const isFormula = /^\s*[=+\-@＝＋－＠]/.test(cell);
+  // and values are untrusted. In some locales, a semicolon separates cells. The full-width forms
+  // are escaped, because one such character would double the memory that the bundle's text needs.
+  const isFormula = /^\s*[=+\-@\uff1d\uff0b\uff0d\uff20]/.test(cell);
   const text = `${isFormula ? "'" : ''}${escapeControlCharacters(cell)}`;
   return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
