@@ -26,6 +26,9 @@ import { type ClientRequestMessage, isCancellation } from '../hash-table/message
 import { deferredStepBytes } from '../node/cluster/client-service/client-operations';
 import type { LibraryHandler } from '../node/redis/commands/command-store';
 
+/** About 30 µs, on one core of a current server. */
+const PER_MESSAGE_TICKS = 1 / 32;
+
 export class ClientServices {
   private readonly operator: RingOperator;
   /** When this node adopted its ring version or started, in Unix milliseconds. */
@@ -75,8 +78,7 @@ export class ClientServices {
         timeoutTicks: settings.store!.operationTimeoutTicks,
         replicas: settings.store!.replicas,
         isCongested: () => active.isCongested(),
-        // If other processes take the CPU, smaller batches lower the throughput and not the latency.
-        concurrencyMin: 128,
+        perMessageTicks: PER_MESSAGE_TICKS,
       },
       ring: this.operator,
       library: libraryHandler(active, this.store),

@@ -100,6 +100,7 @@ export class Deployment {
     };
     const flags = this.flagsOf(host.self);
     const main = new SimulatedProcess(host, environment, flags);
+    const { cpu, redis } = this.scenario.cluster;
     const reactor = new ServerReactor(
       host,
       main,
@@ -107,8 +108,9 @@ export class Deployment {
         timeoutTicks: flags.settings.store!.operationTimeoutTicks,
         replicas: flags.settings.store!.replicas,
         isCongested: () => main.node.queries?.isCongested() === true,
+        perMessageTicks: cpu && cpu.perMessageTicks + (cpu.perKilobyteTicks ?? 0),
       },
-      this.scenario.cluster.redis,
+      redis,
     );
     server.reactor = reactor;
     return reactor;

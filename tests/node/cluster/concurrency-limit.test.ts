@@ -3,10 +3,14 @@ import { ConcurrencyLimit } from '../../../src/node/cluster/client-service/concu
 /** A server with one queue, behind a link, whose callers keep as many operations in flight as they may. */
 class Server {
   isCongested = false;
-  private readonly limit = new ConcurrencyLimit(5_000, () => this.isCongested);
+  private readonly limit: ConcurrencyLimit;
   private readonly inFlight: { startedAt: number; endsAt: number }[] = [];
   private now = 0;
   private freeAt = 0;
+
+  constructor(perMessageTicks?: number) {
+    this.limit = new ConcurrencyLimit(5_000, () => this.isCongested, perMessageTicks);
+  }
 
   /** Returns the number of operations in flight at the end. */
   run(seconds: number, callers: number, serviceTicks: number, linkTicks = 0): number {
@@ -49,4 +53,10 @@ test('a fast node that stalls keeps large batches', () => {
   server.run(3, 10, 1);
   server.isCongested = true;
   expect(server.run(5, 500, 1, 1_000)).toBeGreaterThan(70);
+});
+
+test('a fast node that has been starved since its start keeps large batches', () => {
+  const server = new Server(1 / 32);
+  server.isCongested = true;
+  expect(server.run(30, 500, 1, 2_000)).toBe(128);
 });

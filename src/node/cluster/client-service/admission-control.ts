@@ -37,8 +37,8 @@ export interface AdmissionOptions {
   readonly bytesMax?: number | undefined;
   /** Whether the cluster is short of CPU time, which enables the `ConcurrencyLimit`. */
   readonly isCongested?: () => boolean;
-  /** Replaces the lowest value of that limit, on a host that handles operations in batches. */
-  readonly concurrencyMin?: number;
+  /** The time that the host needs for a small message while it has all of its CPU time. */
+  readonly perMessageTicks?: number | undefined;
 }
 
 export interface Applicant {
@@ -99,7 +99,7 @@ export class Lane {
     this.limit = new ConcurrencyLimit(
       options.timeoutTicks,
       options.isCongested ?? (() => false),
-      options.concurrencyMin,
+      options.perMessageTicks,
     );
   }
 

@@ -8,6 +8,11 @@ const QUEUEING_TICKS = 250;
 const TARGET_SHARE_MAX = 1 / 4;
 const USUAL_WEIGHT = 1 / 32;
 const LIMIT_MIN = 2;
+/**
+ * The limit also covers as many operations as a healthy node handles messages in this time. If other
+ * processes take a fast node's CPU, a lower limit only lowers its throughput, and not its latency.
+ */
+const BATCH_TICKS = 4;
 const INITIAL_LIMIT_MIN = 8;
 /** A latency reflects the limit of one round trip ago, so a full correction would oscillate. */
 const GAIN = 1 / 2;
@@ -30,12 +35,16 @@ export class ConcurrencyLimit {
   /** A decaying maximum of the operations that ended per second. */
   private peak = 0;
   private second = { endsAt: 0, operations: 0 };
+  private readonly limitMin: number;
 
+  /** @param perMessageTicks see `AdmissionOptions.perMessageTicks` */
   constructor(
     private readonly timeoutTicks: number,
     readonly isCongested: () => boolean,
-    private readonly limitMin = LIMIT_MIN,
-  ) {}
+    perMessageTicks = Infinity,
+  ) {
+    this.limitMin = Math.max(LIMIT_MIN, BATCH_TICKS / perMessageTicks);
+  }
 
   /** @param isContinuation see `Applicant.isContinuation` */
   hasRoom(isContinuation: boolean): boolean {
