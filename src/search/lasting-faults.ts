@@ -11,7 +11,7 @@ export interface LastingFaults {
   readonly stopsNodes: boolean;
   /** Whether all introducers may stay down, so that a node that starts later cannot join. */
   readonly stopsIntroducers: boolean;
-  /** Whether a partition, a lossy link or a pause may last until the end of the run. */
+  /** Whether a partition, a lossy link, a pause or a slowdown may last until the end of the run. */
   readonly separatesNodes: boolean;
 }
 
@@ -58,9 +58,11 @@ function isNeverUndone(step: FaultStep, all: readonly FaultStep[]): boolean {
       resumes.every((other) => listed(other)?.includes(node) === false);
     return listed(step)?.some(staysPaused) ?? resumes.length === 0;
   }
-  if (!hasEffect(step, 'links')) return false;
+  // A node that cannot keep up with its messages looks unreachable.
   const separates =
-    risksOf(step).includes('outages') || ('link' in step && step.link.hold === true);
+    'slow' in step ||
+    (hasEffect(step, 'links') && risksOf(step).includes('outages')) ||
+    ('link' in step && step.link.hold === true);
   const names = healableIds(step.id);
   return (
     separates &&

@@ -1,7 +1,7 @@
 import { estimatedLogBytes } from '../../src/course/log-size';
 import type { ResolvedFault } from '../../src/scenario/model/fault-plan';
 import { exceedsTolerance, faultToleranceOf } from '../../src/search/fault-tolerance';
-import { skippedChecks } from '../../src/search/generate/checks';
+import { checksOf, skippedChecks } from '../../src/search/generate/checks';
 import { lastingFaultsOf } from '../../src/search/lasting-faults';
 import { guaranteesLess, trivialCauses } from '../../src/search/shrink/trivial-causes';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
@@ -76,6 +76,16 @@ test('a listed ringChangesFinish is skipped unless removed nodes are readmitted'
   const final = production('membership: { protocol: swim, heal: false }');
   expect(skippedChecks(final)).toEqual(['ringChangesFinish']);
   expect(skippedChecks(production(''))).toEqual([]);
+});
+
+test.each([
+  ['slow: { nodes: n2, by: 300 }', false],
+  ['slow: { nodes: n2, by: 300, for: 2s }', true],
+])('after `%s`, a search requires every node to catch up: %s', (action, isRequired) => {
+  const scenario = { ...production('cpu: { perMessage: 8ms }', action), expect: [] };
+  const added = checksOf(scenario).map(({ check }) => check);
+  expect(added.includes('viewsAgree')).toBe(isRequired);
+  expect(added.includes('ringChangesFinish')).toBe(isRequired);
 });
 
 test('a stop adds as much to the estimated log as a crash', () => {
