@@ -4,6 +4,7 @@ import { createView } from '../../src/host/base/events';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Log } from './definition';
 import { logOf, verdictsOf } from './logs';
+import { replicated } from './replicas/convergence';
 
 type Line = readonly [time: number, kind: string, fields?: object];
 
@@ -70,6 +71,65 @@ test.each([
     ...operation(40, 50, { operation: 'put', value: 'new' }),
   ]);
   expect(verdictOf(log, { check: 'acknowledgedWritesSurvive' })).toBe(verdict);
+});
+
+describe('with vector clocks', () => {
+  const VECTORS = { replication: { clock: 'vector', tombstoneGrace: '2s' } };
+  const dot = (actor: number, hasSibling = true) => ({
+    ...versionAt(actor),
+    vector: [{ actor, counter: 1, usedAt: actor, hasSibling }],
+  });
+  const operation = (time: number, fields: object): Line[] =>
+    ['invoked', 'completed'].map((kind) => [
+      time,
+      kind,
+      { client: 0, request: time, outcome: 'ok', version: dot(time), ...fields },
+    ]);
+  const put = (time: number, ttlTicks = 0) =>
+    operation(time, { operation: 'put', options: { ttlTicks } });
+
+  test('quorumsMeet counts a write that it no longer requires', () => {
+    const read = operation(4000, { operation: 'read', version: dot(3000) });
+    const log = logWith(VECTORS, [...put(10, 100), ...put(3000), ...read]);
+    expect(verdictsOf(log, [{ check: 'quorumsMeet' }])[0]).toMatchObject({
+      verdict: 'pass',
+      excused: { 'with a concurrent write that may be purged': 1 },
+    });
+  });
+
+  test('the purge of a concurrent delete does not excuse the loss of a value', () => {
+    const log = logWith(VECTORS, [
+      ...put(10),
+      ...operation(20, { operation: 'delete', version: dot(20, false) }),
+      ...operation(4000, { operation: 'read', outcome: 'fail', reason: 'no such key' }),
+    ]);
+    expect(verdictOf(log, { check: 'quorumsMeet' })).toBe('fail');
+  });
+
+  test('a lost value that has expired is not required once its key is written again', () => {
+    const log = logOf(`tick: 10ms
+duration: 10s
+cluster: { nodes: 3, replication: { clock: vector } }
+workload:
+  operations:
+    - { at: 1s, operation: put, key: k, value: a, ttl: 100ms }
+    - { at: 7s, operation: put, key: k, value: b }
+faults: [{ at: 2s, crash: { nodes: [n1, n2, n3], restartAfter: 100ms, wipe: true } }]`);
+    const check = { check: 'replicated', withinTicks: 2000 } as const;
+    expect([verdictOf(log, check), replicated(log, check)]).toEqual(['pass', 'pass']);
+  });
+});
+
+test('replicasAgree counts a tombstone that only some replicas have purged', () => {
+  const version = versionAt(1);
+  const log = logWith({ replication: {} }, [
+    [10, 'purged', { version }],
+    [20, 'copied', { version }],
+  ]);
+  expect(verdictsOf(log, [{ check: 'replicasAgree' }])[0]).toMatchObject({
+    verdict: 'pass',
+    excused: { 'with a partly purged tombstone': 1 },
+  });
 });
 
 test.each(['viewsAgree', 'ringChangesFinish'] as const)(

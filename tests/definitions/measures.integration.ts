@@ -135,8 +135,11 @@ const seen = new Set<string>();
 
 /** Few seeds have a stale read under vector clocks. */
 const STALE_SIBLINGS_SEED = 51;
+/** A replica has a value, but lacks a concurrent delete. */
+const CONCURRENT_DELETE_SEED = 20_013;
+const PINNED = [STALE_SIBLINGS_SEED, CONCURRENT_DELETE_SEED];
 
-test.each(seedsUpTo(scaledTrials(96), [STALE_SIBLINGS_SEED]))('seed %s', (seed) => {
+test.each(seedsUpTo(scaledTrials(96), PINNED))('seed %s', (seed) => {
   const log = logOf(scenarioOf(seed), seed);
   const { staleReads, ...others } = runAsWritten(log.scenario, { seed }).measures.keyValue!;
   const replication = replicationOf(log);

@@ -3,12 +3,12 @@
  * outlived its grace period, no replica needs to store that version or any older one.
  */
 
-import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../hash-table/data/record';
 import type { Version } from '../../host/stored-record';
 import type { StoreCompletedEvent, StoreEvent } from '../../hash-table/messages/store-events';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { requestKey, type RequestKey } from '../../history/request-key';
-import { proposedWrite, type Write } from './acknowledged-writes';
+import { joinVersions, proposedWrite, type Write } from './acknowledged-writes';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
 
@@ -21,7 +21,7 @@ interface PurgeDeadline {
 
 /** Purge deadlines of one key. */
 interface KeyDeadlines {
-  /** The newest version whose grace period has ended, so that replicas may purge it. */
+  /** Covers each version that has been purged, or whose grace period has ended. */
   purgeable: Version;
   /** Versions whose grace period has not ended yet, earliest deadline first. */
   readonly upcoming: PurgeDeadline[];
@@ -55,15 +55,12 @@ export class PurgeTracker implements EventSink {
   mayBePurged(key: string, version: Version, time: number): boolean {
     // Also count versions whose grace period has ended, because a replica may be purging one
     // without having reported it yet.
-    const purgeable = newestPurgeable(this.deadlines.get(key), time);
-    return (
-      compareVersions(this.newestPurged(key), version) >= 0 ||
-      compareVersions(purgeable, version) >= 0
-    );
+    return covers(newestPurgeable(this.deadlines.get(key), time), version);
   }
 
   private onPurged({ key, version }: Purged): void {
     if (compareVersions(version, this.newestPurged(key)) > 0) this.purged.set(key, version);
+    this.allowPurge(key, version, 0);
   }
 
   private onCompleted(payload: StoreCompletedEvent): void {
@@ -78,7 +75,10 @@ export class PurgeTracker implements EventSink {
     if (write === undefined) return;
     const { version, isValue, expiresAt } = write;
     const from = Math.max(isValue ? expiresAt : 0, version.timestamp + this.graceTicks);
-    if (from === Infinity) return;
+    if (from < Infinity) this.allowPurge(key, version, from);
+  }
+
+  private allowPurge(key: string, version: Version, from: number): void {
     const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
     this.deadlines.set(key, deadlines);
     const { upcoming } = deadlines;
@@ -92,7 +92,7 @@ function newestPurgeable(deadlines: KeyDeadlines | undefined, time: number): Ver
   const { upcoming } = deadlines;
   while (upcoming.length > 0 && upcoming[0]!.from <= time) {
     const { version } = upcoming.shift()!;
-    if (compareVersions(version, deadlines.purgeable) > 0) deadlines.purgeable = version;
+    deadlines.purgeable = joinVersions(deadlines.purgeable, version);
   }
   return deadlines.purgeable;
 }

@@ -246,7 +246,7 @@ export class ReplicaTracker implements EventSink {
     if (compareVersions(version, acknowledged) >= 0) copies.writtenBy = id;
     if (!covers(acknowledged, version)) {
       // With vector clocks, earlier values can remain as siblings.
-      const mayRemain = isWritten && version.vector !== undefined;
+      const mayRemain = isWritten && time < expiresAt && version.vector !== undefined;
       copies.acknowledged = mayRemain ? joinVersions(acknowledged, version) : version;
       copies.isWritten = write.isValue || (mayRemain && hasSiblings(copies.acknowledged));
       if (!mayRemain) copies.expiresAt = write.expiresAt;

@@ -108,13 +108,28 @@ const lifetimesOf = memoized((log: Log) =>
   }),
 );
 
+/** With vector clocks, the tick at which a later write finds the key empty, and so replaces this one. */
+export const renewalOf = memoized((log: Log) =>
+  memoized((write: Write): number => {
+    const writes = lifetimesOf(log).filter(({ key }) => key === write.key);
+    const findsEmpty = (later: Write) =>
+      writes.every(
+        (each) =>
+          each.id >= later.id ||
+          (Math.min(each.goneAt, each.until) <= later.time && !covers(each.version, later.version)),
+      );
+    const renewal = writes.find((later) => later.id > write.id && findsEmpty(later));
+    return write.version.vector === undefined ? Infinity : (renewal?.time ?? Infinity);
+  }),
+);
+
 /** Returns the writes that a key's replicas must hold: none if it is deleted or has expired. */
 export function requiredAt(log: Log, key: string, tick: number): Write[] {
   const writes = lifetimesOf(log).filter((write) => write.key === key && write.time <= tick);
-  const current = writes.filter(({ until }) => tick < until);
+  const current = writes.filter((write) => tick < Math.min(write.until, renewalOf(log)(write)));
   if (current.every(({ goneAt }) => goneAt <= tick)) return [];
   return writes.filter((write) =>
-    hasSiblings(write)
+    write.version.vector !== undefined
       ? current.includes(write)
       : tick < write.goneAt && !isPurged(log, write, tick),
   );

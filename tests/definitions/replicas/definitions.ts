@@ -1,6 +1,11 @@
 /** "Checks of replicas" in docs/reference/results.md. */
 
-import { covers, isSameVersion } from '../../../src/hash-table/data/record';
+import {
+  compareVersions,
+  covers,
+  isSameVersion,
+  NO_VERSION,
+} from '../../../src/hash-table/data/record';
 import type { EventView } from '../../../src/host/base/events';
 import { allOf, type Definitions, eventsOf, type Log, passIf } from '../definition';
 import {
@@ -15,7 +20,14 @@ import {
 import { ticksFrom } from '../model/deadlines';
 import { nodesOf } from '../model/health';
 import { isAnswer, isSameRequest, operationsOf } from '../model/operations';
-import { acknowledgedOf, isPurged, mayBePurged, supersedes, type Write } from '../model/writes';
+import {
+  acknowledgedOf,
+  isPurged,
+  mayBePurged,
+  renewalOf,
+  supersedes,
+  type Write,
+} from '../model/writes';
 import { replicasAgree, replicated } from './convergence';
 import { goesQuiet } from './goes-quiet';
 
@@ -82,8 +94,25 @@ function isInEveryQuorum(log: Log, write: Write, tick: number): boolean {
   );
   return (
     lacking.length < log.scenario.cluster.store!.readQuorum ||
+    renewalOf(log)(write) <= tick ||
     isPurged(log, write, tick) ||
     mayBePurged(log, write, tick)
+  );
+}
+
+/** Whether a replica still stores the key's last value without a TTL, after the purge of a newer version. */
+function keepsDeletedValue(log: Log, write: Write, tick: number): boolean {
+  const { key, version, goneAt } = write;
+  const state = stateAt(log, tick);
+  const later = acknowledgedOf(log).filter((each) => each.time <= tick && supersedes(each, write));
+  const keepsIt = (node: number) =>
+    isSameVersion(versionOn(state, node, key) ?? NO_VERSION, version) &&
+    !isRebuilding(log, node, key, tick);
+  return (
+    goneAt === Infinity &&
+    replicasOf(log, state.ring, key).some(keepsIt) &&
+    later.every((each) => each.goneAt < Infinity) &&
+    eventsOf(log, 'purged').some(({ time, data }) => time <= tick && supersedes(data, write))
   );
 }
 
@@ -103,9 +132,11 @@ export const DEFINITIONS = {
           (write.end?.id ?? id) < id
         )
           return [];
-        const stores = eventsOf(log, 'served').filter(
-          (each) => each.id < id && isSameRequest(each.data, data) && each.data.outcome === 'ok',
-        );
+        const stores = eventsOf(log, 'served')
+          .filter(
+            (each) => each.id < id && isSameRequest(each.data, data) && each.data.outcome === 'ok',
+          )
+          .filter((each) => compareVersions(each.data.version, data.version) >= 0);
         const { quorum = 0 } = write.start.data.options ?? {};
         return passIf(
           new Set(stores.map(({ node }) => node)).size >=
@@ -118,6 +149,7 @@ export const DEFINITIONS = {
     allOf(
       eventsOf(log, 'served', 'copied').flatMap((event) => {
         const stored = versionOn(stateBefore(log, event), event.node, event.data.key);
+        if (covers(NO_VERSION, event.data.version)) return 'excused';
         return stored === undefined ? [] : passIf(covers(event.data.version, stored));
       }),
     ),
@@ -150,7 +182,11 @@ export const DEFINITIONS = {
   quorumsKeepAcknowledged: (log) =>
     allOf(
       acknowledgedOf(log).map((write) =>
-        passIf(ticksFrom(log, write.time).every((tick) => isInEveryQuorum(log, write, tick))),
+        passIf(
+          ticksFrom(log, write.time).every(
+            (tick) => isInEveryQuorum(log, write, tick) && !keepsDeletedValue(log, write, tick),
+          ),
+        ),
       ),
     ),
 

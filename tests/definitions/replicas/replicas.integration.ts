@@ -84,7 +84,8 @@ compareWithDefinitions({
     'a wild scenario': {
       seeds: 25,
       // A pending replica gets an old version (2014). Only an unacknowledged write is lost (3066).
-      pinned: [2014, 3066],
+      // A replica that is down keeps a value whose tombstone is purged (20002).
+      pinned: [2014, 3066, 20_002],
       only: STORE,
       log: (seed) => logOf(wild(seed), seed),
     },
@@ -95,6 +96,8 @@ compareWithDefinitions({
     },
     'damaged disks': {
       seeds: 12,
+      // Every copy of an expired sibling is lost, and its key is written again.
+      pinned: [3056],
       only: STORE,
       log: (seed, random) => logOf(withDamage(seed, random), seed),
     },
@@ -108,6 +111,8 @@ compareWithDefinitions({
     },
     'a replica that stores nothing': {
       seeds: 2,
+      // A node stored only an earlier attempt, with an older version.
+      pinned: [20_013],
       only: ['writesReachQuorum'],
       log(seed) {
         const log = logOf(wildScenario(seed, ['quorums']), seed);

@@ -92,6 +92,8 @@ export class GoesQuiet implements EventSink {
   private ended: Activity[] = [];
   private readonly probes = new Map<Address, { readonly id: number; readonly time: number }>();
   private lastRequest = 0;
+  /** Number of messages and timers that the last request may have caused. */
+  private trailing = 0;
   /** When a value last expired or a tombstone was purged, if that was after the last request. */
   private lastCleanup = -Infinity;
   /** The handler and key of the latest `tombstoned` event, and `lastCleanup` before it. */
@@ -117,6 +119,7 @@ export class GoesQuiet implements EventSink {
     else {
       this.lastRequest = time;
       this.lastCleanup = -Infinity;
+      this.trailing = 0;
       this.ended = [];
       this.traffic.clear();
     }
@@ -142,6 +145,7 @@ export class GoesQuiet implements EventSink {
     const isHealthy = (node: Address) => faultsOf(node).length === 0;
     const nodes = allNodes(scenario.cluster.nodes);
     tally.examined = nodes.filter(isHealthy).length;
+    tally.excuse('with a lasting fault', nodes.length - tally.examined);
     if (tally.examined === 0) return pass(CHECK, 'no node is healthy');
     const changes = faults.map((each) => (lasting.includes(each) ? each.from : each.until));
     const since = changes.reduce((a, b) => Math.max(a, b), this.lastRequest);
@@ -166,8 +170,11 @@ export class GoesQuiet implements EventSink {
       ({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)),
     );
     tally.excuse('that may wait for an unhealthy node', unfinished.length - required.length);
+    tally.excuse('right after the last request', this.trailing);
+    const silences = this.silences(nodes.filter(isHealthy), since, now);
+    if (!hasLinks) tally.excuse('without probes during a fault of all links', silences.length);
     const problems = required
-      .concat(!hasLinks ? [] : this.silences(nodes.filter(isHealthy), since, now))
+      .concat(hasLinks ? silences : [])
       // Lists work before the traffic that it causes.
       .sort((a, b) => a.gapTicks - b.gapTicks)
       .flatMap((each) => this.problemOf(each, start, now) ?? []);
@@ -197,7 +204,9 @@ export class GoesQuiet implements EventSink {
     const isIdle =
       time > this.lastRequest + Math.min(WORK_SAMPLE_TICKS, this.withinTicks ?? Infinity);
     if (kind === 'sent' && PROBES.includes(name)) this.probes.set(node, { id, time });
-    else if (isIdle && !isClient(node) && !PERIODIC[kind].has(name) && !this.isPeriodicJoin(name)) {
+    else if (isClient(node) || PERIODIC[kind].has(name) || this.isPeriodicJoin(name)) return;
+    else if (!isIdle) this.trailing++;
+    else {
       const text = kind === 'sent' ? `kept sending ${name}` : `kept setting the timer ${name}`;
       const retryTicks = this.scenario.cluster.store!.offerRetryTicks;
       this.observe(event, kind, text, WORK_SAMPLE_TICKS + 2 * retryTicks);

@@ -114,7 +114,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   /** Returns a violation, or the excuse for one. */
   private findViolation(
     key: string,
-    { held, acknowledged }: KeyReplication,
+    { held }: KeyReplication,
     write: Version,
   ): [code: string, problem: string] | string | undefined {
     const lacking = this.copies.replicasLacking(key, write);
@@ -136,7 +136,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const quorum = Math.min(this.readQuorum, cap);
     if (lacking.length < quorum) return undefined;
     if (without.length < quorum) return 'during a rebuild';
-    if (this.purges.mayBePurged(key, acknowledged, this.time)) return 'that may be purged';
+    if (this.purges.mayBePurged(key, write, this.time)) return 'that may be purged';
     return [
       'missedWrite',
       `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`,

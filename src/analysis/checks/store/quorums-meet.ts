@@ -60,6 +60,8 @@ export class QuorumsMeet implements EventSink {
     if (outcome !== 'ok' || covers(newest.version, version)) return;
     // With vector clocks, a read must find concurrent writes too.
     const isGone = this.purges.mayBePurged(key, newest.version, time);
+    if (isGone && !covers(version, newest.version))
+      this.violations.excuse('with a concurrent write that may be purged');
     this.acknowledged.set(key, {
       version: isGone ? version : joinVersions(newest.version, version),
       event,

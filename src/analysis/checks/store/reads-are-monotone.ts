@@ -115,7 +115,9 @@ export class ReadsAreMonotone implements EventSink {
   /** A purge explains why a key is missing, but never why an older value is back. */
   private compare(key: string, { version, value, time }: ReadResult, floor: ReadResult) {
     if (!isOlder(version, floor.version) || (value ?? floor.value) === undefined) return 'current';
-    const isPurged = value === undefined && this.purges.mayBePurged(key, floor.version, time);
+    // The vector of a read can have entries that no finished write reports.
+    const stamp = { ...floor.version, vector: undefined };
+    const isPurged = value === undefined && this.purges.mayBePurged(key, stamp, time);
     return isPurged ? 'purged' : 'older';
   }
 }

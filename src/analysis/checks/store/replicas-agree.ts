@@ -33,6 +33,7 @@ export function replicasAgree(copies: ReplicaTracker, now: number, timing: Timin
       !isWritten && acknowledged !== NO_VERSION && copies.liveReplicas(key).length > 0;
     if (isDeleted || copies.nodesStoring(key).length > 0) tally.examined++;
     else tally.excuse('that no live node stores');
+    if (isPartlyPurged(copies, key)) tally.excuse('with a partly purged tombstone');
     const decidedAt = Math.max(changedAt, lastMove) + allowedTicks(copies, timing) + 1;
     for (const [i, problem] of findDisagreements(copies, key).entries())
       open.push({ ...problem, event: i === 0 ? writtenBy : 0, decidedAt });
@@ -74,8 +75,16 @@ export function differingKeys(copies: ReplicaTracker): string[] {
   return [...copies.keys.keys()].filter((key) => findDisagreements(copies, key).length > 0);
 }
 
-function findDisagreements(copies: ReplicaTracker, key: string): Problem[] {
+/** Whether some replicas have purged a tombstone that others still store. */
+function isPartlyPurged(copies: ReplicaTracker, key: string): boolean {
   const { held, purged } = copies.keys.get(key)!;
+  const versions = copies.liveReplicas(key).map((node) => held.get(node));
+  const first = versions.find((each) => each !== undefined);
+  return first !== undefined && isSameVersion(first, purged) && versions.includes(undefined);
+}
+
+function findDisagreements(copies: ReplicaTracker, key: string): Problem[] {
+  const { held } = copies.keys.get(key)!;
   const replicas = copies.liveReplicas(key);
   const name = JSON.stringify(key);
   const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
@@ -85,9 +94,7 @@ function findDisagreements(copies: ReplicaTracker, key: string): Problem[] {
     return !isSameVersion(versionOf(node), versionOf(first));
   });
   const missing = first === undefined ? [] : replicas.filter((node) => !held.has(node));
-  // Do not report replicas that lack the key if the others hold only a tombstone that is being
-  // purged. Replicas purge at different times.
-  const isPurged = isSameVersion(versionOf(first), purged);
+  const isPurged = missing.length > 0 && isPartlyPurged(copies, key);
   const problem = (code: string, nodes: readonly Address[], what: string) =>
     nodes.length === 0 ? [] : [{ code, key, description: `${formatNodeList(nodes)} ${what}` }];
   const than = first === undefined ? '' : formatNodeList([first]);

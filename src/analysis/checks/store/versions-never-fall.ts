@@ -61,10 +61,13 @@ export class VersionsNeverFall implements EventSink {
     key: string,
     version: Version,
   ): void {
-    // Ignore "key not found" results. A replica can drop a key and serve a read before it emits the
-    // event for the drop, which would look like a version decrease.
-    if (compareVersions(version, NO_VERSION) === 0) return;
     const before = held.get(key);
+    // Excuse "key not found" results. A replica can drop a key and serve a read before it emits the
+    // event for the drop, which would look like a version decrease.
+    if (compareVersions(version, NO_VERSION) === 0) {
+      if (before !== undefined) this.violations.excuse('without a record');
+      return;
+    }
     if (before !== undefined) this.violations.examined++;
     if (before !== undefined && !covers(version, before.version)) {
       const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;

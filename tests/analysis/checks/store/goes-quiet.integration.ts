@@ -113,6 +113,13 @@ test('endless message loss leaves local work to check', () => {
   expect(verdictOf('network: { loss: 10% }')).toMatch(/^pass: .* only local work/);
 });
 
+test('counts each exemption', () => {
+  expect(verdictOf('faults: [{ at: 1s, crash: n2 }]')).toMatch(/excused: 1 with a lasting fault/);
+  expect(verdictOf('')).toMatch(/ \d+ right after the last request/);
+  jest.spyOn(Prober.prototype, 'onProbeTimer').mockImplementation();
+  expect(verdictOf('network: { loss: 10% }')).toMatch(/ 4 without probes during a fault/);
+});
+
 test('the check is undecided while clients run', () => {
   expect(verdictOf('workload: { clients: 1, thinkTime: 500ms }')).toMatch(/^unknown: .*too early/);
 });

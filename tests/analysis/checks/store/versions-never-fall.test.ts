@@ -46,6 +46,12 @@ test.each(['put', 'read'] as const)(
   },
 );
 
+test('counts a response without a record as excused', () => {
+  const trace = story();
+  trace.serves([1, 2], trace.createRequest(0, 'read', 'k'), { outcome: 'fail', version: 0 });
+  expect(trace.sink.verdict().excused).toEqual({ 'without a record': 1 });
+});
+
 test('an older version may return after a handoff or a tombstone purge', () => {
   expect(verdictOf(story().emit('handedOff', 1, { key: 'k' }).copies(1, 'k', 4))).toBe('pass');
   expect(verdictOf(story().purges(1, 'k', 5).copies(1, 'k', 4))).toBe('pass');
