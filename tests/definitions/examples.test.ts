@@ -4,6 +4,7 @@ import { createView } from '../../src/host/base/events';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Log } from './definition';
 import { logOf, verdictsOf } from './logs';
+import { lastFaultOf } from './model/deadlines';
 import { replicated } from './replicas/convergence';
 
 type Line = readonly [time: number, kind: string, fields?: object];
@@ -150,3 +151,13 @@ test.each(['viewsAgree', 'ringChangesFinish'] as const)(
     expect(verdicts).toEqual(['unknown', 'fail']);
   },
 );
+
+test.each([
+  { check: 'viewsAgree', withinTicks: 100 },
+  { check: 'ringChangesFinish', withinTicks: 1 },
+] as const)('a backup does not postpone the deadline of $check', (check) => {
+  const log = logOf(`duration: 20s
+cluster: { nodes: 5, preset: production }
+faults: [{ at: 2s, removeOwner: n5 }, { at: 2s, crash: n5 }, { at: 19s, backup: n1 }]`);
+  expect([verdictOf(log, check), lastFaultOf(log)]).toEqual(['fail', 2000]);
+});

@@ -1,23 +1,29 @@
 /** Finds the last fault of a run, from which a written `within` is measured. */
 
 import { formatDuration, formatTime } from '../../common/time-format';
+import { decodeChange } from '../../history/change';
 import type { RunRecord } from '../../history/run';
 import type { PendingProblem } from '../../history/verdict';
 import { isClient } from '../../host/base/address';
-import type { EventSink, ViewFor } from '../../host/base/events';
+import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { hasEffect } from '../../scenario/model/fault-traits';
 
 export class LastFault implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const;
   private time = 0;
 
-  on({ node, time }: ViewFor<LastFault>): void {
-    if (!isClient(node)) this.time = time;
+  on(event: ViewFor<LastFault>): void {
+    if (!isClient(event.node) && !isBackup(event)) this.time = event.time;
   }
 
   timeIn(run: RunRecord): number {
     return Math.max(this.time, lastSilentFault(run));
   }
+}
+
+/** A backup is recorded as a change, but disturbs nothing. */
+export function isBackup(event: EventView): boolean {
+  return event.kind === 'changed' && decodeChange(event).kind === 'backup';
 }
 
 /** The window of `network.loss` has no events, nor has a ring request that reached no node. */

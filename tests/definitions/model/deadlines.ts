@@ -15,8 +15,9 @@ export function ringStepsOf({ run }: Log) {
 
 export const lastFaultOf = memoized((log: Log) =>
   Math.max(
-    ...eventsOf(log, 'started', 'crashed', 'stopped', 'paused', 'resumed', 'changed').map(
-      ({ time }) => time,
+    ...eventsOf(log, 'started', 'crashed', 'stopped', 'paused', 'resumed').map(({ time }) => time),
+    ...eventsOf(log, 'changed').flatMap(({ time, data }) =>
+      data.text === 'backup taken' ? [] : time,
     ),
     ...ringStepsOf(log).map(({ at }) => at),
     ...lossChanges(log),

@@ -62,6 +62,18 @@ faults: [${faults}]`);
   expect([verdictsOf(log, [check])[0]!.verdict, recovers(log, check)]).toEqual([verdict, verdict]);
 });
 
+test.each(['resume: n1', 'backup: n1'])('the step %s is no fault to recover from', (step) => {
+  const log = logOf(`duration: 16s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 2, ratePerClient: 10/s, from: 1s }
+faults: [{ at: 5s, ${step} }]`);
+  const check = { check: 'recovers', withinTicks: 0 } as const;
+  expect([verdictsOf(log, [check])[0]!.verdict, recovers(log, check)]).toEqual([
+    'unknown',
+    'unknown',
+  ]);
+});
+
 compareWithDefinitions({
   definitions: { recovers },
   sources: {

@@ -2,6 +2,7 @@
 
 import { isAnswered } from '../../../src/history/operation-span';
 import { ATTEMPT_TICKS } from '../../../src/node/client/cluster-client';
+import { kindOf } from '../../../src/scenario/model/fault-traits';
 import { type Definition, eventsOf, lossChanges } from '../definition';
 
 export const recovers: Definition<'recovers'> = (log, { withinTicks }) => {
@@ -17,7 +18,11 @@ export const recovers: Definition<'recovers'> = (log, { withinTicks }) => {
   } = workload.clients;
   const second = Math.max(timeoutTicks, Math.ceil(1_000_000 / tickMicros));
   const period = Math.max(10 * second, Math.ceil((200 * intervalTicks) / count));
-  const faults = [...log.run.plan.faults.map(({ at }) => at), ...lossChanges(log)].filter(
+  const steps = log.run.plan.faults.filter((step) => {
+    const target = Object(Reflect.get(step, kindOf(step))) as { nodes?: unknown[] };
+    return !('backup' in step) && target.nodes?.length !== 0;
+  });
+  const faults = [...steps.map(({ at }) => at), ...lossChanges(log)].filter(
     (tick) => tick > firstTick && tick <= lastTick && tick < log.end,
   );
   if (faults.length === 0) return 'unknown';

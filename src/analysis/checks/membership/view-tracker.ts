@@ -3,7 +3,7 @@
 import { EVIDENCE_MAX } from '../../../history/verdict';
 import { isClient } from '../../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
-import type { Moment } from '../last-fault';
+import { isBackup, type Moment } from '../last-fault';
 import { InitialViews } from './initial-views';
 
 /** The state of a node since its most recent start. */
@@ -98,7 +98,7 @@ export class ViewTracker implements EventSink {
   on(event: ViewFor<ViewTracker>): void {
     const { kind, node, time, id } = event;
     if (kind === 'paused' || kind === 'resumed' || kind === 'changed') {
-      this.lastChange = time;
+      if (!isBackup(event)) this.lastChange = time;
       if (kind !== 'changed' && !isClient(node)) this.onPauseOrResume(event);
       return;
     }

@@ -16,7 +16,7 @@ import { formatTime } from '../../../common/time-format';
 import type { RunRecord } from '../../../history/run';
 import type { ClusterHealth } from '../../state/cluster-health';
 import { formatNodeList } from '../format-nodes';
-import { lastSilentFault, type Moment, type WrittenDeadline } from '../last-fault';
+import { isBackup, lastSilentFault, type Moment, type WrittenDeadline } from '../last-fault';
 import { Tally } from '../violations';
 import { type AdoptedRing, hasSameContent, INITIAL_RING } from './adopted-ring';
 import { type RingRequest, RingRequests } from './ring-requests';
@@ -86,7 +86,7 @@ export class RingChangesFinish implements EventSink {
       rings.set(node, { ...since, ring: data });
       requests.onRingChanged(event);
     } else if (kind === 'moveRefused') requests.onRejected(event);
-    else {
+    else if (!isBackup(event)) {
       this.lastChange = time;
       if (kind === 'started') this.liveNodes++;
       if (kind !== 'crashed' && kind !== 'stopped') return;
