@@ -59,10 +59,11 @@ export class PropertyMonitor implements ViewStore {
   private readonly assumptions: ReadonlyMap<string, Assumption>;
   private memory: unknown;
   private watched: RunContext | undefined;
-  /** Whether the latest evaluation of the invariants read `run.now`. */
+  /** Whether the latest evaluation of an invariant without a memory read `run.now`. */
   private hasTimedInvariant = false;
-  /** A property with a memory may log each evaluation with its time, so it is not polled. */
   private hasReadMemory = false;
+  /** An invariant with a memory may log each evaluation with its time, so it is not polled. */
+  private readonly withMemory = new Set<string>();
 
   constructor(
     readonly plugin: AdaptedPlugin,
@@ -106,7 +107,7 @@ export class PropertyMonitor implements ViewStore {
 
   /** Whether time or a crash could violate an invariant, or reach a `sometimes` property. */
   get needsRecheck(): boolean {
-    const isTimed = this.timed.size > 0 || (this.hasTimedInvariant && !this.hasReadMemory);
+    const isTimed = this.timed.size > 0 || this.hasTimedInvariant;
     const mayChange = isTimed || this.lostNode !== undefined;
     return mayChange && this.states.size > 0 && this.holding.size + this.unreached.size > 0;
   }
@@ -114,7 +115,7 @@ export class PropertyMonitor implements ViewStore {
   /** Returns the invariants that time or a crash has violated. */
   recheck(): RecordedViolation[] {
     this.refresh();
-    return this.check();
+    return this.check(this.timed.size === 0 && this.lostNode === undefined);
   }
 
   /** Returns a running node's state, and calls `inspect` only if `update` has not kept its result. */
@@ -162,20 +163,27 @@ export class PropertyMonitor implements ViewStore {
     return undefined;
   }
 
-  private check(): RecordedViolation[] {
+  private check(hasOnlyTimePassed = false): RecordedViolation[] {
     const violations: RecordedViolation[] = [];
     this.lostNode = undefined;
-    this.hasReadClock = false;
+    this.hasTimedInvariant = false;
     for (const [name, invariant] of this.holding) {
+      if (hasOnlyTimePassed && this.withMemory.has(name)) continue;
+      this.hasReadClock = this.hasReadMemory = false;
       const detail = this.evaluate('invariant', name, invariant, this.watchedContext());
+      this.noteReads(name);
       if (detail === true) continue;
       this.holding.delete(name);
       violations.push({ kind: 'invariantViolated', name, detail });
     }
-    this.hasTimedInvariant = this.hasReadClock;
     if (this.unreached.size > 0) this.reportReached();
     this.onUpdate?.(this.states, this.context());
     return violations;
+  }
+
+  private noteReads(invariant: string): void {
+    if (this.hasReadMemory) this.withMemory.add(invariant);
+    this.hasTimedInvariant ||= this.hasReadClock && !this.withMemory.has(invariant);
   }
 
   private reportReached(): void {

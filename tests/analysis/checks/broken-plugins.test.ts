@@ -97,6 +97,16 @@ test.each([
   expect(runProtocol('', faults, members)).not.invariants();
 });
 
+test.each([
+  ['run.now < 5000', 'fail'],
+  ['run.now >= 0', 'pass'],
+])('%s is polled, and an invariant with a memory is not: %s', (condition, verdict) => {
+  const logs = '(run.memory.last = run.now) < 1000';
+  const members = `invariants: { logs: (_, run) => ${logs}, holds: (_, run) => ${condition} },`;
+  const found = expect(runProtocol('', '', members));
+  (verdict === 'pass' ? found : found.not).invariants();
+});
+
 test('a value that was written again must not expire by its old TTL', () => {
   const expire = 'host.setTimer(ttlTicks, () => { stored = undefined; })';
   const found = runStore(
