@@ -20,6 +20,15 @@ test('a run passes, or fails with its conflicting operations', () => {
   }
 });
 
+test('one operation with an output must not misspell `completedAt`', () => {
+  const write = { input: { type: 'write', value: 1 }, invokedAt: 0, completedAt: 1 };
+  const read = { input: { type: 'read' }, invokedAt: 2 };
+  expect([write, { ...read, completed: false }]).toBeLinearizable(registerModel());
+  expect(() => {
+    expect([write, { ...read, output: 7, completed: 3 }]).toBeLinearizable(registerModel());
+  }).toThrow('did you mean completedAt?');
+});
+
 test('a list of operations is checked against a model', () => {
   const operations = [{ input: { type: 'read' }, output: 0, invokedAt: 1, completedAt: 2 }];
   expect(operations).toBeLinearizable(registerModel(0));

@@ -119,17 +119,27 @@ function validate(
  * the verdict. In particular, any history without `completedAt` is linearizable.
  */
 function rejectMisnamedFields(operations: readonly HistoryOperation[]): void {
-  const names = new Set<string>();
-  for (const operation of operations) for (const name in operation) names.add(name);
-  const unused = OPTIONAL_FIELDS.filter((name) => !names.has(name));
-  for (const name of names) {
-    const meant = name === 'input' ? undefined : nearestWord(name, unused);
-    if (meant !== undefined)
-      throw new InputError('operations', `unknown field "${name}", did you mean ${meant}?`);
-  }
+  const unused = rejectLookalikes(operations, OPTIONAL_FIELDS);
+  const unchecked = operations.filter(
+    (each) => each.output !== undefined && !('completedAt' in each),
+  );
+  rejectLookalikes(unchecked, ['completedAt']);
   if (unused.includes('completedAt') && operations.some(({ output }) => output !== undefined))
     throw new InputError(
       'operations',
       'none has `completedAt`, so no output would be checked; set it to the time of the response',
     );
+}
+
+/** Returns the fields that no operation has. Throws if another field resembles one of them. */
+function rejectLookalikes(operations: readonly HistoryOperation[], fields: string[]): string[] {
+  const names = new Set<string>();
+  for (const operation of operations) for (const name in operation) names.add(name);
+  const unused = fields.filter((name) => !names.has(name));
+  for (const name of names) {
+    const meant = name === 'input' ? undefined : nearestWord(name, unused);
+    if (meant !== undefined)
+      throw new InputError('operations', `unknown field "${name}", did you mean ${meant}?`);
+  }
+  return unused;
 }
