@@ -103,8 +103,8 @@ export interface CompiledProgram {
   readonly stackMap: StackMap;
   /** The text of each file that has a site, for the viewer. */
   readonly sources: Readonly<Record<string, string>>;
-  /** The calls of `ringsim/check` that some run should reach. */
-  readonly assertions: readonly SourceSite[];
+  /** The calls of `ringsim/check` that some run should reach, and the `test.simulate` around each. */
+  readonly assertions: readonly { readonly site: SourceSite; readonly test: string | undefined }[];
   /** The bundle of `src/runtime/process`, which every boot evaluates before the program. */
   readonly runtime: string;
   readonly project: ProjectFiles;

@@ -63,11 +63,15 @@ const COMMON: Case[] = [
   ['afterEach(() => { globalThis.fromSetup.reset(); })'],
   ['afterEach(() => { database.reset(); })'],
   ['afterEach(reset); afterAll(check)'],
+  ["afterEach(() => { if (isSimulated) process.on('uncaughtException', reset); check(); })"],
+  ['afterEach(() => { if (isSimulated) process.exit(0); check(); })', 'process.exit'],
 ];
 const JEST: Case[] = [
   ['afterEach((done) => { outside(); done(); })'],
   ['afterEach((done) => { setTimeout(done, 1); })'],
   ["afterEach((done) => { setTimeout(done, 1, s.leaks && new Error('leak')); })"],
+  ['afterEach((done) => { done(); check(); })'],
+  ["afterEach((done) => { done(); if (s.leaks) done(new Error('leak')); })"],
   ['afterEach(function () { expect(this.leaks).toBeUndefined(); })'],
   ['afterEach(function* () { check(); })', 'afterEach'],
 ];
@@ -93,10 +97,12 @@ const JEST_HEAD = `require('ringsim/jest');
 const nodeAssert = require('node:assert');
 const helpers = require('./helpers.cjs');
 const { balanced: renamed } = helpers;
+const { always } = require('ringsim/check');
 const mock = jest.fn();`;
 const VITEST_HEAD = `import { afterAll, afterEach, aroundAll, aroundEach, assert, describe, expect, vi } from 'vitest';
 import nodeAssert from 'node:assert';
 import { test } from 'ringsim/vitest';
+import { always } from 'ringsim/check';
 import * as namespace from './helpers.mjs';
 import { balanced as renamed } from './helpers.mjs';
 const helpers = { ...namespace };
@@ -152,9 +158,15 @@ describe.each([
     const source = `${head}
 const options = { apps: [{ name: 'web', run: './server.js' }], seeds: 1, faults: false, shrink: false };
 const outside = () => void require('node:child_process').execSync('true');
-if (process.env.PATH) for (const name of ['fromSetup', 'database']) Reflect.set(globalThis, name, { reset() {} });
+const isSimulated = !process.env.PATH;
+if (!isSimulated) for (const name of ['fromSetup', 'database']) Reflect.set(globalThis, name, { reset() {} });
 ${cases.map(([hooks], i) => suiteOf(hooks, i)).join('')}
-${suiteOf('afterAll(check)', 'last')}`;
+${suiteOf('afterAll(check)', 'last')}
+test.simulate('with always', options, async () => { await fetch('http://web'); always(1, 'a'); });
+test.simulate('with an unreached always', options, async () => {
+  expect(await fetch('http://web')).toBeTruthy();
+  if (!options) always(1, 'b');
+});`;
     here.write('a.test.js', source);
     const { stdout } = here.shell(`'${process.execPath}' node_modules/${command}`);
     const report = JSON.parse(stdout) as { testResults: { assertionResults: TestResult[] }[] };
@@ -169,6 +181,11 @@ ${suiteOf('afterAll(check)', 'last')}`;
       expect(message).toMatch(refused ? RegExp(`${refused} (\\S+ )?does not work`) : expected);
     },
   );
+
+  test('a test must reach its own assertions, and not those of other tests', () => {
+    expect(messageOf('with always')).toBe('');
+    expect(messageOf('with an unreached always')).toContain('No run reached the assertion');
+  });
 
   test('a false assertion in afterAll fails the simulated test', () => {
     expect(messageOf('simulated last')).toContain('appsPass: failed');

@@ -116,8 +116,10 @@ export class AppsPass implements EventSink {
     for (const { address, app, name } of appMachines(scenario))
       if (mustFinish(app))
         this.unfinished.set(address, { name, run: app.run, event: 0, calls: [] });
-    for (const site of programsOf(scenario).flatMap(({ assertions }) => assertions))
-      this.sources.set(formatSite(site), false);
+    const tests = (scenario.apps ?? []).flatMap(({ test }) => test ?? []);
+    for (const { site, test } of programsOf(scenario).flatMap(({ assertions }) => assertions))
+      if (test === undefined || tests.length === 0 || tests.includes(test))
+        this.sources.set(formatSite(site), false);
   }
 
   on({ id, time, node, data: event }: ViewFor<AppsPass>): void {

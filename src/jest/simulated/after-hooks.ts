@@ -57,8 +57,10 @@ function call({ title, body, timeoutMs }: Hook, args: unknown[] | undefined): Pr
   return new Promise((resolve, fail: (error: unknown) => void) => {
     if (timeoutMs! > 0 && Number.isFinite(timeoutMs))
       setTimeout(fail, timeoutMs, new Error(`${title} timed out after ${timeoutMs!} ms`));
+    // As in Jest, a failure that directly follows `done()` still counts.
     const done = (error: unknown) => {
-      (error ? fail : resolve)(error);
+      if (error) fail(error);
+      else void Promise.resolve().then(resolve);
     };
     const result = body.apply(chosenTest.self, args ?? [done]);
     if (Object.prototype.toString.call(result) === '[object Generator]')

@@ -128,6 +128,11 @@ async function collectDeferred(): Promise<void> {
   }
 }
 
+/** Any other exit code fails the run by itself. */
+function rejectEarlyExit(code: number): void {
+  if (code === 0) reject('process.exit', 'it would skip the rest of the test and its hooks');
+}
+
 async function runChosenTest(): Promise<void> {
   await collectDeferred();
   const [chosen, other] = candidates;
@@ -142,12 +147,20 @@ async function runChosenTest(): Promise<void> {
   const setup = all.find((each) => REFUSED_HOOKS.includes(each.name))?.title;
   if (setup !== undefined)
     reject(setup, 'move the setup into the test, or into a describe with the tests that need it');
-  chosenTest.phase = 'running';
-  await chosen.body.call(chosenTest.self);
-  await awaitAssertions();
-  chosenTest.phase = 'ended';
-  link.throwIfUnsupported();
-  if (all.length > 0) await runAfterHooks(chosen.scopes.toReversed());
+  process.on('exit', rejectEarlyExit);
+  try {
+    chosenTest.phase = 'running';
+    await chosen.body.call(chosenTest.self);
+    await awaitAssertions();
+    chosenTest.phase = 'ended';
+    link.throwIfUnsupported();
+    if (all.length > 0) await runAfterHooks(chosen.scopes.toReversed());
+  } catch (error) {
+    // A listener, such as that of a logger, would swallow the test's failure.
+    process.removeAllListeners('uncaughtException');
+    throw error;
+  }
+  process.off('exit', rejectEarlyExit);
   // A test ends with its function, whatever timers and sockets it leaves behind. Only a rejection
   // that it has ignored is reported first.
   setImmediate(() => process.exit(0));

@@ -301,7 +301,7 @@ return $main; ${comments}`,
     probedSites,
     branches,
     sources: readSources(sites, base),
-    assertions: assertions.map((site) => sites[site]!),
+    assertions: assertions.map(({ site, test }) => ({ site: sites[site]!, test })),
     stackMap: {
       ...maps.forStacks,
       files: paths.map(inStack),

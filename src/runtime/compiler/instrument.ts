@@ -156,7 +156,9 @@ class Rewriter implements Editor {
   readonly imports = new ExternalImports(this);
   readonly branches = new Branches(this, (node) => this.sourceOf(node));
   readonly ranges = new FunctionRanges((node) => this.sourceOf(node));
-  readonly assertions: number[] = [];
+  readonly assertions: { readonly site: number; readonly test: string | undefined }[] = [];
+  /** The calls of `test.simulate` so far whose name is a literal. */
+  private readonly tests: { readonly name: string; readonly end: number }[] = [];
   hasTopLevelAwait = false;
   private readonly functions: FunctionNode[] = [];
   /** In a plug-in, the scope of the bundle and that of the current CommonJS module. */
@@ -325,6 +327,14 @@ class Rewriter implements Editor {
     return this.wrap(node.start, node.end, `$sim.withAssertion(${site}, `, ')');
   }
 
+  private collectAssertion(node: CallExpression | NewExpression, site: number): void {
+    const [first] = node.arguments;
+    if (first?.type === 'Literal' && this.code.endsWith('.simulate', node.callee.end))
+      this.tests.push({ name: String(first.value), end: node.end });
+    if (!isAssertion(node) || this.originOf(node)?.hasChecks !== true) return;
+    this.assertions.push({ site, test: this.tests.find(({ end }) => end > node.end)?.name });
+  }
+
   private siteOfAssertion(call: { readonly callee: AnyNode } | undefined): number | undefined {
     return call && this.siteOf('property' in call.callee ? call.callee.property : call.callee);
   }
@@ -367,8 +377,7 @@ class Rewriter implements Editor {
         const { callee } = node;
         const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
         if (site === undefined || this.code[node.end - 1] !== ')') return undefined;
-        if (isAssertion(node) && this.originOf(node)?.hasChecks === true)
-          this.assertions.push(site);
+        this.collectAssertion(node, site);
         const last = node.arguments.at(-1);
         if (last === undefined)
           return this.wrap(node.end - 1, node.end - 1, '', `...$at($frame + ${site}, [])`);

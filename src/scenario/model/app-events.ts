@@ -194,7 +194,7 @@ export function loggedBug({ text }: AppLogged): string | undefined {
   const [, name, message] =
     /\b((?:Type|Reference|Assertion)Error)(?: \[\w+\])?: (.*?)(?:\] .*|\])?$/m.exec(text) ?? [];
   // `fetch` reports the failures of the network as TypeErrors.
-  if (/^(fetch failed|terminated)\b/.test(message ?? '')) return undefined;
+  if (name === 'TypeError' && /^(fetch failed|terminated)\b/.test(message!)) return undefined;
   return name && `${name}: ${message!}`;
 }
 

@@ -34,6 +34,10 @@ test.each([
     'import assert from "assert"; try { assert.equal(1, 2) } catch (e) { console.error("oops", e) }',
     /^fail: c1 logged "AssertionError: 1 == 2"/,
   ],
+  [
+    'import assert from "assert"; try { assert(0, "fetch failed") } catch (e) { console.error(e) }',
+    /^fail: c1 logged "AssertionError: fetch failed"/,
+  ],
   ['await redis.get("k"); console.error(new Error("timed out"));', /^pass/],
   [
     'await redis.set("k", "v", "EX", 0.5).catch(() => {});',
