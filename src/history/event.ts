@@ -577,6 +577,8 @@ export interface RecalledEvent extends NodeEvent {
   readonly version: Version;
   /** True for a tombstone. */
   readonly deleted?: boolean;
+  /** The value that was read; present only with `checksum: false`. */
+  readonly value?: string;
 }
 
 /** `node` began removing a key from its storage. From now on, the key may not survive a restart. */

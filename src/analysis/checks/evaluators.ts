@@ -31,6 +31,8 @@ import type { RawVerdict } from '../../history/verdict';
 import { VersionsNeverFall } from './store/versions-never-fall';
 import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
 import { WritesReachQuorum } from './store/writes-reach-quorum';
+import { hasWal } from '../../hash-table/storage/storage-options';
+import { CorruptRecords } from '../trackers/corrupt-records';
 import { PurgeTracker } from '../trackers/purge-tracker';
 import { ReplicaTracker } from '../trackers/replica-tracker';
 import { DetectionTracker } from '../measures/detection';
@@ -78,8 +80,21 @@ export function createEvaluator(
 ): CheckEvaluator {
   const skipped = notApplicable(expectation.check, scenario);
   if (skipped !== undefined) return () => skipped;
-  return (FACTORIES[expectation.check] as Factory<string>)(sinks, scenario, expectation);
+  const evaluate = (FACTORIES[expectation.check] as Factory<string>)(sinks, scenario, expectation);
+  const { storage } = scenario.cluster;
+  if (!hasWal(storage) || storage.checksum || !TRUST_VERSIONS.includes(expectation.check))
+    return evaluate;
+  const corrupt = sinks.of(CorruptRecords);
+  return (run, now) => corrupt.qualify(evaluate(run, now));
 }
+
+/** The checks that take a node with the version of a write to have its value. */
+const TRUST_VERSIONS: readonly Expectation['check'][] = [
+  'replicated',
+  'quorumsMeet',
+  'quorumsKeepAcknowledged',
+  'storageKeepsAcknowledged',
+];
 
 const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = {
   viewsAgree: (sinks, scenario, { withinTicks }) => {
@@ -168,11 +183,13 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
           purges,
           tickMicros,
           cluster.store?.startsSmall,
+          cluster.store?.quorum === 'sloppy' || cluster.ring.policy === 'auto',
         ),
       ),
     );
   },
-  oneVersionPerRequest: (sinks) => verdictOf(sinks.of(OneVersionPerRequest)),
+  oneVersionPerRequest: (sinks, { cluster }) =>
+    verdictOf(sinks.of(OneVersionPerRequest, cluster.store?.quorum === 'sloppy')),
   storageKeepsAcknowledged: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new StorageKeepsAcknowledged(tickMicros))),
   damageIsNotHidden: (sinks, { cluster, tickMicros }) => {

@@ -162,10 +162,14 @@ export class ClusterHealth implements EventSink {
    * Returns a test for the hosts that some impairments leave healthy.
    * @param event the ID of the event at which to take the nodes' conditions; the latest by default
    */
-  healthyDespite(impairments: readonly Impairment[], event?: number): (host: Address) => boolean {
+  healthyDespite(
+    impairments: readonly Impairment[],
+    event?: number,
+    contention?: Contention,
+  ): (host: Address) => boolean {
     const { conditions, rebuilt, epochs } = this;
-    if (spareRoundTripTicks(this.scenario) < 0 || impairments.some(({ hosts }) => hosts === 'all'))
-      return () => false;
+    const isSlow = spareRoundTripTicks(this.scenario, contention) < 0;
+    if (isSlow || impairments.some(({ hosts }) => hosts === 'all')) return () => false;
     const impaired = new Set(impairments.flatMap(({ hosts }) => hosts as readonly Address[]));
     // A rebuild, or the startup from an old backup, may wait for any other node. A node that has
     // lost its data also rebuilds the ranges that it gains later.

@@ -1,7 +1,7 @@
 /** Determines why a fault step had no effect. */
 
-import type { Action, Target } from '../../scenario/model/fault-plan';
-import { hasEffect, kindOf } from '../../scenario/model/fault-traits';
+import type { Action } from '../../scenario/model/fault-plan';
+import { hasEffect, hasTargets, kindOf } from '../../scenario/model/fault-traits';
 
 /** The reason why a fault step had no effect. */
 export type IdleReason =
@@ -39,20 +39,4 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
   if ('disk' in action) return action.rot === undefined ? 'no disk operation followed' : undefined;
   kindOf(action) satisfies 'clock' | 'burst' | 'act';
   return undefined;
-}
-
-function hasTargets(action: Action): boolean {
-  if (hasEffect(action, 'ring') && action.by === undefined) return false;
-  if ('partition' in action) {
-    const [first, ...others] = action.partition.map((group) => !isEmptyTarget(group));
-    const sides = others.filter((isSide) => isSide).length;
-    return action.oneWay === true ? first === true && sides > 0 : sides > (first === true ? 0 : 1);
-  }
-  return !Object.values(action).some(isEmptyTarget);
-}
-
-/** Whether a field of a fault action is a node selector that matched no nodes. */
-function isEmptyTarget(field: unknown): boolean {
-  const { nodes } = Object(field) as Partial<Extract<Target, { readonly nodes: unknown }>>;
-  return nodes?.length === 0;
 }

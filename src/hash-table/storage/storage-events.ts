@@ -3,8 +3,8 @@
 import { counter, flag, oneOf, optional, text } from '../../host/base/fields';
 import type { DiskOperation } from '../../host/host';
 import { Catalog } from '../../host/base/message';
-import { keyField, versionField } from '../data/record';
-import type { Version } from '../../host/stored-record';
+import { keyField, valueField, versionField } from '../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { FILES, type LogFile } from './file-names';
 
 export type StorageEvent =
@@ -19,6 +19,7 @@ export type StorageEvent =
       readonly key: string;
       readonly version: Version;
       readonly deleted?: boolean | undefined;
+      readonly value?: string | undefined;
     }
   /** A key's removal was submitted to the WAL, so the key may be absent after a restart. */
   | { readonly kind: 'removing'; readonly key: string }
@@ -77,13 +78,28 @@ const OPERATIONS: readonly DiskOperation['kind'][] = [
   'tableCompact',
 ];
 
+/** Reports the value only without checksums, when the version does not vouch for it. */
+export function recalledEvent(
+  key: string,
+  { version, deleted, value }: StoredRecord,
+  isChecked: boolean,
+): StorageEvent {
+  if (!isChecked && !deleted) return { kind: 'recalled', key, version, deleted, value };
+  return { kind: 'recalled', key, version, deleted: deleted || undefined };
+}
+
 const failedOperation = { operation: oneOf(...OPERATIONS), file: text(100) };
 
 export const storageEvents = Catalog.of<StorageEvent>({
   recovered: { number: 96, fields: { records: counter } },
   recalled: {
     number: 97,
-    fields: { key: keyField, version: versionField, deleted: optional(flag) },
+    fields: {
+      key: keyField,
+      version: versionField,
+      deleted: optional(flag),
+      value: optional(valueField),
+    },
   },
   tornTail: { number: 98, fields: { offset: counter, bytes: counter } },
   storageDamaged: { number: 99, fields: { file: oneOf<LogFile>(...FILES), offset: counter } },

@@ -21,6 +21,7 @@ import { openFiles } from './recovery';
 import { ENTRIES_PER_BATCH, type FileDamage, type StoredFiles } from './replay';
 import { setAside } from './set-aside';
 import type { Storage, StorageListener, StorageToken } from './storage';
+import { recalledEvent } from './storage-events';
 import type { WalOptions } from './storage-options';
 import type { Recovery, WalState } from './wal-state';
 import { WatermarkWriter } from './watermark';
@@ -211,9 +212,8 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
       const next = this.unloaded!.next();
       if (next.done === true) break;
       const [key, record] = next.value;
-      const { version, deleted } = record;
       if (!key.startsWith(INTERNAL_KEY_PREFIX))
-        recordEvent(this.host, { kind: 'recalled', key, version, deleted: deleted || undefined });
+        recordEvent(this.host, recalledEvent(key, record, this.options.checksum));
       part.push(next.value);
     }
     this.listener.loaded(part);

@@ -124,3 +124,20 @@ export function risksOf(step: Action): Risk[] {
   if (('wipe' in step && step.wipe) || 'rot' in step) risks.push('dataLoss');
   return risks;
 }
+
+/** Whether a resolved step found nodes to act on. */
+export function hasTargets(action: Action): boolean {
+  if (hasEffect(action, 'ring') && action.by === undefined) return false;
+  if ('partition' in action) {
+    const [first, ...others] = action.partition.map((group) => !isEmptyTarget(group));
+    const sides = others.filter((isSide) => isSide).length;
+    return action.oneWay === true ? first === true && sides > 0 : sides > (first === true ? 0 : 1);
+  }
+  return !Object.values(action).some(isEmptyTarget);
+}
+
+/** Whether a field of a fault action is a node selector that matched no nodes. */
+function isEmptyTarget(field: unknown): boolean {
+  const { nodes } = Object(field) as Partial<Extract<Target, { readonly nodes: unknown }>>;
+  return nodes?.length === 0;
+}

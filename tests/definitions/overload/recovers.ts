@@ -2,7 +2,7 @@
 
 import { isAnswered } from '../../../src/history/operation-span';
 import { ATTEMPT_TICKS } from '../../../src/node/client/cluster-client';
-import { kindOf } from '../../../src/scenario/model/fault-traits';
+import { hasTargets } from '../../../src/scenario/model/fault-traits';
 import { type Definition, eventsOf, lossChanges } from '../definition';
 
 export const recovers: Definition<'recovers'> = (log, { withinTicks }) => {
@@ -18,10 +18,7 @@ export const recovers: Definition<'recovers'> = (log, { withinTicks }) => {
   } = workload.clients;
   const second = Math.max(timeoutTicks, Math.ceil(1_000_000 / tickMicros));
   const period = Math.max(10 * second, Math.ceil((200 * intervalTicks) / count));
-  const steps = log.run.plan.faults.filter((step) => {
-    const target = Object(Reflect.get(step, kindOf(step))) as { nodes?: unknown[] };
-    return !('backup' in step) && target.nodes?.length !== 0;
-  });
+  const steps = log.run.plan.faults.filter((step) => hasTargets(step) && !('backup' in step));
   const faults = [...steps.map(({ at }) => at), ...lossChanges(log)].filter(
     (tick) => tick > firstTick && tick <= lastTick && tick < log.end,
   );
@@ -59,9 +56,9 @@ export const recovers: Definition<'recovers'> = (log, { withinTicks }) => {
     after.push(measure(from, from + period));
   if (after.length === 0) return 'unknown';
   const surgeBefore = (tick: number) => {
-    const steps = log.run.plan.faults.filter(({ at }) => at < tick);
-    const active = steps.filter(
-      ({ id }) => !steps.some((each) => 'heal' in each && each.heal === id),
+    const past = steps.filter(({ at }) => at < tick);
+    const active = past.filter(
+      ({ id }) => !past.some((each) => 'heal' in each && each.heal === id),
     );
     return Math.max(1, ...active.map((step) => ('surge' in step ? step.surge : 1)));
   };

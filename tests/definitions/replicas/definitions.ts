@@ -6,8 +6,9 @@ import {
   isSameVersion,
   NO_VERSION,
 } from '../../../src/hash-table/data/record';
+import type { ReplicaRequest } from '../../../src/hash-table/messages/store-messages';
 import type { EventView } from '../../../src/host/base/events';
-import { allOf, type Definitions, eventsOf, type Log, passIf } from '../definition';
+import { allOf, type Definitions, eventsOf, type Log, memoized, passIf } from '../definition';
 import {
   holds,
   nextOn,
@@ -116,6 +117,34 @@ function keepsDeletedValue(log: Log, write: Write, tick: number): boolean {
   );
 }
 
+/** Substitutes, and the rings of other views, count once a read has used them. */
+function isInUsedQuorums(log: Log, write: Write): boolean {
+  const { store, ring } = log.scenario.cluster;
+  if (store!.quorum !== 'sloppy' && ring.policy !== 'auto') return true;
+  return readsByAttempt(log).every(
+    ({ start, read: { time, data }, earlier }) =>
+      !earlier.includes(write) ||
+      !isAnswer(data) ||
+      (start.data.options?.quorum || Infinity) < store!.readQuorum ||
+      covers(data.version, write.version) ||
+      isPurged(log, write, time) ||
+      mayBePurged(log, write, time),
+  );
+}
+
+const readsByAttempt = memoized((log: Log) => quorumReads(log, 'invoked'));
+
+/** The copies that replicas stored of the attempts that were sent to substitutes. */
+function hintedStores(log: Log) {
+  return eventsOf(log, 'sent').flatMap(({ data }) => {
+    const attempt = data as ReplicaRequest | undefined;
+    if (attempt?.kind !== 'replicaRequest' || attempt.operation === 'read') return [];
+    const isCopy = ({ data: { key, version } }: EventView<'copied'>) =>
+      key === attempt.key && isSameVersion(version, attempt.version);
+    return attempt.options?.home && eventsOf(log, 'copied').some(isCopy) ? { data: attempt } : [];
+  });
+}
+
 export const DEFINITIONS = {
   replicated,
   replicasAgree,
@@ -185,18 +214,19 @@ export const DEFINITIONS = {
         passIf(
           ticksFrom(log, write.time).every(
             (tick) => isInEveryQuorum(log, write, tick) && !keepsDeletedValue(log, write, tick),
-          ),
+          ) && isInUsedQuorums(log, write),
         ),
       ),
     ),
 
   oneVersionPerRequest(log) {
-    const stores = eventsOf(log, 'served').filter(
+    const served = eventsOf(log, 'served').filter(
       (event) =>
         event.data.operation !== 'read' &&
         event.data.outcome === 'ok' &&
         !holds(stateBefore(log, event), event.node, event.data),
     );
+    const stores = [...served, ...hintedStores(log)];
     return allOf(
       stores
         .filter(({ data }) => data.client !== 0)

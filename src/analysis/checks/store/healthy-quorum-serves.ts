@@ -166,7 +166,8 @@ export class HealthyQuorumServes implements EventSink {
       // A replaced cluster has no quorum, but the history has to confirm the client's claim.
       if (request.error === 'wrong cluster' && this.clusters > 1) return false;
       const { client, node = client, key, start, contention } = request;
-      const isHealthy = health.healthyDespite(health.during(all, request, contention), start);
+      const active = health.during(all, request, contention);
+      const isHealthy = health.healthyDespite(active, start, contention);
       return isHealthy(client) && isHealthy(node) && health.mustServe(key, request, isHealthy);
     });
   }

@@ -7,6 +7,7 @@
 
 import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
 import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
+import type { ReplicaRequest } from '../../../hash-table/messages/store-messages';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import type { Version } from '../../../host/stored-record';
 import { Violations } from '../violations';
@@ -20,6 +21,16 @@ const CHECK = 'oneVersionPerRequest';
 /** Maximum number of completed writes to remember. Beyond this limit, the oldest is forgotten. */
 const ANSWERED_MAX = 10_000;
 
+const KINDS = [
+  'asked',
+  'invoked',
+  'served',
+  'copied',
+  'recalled',
+  'completed',
+  'answered',
+] as const;
+
 type Request = Pick<OperationStart, 'client' | 'request' | 'operation'>;
 
 /** An event that shows the version of a request. */
@@ -28,15 +39,7 @@ interface Effect extends Pick<StoreCompletedEvent, 'version' | 'replaced'> {
 }
 
 export class OneVersionPerRequest implements EventSink {
-  readonly kinds = [
-    'asked',
-    'invoked',
-    'served',
-    'copied',
-    'recalled',
-    'completed',
-    'answered',
-  ] as const;
+  readonly kinds: readonly ((typeof KINDS)[number] | 'sent')[];
   /** The first effect of each kind, for each tracked write request. */
   private readonly writes = new Map<RequestKey, { served?: Effect; completed?: Effect }>();
   /** The last reported version, by node and key. */
@@ -48,14 +51,26 @@ export class OneVersionPerRequest implements EventSink {
    */
   private readonly answered = new Set<RequestKey>();
   private readonly uncontended = new UncontendedWrites();
+  /** The attempts that were sent to a substitute, by key and version. */
+  private readonly hinted = new Map<string, Request>();
   private examined = 0;
   private forgotten = 0;
 
+  /** @param hasSubstitutes whether an attempt can reach the replicas through hints alone */
+  constructor(hasSubstitutes = false) {
+    this.kinds = hasSubstitutes ? [...KINDS, 'sent'] : KINDS;
+  }
+
   on(event: ViewFor<OneVersionPerRequest>): void {
-    const { kind, data } = event;
-    if (kind === 'copied' || kind === 'recalled')
-      this.held.set(`${event.node} ${data.key}`, data.version);
-    else if (data.operation !== 'read') this.onWrite(event);
+    const { kind, id, data } = event;
+    if (kind === 'sent') {
+      if (data?.kind === 'replicaRequest') this.onRequest(data as ReplicaRequest);
+    } else if (kind === 'copied' || kind === 'recalled') {
+      const { key, version } = data;
+      this.held.set(`${event.node} ${key}`, version);
+      const request = this.hinted.size > 0 ? this.hinted.get(nameOf(data)) : undefined;
+      if (request !== undefined) this.onEffect('served', request, { version, event: id });
+    } else if (data.operation !== 'read') this.onWrite(event);
   }
 
   verdict(): RawVerdict {
@@ -68,6 +83,12 @@ export class OneVersionPerRequest implements EventSink {
       'no request was applied twice or got conflicting responses',
       'writes to check: no client write was applied',
     );
+  }
+
+  private onRequest(message: ReplicaRequest): void {
+    const { client, request, operation, options } = message;
+    if (operation !== 'read' && (options?.home ?? 0) !== 0)
+      this.hinted.set(nameOf(message), { client, request, operation });
   }
 
   private onWrite(
@@ -130,6 +151,10 @@ export class OneVersionPerRequest implements EventSink {
     this.writes.delete(oldest!);
     this.uncontended.forget(oldest!);
   }
+}
+
+function nameOf({ key, version }: { readonly key: string; readonly version: Version }): string {
+  return [version.timestamp, version.logical, version.storageId, version.counter, key].join();
 }
 
 /** Describes how two effects of the same request conflict, or returns undefined if they agree. */

@@ -5,9 +5,10 @@
  *
  * During a ring change, the replicas are those of the old ring, which some coordinators may still
  * use alone. A replica that lost its storage is excused until it is rebuilt or serves the key.
+ * Other quorums, such as those with substitutes, are known to be possible once a read has used them.
  */
 
-import type { Address } from '../../../host/base/address';
+import { type Address, nodeName } from '../../../host/base/address';
 import {
   type EventSink,
   type EventView,
@@ -16,8 +17,9 @@ import {
   hasKind,
 } from '../../../host/base/events';
 import { isAnswered } from '../../../history/operation-span';
+import { requestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
-import { compareVersions } from '../../../hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { ReplicaTracker, KeyReplication } from '../../trackers/replica-tracker';
 import { splitVersion } from '../../trackers/acknowledged-writes';
@@ -27,6 +29,7 @@ import { formatNodeList } from '../format-nodes';
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'quorumsKeepAcknowledged';
+const MAY_BE_PURGED = 'that may be purged';
 
 export class QuorumsKeepAcknowledged implements EventSink {
   readonly kinds: readonly EventName[];
@@ -43,6 +46,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly storages = new Map<Address, number>();
   /** Nodes that lost their storage and have not been rebuilt, with the keys that they serve. */
   private readonly lost = new Map<Address, Set<string>>();
+  /** For each read in progress at a coordinator, the state of its key when it began. */
+  private readonly reads = new Map<string, Pick<KeyReplication, 'acknowledged' | 'writtenBy'>>();
   private time = 0;
 
   /**
@@ -55,6 +60,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     private readonly purges: PurgeTracker,
     private readonly tickMicros?: number,
     private readonly startsSmall = false,
+    private readonly hasOtherQuorums = false,
   ) {
     this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
   }
@@ -70,6 +76,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
     else if (kind === 'rebuilt') this.lost.delete(node);
     else if (kind === 'served' && event.data.operation === 'read' && isAnswered(event.data))
       this.lost.get(node)?.add(event.data.key);
+    else if (this.hasOtherQuorums && (kind === 'invoked' || kind === 'completed'))
+      this.onOperation(event);
     this.changed.add(eventKey(event));
     if (hasKind(event, this.copies.kinds)) this.copies.on(event);
     if (hasKind(event, this.purges.kinds)) this.purges.on(event);
@@ -85,6 +93,35 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const before = this.storages.get(node) ?? storage;
     this.storages.set(node, storage);
     if (before !== storage) this.lost.set(node, new Set());
+  }
+
+  private onOperation({ kind, node, time, data }: EventView<'invoked' | 'completed'>): void {
+    const { key, operation } = data;
+    const state = this.copies.keys.get(key);
+    if (operation !== 'read' || state === undefined) return;
+    const name = `${node} ${requestKey(data)}`;
+    if (kind === 'invoked') {
+      const isFullQuorum = (data.options?.quorum || Infinity) >= this.readQuorum;
+      if (isFullQuorum) this.reads.set(name, { ...state });
+      return;
+    }
+    const { acknowledged = NO_VERSION, writtenBy = 0 } = this.reads.get(name) ?? {};
+    this.reads.delete(name);
+    if (!isAnswered(data) || covers(data.version, acknowledged) || this.reported.has(key)) return;
+    if (this.purges.mayBePurged(key, acknowledged, time)) this.violations.excuse(MAY_BE_PURGED);
+    else
+      this.report(
+        key,
+        'missedWrite',
+        `the quorum of a read on ${nodeName(node)} lacked the latest acknowledged write of ${JSON.stringify(key)}`,
+        writtenBy,
+      );
+  }
+
+  private report(key: string, code: string, problem: string, write: number): void {
+    this.reported.add(key);
+    const description = `${problem} at ${formatTime(this.time, this.tickMicros)}`;
+    this.violations.add({ code, key, description }, write);
   }
 
   private checkChangedKeys(): void {
@@ -104,11 +141,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const found = results.find((each) => typeof each === 'object') ?? results.find(Boolean);
     if (typeof found === 'string') this.violations.excuse(found);
     else this.violations.examined++;
-    if (typeof found !== 'object') return;
-    const [code, problem] = found;
-    this.reported.add(key);
-    const description = `${problem} at ${formatTime(this.time, this.tickMicros)}`;
-    this.violations.add({ code, key, description }, state.writtenBy);
+    if (typeof found === 'object') this.report(key, ...found, state.writtenBy);
   }
 
   /** Returns a violation, or the excuse for one. */
@@ -136,7 +169,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const quorum = Math.min(this.readQuorum, cap);
     if (lacking.length < quorum) return undefined;
     if (without.length < quorum) return 'during a rebuild';
-    if (this.purges.mayBePurged(key, write, this.time)) return 'that may be purged';
+    if (this.purges.mayBePurged(key, write, this.time)) return MAY_BE_PURGED;
     return [
       'missedWrite',
       `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`,

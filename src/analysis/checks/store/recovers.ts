@@ -10,7 +10,7 @@ import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RunRecord } from '../../../history/run';
 import { nothingToCheck, pass, type RawVerdict, reportProblem } from '../../../history/verdict';
 import type { EventSink, ViewFor } from '../../../host/base/events';
-import { actionOf, type ResolvedFault, targetsOf } from '../../../scenario/model/fault-plan';
+import { hasTargets } from '../../../scenario/model/fault-traits';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
@@ -147,13 +147,6 @@ function surgeAt({ plan }: RunRecord, tick: number): number {
 function faultTicksOf({ plan, scenario }: RunRecord): number[] {
   const { loss } = scenario.network;
   const ofLoss = loss?.probability ? [loss.firstTick, loss.lastTick + 1] : [];
-  return [...plan.faults.filter(isFault).map(({ at }) => at), ...ofLoss].sort((a, b) => a - b);
-}
-
-/** False for a backup, and for a step that found no node to act on. */
-function isFault(step: ResolvedFault): boolean {
-  const found = targetsOf(actionOf(step)).map(
-    (each) => !('nodes' in each) || each.nodes.length > 0,
-  );
-  return !('backup' in step) && (found.length === 0 || found.includes(true));
+  const steps = plan.faults.filter((step) => hasTargets(step) && !('backup' in step));
+  return [...steps.map(({ at }) => at), ...ofLoss].sort((a, b) => a - b);
 }

@@ -21,7 +21,8 @@ export function* explainHealthyQuorum(scenario: Scenario): Passes<Explanation> {
   const request = check.violations(run, scenario.durationTicks)[0]!;
   const { from, until, start, contention } = request;
   const all = health.impairments(run);
-  const isHealthy = health.healthyDespite(health.during(all, request, contention), start);
+  const active = health.during(all, request, contention);
+  const isHealthy = health.healthyDespite(active, start, contention);
   const healthy = allNodes(scenario.cluster.nodes).filter(isHealthy).map(nodeName);
   const recent = all
     .filter((each) => each.from <= until && health.endOf(each) >= from)

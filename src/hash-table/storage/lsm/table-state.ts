@@ -7,6 +7,7 @@ import type { Host } from '../../../host/host';
 import type { StoredRecord } from '../../../host/stored-record';
 import { TABLE, type TableFailure } from '../../../host/table';
 import { REMOVE_OLD_WAL } from '../compaction';
+import { recalledEvent } from '../storage-events';
 import { type DiskTask, inOrder } from '../disk-task';
 import { abortOnDiskError, type DiskTaskRunner } from '../disk-task-runner';
 import { TABLE_FORMAT_VERSION } from '../file-header';
@@ -135,8 +136,8 @@ export class TableState implements WalState {
     recalled: readonly (readonly [string, StoredRecord])[],
     loaded: readonly (readonly [string, StoredRecord])[],
   ): Generator<readonly [string, StoredRecord], void> {
-    for (const [key, { version, deleted }] of recalled)
-      recordEvent(this.host, { kind: 'recalled', key, version, deleted: deleted || undefined });
+    for (const [key, record] of recalled)
+      recordEvent(this.host, recalledEvent(key, record, this.options.checksum));
     yield* loaded;
   }
 

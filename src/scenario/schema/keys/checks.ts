@@ -129,7 +129,7 @@ export const CHECKS = {
     'An acknowledged value disappears only if it expires or if a later write saw it. A write has seen the values of the read that it is based on (its context), or every value if it has no context.',
   ),
   deletesStayDeleted: check(
-    'A read that starts after an acknowledged delete never returns a value written before the delete.',
+    'A read that starts after an acknowledged delete never returns a value written before the delete. With vector clocks, a value that the delete has not seen survives it.',
   ),
   readsWereWritten: check('Reads return only values that were written.'),
   writesReachQuorum: check(

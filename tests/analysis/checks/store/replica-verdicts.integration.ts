@@ -8,6 +8,12 @@ workload: { clients: 1, ratePerClient: 4/s, keys: 5, to: 55s }
 faults: [{ at: 10s, crash: n3 }]
 `;
 
+const UNCHECKED = `duration: 20s
+cluster: { nodes: 1, replication: { n: 1, r: 1, w: 1 }, storage: { kind: log, checksum: false } }
+workload: { operations: [{ at: 5s, operation: put, key: k, value: ${'v'.repeat(300)} }, { at: 12s, operation: read, key: k }] }
+faults: [{ at: 8s, crash: { nodes: n1, restartAfter: 1s } }`;
+const ROT = '{ at: 7s, disk: { nodes: n1, rot: log, bytes: [200, 200] } }';
+
 test.each([
   [
     'a value whose replicas are all wiped',
@@ -72,7 +78,38 @@ faults: [{at: 6s, link: {messages: [ringStreamed], cut: true}}, {at: 7s, removeO
 expect: [quorumsKeepAcknowledged]`,
     'fail: a read quorum',
   ],
-
+  [
+    'an attempt that only a hint delivered',
+    `duration: 70s
+cluster: { nodes: 3, replication: { n: 1, r: 1, w: 1, hints: { window: 100s }, quorum: sloppy } }
+workload: { clients: 1, ratePerClient: 8/s, from: 39s, to: 41s, keys: 100, mix: { put: 100% }, backoff: 15s }
+faults: [{ at: 4s, crash: { nodes: n2, restartAfter: 39s } }]
+expect: [oneVersionPerRequest]`,
+    'was applied as two separate writes',
+  ],
+  ...['replication: { quorum: sloppy, hints: {} }', 'ring: auto, replication: {}'].map((store) => [
+    `a quorum outside the key's replicas, with ${store}`,
+    `duration: 60s
+cluster: { nodes: 5, ${store} }
+workload: { operations: [{ at: 5s, operation: put, key: k, value: v }, { at: 50s, operation: read, key: k, coordinator: n1 }] }
+faults: [{ at: 7s, partition: { groups: [[n1, n2], [n3, n4, n5]] } }]
+expect: [quorumsKeepAcknowledged]`,
+    'fail: the quorum of a read on n1 lacked',
+  ]),
+  ...['replicated', 'quorumsMeet', 'quorumsKeepAcknowledged', 'storageKeepsAcknowledged'].flatMap(
+    (check) => [
+      [
+        `a corrupt value, for ${check}`,
+        `${UNCHECKED}, ${ROT}]\nexpect: [${check}]`,
+        'unknown: n1 recovered a corrupt value of "k"',
+      ],
+      [
+        `an intact value without a checksum, for ${check}`,
+        `${UNCHECKED}]\nexpect: [${check}]`,
+        'pass',
+      ],
+    ],
+  ),
   ...['replicated', 'replicasAgree'].flatMap((check) => [
     [
       `a late repair, for ${check}`,
