@@ -56,7 +56,7 @@ test.each([
   ['dead node', 'crash: n1', ''],
   ['partition', 'partition: { groups: [[n1, n2], [n3, n4, n5, n6]] }', ''],
   ['loss', 'link: { loss: 60% }', ''],
-  ['timeout', 'link: { latency: 3s }', ''],
+  ['latency', 'link: { latency: 3s }', ''],
 ])('finds only "%s" after %s', async (cause, fault, clients) => {
   expect(Object.keys((await explain(fault, clients)).causes)).toEqual([cause]);
 });
