@@ -4,7 +4,7 @@ import { type RawVerdict, reportProblem } from '../../history/verdict';
 import type { Expectation } from '../../scenario/model/expectation';
 import { assumes, CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import { hasAtomicOperations } from '../../scenario/parts/workload';
+import { hasAtomicOperations } from '../trackers/atomic-workload';
 
 /** Returns an undecided verdict if a check needs internals that the scenario's store lacks. */
 export function notApplicable(

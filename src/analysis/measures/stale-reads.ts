@@ -5,7 +5,7 @@ import { endEventKind, startEventKind } from '../../history/operation-span';
 import { requestKey, type RequestKey } from '../../history/request-key';
 import { type EventName, type EventSink, type EventView, hasKind } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
-import { hasAtomicOperations } from '../../scenario/parts/workload';
+import { hasAtomicOperations } from '../trackers/atomic-workload';
 import { earlyExpiryTicks } from '../trackers/early-expiry';
 import { withForgottenRequests } from '../trackers/forgotten-requests';
 import { SiblingTracker } from '../trackers/sibling-tracker';

@@ -4,12 +4,8 @@
  */
 
 import type { Address } from '../../host/base/address';
-import {
-  ATOMIC_OPERATIONS,
-  isAtomicOperation,
-  type OperationName,
-} from '../../hash-table/messages/store-messages';
-import { type ClientsOptions, COMMAND_KINDS } from './clients';
+import type { OperationName } from '../../hash-table/messages/store-messages';
+import type { ClientsOptions } from './clients';
 
 export const COURSE_TESTS = ['CREATE', 'READ', 'UPDATE', 'DELETE'] as const;
 /** The name of one of the course assignment's key-value store tests. */
@@ -78,11 +74,3 @@ export function isWithoutValue(operation: OperationStep['operation']): boolean {
 
 export const TTL_NOT_APPLICABLE =
   'applies only to create, update, put, setIfAbsent and compareAndSet';
-
-export function hasAtomicOperations(workload: Script | { readonly course: CourseTest }): boolean {
-  if ('course' in workload) return false;
-  return (
-    workload.operations.some(({ operation }) => isAtomicOperation(operation)) ||
-    [...ATOMIC_OPERATIONS, ...COMMAND_KINDS].some((name) => (workload.clients?.mix[name] ?? 0) > 0)
-  );
-}
