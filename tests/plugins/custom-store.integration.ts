@@ -74,7 +74,7 @@ describe('checks', () => {
   });
 
   const CLIENT_VISIBLE =
-    /^(acknowledgedWritesSurvive|availability|deletesStayDeleted|linearizable|outcome|readsWereWritten)$/;
+    /^(acknowledgedWritesSurvive|availability|deletesStayDeleted|linearizable|outcome|readsWereWritten|recovers)$/;
   const INTERNAL = (Object.keys(CHECK_TRAITS) as Expectation['check'][]).flatMap((check) =>
     needsStore(check) && !CLIENT_VISIBLE.test(check) ? [{ check } as Expectation] : [],
   );
@@ -119,6 +119,25 @@ test('a store sees membership changes and can cancel its timers', () => {
   expect(seen).toEqual([
     { joined: [], removed: [2], members: 2 },
     { joined: [2], removed: [], members: 3 },
+  ]);
+});
+
+test('a store is created before a custom protocol adds its own node to the view', () => {
+  const seen: unknown[] = [];
+  const watching = keyValueStore({
+    name: 'watching',
+    messages: {},
+    create: (host) => {
+      const look = () => seen.push([host.stateOf(host.self), host.members()]);
+      look();
+      host.setTimer(1, look);
+      return { onOperation: jest.fn(), onMessage: jest.fn() };
+    },
+  });
+  runScenario(cluster({ nodes: 1, store: true }, { store: watching, protocol }));
+  expect(seen).toEqual([
+    [undefined, []],
+    ['alive', [1]],
   ]);
 });
 

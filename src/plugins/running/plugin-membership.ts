@@ -35,11 +35,12 @@ export class ProtocolNode extends PluginMembership implements Reactor {
     return;
   }
 
+  /** Has the keys of a `Node`'s status, because users' snapshots include undefined values. */
   status(): NodeStatus {
-    return { members: memberNames(this.view) };
+    return { members: memberNames(this.view), ring: undefined, store: undefined, clock: undefined };
   }
 
   override inspect(): unknown {
-    return { members: super.inspect() };
+    return { members: super.inspect(), ring: undefined, store: undefined };
   }
 }

@@ -240,6 +240,10 @@ export class PluginRuntime<Extra = unknown> {
     return [...this.view.members()];
   }
 
+  private stateOf(member: Address): MemberState | undefined {
+    return this.view.stateOf(member);
+  }
+
   private updateView(member: Address, state: MemberState | 'left', incarnation?: number): void {
     const { plugin, view } = this;
     if ((plugin.kind === 'store' && !plugin.ownsNode) || !(view instanceof PluginView))
@@ -265,7 +269,7 @@ export class PluginRuntime<Extra = unknown> {
       cancel: this.cancel.bind(this),
       measure: this.measure.bind(this),
       members: this.members.bind(this),
-      stateOf: this.view.stateOf.bind(this.view),
+      stateOf: this.stateOf.bind(this),
       updateView: this.updateView.bind(this),
     };
   }

@@ -9,6 +9,8 @@ import { describe } from './field-types';
 const STATES = ['alive', 'suspected', 'removed', 'left'];
 
 export class PluginView implements View {
+  /** False until the protocol starts, which can be after the creation of a store. */
+  private hasSelf = false;
   /** The other members. Many plug-ins never add one, so both maps are created on first use. */
   private current: Map<Address, MemberState> | undefined;
   /** Includes former members. */
@@ -20,15 +22,15 @@ export class PluginView implements View {
   ) {}
 
   get size(): number {
-    return 1 + (this.current?.size ?? 0);
+    return Number(this.hasSelf) + (this.current?.size ?? 0);
   }
 
   members(): Address[] {
-    return [this.host.self, ...(this.current?.keys() ?? [])];
+    return [...(this.hasSelf ? [this.host.self] : []), ...(this.current?.keys() ?? [])];
   }
 
   stateOf(member: Address): MemberState | undefined {
-    if (member === this.host.self) return 'alive';
+    if (member === this.host.self && this.hasSelf) return 'alive';
     return this.current?.get(member) ?? (this.incarnations?.has(member) ? 'removed' : undefined);
   }
 
@@ -66,7 +68,8 @@ export class PluginView implements View {
   }
 
   private add(kind: 'joined' | 'returned', member: Address, incarnation: number): void {
-    if (member !== this.host.self) {
+    if (member === this.host.self) this.hasSelf = true;
+    else {
       (this.current ??= new Map()).set(member, 'alive');
       (this.incarnations ??= new Map()).set(member, incarnation);
     }

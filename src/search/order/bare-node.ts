@@ -99,8 +99,11 @@ export class BareNode {
   }
 
   private get view(): PluginView {
-    const host: Partial<Host> = { self: this.self, record: ignore };
-    return (this.ownView ??= new PluginView(host as Host));
+    if (this.ownView !== undefined) return this.ownView;
+    const host: Partial<Host> = { self: this.self, boot: this.boot, record: ignore };
+    this.ownView = new PluginView(host as Host);
+    this.ownView.addSelf();
+    return this.ownView;
   }
 
   private host(): StoreHost & HostWithMachine & { libraryCache: object } {
