@@ -97,10 +97,6 @@ export class CustomStoreNode implements Reactor {
     if (command.kind === 'operation') this.coordinate(command as Operation, undefined);
   }
 
-  prefetch(): number {
-    return this.store.prefetch();
-  }
-
   status(): NodeStatus {
     return { members: memberNames(this.store.view), ring: this.ring.status() };
   }

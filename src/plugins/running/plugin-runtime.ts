@@ -45,8 +45,6 @@ export class PluginRuntime<Extra = unknown> {
   node: (Handlers<PluginNode> & Handlers<Extra>) | undefined;
   private readonly self: Address;
   private readonly plugin: AdaptedPlugin;
-  /** The host that the plug-in got. */
-  private given: PluginHost | undefined;
   private timersSet = 0;
   private firstCallback: Callback | undefined;
   /** The number by which the plug-in knows the first timer; 0 if that is not pending. */
@@ -73,7 +71,7 @@ export class PluginRuntime<Extra = unknown> {
    */
   open(extras?: object, onCreated?: () => void): void {
     const create = (recovered: readonly Kinded[]) => {
-      const host = (this.given = Object.assign(this.pluginHost(recovered), extras));
+      const host = Object.assign(this.pluginHost(recovered), extras);
       if (this.plugin.isAsync)
         Object.assign(host, {
           programDisk: this.programDisk.bind(this),
@@ -128,17 +126,6 @@ export class PluginRuntime<Extra = unknown> {
     if (this.log?.isWaitingFor(token) !== true) return false;
     this.log.onDisk(token, result);
     return true;
-  }
-
-  /** Reads the objects that a handler is likely to use. `typeof` loads an object's header. */
-  prefetch(): number {
-    const { given, node } = this;
-    if (given === undefined || node === undefined) return 0;
-    const loaded = (value: unknown) => (typeof value === 'function' ? 1 : 0);
-    /* eslint-disable @typescript-eslint/unbound-method -- nothing is called */
-    const ofHost = loaded(given.send) + loaded(given.setTimer) + loaded(given.random.below);
-    return ofHost + loaded(node.onMessage) + loaded(this.firstCallback);
-    /* eslint-enable @typescript-eslint/unbound-method */
   }
 
   inspect(): unknown {
