@@ -23,7 +23,7 @@ const PROGRAM_BYTES = 80e6;
 /** Bytes of simulator overhead per node, in heap objects and in typed arrays (`columns`). */
 const NODE = { objects: 300, columns: 500 };
 /** The least that a node of a plug-in takes. Only a run can show how much more it keeps. */
-const PLUGIN_BYTES = { objects: 3000, columns: 0 };
+const PLUGIN_BYTES = { objects: 1300, columns: 0 };
 /** Bytes per pair of nodes, used by checks that track every node's membership view. */
 const PAIR_BYTES = 50;
 /** Bytes that each node uses for each member of its token ring. */

@@ -1,5 +1,6 @@
 /** `run`: runs scenarios, writes the course's logs and prints a summary. */
 
+import { setFlagsFromString } from 'node:v8';
 import type { Argv } from 'yargs';
 import { MAX_LOG } from '../../../history/event-log';
 import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
@@ -122,6 +123,12 @@ export interface RunFlags extends ReportFlags {
 
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
+/**
+ * From this size on, so many messages are in flight that V8 takes them for long-lived objects. It would
+ * allocate them in its old generation, where the delivered ones pile up.
+ */
+const LARGE_CLUSTER_NODES = 50_000;
+
 async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.plugins);
   const { page, operationsCsv } = flags.saveOptions;
@@ -146,6 +153,8 @@ async function runCommand(flags: RunFlags): Promise<number> {
   }
   return runAndReport(scenarios, flags, {
     prepare: async (seeded) => {
+      if (seeded.scenario.cluster.nodes >= LARGE_CLUSTER_NODES)
+        setFlagsFromString('--no-allocation-site-pretenuring');
       if (flags.faults === 'none') return seeded;
       const generated = await withGeneratedFaults(seeded, flags.faults);
       // A run that throws evaluates no checks.
