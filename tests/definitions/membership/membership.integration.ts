@@ -69,7 +69,12 @@ describe('the ring', () => {
   compareWithDefinitions({
     definitions: RING_DEFINITIONS,
     sources: {
-      wild: { seeds: 10, log: (seed) => logOf(wildScenario(seed, ['quorums', 'atomic']), seed) },
+      wild: {
+        seeds: 10,
+        // Every node loses its disk during a removal, and none finishes starting again.
+        pinned: [30031],
+        log: (seed) => logOf(wildScenario(seed, ['quorums', 'atomic']), seed),
+      },
       changes: {
         seeds: 40,
         // A spare misses two changes that cancel out, and then adopts the ring that it already has.

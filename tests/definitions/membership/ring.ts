@@ -166,20 +166,19 @@ export const RING_DEFINITIONS = {
       if (answeredAt === Infinity && attempts.every(({ mayBeLost }) => mayBeLost)) return 'unknown';
       return converges(log, withinTicks, (tick) => answeredAt <= tick, since);
     });
-    const hasFinalRing = (node: number, tick: number) => {
-      const newest = newestRing(log, tick);
-      if (newest.moving.length > 0 && canDecide && canMove(log, tick, isHealthy)) return false;
-      return contentOf(ringOn(log, node, tick)) === contentOf(newestRing(log, log.end));
-    };
+    const isAtRest = (tick: number) =>
+      newestRing(log, tick).moving.length === 0 || !canDecide || !canMove(log, tick, isHealthy);
+    const hasFinalRing = (node: number, tick: number) =>
+      contentOf(ringOn(log, node, tick)) === contentOf(newestRing(log, log.end));
     const nodes = stateAt(log, log.end).live.filter(
       (node) => isHealthy(node) && !isStarting(log, node, log.end),
     );
     const rings = nodes.map((node) =>
       converges(log, withinTicks, (tick) => hasFinalRing(node, tick), since),
     );
-    return allOf([
-      ...requests,
-      ...(decisionsOf(log).some(({ data }) => data.epoch > 1) ? rings : []),
-    ]);
+    const hasChanged = decisionsOf(log).some(({ data }) => data.epoch > 1);
+    // A change must finish even if no node is left to adopt it, but that alone examines nothing.
+    const rest = converges(log, withinTicks, isAtRest, since);
+    return allOf([...requests, ...(hasChanged ? rings : []), rest === 'pass' ? 'excused' : rest]);
   },
 } satisfies Definitions;
