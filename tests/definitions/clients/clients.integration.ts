@@ -98,6 +98,8 @@ compareWithDefinitions({
     },
     'wrong grant': {
       seeds: 8,
+      // A holder starts to release the lock in the tick of the wrong grant, but after it.
+      pinned: [30155],
       only: LOCKS,
       log: (seed, random) => logOf(productionScenario(random, { mix: { lock: '100%' } }), seed),
       edit: withWrongGrant,

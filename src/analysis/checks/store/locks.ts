@@ -6,6 +6,7 @@ import type { RawVerdict } from '../../../history/verdict';
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { ClockBounds } from '../../trackers/clock-bounds';
+import type { Moment } from '../last-fault';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';
 
@@ -36,8 +37,8 @@ export class LockChecks implements EventSink {
   /** When each request began, and the highest token that any client had received by then. */
   private readonly inFlight = new Map<RequestKey, { at: number; highest: Token | undefined }>();
   private readonly grants: Grant[] = [];
-  /** The tick at which each owner first asked to release the lock. */
-  private readonly releases = new Map<string, number>();
+  /** When each owner first asked to release the lock. */
+  private readonly releases = new Map<string, Moment>();
   private highest: Token | undefined;
 
   constructor(private readonly scenario: Scenario) {
@@ -52,7 +53,7 @@ export class LockChecks implements EventSink {
     }
     const { client, command } = data;
     if (command?.name === 'unlock' && !this.releases.has(command.change.expected))
-      this.releases.set(command.change.expected, time);
+      this.releases.set(command.change.expected, { time, event: id });
     if (command?.name !== 'lock' && command?.name !== 'extendLock') return;
     const name = requestKey(data);
     if (kind === 'asked') {
@@ -76,21 +77,21 @@ export class LockChecks implements EventSink {
   exclusionVerdict(): RawVerdict {
     const violations = new Violations();
     /** Of the grants so far, the one that is valid for longest. */
-    let held: { readonly grant: Grant; readonly until: number } | undefined;
+    let held: { readonly grant: Grant; readonly until: Moment } | undefined;
     for (const grant of this.grants) {
       const { client, owner, answeredAt, event } = grant;
       const until = this.validUntil(grant);
-      if (until <= answeredAt) {
+      if (!isAnsweredBefore(grant, until)) {
         violations.excuse('that may have ended before the response');
         continue;
       }
       violations.examined++;
-      if (held !== undefined && held.grant.owner !== owner && answeredAt < held.until) {
-        const other = `client ${held.grant.client} held it from ${formatTime(held.grant.answeredAt, this.scenario.tickMicros)} to ${formatTime(held.until, this.scenario.tickMicros)}`;
+      if (held !== undefined && held.grant.owner !== owner && isAnsweredBefore(grant, held.until)) {
+        const other = `client ${held.grant.client} held it from ${formatTime(held.grant.answeredAt, this.scenario.tickMicros)} to ${formatTime(held.until.time, this.scenario.tickMicros)}`;
         const description = `client ${client} got the lock at ${formatTime(answeredAt, this.scenario.tickMicros)}, but ${other}`;
         violations.add({ code: 'twoHolders', description }, event, held.grant.event);
       }
-      if (until > (held?.until ?? 0)) held = { grant, until };
+      if (held === undefined || isBefore(held.until, until)) held = { grant, until };
     }
     return violations.verdict('locksAreExclusive', 'no two clients held the lock at once', NOTHING);
   }
@@ -103,7 +104,7 @@ export class LockChecks implements EventSink {
       const [own, atRequest, atResponse] = grant.tokens;
       const { token, client, event } = own;
       // A response that arrives after the lock may have ended can trail those of later holders.
-      const earlier = grant.answeredAt < this.validUntil(grant) ? atResponse : atRequest;
+      const earlier = isAnsweredBefore(grant, this.validUntil(grant)) ? atResponse : atRequest;
       const other = earlier !== undefined && earlier.token > token ? earlier : seen.get(token);
       seen.set(token, own);
       violations.examined++;
@@ -115,13 +116,22 @@ export class LockChecks implements EventSink {
     return violations.verdict('tokensNeverFall', passed, NOTHING);
   }
 
-  /** The first tick at which the lock may no longer belong to the owner. */
-  private validUntil({ owner, ttlTicks, askedAt }: Grant): number {
+  /** The first moment at which the lock may no longer belong to the owner. */
+  private validUntil({ owner, ttlTicks, askedAt }: Grant): Moment {
     const { clocks } = this;
     // Another extension by the same owner may restart the TTL on a slower clock.
     const mayHaveEnded = (tick: number) =>
       clocks.highest(askedAt, tick) - clocks.lowest(askedAt, tick) >= ttlTicks;
-    const expiry = binarySearch(askedAt, askedAt + ttlTicks, mayHaveEnded);
-    return Math.min(expiry, this.releases.get(owner) ?? Infinity);
+    const expiry = { time: binarySearch(askedAt, askedAt + ttlTicks, mayHaveEnded), event: 0 };
+    const release = this.releases.get(owner);
+    return release !== undefined && isBefore(release, expiry) ? release : expiry;
   }
+}
+
+function isAnsweredBefore({ answeredAt, event }: Grant, moment: Moment): boolean {
+  return isBefore({ time: answeredAt, event }, moment);
+}
+
+function isBefore(a: Moment, b: Moment): boolean {
+  return a.time === b.time ? a.event < b.event : a.time < b.time;
 }
