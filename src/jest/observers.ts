@@ -29,7 +29,7 @@ export class ObserverSelection {
     private readonly run: ObservedRun,
     by: By | undefined,
     private readonly within: number | undefined,
-    isNot: boolean,
+    private readonly isNot: boolean,
     private readonly ignored?: Address,
   ) {
     this.by = resolveBy(by ?? (isNot ? 'any' : 'all'), run);
@@ -95,6 +95,8 @@ export class ObserverSelection {
   private statusOfWatch(watch: Watch, { endedAt }: Episode, isLast: boolean): Status {
     const deadline = this.deadlineOf(watch);
     if (watch.seenAt !== undefined && watch.seenAt <= deadline) return 'met';
+    // Peers may still see an episode that has ended, but only `.not` would object to that.
+    if (endedAt < deadline && !this.isNot) return 'interrupted';
     const hasTimeLeft = this.within !== undefined && deadline >= this.run.now;
     if (hasTimeLeft && isLast && watch.observer.stoppedAt === Infinity) return 'pending';
     return endedAt < deadline ? 'interrupted' : 'missed';

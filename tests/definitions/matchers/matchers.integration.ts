@@ -120,20 +120,27 @@ function churn(random: Choices): Document {
 
 /** A value is acknowledged after a concurrent delete that has kept it as a sibling. */
 const LATE_SIBLING_SEED = 77;
+/** A node fails again shortly before the run ends, and before its peers have seen it start. */
+const SHORT_BOOT_SEED = 30138;
+/** No node ever learns of another. */
+const STRANGERS_SEED = 30148;
 
-test.each(seedsUpTo(20, [LATE_SIBLING_SEED]))('wild scenario, seed %s', (seed) => {
-  const random = new Choices(seed, 'matchers');
-  const checks = {
-    expect: ['viewsAgree'],
-    ...random.maybe(40, { expectFailure: ['noFalseRemovals'] }),
-  };
-  const comparison = new Comparison({ ...wildScenario(seed), ...checks }, seed);
-  comparison.compare('toMeetExpectations', []);
-  compareMembership(comparison, random);
-  compareEvents(comparison, random);
-  if (comparison.log.scenario.cluster.store !== undefined) compareStore(comparison, random);
-  requireNoDisagreement(comparison.disagreements, seed, comparison.log.text);
-});
+test.each(seedsUpTo(20, [LATE_SIBLING_SEED, SHORT_BOOT_SEED, STRANGERS_SEED]))(
+  'wild scenario, seed %s',
+  (seed) => {
+    const random = new Choices(seed, 'matchers');
+    const checks = {
+      expect: ['viewsAgree'],
+      ...random.maybe(40, { expectFailure: ['noFalseRemovals'] }),
+    };
+    const comparison = new Comparison({ ...wildScenario(seed), ...checks }, seed);
+    comparison.compare('toMeetExpectations', []);
+    compareMembership(comparison, random);
+    compareEvents(comparison, random);
+    if (comparison.log.scenario.cluster.store !== undefined) compareStore(comparison, random);
+    requireNoDisagreement(comparison.disagreements, seed, comparison.log.text);
+  },
+);
 
 test.each(seedsUpTo(20))('churn, seed %s', (seed) => {
   const random = new Choices(seed, 'churn');

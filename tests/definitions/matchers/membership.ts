@@ -17,13 +17,15 @@ type Sightings = { peer: number; answer: Answer | 'excused'; isEarly?: boolean }
 /** A deadline is missed unless the wait ends before it, or the run does. */
 function answerFor(
   log: Log,
+  isNot: boolean,
   seenAt: number | undefined,
   cutAt: number | undefined,
   deadline: number,
 ) {
   if (seenAt !== undefined && seenAt <= deadline) return 'pass';
-  if (cutAt !== undefined) return cutAt < deadline ? 'excused' : 'fail';
-  return deadline >= log.end && deadline < Infinity ? 'unknown' : 'fail';
+  if (deadline >= log.end && deadline < Infinity && (isNot || cutAt === undefined))
+    return 'unknown';
+  return cutAt !== undefined && cutAt < deadline ? 'excused' : 'fail';
 }
 
 function firstAmong(answers: readonly (Answer | 'excused')[], ...order: (Answer | 'excused')[]) {
@@ -58,7 +60,7 @@ function judge(
   return answer === 'excused' ? 'fail' : answer;
 }
 
-function joinsOf(log: Log, boot: Boot, within = Infinity): Sightings {
+function joinsOf(log: Log, isNot: boolean, boot: Boot, within = Infinity): Sightings {
   const next = nextOn(log, boot.start, 'started')?.id ?? Infinity;
   const adds = ({ id, data }: EventView<'joined' | 'returned' | 'knewAll'>) =>
     data.kind === 'knewAll'
@@ -77,6 +79,7 @@ function joinsOf(log: Log, boot: Boot, within = Infinity): Sightings {
         (peer.end?.time ?? Infinity) <= (boot.end?.time ?? Infinity) ? peer.end : boot.end;
       const answer = answerFor(
         log,
+        isNot,
         join?.time,
         cut?.time,
         Math.max(peer.start.time, boot.start.time) + within,
@@ -96,7 +99,7 @@ export function toHaveJoined(
     names.map((each) => {
       const starts = bootsOf(log).filter(({ node }) => nodeName(node) === each);
       return judge(
-        starts.map((boot) => joinsOf(log, boot, within)),
+        starts.map((boot) => joinsOf(log, isNot, boot, within)),
         isNot,
         by ?? (isNot && name !== undefined ? 'any' : 'all'),
       );
@@ -125,6 +128,7 @@ export function toHaveRemoved(
         );
         const answer = answerFor(
           log,
+          isNot,
           is === 'early' ? until : late?.time,
           is === 'pending' ? undefined : until,
           failure.time + (within ?? Infinity),
