@@ -95,11 +95,14 @@ export const MEMBERSHIP_DEFINITIONS = {
       ),
     ),
 
-  noFalseRemovals: (log, { except = [], atMost = 0 }) =>
-    passIf(
-      falseReports(log, 'removed', 'left').filter(({ data }) => !except.includes(data.member))
-        .length <= atMost,
-    ),
+  noFalseRemovals(log, { except = [], atMost = 0 }) {
+    const removals = falseReports(log, 'removed', 'left');
+    if (removals.filter(({ data }) => !except.includes(data.member)).length > atMost) return 'fail';
+    const hasLearned = eventsOf(log, 'joined', 'returned', 'knewAll').some(
+      ({ node, data }) => data.kind === 'knewAll' || data.member !== node,
+    );
+    return hasLearned ? 'pass' : 'unknown';
+  },
 
   falseSuspicions: (log, { atMost }) => passIf(falseReports(log, 'suspected').length <= atMost),
 

@@ -8,6 +8,7 @@ import {
 } from '../../../src/hash-table/data/record';
 import type { ReplicaRequest } from '../../../src/hash-table/messages/store-messages';
 import type { EventView } from '../../../src/host/base/events';
+import type { Version } from '../../../src/host/stored-record';
 import { allOf, type Definitions, eventsOf, type Log, memoized, passIf } from '../definition';
 import {
   holds,
@@ -247,9 +248,20 @@ export const DEFINITIONS = {
         const isPast = ({ id, node }: EventView) => node === replay.node && id < replay.id;
         const previous = eventsOf(log, 'recovered').findLast(isPast)?.id ?? 0;
         const isRecent = (event: EventView) => isPast(event) && event.id > previous;
-        const foundRot =
-          rottenStarts(log).some(isRecent) &&
-          [...damageOf(log), ...eventsOf(log, 'tornTail')].some(isRecent);
+        const isRotten = rottenStarts(log).some(isRecent);
+        const rot = eventsOf(log, 'changed').findLast(
+          (each) => isPast(each) && each.data.text.includes('"rot"'),
+        );
+        // A corrupt last entry looks like a torn write, but only an existing entry can rot.
+        const foundRot = (key: string, version: Version) =>
+          isRotten &&
+          (damageOf(log).some(isRecent) ||
+            (rot !== undefined &&
+              eventsOf(log, 'tornTail').some(isRecent) &&
+              isSameVersion(
+                versionOn(stateBefore(log, rot), replay.node, key) ?? NO_VERSION,
+                version,
+              )));
         const next = nextOn(log, replay, 'recovered')?.id ?? Infinity;
         const recalled = eventsOf(log, 'recalled').filter(
           ({ id, node }) => node === replay.node && id > replay.id && id < next,
@@ -262,7 +274,7 @@ export const DEFINITIONS = {
             const last = eventsOf(log, 'removing', 'handedOff', 'purged').findLast(
               (each) => isRecent(each) && each.data.key === key,
             );
-            return foundRot || last?.kind === 'removing' ? 'excused' : 'fail';
+            return foundRot(key, version) || last?.kind === 'removing' ? 'excused' : 'fail';
           });
       }),
     ),

@@ -96,8 +96,9 @@ compareWithDefinitions({
     },
     'damaged disks': {
       seeds: 12,
-      // Every copy of an expired sibling is lost, and its key is written again.
-      pinned: [3056],
+      // In the first, every copy of an expired sibling is lost, and its key is written again.
+      // In the second, a torn tail loses unsynced records that were written after the bit rot.
+      pinned: [3056, 30084],
       only: STORE,
       log: (seed, random) => logOf(withDamage(seed, random), seed),
     },
