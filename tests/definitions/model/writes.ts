@@ -94,6 +94,14 @@ function hasSiblings({ version: { vector = [] } }: Write): boolean {
   return vector.some(({ hasSibling }) => hasSibling);
 }
 
+/** With vector clocks, a value is required until those written during its life have expired too. */
+function sharedExpiryOf(write: Write, all: readonly Write[]): number {
+  if (write.version.vector === undefined) return write.goneAt;
+  return all
+    .filter(({ key, id }) => key === write.key && id > write.id)
+    .reduce((end, { time, goneAt }) => (time < end ? Math.max(end, goneAt) : end), write.goneAt);
+}
+
 /** Each acknowledged write, with the tick at which it is replaced or, with vector clocks, its key is empty. */
 const lifetimesOf = memoized((log: Log) =>
   acknowledgedOf(log).map((write, _, all) => {
@@ -104,7 +112,8 @@ const lifetimesOf = memoized((log: Log) =>
       ...all.filter((later) => supersedes(later, write) && !hasSiblings(later)),
       ...purges,
     ];
-    return { ...write, until: Math.min(...ends.map(({ time }) => time)) };
+    const until = Math.min(...ends.map(({ time }) => time));
+    return { ...write, until, goneAt: sharedExpiryOf(write, all) };
   }),
 );
 

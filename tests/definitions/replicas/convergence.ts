@@ -22,11 +22,14 @@ function isReplicated(log: Log, write: Write, tick: number, copies?: number): bo
 
 export const replicated: Definition<'replicated'> = (log, { copies, withinTicks }) =>
   allOf(
-    acknowledgedOf(log).map((write) => {
+    acknowledgedOf(log).map((write, _, all) => {
       const due = requiredAt(log, write.key, write.time);
       const stillDue = (tick: number) =>
         requiredAt(log, write.key, tick).filter((each) => due.includes(each));
-      const isRequired = (tick: number) => stillDue(tick).some(({ goneAt }) => tick < goneAt);
+      // A later value that prolongs these has a deadline of its own.
+      const soFar = all.filter(({ key, time }) => key === write.key && time <= write.time);
+      const isRequired = (tick: number) =>
+        [stillDue(tick), soFar].every((writes) => writes.some(({ goneAt }) => tick < goneAt));
       const holdsAt = (tick: number) =>
         due.every(
           (each) => isReplicated(log, each, tick, copies) || !stillDue(tick).includes(each),

@@ -98,7 +98,8 @@ compareWithDefinitions({
       seeds: 12,
       // In the first, every copy of an expired sibling is lost, and its key is written again.
       // In the second, a torn tail loses unsynced records that were written after the bit rot.
-      pinned: [3056, 30084],
+      // In the third, a lost value is required until its deleted sibling would have expired.
+      pinned: [3056, 30084, 30171],
       only: STORE,
       log: (seed, random) => logOf(withDamage(seed, random), seed),
     },
