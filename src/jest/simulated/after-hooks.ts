@@ -59,6 +59,7 @@ function call({ title, body, timeoutMs }: Hook, args: unknown[] | undefined): Pr
       setTimeout(fail, timeoutMs, new Error(`${title} timed out after ${timeoutMs!} ms`));
     // As in Jest, a failure that directly follows `done()` still counts.
     const done = (error: unknown) => {
+      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the user's value
       if (error) fail(error);
       else void Promise.resolve().then(resolve);
     };

@@ -122,11 +122,12 @@ function keepsDeletedValue(log: Log, write: Write, tick: number): boolean {
 function isInUsedQuorums(log: Log, write: Write): boolean {
   const { store, ring } = log.scenario.cluster;
   if (store!.quorum !== 'sloppy' && ring.policy !== 'auto') return true;
+  const isReduced = (quorum = 0) => quorum > 0 && quorum < store!.readQuorum;
   return readsByAttempt(log).every(
     ({ start, read: { time, data }, earlier }) =>
       !earlier.includes(write) ||
       !isAnswer(data) ||
-      (start.data.options?.quorum || Infinity) < store!.readQuorum ||
+      isReduced(start.data.options?.quorum) ||
       covers(data.version, write.version) ||
       isPurged(log, write, time) ||
       mayBePurged(log, write, time),

@@ -101,8 +101,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (operation !== 'read' || state === undefined) return;
     const name = `${node} ${requestKey(data)}`;
     if (kind === 'invoked') {
-      const isFullQuorum = (data.options?.quorum || Infinity) >= this.readQuorum;
-      if (isFullQuorum) this.reads.set(name, { ...state });
+      const ownQuorum = data.options?.quorum ?? 0;
+      if (ownQuorum === 0 || ownQuorum >= this.readQuorum) this.reads.set(name, { ...state });
       return;
     }
     const { acknowledged = NO_VERSION, writtenBy = 0 } = this.reads.get(name) ?? {};
