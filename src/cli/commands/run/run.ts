@@ -124,8 +124,8 @@ export interface RunFlags extends ReportFlags {
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
 /**
- * From this size on, so many messages are in flight that V8 takes them for long-lived objects. It would
- * allocate them in its old generation, where the delivered ones pile up.
+ * Clusters of at least this size run without V8's pretenuring. They have so many messages in flight that
+ * V8 would allocate new ones in the old generation, where they use memory long after their delivery.
  */
 const LARGE_CLUSTER_NODES = 50_000;
 
