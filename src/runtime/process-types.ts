@@ -10,6 +10,16 @@ export interface SourceSite {
   readonly callers?: readonly SourceSite[];
 }
 
+/** A longer path loses its outermost callers. */
+export const CALLERS_MAX = 64;
+/** A site always keeps this many callers. Stack traces and saved scenarios depend on the number. */
+export const NEAR_CALLERS = 2;
+
+/** Returns a site and its callers, innermost first. */
+export function pathOf(site: SourceSite | undefined, callersMax?: number): SourceSite[] {
+  return site === undefined ? [] : [site, ...(site.callers ?? []).slice(0, callersMax)];
+}
+
 /** Formats a site as `file:line`, or as an empty string if it is unknown. */
 export function formatSite(site: SourceSite | undefined): string {
   return site === undefined ? '' : `${site.file}:${site.line}`;

@@ -5,21 +5,15 @@ import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { nodeFault } from '../../plugins/running/property-monitor';
 import type { CallFault, CallFaults, Defer, Lan } from '../../runtime/machine/lan';
 import type { SystemCall } from '../../runtime/machine/system-calls';
-import { formatSite, type SourceSite } from '../../runtime/process-types';
+import { formatSite, NEAR_CALLERS, pathOf, type SourceSite } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
-import {
-  callsOf,
-  isBeforeCall,
-  isDiskError,
-  methodOf,
-  originOf,
-} from '../../scenario/model/interrupts';
+import { callsOf, isBeforeCall, isDiskError, methodOf } from '../../scenario/model/interrupts';
 import { Aborted } from '../../simulation/execution-context';
 import { type AppOptions, mustFinish } from '../../scenario/parts/apps';
 import type { Kernel } from '../../simulation/kernel';
 import type { AppInterrupted } from '../../scenario/model/app-events';
 import type { Scenario } from '../../scenario/model/scenario';
-import { linesOf } from '../../scenario/builder/step-lines';
+import { siteMatcherOf } from '../../scenario/builder/step-lines';
 
 /** Identifies a Redis command in events. */
 export interface Call {
@@ -60,8 +54,7 @@ interface Waiting extends ArmedInterrupt {
   hasHit?: true;
   /** For a `distinct` step, the calls and source lines that it has matched. */
   readonly seen: Set<string>;
-  /** Where the step's `line` is in the current code. */
-  readonly lines: readonly string[] | undefined;
+  readonly isAtLine: (site: SourceSite | undefined) => boolean;
   skip: number;
   /** Asks the plug-ins' assumptions about a fault on the node that is running. */
   isAllowed?: (() => boolean) | undefined;
@@ -98,9 +91,9 @@ export class Interrupts implements CallFaults {
 
   arm(armed: ArmedInterrupt): void {
     const { skip = 0, withinTicks = Infinity } = armed.step;
-    const lines = linesOf(armed.step, this.scenario);
+    const isAtLine = siteMatcherOf(armed.step, this.scenario);
     const lastTick = this.kernel.now + withinTicks;
-    const waiting: Waiting = { ...armed, skip, lines, seen: new Set(), lastTick };
+    const waiting: Waiting = { ...armed, skip, isAtLine, seen: new Set(), lastTick };
     this.waiting.add(waiting);
     if (armed.step.idleTicks !== undefined) this.watchIdle(waiting, armed.step.idleTicks);
     if (this.judge === undefined || this.isJudging) return;
@@ -120,11 +113,16 @@ export class Interrupts implements CallFaults {
     source: string,
     before: 'send' | 'reply',
   ): Hit | undefined {
-    const hit = this.take(machine, before === 'send', `${call.command} ${source}`, (step) => {
-      const { command = call.command, key = call.key } = step;
-      const isSame = command.toUpperCase() === call.command.toUpperCase() && key === call.key;
-      return step.call === undefined && isSame;
-    });
+    const hit = this.take(
+      machine,
+      before === 'send',
+      () => `${call.command} ${source}`,
+      ({ step }) => {
+        const { command = call.command, key = call.key } = step;
+        const isSame = command.toUpperCase() === call.command.toUpperCase() && key === call.key;
+        return step.call === undefined && isSame;
+      },
+    );
     return hit && { ...hit, call, crash: this.crash.bind(this, machine, hit.step) };
   }
 
@@ -135,24 +133,22 @@ export class Interrupts implements CallFaults {
     const hit = this.take(
       call.host,
       before === 'call',
-      originOf(call),
-      (step, lines) => step.idleTicks === undefined && this.matches(step, lines, call),
+      () => originOf(call),
+      (each) => each.step.idleTicks === undefined && this.matches(each, call),
     );
     return hit && hit.isAllowed?.() !== false ? this.strike(hit, call, before) : undefined;
   }
 
-  private matches(step: Interrupt, lines: Waiting['lines'], call: SystemCall): boolean {
+  private matches({ step, isAtLine }: Waiting, call: SystemCall): boolean {
     const { name, site, target, label } = call;
     const { key = target } = step;
-    const isAtLine =
-      lines?.some((line) => [site, ...(site?.callers ?? [])].some(isAt(line))) ?? true;
     // Only TCP has connections to reset, and reads to split.
     const isPossible =
       !['reset', 'split-read', 'delay', 'hold'].includes(step.interrupt) || 'connection' in call;
     return (
       callsOf(step).includes(name) &&
       [target, label, methodOf(call)].includes(key) &&
-      isAtLine &&
+      isAtLine(site) &&
       isPossible
     );
   }
@@ -164,11 +160,9 @@ export class Interrupts implements CallFaults {
     const poll = () => {
       for (const connection of listIdle()) {
         const call = connection.pendingRead();
-        const isDue = (step: Interrupt) =>
-          step === waiting.step &&
-          !kernel.isPaused(call.host) &&
-          this.matches(step, waiting.lines, call);
-        const hit = this.take(call.host, true, originOf(call), isDue);
+        const isDue = ({ step }: Waiting) =>
+          step === waiting.step && !kernel.isPaused(call.host) && this.matches(waiting, call);
+        const hit = this.take(call.host, true, () => originOf(call), isDue);
         if (hit !== undefined) connection.interruptRead(() => this.strike(hit, call, 'call'));
       }
       if (this.waiting.has(waiting) && kernel.now + idleTicks <= waiting.lastTick)
@@ -273,8 +267,8 @@ export class Interrupts implements CallFaults {
   private take(
     machine: Address,
     isBefore: boolean,
-    origin: string,
-    matches: (step: Interrupt, lines: Waiting['lines']) => boolean,
+    origin: () => string,
+    matches: (waiting: Waiting) => boolean,
   ): Waiting | undefined {
     let hit: Waiting | undefined;
     for (const waiting of this.waiting) {
@@ -284,7 +278,7 @@ export class Interrupts implements CallFaults {
         isBeforeCall(step) === isBefore &&
         waiting.isActive() &&
         this.isTarget(machine, step) &&
-        matches(step, waiting.lines) &&
+        matches(waiting) &&
         isCounted(waiting, origin) &&
         waiting.skip-- <= 0 &&
         hit === undefined
@@ -313,13 +307,12 @@ function requestOf({ host, target, label, summary, data }: SystemCall): string {
   return [host, target, label, label === undefined ? data : summary].join(' ');
 }
 
-/** A line may omit the leading directories of its file. */
-const isAt = (line: string) => (site: SourceSite | undefined) =>
-  `/${formatSite(site)}`.endsWith(`/${line}`);
+/** What `distinct` counts. More callers would change which call the `skip` of a saved step selects. */
+function originOf({ name, site }: SystemCall): string {
+  return [name, ...pathOf(site, NEAR_CALLERS).map(formatSite)].join(' ');
+}
 
-function isCounted({ step, seen }: Waiting, origin: string): boolean {
-  if (step.distinct !== true) return true;
-  const isNew = !seen.has(origin);
-  seen.add(origin);
-  return isNew;
+function isCounted({ step, seen }: Waiting, origin: () => string): boolean {
+  const { size } = seen;
+  return step.distinct !== true || seen.add(origin()).size > size;
 }

@@ -1,6 +1,12 @@
 /** The state of the running code: its position, its remaining steps, and whether it has stopped. */
 
-import { NOT_SIMULATED, type ProcessEnd, type SourceSite } from '../process-types';
+import {
+  CALLERS_MAX,
+  NEAR_CALLERS,
+  NOT_SIMULATED,
+  type ProcessEnd,
+  type SourceSite,
+} from '../process-types';
 import { captureAdvice } from './advice';
 import { program, realm } from './current-realm';
 
@@ -37,14 +43,38 @@ export const execution = {
 const STOPPED = new Error('the process has stopped');
 
 /**
- * A site has up to three digits in this base: its line, and those of the last two calls plus one.
- * Whatever inherits a site thus inherits its callers, without an allocation.
+ * A site is the number of a path times this base, plus the index of a line. Whatever inherits a site
+ * thus inherits its callers, without an allocation.
  */
 const BASE = program.sites.length + 1;
-const CALLERS_LIMIT = Number.isSafeInteger(BASE * BASE * BASE) ? BASE * BASE : BASE;
+/** Mutual recursion, as in a parser, has too many paths. Beyond these, it keeps its near callers. */
+const PATHS_MAX = 20_000;
+
+/** The indexes of the calling lines of each path, innermost first. No two are equal. */
+const paths: (readonly number[])[] = [[]];
+const pathNumbers = new Map<string, number>();
+const frames = new Map([[-1, 0]]);
+const described = new Map<number, SourceSite>();
 
 export function frameOf(caller: number): number {
-  return ((caller + 1) % CALLERS_LIMIT) * BASE;
+  return frames.get(caller) ?? addFrame(caller);
+}
+
+function addFrame(caller: number): number {
+  const path = bounded(callersOf(caller));
+  const key = path.join();
+  if (!pathNumbers.has(key)) pathNumbers.set(key, paths.push(path) - 1);
+  const frame = pathNumbers.get(key)! * BASE;
+  frames.set(caller, frame);
+  return frame;
+}
+
+/** Keeps only the latest round of a recursion. That one may be a wrapper that is used inside itself. */
+function bounded(path: number[]): number[] {
+  const [second, last] = [path.indexOf(path[0]!, 1), path.lastIndexOf(path[0]!)];
+  if (second < 0) return path.slice(0, CALLERS_MAX);
+  path.splice(second, last - second);
+  return path.slice(0, paths.length < PATHS_MAX ? CALLERS_MAX : NEAR_CALLERS);
 }
 
 /** Identifies the calls that led to the current site. */
@@ -57,10 +87,13 @@ export function currentSite(): SourceSite | undefined {
   return program.sites[execution.site % BASE];
 }
 
+/** Returns the same object for the same line and path. */
 export function siteWithCallers(site = execution.site): SourceSite | undefined {
-  const line = program.sites[site % BASE];
-  const callerAt = (unit: number) => program.sites[(Math.floor(site / unit) % BASE) - 1] ?? [];
-  return line && { ...line, callers: [BASE, BASE * BASE].flatMap(callerAt) };
+  if (site >= 0 && !described.has(site)) {
+    const [line, ...callers] = callersOf(site).map((index) => program.sites[index]!);
+    described.set(site, { ...line!, callers });
+  }
+  return described.get(site);
 }
 
 /** Returns the index of a site's line in `CompiledProgram.sites`. */
@@ -70,8 +103,7 @@ export function indexOf(site: number): number {
 
 /** Returns the indexes of a site's line and of its callers, innermost first. */
 export function callersOf(site: number): number[] {
-  const callers = [BASE, BASE * BASE].map((unit) => (Math.floor(site / unit) % BASE) - 1);
-  return [indexOf(site), ...callers].filter((index) => index >= 0);
+  return site < 0 ? [] : [indexOf(site), ...paths[Math.floor(site / BASE)]!];
 }
 
 let grantedSteps = STEPS_PER_TURN;
@@ -91,7 +123,7 @@ export function resetSteps(): void {
 export function markStopped(reason: Stop): void {
   execution.stop ??= reason;
   // Unwinding the stack enters `catch` and `finally` blocks, but runs none of their code.
-  execution.onLine = execution.onBranch = undefined;
+  execution.onLine = execution.onBranch = execution.onBlock = undefined;
   grantSteps(0);
 }
 

@@ -3,7 +3,7 @@
  * the compiler's names of functions, and no columns, on which engines disagree.
  */
 
-import { type SourceSite, WORKING_DIRECTORY } from '../process-types';
+import { NEAR_CALLERS, type SourceSite, WORKING_DIRECTORY } from '../process-types';
 import { PROGRAM_URL } from '../realm';
 import { NativeTrace } from './advice';
 import { program, realm } from './current-realm';
@@ -85,12 +85,14 @@ function framesOf(error: object, given: NodeJS.CallSite[]): readonly unknown[] {
   return [...frames, ...awaitingFrames(error, frames)].slice(0, FRAMES_MAX);
 }
 
-/** The engine knows nothing of lowered functions that wait, but a site includes two callers. */
+/** The engine knows nothing of lowered functions that wait, but a site includes its callers. */
 function awaitingFrames(error: object, frames: readonly Frame[]): Frame[] {
   const own = frames.filter(({ site }) => !site.file.startsWith(PACKAGES));
   // The engine formats a stack when it is first read, which may be far from where it was captured.
   const origin = originOf(error, -1);
-  const chain = callersOf(origin < 0 && own.length > 0 ? execution.site : origin);
+  const path = callersOf(origin < 0 && own.length > 0 ? execution.site : origin);
+  // A program may send a stack, so a longer one would change the runs of saved scenarios.
+  const chain = path.slice(0, 1 + NEAR_CALLERS);
   if (own.some(({ site }, i) => site.line !== program.sites[chain[i] ?? -1]?.line)) return [];
   const found: Frame[] = [];
   for (const index of chain.slice(own.length)) {

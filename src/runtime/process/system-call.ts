@@ -3,7 +3,7 @@
 import type { Caller, SystemCalls } from '../machine/system-calls';
 import { host, program } from './current-realm';
 import { BLOCKS } from '../dormant-probes';
-import type { Branch, SourceSite } from '../process-types';
+import type { Branch } from '../process-types';
 import { callHost, execution, siteWithCallers, unsupported } from './execution';
 import { isPending } from './language/promise';
 import { lastJobs } from './jobs';
@@ -28,11 +28,9 @@ export function callerOf(turn: (callback: () => void) => void): Caller {
     soon: (job) => void timerFunctions.setImmediate(callHost.bind(undefined, job)),
     whenIdle: (job) => void lastJobs.add(job),
     followLines(onLine) {
-      const sites = new Map<number, SourceSite>();
       execution.onLine = (next, awaited) => {
         if (next === undefined) return;
-        if (!sites.has(next)) sites.set(next, siteWithCallers(next)!);
-        onLine(sites.get(next)!, isPending(awaited) ? () => isPending(awaited) : undefined);
+        onLine(siteWithCallers(next)!, isPending(awaited) ? () => isPending(awaited) : undefined);
       };
     },
     followBranches(onBranch) {

@@ -1,5 +1,6 @@
-/** Ties the `line` of an `interrupt` step to the code of a scenario's programs and plug-ins. */
+/** Ties the lines of an `interrupt` step to the code of a scenario's programs and plug-ins. */
 
+import { formatSite, NEAR_CALLERS, pathOf, type SourceSite } from '../../runtime/process-types';
 import { programOf, versionsOf } from './programs';
 import { pluginsIn } from '../model/cluster-plugins';
 import type { FaultStep, Interrupt } from '../model/fault-plan';
@@ -8,8 +9,14 @@ import { appMachines } from '../model/machines';
 import type { Scenario } from '../model/scenario';
 import { INJECTED, isGenerated } from '../model/step-ids';
 
+type Place = NonNullable<Interrupt['via']>[number];
+
+function placesOf({ line, anchor, via = [] }: Interrupt): Place[] {
+  return line === undefined ? [] : [{ line, ...(anchor && { anchor }) }, ...via];
+}
+
 /** Returns the number of a step's line, and the path and text of each file that it may name. */
-function filesOf({ line = '', apps }: Interrupt, scenario: Scenario) {
+function filesOf({ line }: Place, { apps }: Interrupt, scenario: Scenario) {
   const colon = line.lastIndexOf(':');
   const programs = appMachines(scenario)
     .filter(({ address }) => apps?.includes(address) !== false)
@@ -22,11 +29,11 @@ function filesOf({ line = '', apps }: Interrupt, scenario: Scenario) {
   return { number: Number(line.slice(colon + 1)), files: [...new Map(all.filter(isNamed))] };
 }
 
-/** Returns the lines that a step aims at, as `file:line`. A formatter may split one into several. */
-export function linesOf(step: Interrupt, scenario: Scenario): string[] | undefined {
-  const { line, anchor } = step;
-  if (line === undefined || anchor === undefined) return line === undefined ? undefined : [line];
-  const { number, files } = filesOf(step, scenario);
+/** Returns where a line is in the current code, as `file:line`. A formatter may split it. */
+function linesOf(place: Place, step: Interrupt, scenario: Scenario): string[] {
+  const { line, anchor } = place;
+  if (anchor === undefined) return [line];
+  const { number, files } = filesOf(place, step, scenario);
   const found = files.map(([file, source]) => ({ file, lines: findAnchor(source, anchor) }));
   // Two versions of a program may have files with the same name and the same code.
   const unmoved = found.filter(({ lines }) => lines.includes(number));
@@ -35,14 +42,44 @@ export function linesOf(step: Interrupt, scenario: Scenario): string[] | undefin
   );
 }
 
-/** Adds an anchor to each step with a line, unless that would change which lines it matches. */
+/**
+ * Whether a release that knew only the near callers has saved a step, which must not start to match
+ * other calls. Version 0.9 wrote `anchor`, 0.8 wrote `skip` and the machines, and neither `via`.
+ */
+function isNearOnly({ via, anchor, skip, apps, nodes }: Interrupt): boolean {
+  const isSaved = anchor !== undefined || (skip !== undefined && (apps ?? nodes) !== undefined);
+  return isSaved && via === undefined;
+}
+
+/** Returns a test of whether a call's path has each line of a step, which may omit directories. */
+export function siteMatcherOf(step: Interrupt, scenario: Scenario) {
+  const wanted = placesOf(step).map((place) => linesOf(place, step, scenario));
+  const callersMax = isNearOnly(step) ? NEAR_CALLERS : undefined;
+  const known = new Map<SourceSite | undefined, boolean>();
+  return (site: SourceSite | undefined): boolean => {
+    if (!known.has(site)) {
+      const path = pathOf(site, callersMax).map((each) => `/${formatSite(each)}`);
+      const isOnPath = (line: string) => path.some((each) => each.endsWith(`/${line}`));
+      known.set(
+        site,
+        wanted.every((lines) => lines.some(isOnPath)),
+      );
+    }
+    return known.get(site)!;
+  };
+}
+
+/** Adds an anchor to each line of a step, unless that would change which lines it matches. */
 export function withAnchors(scenario: Scenario): Scenario {
   const faults = scenario.faults.map((step): FaultStep => {
-    if (!('interrupt' in step) || step.line === undefined || step.anchor !== undefined) return step;
-    const { number, files } = filesOf(step, scenario);
-    const [anchor, ...others] = files.flatMap(([, source]) => anchorAt(source, number) ?? []);
-    const isShared = others.every(({ code }) => code === anchor!.code);
-    return anchor !== undefined && isShared ? { ...step, anchor } : step;
+    if (!('interrupt' in step) || step.line === undefined) return step;
+    const [first, ...via] = placesOf(step).map((place) => {
+      const { number, files } = filesOf(place, step, scenario);
+      const [anchor, ...others] = files.flatMap(([, source]) => anchorAt(source, number) ?? []);
+      const isShared = others.every(({ code }) => code === anchor!.code);
+      return anchor !== undefined && isShared ? { anchor, ...place } : place;
+    });
+    return { ...step, ...first, ...(!isNearOnly(step) && { via }) };
   });
   return { ...scenario, faults };
 }
@@ -59,11 +96,13 @@ export function describeUnfiredLines(
   const problems = [...scenario.faults, ...injected].flatMap((step) => {
     if (!('interrupt' in step) || step.line === undefined || hasFired(step.id)) return [];
     if (step.anchor === undefined && isGenerated(step.id)) return [];
-    const [now] = linesOf(step, scenario)!;
-    const why =
-      now === undefined
-        ? `its code, ${JSON.stringify(step.anchor!.code)}, is gone or cannot be told from a copy`
-        : `${step.anchor === undefined ? 'that line' : now} made no matching call`;
+    const places = placesOf(step);
+    const now = places.map((place) => linesOf(place, step, scenario)[0]);
+    const gone = places[now.indexOf(undefined)];
+    const path = [step.anchor === undefined ? 'that line' : now[0], ...now.slice(1)].join(' via ');
+    const why = gone
+      ? `its code${gone === places[0] ? '' : ' under `via`'}, ${JSON.stringify(gone.anchor!.code)}, is gone or cannot be told from a copy`
+      : `${path} made no matching call${isNearOnly(step) ? ' (to match calls more than two levels deep, add `via: []`)' : ''}`;
     const fix = `correct its \`line\`${step.anchor === undefined ? '' : ' and remove its `anchor`'}, or remove the step and run "ringsim search --faults" (in a test, omit \`faults\`)`;
     return `the fault at ${step.line} never fired: ${why}; ${fix}`;
   });

@@ -1,5 +1,6 @@
 /** The events of users' programs, as the simulator records them. Their node is the app's machine. */
 
+import { CALLERS_MAX } from '../../runtime/process-types';
 import type { Address } from '../../host/base/address';
 import {
   address,
@@ -29,7 +30,7 @@ export const SHUTDOWN_TICKS = 10_000;
 export const RECOVERY_TICKS = 60_000;
 
 interface CallerFields {
-  /** The last one or two calls that led to `source`, as `file:line`, innermost first. */
+  /** The calls that led to `source`, as `file:line`, innermost first. */
   readonly callers?: readonly string[];
 }
 
@@ -287,7 +288,7 @@ const string = text(0xffff);
 const unhashed: Field<string> = { ...string, digest: () => undefined };
 /** An optional field that the fingerprint omits. */
 const detail = <T>(field: Field<T>) => ({ ...optional(field), digest: () => undefined });
-const callers = detail(listOf(string, 2));
+const callers = detail(listOf(string, CALLERS_MAX));
 const call = { call: counter, command: string, key: string };
 const reply = { ...call, reply: string, isError: flag };
 

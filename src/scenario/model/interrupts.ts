@@ -1,7 +1,6 @@
 /** Which calls an `interrupt` step can fall at. */
 
 import { CALL_NAMES, type CallName, type SystemCall } from '../../runtime/machine/system-calls';
-import { formatSite } from '../../runtime/process-types';
 import type { Interrupt } from './fault-plan';
 
 /** The faults that only some system calls can have. All but `reset` precede their call. */
@@ -34,9 +33,4 @@ export function isDiskError({ interrupt }: Interrupt): boolean {
 /** Returns the first word of a call's name, such as the method of an HTTP request. */
 export function methodOf({ label }: SystemCall): string | undefined {
   return label?.split(' ', 1)[0];
-}
-
-/** Identifies the code that makes a call. A helper's line counts once for each of its callers. */
-export function originOf({ name, site, isIdle = false }: SystemCall): string {
-  return [isIdle ? 'idle' : name, ...[site, ...(site?.callers ?? [])].map(formatSite)].join(' ');
 }

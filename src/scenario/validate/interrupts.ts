@@ -79,6 +79,8 @@ function requireCall(place: ErrorLocation, step: Interrupt): void {
   const changesCall = fault !== 'reset' && fault in CALLS_OF_FAULT;
   if (step.anchor !== undefined && line === undefined)
     throw new InputError(place, '`anchor` needs `line`, which names its file');
+  if (step.via !== undefined && line === undefined)
+    throw new InputError(place, '`via` needs `line`');
   if (call === undefined) {
     const key = (['line', 'nodes', 'unsynced'] as const).find((each) => step[each] !== undefined);
     if (key !== undefined || changesCall)
@@ -97,9 +99,10 @@ function requireCall(place: ErrorLocation, step: Interrupt): void {
     );
   if (changesCall && !isBeforeCall(step))
     throw new InputError(withDetail(place, 'before'), `\`with: ${fault}\` cannot follow its call`);
-  if (line !== undefined && !/.:[1-9]\d*$/.test(line))
-    throw new InputError(
-      withDetail(place, 'line'),
-      'must be a file and a line, such as server.js:20',
-    );
+  for (const each of [step, ...(step.via ?? [])])
+    if (each.line !== undefined && !/.:[1-9]\d*$/.test(each.line))
+      throw new InputError(
+        withDetail(place, each === step ? 'line' : 'via'),
+        'must be a file and a line, such as server.js:20',
+      );
 }

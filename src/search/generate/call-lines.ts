@@ -1,15 +1,17 @@
-/** Lists the source lines that make system calls in a run. */
+/** Lists the paths through the user's code that make system calls in a run. */
 
 import type { Address } from '../../host/base/address';
 import type { CallName, SystemCall } from '../../runtime/machine/system-calls';
-import { formatSite } from '../../runtime/process-types';
-import { methodOf, originOf } from '../../scenario/model/interrupts';
+import { formatSite, NEAR_CALLERS, pathOf } from '../../runtime/process-types';
+import type { Interrupt } from '../../scenario/model/fault-plan';
+import { methodOf } from '../../scenario/model/interrupts';
 
-/** The calls of one kind that an `interrupt` step with this `line` matches. */
+/** The calls of one kind that an `interrupt` step with this `line` and `via` matches. */
 export interface CallLine {
   readonly name: CallName | 'idle';
   /** Undefined for the calls that no line of the user's files has led to. */
   readonly line: string | undefined;
+  readonly via: Interrupt['via'];
   /** The number of calls on each machine that made any. */
   readonly counts: ReadonlyMap<Address, number>;
   /** Those numbers for each method, such as `PUT`, if the line sends HTTP requests. */
@@ -20,6 +22,9 @@ export interface CallLine {
 }
 
 interface Origin {
+  /** The program and the name of the call. */
+  readonly kind: string;
+  readonly lines: readonly string[];
   readonly example: SystemCall;
   readonly counts: Map<Address, number>;
   readonly methods: Map<string, Map<Address, number>>;
@@ -32,9 +37,27 @@ interface Origin {
 const ORIGINS_MAX = 1000;
 
 /** A reproducer must not depend on where it is saved, or on the absolute paths of a plug-in. */
-function linesOf({ site }: SystemCall): string[] {
-  const sites = site === undefined ? [] : [site, ...(site.callers ?? [])];
-  return sites.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]|^(\.\.\/)+/, ''));
+function linesOf({ name, site, isIdle }: SystemCall): string[] {
+  // Chance decides which use of a pool opens a connection, or is the last before it is idle.
+  const path = pathOf(site, isIdle === true || name === 'connect' ? NEAR_CALLERS : undefined);
+  const lines = path.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]|^(\.\.\/)+/, ''));
+  return [...new Set(lines)];
+}
+
+/**
+ * Returns a few lines that tell a path from the others, starting with the one that fewest share, such
+ * as a helper's caller. The fewer lines a step names, the more runs and edits it survives.
+ */
+function tellingLines(path: readonly string[], all: readonly Origin[]): string[] {
+  const chosen: string[] = [];
+  for (let left = all; ;) {
+    const [best] = path
+      .map((line) => ({ line, sharing: left.filter(({ lines }) => lines.includes(line)) }))
+      .sort((a, b) => a.sharing.length - b.sharing.length);
+    if (!best || (chosen.length > 0 && best.sharing.length === left.length)) return chosen;
+    chosen.push(best.line);
+    left = best.sharing;
+  }
 }
 
 const nameOf = ({ name, isIdle = false }: SystemCall) => (isIdle ? 'idle' : name);
@@ -52,9 +75,13 @@ export class CallLines {
   ) {}
 
   add(call: SystemCall, tick: number): void {
-    const key = `${String(this.groupOf(call.host))} ${originOf(call)}`;
+    const kind = `${String(this.groupOf(call.host))} ${nameOf(call)}`;
+    const lines = linesOf(call);
+    const key = [kind, ...lines.toSorted()].join(' ');
     if (!this.origins.has(key) && this.origins.size < ORIGINS_MAX)
       this.origins.set(key, {
+        kind,
+        lines,
         example: call,
         counts: new Map(),
         methods: new Map(),
@@ -72,28 +99,18 @@ export class CallLines {
     origin.moments.add(`${call.host} ${tick}`);
   }
 
-  /** Names each origin by the line that it shares with the fewest others, such as a helper's caller. */
   list(): CallLine[] {
     const known = this.known?.origins ?? new Map<string, Origin>();
     const own = [...this.origins].flatMap(([key, origin]) => (known.has(key) ? [] : origin));
     const all = [...known.values(), ...own];
-    const keyOf = (call: SystemCall, line = '') =>
-      `${String(this.groupOf(call.host))} ${nameOf(call)} ${line}`;
-    const uses = new Map<string, number>();
-    for (const { example } of all)
-      for (const key of new Set(linesOf(example).map((line) => keyOf(example, line))))
-        uses.set(key, (uses.get(key) ?? 0) + 1);
-    const lines = new Map<string, CallLine>();
-    for (const { example, counts, methods, calls, moments } of all) {
-      const usesOf = (line: string) => uses.get(keyOf(example, line))!;
-      const [line] = linesOf(example).sort((a, b) => usesOf(a) - usesOf(b));
-      const key = keyOf(example, line);
+    return own.map(({ kind, lines, example, counts, methods, calls, moments }) => {
+      const [line, ...others] = tellingLines(
+        lines,
+        all.filter((each) => each.kind === kind),
+      );
+      const via = line === undefined ? undefined : others.map((each) => ({ line: each }));
       const fanOut = Math.ceil(calls / moments.size - 0.25);
-      if (!lines.has(key))
-        lines.set(key, { name: nameOf(example), line, counts, methods, fanOut, example });
-    }
-    return [...lines.values()].filter((line) =>
-      own.some(({ example }) => example === line.example),
-    );
+      return { name: nameOf(example), line, via, counts, methods, fanOut, example };
+    });
   }
 }

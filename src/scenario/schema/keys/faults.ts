@@ -45,6 +45,15 @@ const by = node('Node that receives the request.', {
 const ifOutdated = flag(
   'Skip a node unless every other node can detect that its backup is outdated. An undetected old backup can bring back deleted keys.',
 );
+const anchor = map(
+  'The code of `line`, by which the step finds it after an edit. A search saves it in each reproducer. Only names, numbers and the words of strings are compared.',
+  { code: text('The code of the line.') },
+  {
+    above: text('The code before it, which tells equal lines apart.'),
+    below: text('The code after it.'),
+    repeated: flag('The code alone is not enough, because its file had it more than once.'),
+  },
+);
 
 export const FAULTS = {
   crash: nodeFault(target('Crashes nodes.'), {
@@ -301,14 +310,10 @@ export const FAULTS = {
       line: text(
         'Match only system calls that this line, such as `server.js:20`, makes or leads to.',
       ),
-      anchor: map(
-        'The code of `line`, by which the step finds it after an edit. A search saves it in each reproducer. Only names, numbers and the words of strings are compared.',
-        { code: text('The code of the line.') },
-        {
-          above: text('The code before it, which tells equal lines apart.'),
-          below: text('The code after it.'),
-          repeated: flag('The code alone is not enough, because its file had it more than once.'),
-        },
+      anchor,
+      via: list(
+        "Further lines that must be on the call's path, to select one use of a helper.",
+        map('A line of the path.', { line: text('A file and a line.') }, { anchor }),
       ),
       command: text('Match only this Redis command or method of `ringsim/client`.'),
       key: text(

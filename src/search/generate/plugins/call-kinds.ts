@@ -31,9 +31,9 @@ function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBo
     );
     return { call: 'any' as const, nodes: [oneOf(draw, targets.nodes)], distinct: true, skip };
   }
-  const [call, { line }] = [chosen.example.name, chosen];
+  const [call, { line, via }] = [chosen.example.name, chosen];
   const skip = draw.integer(0, SKIPPED_MAX.someCalls);
-  return { call, ...omitUndefined({ line }), nodes: [oneOf(draw, callers)], skip };
+  return { call, ...omitUndefined({ line, via }), nodes: [oneOf(draw, callers)], skip };
 }
 
 /** The step waits for as long as a crashed node can still be back in time. */

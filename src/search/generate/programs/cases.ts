@@ -91,7 +91,7 @@ function caseOf(
   name: FaultKindName,
   fault: Fault,
   { title, before, needs, isLasting, isHalfOpen }: Place,
-  { name: call, line, counts, fanOut, example }: CallLine,
+  { name: call, line, via, counts, fanOut, example }: CallLine,
   healthy: ProgramProbe,
 ): Case {
   const late = lateTicksOf(healthy);
@@ -102,14 +102,16 @@ function caseOf(
   ];
   const options = omitUndefined({
     line,
+    via,
     for: ticks,
     lastsTicks: isLasting && retries,
     idleTicks: call === 'idle' ? IDLE_TICKS : undefined,
     halfOpen: healthy.windows.length > 0 ? isHalfOpen : undefined,
   });
+  const what = `${title} ${call === 'idle' ? 'an idle connection' : call}`;
   return {
     name,
-    title: `${title} ${call === 'idle' ? 'an idle connection' : call}`,
+    title: [what, ...(via ?? []).map((each) => each.line)].join(' via '),
     line: line ?? 'a package',
     step: { ...fault, before, call: example.name, ...options },
     counts,
