@@ -287,7 +287,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const project = projectOf(app);
     return {
       ...{ self: host.self, boot: host.boot, random: host.random, project },
-      isClientOnly: !isServer(app),
+      isClientOnly: !isProgram(app),
       wallMs: () => host.wallNow(),
       send: host.send.bind(host),
       setTimer: (delayMs, callback) => host.cancel.bind(host, this.later(callback, delayMs)),

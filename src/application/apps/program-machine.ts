@@ -4,7 +4,7 @@ import { Connection } from '../../runtime/machine/connection';
 import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
-import type { Accept, Receive, SocketEvents } from '../../runtime/machine/system-calls';
+import type { Accept, Binding, Receive, SocketEvents } from '../../runtime/machine/system-calls';
 import type { AppAnswered, RecordedAppEvent } from '../../scenario/model/app-events';
 
 const STATUS_LINE = /^HTTP\/1\.\d (\d{3})/;
@@ -60,8 +60,8 @@ export class ProgramMachine extends Machine {
     });
   }
 
-  override listen(address: string, port: number, accept: Accept) {
-    const listener = super.listen(address, port, (socket) => {
+  override listen(binding: Binding, accept: Accept) {
+    const listener = super.listen(binding, (socket) => {
       const events = accept(socket);
       const data = (bytes: Uint8Array) => {
         this.wasCalledBack ||= this.lastSentAt !== undefined;
@@ -70,17 +70,18 @@ export class ProgramMachine extends Machine {
       const isFromSelf = socket instanceof Connection && socket.peer === this.hardware.self;
       return isFromSelf ? events : { ...events, data };
     });
-    if (listener !== undefined) this.onListening(address, listener.port);
+    if (typeof listener !== 'string') this.onListening(binding.address, listener.port);
     return listener;
   }
 
-  override bind(address: string, port: number, receive: Receive) {
-    const socket = super.bind(address, port, (data, sender, group) => {
+  override bind(binding: Binding, receive: Receive) {
+    const socket = super.bind(binding, (data, sender, group) => {
       this.onAnswered(sender.address, sender.port, 'replied');
       receive(data, sender, group);
     });
     // A socket that only sends takes a free port.
-    if (socket !== undefined && port !== 0) this.onListening(address, port);
+    if (typeof socket !== 'string' && binding.port !== 0)
+      this.onListening(binding.address, binding.port);
     return socket;
   }
 

@@ -41,7 +41,7 @@ export interface Datagram extends Message {
   readonly data: string;
   readonly port: number;
   readonly sourcePort: number;
-  /** The multicast address, if the datagram was sent to one. */
+  /** The destination of a multicast or a broadcast, or one that selects among the sender's sockets. */
   readonly group: string | undefined;
 }
 

@@ -46,6 +46,8 @@ export interface Owner {
 export class Connection implements HostSocket, OpenConnection {
   readonly addresses: NonNullable<HostSocket['addresses']>;
   isForgotten = false;
+  /** The address that this end has connected to, if it is a loopback address. */
+  loopback: string | undefined;
   writeError: HostSocket['writeError'];
   /** Undefined once the socket is closed. */
   private events: SocketEvents | undefined;

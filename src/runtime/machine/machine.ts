@@ -12,6 +12,8 @@ import type { Lan } from './lan';
 import { OpenFiles } from './open-files';
 import type {
   Accept,
+  BindError,
+  Binding,
   Caller,
   DatagramSocket,
   FileCalls,
@@ -50,7 +52,7 @@ export class Machine implements SystemCalls {
 
   /** Whether another machine could still make the process run. */
   get hasSockets(): boolean {
-    return this.tcp.hasSockets || this.udp.ports.size > 0;
+    return this.tcp.hasSockets || this.udp.ports.taken.size > 0;
   }
 
   attach(caller: Caller): void {
@@ -99,13 +101,13 @@ export class Machine implements SystemCalls {
     return this.hardware.connect?.(name, port, events) ?? this.tcp.connect(name, port, events);
   }
 
-  listen(address: string, port: number, accept: Accept): HostListener | undefined {
-    const describe = () => ({ target: `${address}:${port}` });
-    return this.calls.make('listen', describe, () => this.tcp.listen(address, port, accept));
+  listen(binding: Binding, accept: Accept): HostListener | BindError {
+    const describe = () => ({ target: `${binding.address}:${binding.port}` });
+    return this.calls.make('listen', describe, () => this.tcp.listen(binding, accept));
   }
 
-  bind(address: string, port: number, receive: Receive): DatagramSocket | undefined {
-    return this.udp.bind(address, port, receive);
+  bind(binding: Binding, receive: Receive): DatagramSocket | BindError {
+    return this.udp.bind(binding, receive);
   }
 
   file<Name extends keyof FileCalls>(name: Name, ...args: Parameters<FileCalls[Name]>) {

@@ -14,10 +14,10 @@ export interface SystemCalls {
   resolve(name: string): string | undefined;
   /** Starts to connect. Returns undefined if the simulation has no such address. */
   connect(name: string, port: number, events: SocketEvents): HostSocket | undefined;
-  /** Takes a TCP port, or a free one for 0. Returns undefined if it is in use. */
-  listen(address: string, port: number, accept: Accept): HostListener | undefined;
-  /** Takes a UDP port, or a free one for 0. Returns undefined if it is in use. */
-  bind(address: string, port: number, receive: Receive): DatagramSocket | undefined;
+  /** Takes a TCP port. */
+  listen(binding: Binding, accept: Accept): HostListener | BindError;
+  /** Takes a UDP port. */
+  bind(binding: Binding, receive: Receive): DatagramSocket | BindError;
   file<Name extends keyof FileCalls>(
     name: Name,
     ...args: Parameters<FileCalls[Name]>
@@ -155,12 +155,20 @@ export interface Endpoint {
   readonly port: number;
 }
 
+/** Port 0 asks for a free one. */
+export interface Binding extends Endpoint {
+  /** Whether other sockets that set this may have the same address and port. */
+  readonly isShared: boolean;
+}
+
+export type BindError = 'EADDRINUSE' | 'EADDRNOTAVAIL';
+
 /** @param data one byte in each character */
 export type Receive = (data: string, sender: Endpoint, group: string | undefined) => void;
 
 export interface DatagramSocket extends HostListener {
-  /** If it is set, the socket receives only the datagrams of this sender. */
-  peer: Endpoint | undefined;
+  /** While it has a peer, the socket receives only the datagrams of that sender. */
+  setPeer(peer: Endpoint | undefined): void;
   isBroadcast(address: string): boolean;
   /**
    * Returns false if the destination is a closed port of this machine.

@@ -6,17 +6,24 @@ import { LOCAL_ONLY, LOOPBACK } from './addresses';
 import type { Calls } from './calls';
 import { Connection, type Owner } from './connection';
 import type { Defer, Lan, Stack } from './lan';
-import type { Accept, HostListener, HostSocket, SocketEvents, SystemCall } from './system-calls';
-import type { EphemeralPorts } from './ports';
+import type {
+  Accept,
+  BindError,
+  Binding,
+  HostListener,
+  HostSocket,
+  SocketEvents,
+  SystemCall,
+} from './system-calls';
+import { type EphemeralPorts, PortTable } from './ports';
 
 interface Listener {
-  readonly address: string;
   readonly accept: Accept;
   readonly site: SystemCall['site'];
 }
 
 export class Tcp implements Stack, Owner {
-  private readonly listeners = new Map<number, Listener>();
+  private readonly listeners: PortTable<Listener>;
   /** The ports on which the process listens or has listened. */
   private readonly ownPorts = new Set<number>();
   /** By ID and local port, because a machine can hold both ends. */
@@ -27,34 +34,38 @@ export class Tcp implements Stack, Owner {
     readonly calls: Calls,
     readonly lan: Lan,
     private readonly ports: EphemeralPorts,
-  ) {}
-
-  get hasSockets(): boolean {
-    return this.listeners.size + this.connections.size > 0;
+  ) {
+    this.listeners = new PortTable(calls.hardware.self, lan, ports);
   }
 
-  listen(address: string, wanted: number, accept: Accept): HostListener | undefined {
-    const port = wanted || this.ports.next(this.listeners);
-    if (this.listeners.has(port)) return undefined;
-    this.listeners.set(port, { address, accept, site: this.calls.caller.site() });
+  get hasSockets(): boolean {
+    return this.listeners.taken.size + this.connections.size > 0;
+  }
+
+  listen(binding: Binding, accept: Accept): HostListener | BindError {
+    const { listeners } = this;
+    const listener = listeners.bind(binding, { accept, site: this.calls.caller.site() });
+    if (typeof listener === 'string') return listener;
+    const { port } = listener;
     this.ownPorts.add(port);
     this.lan.onPortTaken('tcp', port, this.calls.hardware.self);
-    return { port, close: () => void this.listeners.delete(port) };
+    return { port, close: listeners.release.bind(listeners, listener) };
   }
 
   connect(name: string, port: number, events: SocketEvents): HostSocket | undefined {
     const { self, boot, isClientOnly } = this.calls.hardware;
     const { lan, listeners, ports } = this;
     const isLoopback = LOOPBACK.test(name);
-    const local = () => (listeners.has(port) ? self : (lan.ownerOf('tcp', port) ?? self));
+    const local = () => (listeners.taken.has(port) ? self : (lan.ownerOf('tcp', port) ?? self));
     const peer = isLoopback ? local() : lan.options.addressOf(name);
     if (peer === undefined || (peer === self && isClientOnly && !this.ownPorts.has(port)))
       return undefined;
     if (peer !== self && !lan.options.hasTcp)
       throw new TypeError(`to connect to ${name}, add an import of node:net to the plug-in`);
-    const localPort = ports.next(listeners);
+    const localPort = ports.next(listeners.taken);
     const id = `${lan.options.nameOf(self)}.${boot}.${ports.used}`;
     const connection = new Connection(this, id, localPort, peer, port, isLoopback || peer === self);
+    if (isLoopback) connection.loopback = name;
     connection.connect(events);
     this.watch();
     return connection;
@@ -107,28 +118,27 @@ export class Tcp implements Stack, Owner {
     const { connection: id, port, sourcePort } = segment;
     const { lan, listeners } = this;
     const { self } = this.calls.hardware;
-    const listener = listeners.get(port);
     const client = (lan.stacks.get(from) as Tcp | undefined)?.connections.get(
       `${id} ${sourcePort}`,
     );
     const isLocal = client?.isLocal === true;
-    const isHidden =
-      LOCAL_ONLY.test(listener?.address ?? '') && !isLocal && !lan.options.isLocalhostShared;
-    if (listener === undefined || (isHidden && lan.options.checksListenAddress)) {
-      const why = listener ? `listens only on ${listener.address}` : 'does not listen there';
+    const [listener] = listeners.reachedBy(port, client?.loopback);
+    if (listener === undefined) {
+      const [other] = listeners.at(port);
+      const why = other ? `listens only on ${other.address}` : 'does not listen there';
       const name = lan.options.nameOf(self);
       if (isLocal) lan.onLocalRefusal();
       else lan.refusals.add(`${name}:${port} refused them, because ${name} ${why}`);
       this.transmit(from, rejectionOf(segment));
       return;
     }
-    if (isHidden)
+    if (LOCAL_ONLY.test(listener.address) && !isLocal && !lan.options.isLocalhostShared)
       lan.noteDifference(
         listener.site,
         `listens on ${listener.address}, which no other machine could reach`,
       );
     lan.hasConnected ||= from !== self;
-    const current = () => (listeners.get(port) === listener ? listener.accept : undefined);
+    const current = () => (listeners.at(port).includes(listener) ? listener.accept : undefined);
     new Connection(this, id, port, from, sourcePort, isLocal).accept(
       current,
       listener.site,

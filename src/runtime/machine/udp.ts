@@ -5,45 +5,59 @@ import type { Datagram } from '../../host/base/segment';
 import { ipOf, LOCAL_ONLY, LOOPBACK, MULTICAST } from './addresses';
 import type { Calls } from './calls';
 import type { Lan } from './lan';
-import type { DatagramSocket, Endpoint, Receive, SystemCall } from './system-calls';
-import type { EphemeralPorts } from './ports';
+import type {
+  BindError,
+  Binding,
+  DatagramSocket,
+  Endpoint,
+  Receive,
+  SystemCall,
+} from './system-calls';
+import { type EphemeralPorts, PortTable } from './ports';
 
 interface Bound {
-  readonly address: string;
-  readonly socket: DatagramSocket;
+  peer?: Endpoint | undefined;
   readonly receive: Receive;
   readonly site: SystemCall['site'];
 }
 
 export class Udp {
-  readonly ports = new Map<number, Bound>();
+  readonly ports: PortTable<Bound>;
 
   constructor(
     private readonly calls: Calls,
     private readonly lan: Lan,
-    private readonly ephemeral: EphemeralPorts,
-  ) {}
-
-  bind(address: string, wanted: number, receive: Receive): DatagramSocket | undefined {
-    const port = wanted || this.ephemeral.next(this.ports);
-    if (this.ports.has(port)) return undefined;
-    const socket: DatagramSocket = {
-      port,
-      peer: undefined,
-      close: () => void this.ports.delete(port),
-      isBroadcast: this.isBroadcast.bind(this),
-      send: this.send.bind(this, port),
-    };
-    this.ports.set(port, { address, socket, receive, site: this.calls.caller.site() });
-    this.lan.onPortTaken('udp', port, this.calls.hardware.self);
-    return socket;
+    ephemeral: EphemeralPorts,
+  ) {
+    this.ports = new PortTable(calls.hardware.self, lan, ephemeral);
   }
 
-  receive(from: Address, { kind, data, port, sourcePort, group }: Datagram): void {
-    const bound = this.ports.get(port);
-    if (bound === undefined) return;
-    const { peer } = bound.socket;
-    if (peer && (peer.port !== sourcePort || this.receiversOf(peer)[0] !== from)) return;
+  bind(binding: Binding, receive: Receive): DatagramSocket | BindError {
+    const bound = this.ports.bind(binding, { receive, site: this.calls.caller.site() });
+    if (typeof bound === 'string') return bound;
+    this.lan.onPortTaken('udp', bound.port, this.calls.hardware.self);
+    return {
+      port: bound.port,
+      setPeer: (peer) => void (bound.peer = peer),
+      close: this.ports.release.bind(this.ports, bound),
+      isBroadcast: this.isBroadcast.bind(this),
+      send: this.send.bind(this, bound),
+    };
+  }
+
+  receive(from: Address, datagram: Datagram): void {
+    const { port, sourcePort, group } = datagram;
+    const isForAll = group !== undefined && this.isForAll(group);
+    const hasAddress = !isForAll && (group !== undefined || from !== this.calls.hardware.self);
+    const sockets = (hasAddress ? this.ports.reachedBy(port, group) : this.ports.at(port)).filter(
+      ({ peer }) => !peer || (peer.port === sourcePort && this.receiversOf(peer)[0] === from),
+    );
+    const best = sockets.find(({ peer }) => peer) ?? sockets[0];
+    for (const each of sockets) if (isForAll || each === best) this.deliver(each, from, datagram);
+  }
+
+  private deliver(bound: Bound & Binding, from: Address, datagram: Datagram): void {
+    const { kind, data, sourcePort, group = '' } = datagram;
     const { lan } = this;
     const isRemote = from !== this.calls.hardware.self;
     if (isRemote && LOCAL_ONLY.test(bound.address) && !lan.options.isLocalhostShared) {
@@ -52,7 +66,7 @@ export class Udp {
     }
     lan.hasConnected ||= isRemote;
     const isShared =
-      lan.ownerOf('udp', sourcePort) === from && !(isRemote && this.ports.has(sourcePort));
+      lan.ownerOf('udp', sourcePort) === from && !(isRemote && this.ports.taken.has(sourcePort));
     const describe = () => {
       const target = `${this.lan.options.nameOf(from)}:${sourcePort}`;
       return { target, data, label: kind, site: bound.site };
@@ -61,34 +75,42 @@ export class Udp {
       bound.receive(
         data,
         { address: isShared ? '127.0.0.1' : ipOf(from), port: sourcePort },
-        group,
+        MULTICAST.test(group) ? group : undefined,
       );
     });
   }
 
-  private send(sourcePort: number, ...args: Parameters<DatagramSocket['send']>): boolean {
+  private send(bound: Bound & Binding, ...args: Parameters<DatagramSocket['send']>): boolean {
     const [kind, data, to, multicast] = args;
     const { hardware } = this.calls;
     const { address, port } = to;
-    const group = MULTICAST.test(address) ? address : undefined;
     const receivers = this.receiversOf(to).filter(
-      (each) => !group || (each === hardware.self ? multicast.own : multicast.others),
+      (each) =>
+        !MULTICAST.test(address) || (each === hardware.self ? multicast.own : multicast.others),
     );
-    const datagram: Datagram = { kind, data, port, sourcePort, group };
+    const isLocal =
+      !MULTICAST.test(address) && receivers.length === 1 && receivers[0] === hardware.self;
+    const needsAddress = this.isForAll(address) || (isLocal && this.ports.at(port).length > 1);
+    const group = needsAddress ? address : undefined;
+    const datagram: Datagram = { kind, data, port, sourcePort: bound.port, group };
     const describe = () => ({ target: `${address}:${port}`, data, label: kind });
     this.calls.make('send', describe, () => {
       for (const each of receivers) hardware.send(each, datagram);
     });
-    if (group === undefined && receivers.length === 1 && receivers[0] === hardware.self) {
-      if (!this.ports.has(port)) this.lan.onLocalRefusal();
-      return this.ports.has(port);
+    if (isLocal) {
+      if (!this.ports.taken.has(port)) this.lan.onLocalRefusal();
+      return this.ports.taken.has(port);
     }
-    if (this.ports.get(sourcePort)?.socket.peer !== undefined)
+    if (bound.peer !== undefined)
       this.lan.noteDifference(
         this.calls.caller.site(),
         'sends on a connected UDP socket, which gets ECONNREFUSED if its peer is down',
       );
     return true;
+  }
+
+  private isForAll(ip: string): boolean {
+    return MULTICAST.test(ip) || this.isBroadcast(ip);
   }
 
   private isBroadcast(ip: string): boolean {
@@ -101,8 +123,8 @@ export class Udp {
     const { options } = this.lan;
     const { self } = this.calls.hardware;
     if (LOOPBACK.test(address))
-      return [this.ports.has(port) ? self : (this.lan.ownerOf('udp', port) ?? self)];
-    if (MULTICAST.test(address) || this.isBroadcast(address)) return options.all();
+      return [this.ports.taken.has(port) ? self : (this.lan.ownerOf('udp', port) ?? self)];
+    if (this.isForAll(address)) return options.all();
     const machine = options.addressOf(address);
     if (machine !== undefined) return options.exists(machine) ? [machine] : [];
     const problem = `${address} is not the address of a simulated node; use host.ipOf(node)`;

@@ -78,6 +78,8 @@ export class SystemActivity {
       .filter(({ isToTester }) => isToTester)
       .map(({ host, port, answer, status }) => {
         if (answer === 'httpError') return `${host}:${port} answered with HTTP ${status}`;
+        if (LOOPBACK.test(host) && this.scenario.network.localhost !== 'shared')
+          return `${host}:${port} refused the connection; that is the program's own machine, so use a server's name or $REDIS_URL`;
         const listeners = this.listenersOf(host);
         const isOtherPort = listeners?.length && listeners.every((each) => each.port !== port);
         const actual = isOtherPort ? `; it listens on ${formatListeners(listeners)}` : '';

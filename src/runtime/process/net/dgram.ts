@@ -12,8 +12,8 @@ import { callHost, execution } from '../execution';
 import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { systemCall } from '../system-call';
-import { timerFunctions, timers } from '../timers';
-import { rejectApi, rejectOptions } from '../unsupported';
+import { timerFunctions } from '../timers';
+import { rejectOptions } from '../unsupported';
 import { lookup } from './dns';
 
 type Callback = (...args: unknown[]) => void;
@@ -22,6 +22,7 @@ interface Options {
   readonly type?: unknown;
   readonly lookup?: typeof lookup;
   readonly reuseAddr?: boolean;
+  readonly reusePort?: boolean;
   readonly signal?: AbortSignal;
   readonly recvBufferSize?: number;
   readonly sendBufferSize?: number;
@@ -31,9 +32,6 @@ const BYTES_MAX = 65507;
 const TTL_MAX = 255;
 /** The default of Linux, which reports twice the size that a program has set. */
 const BUFFER_BYTES = 106_496;
-
-/** Whether the last socket to bind each port had `reuseAddr`. Each boot has its own timer queue. */
-const reusablePorts = new WeakMap<object, Record<number, boolean | undefined>>();
 
 /** Does not copy: as in Node.js, the bytes are read when the datagram leaves. */
 function viewOf(part: unknown): Buffer {
@@ -65,7 +63,7 @@ class Socket extends EventEmitter {
   readonly type: unknown;
   readonly #lookup: typeof lookup;
   readonly #deliver = bindContext(this.#receive.bind(this));
-  readonly #reusesAddress: boolean | undefined;
+  readonly #isShared: boolean;
   #local: Peer | undefined;
   #bound: DatagramSocket | undefined;
   #hasRef = true;
@@ -88,8 +86,8 @@ class Socket extends EventEmitter {
         TypeError,
       );
     Object.assign(this.#settings, { recv: recv ?? BUFFER_BYTES, send: send ?? BUFFER_BYTES });
-    this.#reusesAddress = options.reuseAddr;
-    rejectOptions('dgram', options, ['ipv6Only']);
+    this.#isShared = [options.reuseAddr, options.reusePort].some(Boolean);
+    rejectOptions('dgram', options, ['ipv6Only', 'sendBlockList', 'receiveBlockList']);
     if (typeof listener === 'function') this.on('message', listener as Callback);
     if (signal?.aborted) this.close();
     signal?.addEventListener('abort', () => this.#isClosed || this.close());
@@ -118,15 +116,13 @@ class Socket extends EventEmitter {
       const receive = (...datagram: Parameters<Receive>) => {
         turn(this.#deliver.bind(undefined, ...datagram), -1);
       };
-      this.#bound = systemCall((machine) => machine.bind(address, port, receive));
-      const isReusable = reusablePorts.get(timers.queue) ?? {};
-      if (this.#bound === undefined) {
-        if (this.#reusesAddress && isReusable[port]) rejectApi('sharing a UDP port with reuseAddr');
-        fail(systemError('bind', 'EADDRINUSE', { address, port }));
+      const binding = { address, port, isShared: this.#isShared };
+      const bound = systemCall((machine) => machine.bind(binding, receive));
+      if (typeof bound === 'string') {
+        fail(systemError('bind', bound, { address, port }));
         return;
       }
-      isReusable[this.#bound.port] = this.#reusesAddress;
-      reusablePorts.set(timers.queue, isReusable);
+      this.#bound = bound;
       [this.#local, this.#waiting] = [{ address, port: this.#bound.port }, undefined];
       keepAlive(this, this.#hasRef);
       this.emit('listening');
@@ -150,7 +146,8 @@ class Socket extends EventEmitter {
         fail(systemError('connect', 'EACCES', peer));
         return;
       }
-      this.#peer = this.#bound!.peer = { ...peer, address };
+      this.#peer = { ...peer, address };
+      this.#bound!.setPeer(this.#peer);
       if (done) this.once('connect', done);
       nextTick(() => this.emit('connect'));
     });
@@ -200,7 +197,8 @@ class Socket extends EventEmitter {
 
   #receive(data: string, { address, port }: Endpoint, group: string | undefined): void {
     const sender = { address, family: 'IPv4', port, size: data.length };
-    if (this.#groups.has(group)) this.emit('message', Buffer.from(data, 'latin1'), sender);
+    if (!this.#isClosed && this.#groups.has(group))
+      this.emit('message', Buffer.from(data, 'latin1'), sender);
   }
 
   /** A lookup takes a `nextTick` even for an IP address, and a socket that closes meanwhile does nothing. */
@@ -236,6 +234,10 @@ class Socket extends EventEmitter {
     return this;
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (!this.#isClosed) await new Promise((resolve) => this.close(resolve));
+  }
+
   address(): object {
     this.#requireBound('getsockname');
     return withFamily(this.#local!);
@@ -249,7 +251,8 @@ class Socket extends EventEmitter {
 
   disconnect(): void {
     this.remoteAddress();
-    this.#peer = this.#bound!.peer = undefined;
+    this.#peer = undefined;
+    this.#bound!.setPeer(undefined);
   }
 
   ref(): this {

@@ -35,6 +35,7 @@ export class Server extends EventEmitter {
   constructor(options?: Options | Listener | null, listener?: Listener) {
     super();
     if (typeof options === 'function') [options, listener] = [{}, options];
+    rejectOptions('net', options, ['blockList']);
     this.#options = options ?? {};
     this.allowHalfOpen = this.#options.allowHalfOpen ?? false;
     if (listener) this.on('connection', listener);
@@ -51,7 +52,7 @@ export class Server extends EventEmitter {
     }
     const callback = args.at(-1);
     if (typeof callback === 'function') this.once('listening', args.pop() as () => void);
-    const { host, port: given, signal } = targetOf(args);
+    const { host, port: given, signal, reusePort: isShared = false } = targetOf(args);
     const name = host ?? '0.0.0.0';
     // On any other address, this option has no effect.
     if (name === '::') rejectOptions('net', args[0], ['ipv6Only']);
@@ -59,17 +60,17 @@ export class Server extends EventEmitter {
     const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
     const accept = this.#accept.bind(this, execution.site, newScope());
     this.#listener?.close();
-    const listener = (this.#listener = systemCall((machine) =>
-      machine.listen(address, port, accept),
-    ));
+    const bound = systemCall((machine) => machine.listen({ address, port, isShared }, accept));
+    const listener = (this.#listener = typeof bound === 'string' ? undefined : bound);
     const announce = () => {
       if (this.#listener !== listener) return;
       this.#isResolving = false;
       this.#setRef(this.#hasRef);
-      if (listener) nextTick(() => this.listening && this.emit('listening'));
+      if (typeof bound !== 'string') nextTick(() => this.listening && this.emit('listening'));
       else {
-        const error = systemError('listen', 'EADDRINUSE', { address, port });
-        error.message = `listen EADDRINUSE: address already in use ${address}:${port}`;
+        const error = systemError('listen', bound, { address, port });
+        const reason = bound === 'EADDRINUSE' ? 'already in use' : 'not available';
+        error.message = error.message.replace(bound, `${bound}: address ${reason}`);
         nextTick(() => this.emit('error', error));
       }
     };
@@ -116,6 +117,10 @@ export class Server extends EventEmitter {
     keepAlive(this, false);
     this.#closeIfDrained();
     return this;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.listening) await new Promise((resolve) => this.close(resolve));
   }
 
   #closeIfDrained(): void {

@@ -43,6 +43,7 @@ interface Target {
   readonly keepAliveInitialDelay?: number;
   readonly port?: unknown;
   readonly path?: string | null;
+  readonly reusePort?: boolean;
   readonly signal?: AbortSignal;
   readonly timeout?: number;
 }
@@ -380,7 +381,9 @@ export class Socket extends Duplex {
     this.timeout = delayMs;
     this.#idleTimer?.close();
     if (delayMs === 0 || this.destroyed) return listener ? this.off('timeout', listener) : this;
-    this.#idleTimer = timerFunctions.setTimeout(() => this.emit('timeout'), delayMs).unref();
+    // A socket shortens a delay that is too long, whereas a timer would fire at once.
+    const limitedMs = Math.min(delayMs, 0x7fffffff);
+    this.#idleTimer = timerFunctions.setTimeout(() => this.emit('timeout'), limitedMs).unref();
     return listener ? this.once('timeout', listener) : this;
   }
 
