@@ -35,6 +35,8 @@ export interface Branch extends SourceSite {
   readonly isTaken: boolean;
   /** The first line of the code that it leads to, if there is any. */
   readonly targetLine?: number;
+  /** Where the condition starts, if a logical operator has its right operand on a later line. */
+  readonly testLine?: number;
 }
 
 /** Identifies a branch in every program that includes its file. */

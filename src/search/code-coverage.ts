@@ -10,7 +10,7 @@ import { type AppOptions, isServer } from '../scenario/parts/apps';
 
 /** A line, or one of its branches, and the number of seeds that ran it. */
 export interface CodeCount extends Pick<SourceSite, 'file' | 'line'> {
-  /** The column and kind of the decision, as in `5 if`, and whether it is the second outcome. */
+  /** The position and kind of the decision, as in `5 if`, and whether it is the second outcome. */
   readonly decision?: string | undefined;
   readonly isElse?: boolean | undefined;
   readonly runs: number;
@@ -63,19 +63,19 @@ export class CodeRecorder {
 }
 
 function branchCounts({ branches }: CompiledProgram, hits: Hits, only?: 'catch'): CodeCount[] {
-  return branches.flatMap(({ file, line, column, kind, isTaken }, i) =>
-    only === undefined || kind === only
-      ? { file, line, decision: `${column} ${kind}`, isElse: !isTaken, runs: hits.branches[i]! }
-      : [],
-  );
+  return branches.flatMap(({ file, line, testLine = line, column, kind, isTaken }, i) => {
+    if (only !== undefined && kind !== only) return [];
+    const decision = `${testLine === line ? '' : `${line}:`}${column} ${kind}`;
+    return { file, line: testLine, decision, isElse: !isTaken, runs: hits.branches[i]! };
+  });
 }
 
 /** Some lines, such as the `return` of an `if` without braces, have no probe but their branch's. */
 function lineCounts({ sites, probedSites, branches }: CompiledProgram, hits: Hits): CodeCount[] {
   return [
     ...probedSites.map((site) => ({ ...sites[site]!, runs: hits.sites![site]! })),
-    ...branches.flatMap(({ file, line, targetLine = line }, i) =>
-      [line, targetLine].map((each) => ({ file, line: each, runs: hits.branches[i]! })),
+    ...branches.flatMap(({ file, line, testLine = line, targetLine = testLine }, i) =>
+      [testLine, targetLine].map((each) => ({ file, line: each, runs: hits.branches[i]! })),
     ),
   ];
 }

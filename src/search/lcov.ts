@@ -25,9 +25,16 @@ export function formatLcov(counts: readonly CodeCount[]): string {
     .join('');
 }
 
+/** LCOV 2 rejects a line that ran without taking a branch, so that becomes an outcome of its own. */
+function branchesOfLine(counts: readonly CodeCount[]): CodeCount[] {
+  const branches = counts.filter(({ decision }) => decision !== undefined);
+  if (branches.length === 0 || branches.some(({ runs }) => runs > 0)) return branches;
+  return [...branches, ...counts.filter(({ runs }) => runs > 0)];
+}
+
 function formatRecord(file: string, counts: readonly CodeCount[]): string {
   const lines = counts.filter(({ decision }) => decision === undefined);
-  const branches = counts.filter(({ decision }) => decision !== undefined);
+  const branches = [...groupBy(counts, ({ line }) => line).values()].flatMap(branchesOfLine);
   const reached = new Set(lines.flatMap(({ line, runs }) => (runs > 0 ? line : [])));
   /** Numbers the decisions of each line. */
   const blocks = new Map<number, (string | undefined)[]>();
@@ -35,7 +42,7 @@ function formatRecord(file: string, counts: readonly CodeCount[]): string {
     const known = blocks.get(line) ?? [];
     if (!known.includes(decision)) blocks.set(line, known).get(line)!.push(decision);
     const taken = reached.has(line) ? runs : '-';
-    return `BRDA:${line},${known.indexOf(decision)},${Number(isElse)},${taken}`;
+    return `BRDA:${line},${known.indexOf(decision)},${isElse ? 1 : 0},${taken}`;
   };
   return [
     'TN:',

@@ -40,7 +40,7 @@ test('a search names the unused catch blocks of servers, and writes what genhtml
   expect(here.run(...SEARCH, '--jobs', '1').lines).toContain(unused);
   expect(here.run(...SEARCH, '--jobs', '2', '--coverage', 'lcov.info').lines).toContain(unused);
   const [client, server] = here.read('lcov.info').split('end_of_record\n');
-  expect(client).toContain('SF:client.mjs\nBRDA:2,0,0,0\n');
+  expect(client).toContain('SF:client.mjs\nBRDA:2,0,0,0\nBRDA:2,1,0,8\n');
   expect(server!.match(/(?<=^DA:).*/gm)!.join(' ')).toBe(
     '1,8 2,8 3,0 4,8 5,8 6,8 7,8 9,8 10,8 11,0 12,0 15,8',
   );
@@ -83,4 +83,25 @@ test('the searches of a test file add up in one file', () => {
   expect(() => {
     searchScenario(cluster({ apps }), { seeds: 1, coverage: here.at('server.js') });
   }).toThrow('not a file to measure');
+});
+
+test('a line is covered only if it ran, and then so is one of its branches', () => {
+  const { here } = temp;
+  writeSystem(here);
+  here.write(
+    'client.mjs',
+    `const pick = (x) => (x ? 1 : 2);
+process.pid ||
+  pick() ||
+  pick();
+try { process.exit(0); } finally {
+  pick();
+}`,
+  );
+  here.run(...SEARCH, '--jobs', '1', '--coverage', 'lcov.info');
+  const [client] = here.read('lcov.info').split('end_of_record');
+  expect(client!.match(/(?<=^DA:).*/gm)!.join(' ')).toBe('1,8 2,8 3,0 4,0 5,8 6,0');
+  expect(client!.match(/(?<=^BRDA:).*/gm)!.join(' ')).toBe(
+    '1,0,0,0 1,0,1,0 1,1,0,8 2,0,0,0 2,0,1,8 2,1,0,0 2,1,1,8',
+  );
 });

@@ -66,16 +66,17 @@ export class Branches {
 
   /** Wraps the value that decides between two branches, which get consecutive indexes. */
   private decide(
-    { start, end }: AnyNode,
+    test: AnyNode,
     kind: Branch['kind'],
     source: UserSource,
     taken: AnyNode,
     other?: AnyNode | null,
   ): () => void {
-    const index = this.add(kind, source, true, taken);
-    this.add(kind, source, false, other);
+    const { line } = this.sourceOf(test)!;
+    const index = this.add(kind, source, true, taken, line);
+    this.add(kind, source, false, other, line);
     const probe = kind === '||' ? 'unless' : kind === '??' ? 'whenNullish' : 'when';
-    return this.editor.wrap(start, end, `$sim.${probe}(${index}, (`, '))');
+    return this.editor.wrap(test.start, test.end, `$sim.${probe}(${index}, (`, '))');
   }
 
   private taken(kind: Branch['kind'], source: UserSource, target: AnyNode | undefined): string {
@@ -87,10 +88,11 @@ export class Branches {
     { file, line, column }: UserSource,
     isTaken: boolean,
     target: AnyNode | null | undefined,
+    testLine = line,
   ): number {
     const first = target?.type === 'BlockStatement' ? target.body[0] : target;
     const targetLine = first ? this.sourceOf(first)?.line : undefined;
-    const branch = { file, line, column, kind, isTaken };
+    const branch = { file, line, column, kind, isTaken, ...(testLine !== line && { testLine }) };
     return this.found.push(targetLine === undefined ? branch : { ...branch, targetLine }) - 1;
   }
 }

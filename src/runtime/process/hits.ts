@@ -9,6 +9,7 @@ if (hits?.sites !== undefined) {
   const { sites, branches } = hits;
   execution.onBranch = (branch) => (branches[branch] = 1);
   execution.onLine = (next) => {
-    if (next !== undefined) sites[indexOf(next)] = 1;
+    // A process that has stopped still unwinds through the probes of `catch` and `finally` blocks.
+    if (next !== undefined && execution.stop === undefined) sites[indexOf(next)] = 1;
   };
 }
