@@ -125,6 +125,10 @@ export interface Probes {
   readonly absent: Record<'require' | 'import', (name: string) => unknown>;
   /** Without `esModuleInterop`, TypeScript can call the namespace of a module that is a function. */
   readonly callable: (namespace: { __esModule?: boolean; default?: unknown }) => unknown;
+  /** Marks the exports of an ES module. */
+  readonly tagNamespace: (namespace: object) => void;
+  /** Returns what `require` gives for a file that has `export` statements. */
+  readonly requireNamespace: (namespace: object) => unknown;
   readonly importMeta: (file: string, isMain: boolean) => object;
   /** Wraps the only method of `definition`, which evaluates a module. */
   readonly module: (
@@ -143,6 +147,8 @@ export interface Probes {
   readonly asyncHelpers: object;
   /** The program sets the names of Node.js's modules, unresolved imports and installed packages. */
   readonly externals: Record<'builtIn' | 'missing' | 'installed', readonly string[]> & {
+    /** The file for each literal name of a package that a file passes to `import.meta.resolve`. */
+    resolved?: ModuleTable['names'];
     table?: () => ModuleTable;
   };
 }

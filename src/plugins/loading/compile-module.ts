@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import type { Format, Metafile } from 'esbuild';
 import type { CompiledModule } from './compiled-module';
 import { loadEsbuild, compilerErrors } from '../../runtime/compiler/esbuild';
+import { NODE_RESOLUTION } from '../../runtime/compiler/resolution';
 
 export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
 
@@ -30,6 +31,8 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Compi
       external: ['ringsim'],
       format: 'cjs',
       platform,
+      ...NODE_RESOLUTION,
+      ...(platform === 'browser' && { mainFields: ['browser', 'main'] }),
       target: 'node20',
       banner: { js: '"use strict";' },
       // Debuggers read the inline copy.

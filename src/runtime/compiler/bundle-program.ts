@@ -9,14 +9,12 @@ import { replaceAdvice } from '../process-types';
 import { buildInMemory, type Built } from './esbuild';
 import { TYPESCRIPT } from './external-imports';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
+import { NODE_RESOLUTION, PRELUDE } from './resolution';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
 import { disguised } from './sloppy-syntax';
 import { aroundTestFile, testAliases } from './test-file';
 import { hasDeclarations } from './typescript';
-
-/** With this suffix, the entry file's path names a module that runs first, if `texts` has one. */
-export const PRELUDE = '?prelude';
 
 /** esbuild bundles every file that a computed path could name, and fails if there is no directory. */
 const ABSENT_DIRECTORY = /^Could not resolve (require|import)\(/;
@@ -64,6 +62,10 @@ export function bundleProgram(
         /with the "esm" output format due to strict mode$/,
         'in the simulation; rename the variable',
       );
+      each.text = each.text.replace(
+        /^No loader is configured for ".node" files: (.*)/,
+        'the native add-on $1 cannot be simulated',
+      );
       const [, name] =
         /^Could not resolve "([^./][^"]*)"/.exec(each.text) ??
         /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(each.location?.file ?? '') ??
@@ -79,10 +81,11 @@ export function bundleProgram(
 function disguisedFiles(errors: readonly Message[], given: Record<string, string>) {
   const texts: Record<string, string> = {};
   for (const file of new Set(errors.map(({ location }) => resolve(location?.file ?? '<none>')))) {
-    if (file in given || !existsSync(file)) continue;
+    if (!existsSync(file)) continue;
     const source = readFileSync(file, 'utf8');
     const program = isSloppy(file, source) ? parseCommonJs(source) : undefined;
-    if (program) texts[file] = disguised(source, program);
+    const text = program && disguised(source, program);
+    if (text !== undefined && text !== given[file]) texts[file] = text;
   }
   return texts;
 }
@@ -187,6 +190,7 @@ function bundleOptions(
     bundle: true,
     format: 'esm',
     platform: 'node',
+    ...NODE_RESOLUTION,
     target: 'es2023',
     define: {
       __filename: 'import.meta.filename',

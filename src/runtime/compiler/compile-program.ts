@@ -19,7 +19,8 @@ import { InputError } from '../../common/input-error';
 import { isInspected } from './inspector';
 import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
-import { bundleProgram, installedPackages, PRELUDE } from './bundle-program';
+import { absentSources } from './absent-sources';
+import { bundleProgram, installedPackages } from './bundle-program';
 import { computedNames } from './computed-names';
 import { breakOnStart, debuggerComments, RUNTIME_COMMENT } from './debugger';
 import { cached, sha256 } from './disk-cache';
@@ -27,6 +28,7 @@ import { TYPESCRIPT } from './external-imports';
 import { instrument, type Origin } from './instrument';
 import { accepted, COMPUTED_LOAD, namedIn } from './named-files';
 import { projectFiles } from './project-files';
+import { PRELUDE, resolvedIn } from './resolution';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
 import { undisguise } from './sloppy-syntax';
@@ -93,9 +95,10 @@ export function compileProgram(
       bundleProgram(entry, base, replacements, isPlugin, texts, isTest);
     const first = bundle();
     if (known?.version !== versionOf(first, known?.inputs ?? [])) {
-      const { built, inputs, table } = completed(first, bundle, entry, base, isPlugin);
+      const whole = completed(first, bundle, entry, base, isPlugin);
+      const { built, inputs } = whole;
       if (!isPlugin && !isTest) rejectSimulator(built.metafile, base);
-      const program = compile(built, table, entry, base, replacements, isPlugin, isTest);
+      const program = compile(whole, entry, base, replacements, isPlugin, isTest);
       known = { program, inputs, version: versionOf(first, inputs) };
     }
   } catch (error) {
@@ -130,7 +133,7 @@ function filesOf({ inputs }: Metafile): string[] {
     .filter((file) => existsSync(file));
 }
 
-/** Adds what the bundler cannot find by itself: files with computed names, and decorator metadata. */
+/** Adds what the bundler cannot find by itself: computed names, decorator metadata and sources. */
 function completed(
   first: Built,
   bundle: (texts: object) => Built,
@@ -182,8 +185,10 @@ function completed(
   );
   const texts = prelude(added);
   if (added.join() !== tried) built = bundle(texts);
-  const typed = filesOf(built.metafile).filter((file) => TYPESCRIPT.test(file) && isUsers(file));
-  const emitted = withDecoratorMetadata(typed, built.outputFiles[1]!.text);
+  const own = filesOf(built.metafile).filter(isUsers);
+  const typed = own.filter((file) => TYPESCRIPT.test(file));
+  const { embedded, unmapped } = absentSources(own, base);
+  const emitted = { ...unmapped, ...withDecoratorMetadata(typed, built.outputFiles[1]!.text) };
   if (Object.keys(emitted).length > 0) built = bundle({ ...texts, ...emitted });
   const settings = ['tsconfig.json', 'package.json'].flatMap((name) => nearest(name, entry) ?? []);
   const modules = Array.from(
@@ -195,7 +200,7 @@ function completed(
     loaders.length > 0
       ? `$sim.externals.table = () => ({ files: { ${modules.join()} }, names: ${shown} });`
       : '';
-  return { built, table, inputs: [...filesOf(built.metafile), ...named, ...settings] };
+  return { built, table, embedded, inputs: [...filesOf(built.metafile), ...named, ...settings] };
 }
 
 /** Returns the name of the function that loads each CommonJS file of a bundle. */
@@ -214,8 +219,7 @@ function rejectSimulator(metafile: Metafile, base: string): void {
 }
 
 function compile(
-  { outputFiles, metafile }: Built,
-  table: string,
+  { built: { outputFiles, metafile }, table, embedded }: ReturnType<typeof completed>,
   entry: string,
   base: string,
   replacements: Replacements,
@@ -250,10 +254,11 @@ function compile(
     format === 'esm' && !isTest && !compilesToCommonJs(resolve(file)) ? resolve(file) : [],
   );
   const debugging = isInspected() ? { first: breakOnStart() } : undefined;
+  const sources = userSources(map, embedded, entry, base, isPlugin);
   const { code, sites, probedSites, branches, assertions, libraryBytes, ...maps } = cached(lower, {
     text: marked.join('') + marker(''),
     table,
-    sources: userSources(map, entry, base, isPlugin),
+    sources,
     ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
     isTest,
     tools: toolsIn(metafile, entry),
@@ -276,7 +281,14 @@ function compile(
     imported.some((name) => /^(node:)?(net|http)$/.test(name)) || GLOBAL_FETCH.test(bundle);
   const missing = imported.filter((name) => !isBuiltin(name));
   const installed = installedPackages(files.filter((file) => !isOwn(file)));
-  const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
+  const resolved = owners.flatMap((owner = entry, i) =>
+    resolvedIn(lines[i]!, owner).map(([name, file]) => [
+      displayPath(base, owner),
+      name,
+      displayPath(base, file),
+    ]),
+  );
+  const externals = JSON.stringify({ builtIn: builtinModules, missing, installed, resolved });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
   const sourceBytes = files
     .filter((file) => libraryBytes === 0 || !libraries.includes(file))
@@ -284,6 +296,7 @@ function compile(
   const importsFs = imported.some((name) => /^(node:)?fs(\/promises)?$/.test(name));
   const fileUse = !importsFs ? 'none' : CREATES_FILES.test(code) ? 'writes' : 'reads';
   const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))]);
+  const cited = new Set(sites.map(({ file }) => file));
   const readPackage = (file: string) => {
     const path = paths.find((each) => inStack(each) === file);
     return path !== undefined && existsSync(path) ? readFileSync(path, 'utf8') : undefined;
@@ -300,7 +313,11 @@ return $main; ${comments}`,
     sites,
     probedSites,
     branches,
-    sources: readSources(sites, base),
+    sources: Object.fromEntries(
+      sources.flatMap((each) =>
+        each && cited.has(each.file) ? [[each.file, each.lines.join('\n')]] : [],
+      ),
+    ),
     assertions: assertions.map(({ site, test }) => ({ site: sites[site]!, test })),
     stackMap: {
       ...maps.forStacks,
@@ -375,14 +392,6 @@ function lower(bundle: Bundle) {
   };
 }
 
-function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
-  // A source map can name files that do not exist.
-  const files = [...new Set(sites.map(({ file }) => file))].filter((file) =>
-    existsSync(resolve(base, file)),
-  );
-  return Object.fromEntries(files.map((file) => [file, readFileSync(resolve(base, file), 'utf8')]));
-}
-
 function importersOf(module: string, { inputs }: Metafile): string[] {
   return Object.entries(inputs).flatMap(([file, { imports }]) =>
     imports.some(({ original }) => original === module) ? resolve(file) : [],
@@ -426,13 +435,18 @@ function packageOf(file: string, entry: string): string {
 }
 
 /** Reads each file of a source map that is the user's own. */
-function userSources(map: SourceMap, entry: string, base: string, isPlugin: boolean) {
+function userSources(
+  map: SourceMap,
+  embedded: Record<string, string>,
+  entry: string,
+  base: string,
+  isPlugin: boolean,
+) {
   return map.sources.map((source) => {
     const path = resolve(base, decodeURIComponent(source));
-    // A library's own source map can name files that do not exist.
-    if (packageOf(path, entry) !== '' || isOwn(path) || !existsSync(path)) return undefined;
-    const lines = readFileSync(path, 'utf8').split('\n');
-    return { file: isPlugin ? path : displayPath(base, path), lines };
+    if (packageOf(path, entry) !== '' || isOwn(path)) return undefined;
+    const lines = (existsSync(path) ? readFileSync(path, 'utf8') : embedded[path])?.split('\n');
+    return lines && { file: isPlugin ? path : displayPath(base, path), lines };
   });
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { AnyNode, Literal } from 'acorn';
+import type { UserSource } from './differences';
 import type { Editor } from './editor';
 
 export const NAME_HELPER = '__name';
@@ -32,7 +33,10 @@ export class FunctionNames {
   /** A module that is evaluated on demand declares its functions here, but names them itself. */
   private topLevel = functionsIn([]);
 
-  constructor(private readonly editor: Editor) {}
+  constructor(
+    private readonly editor: Editor,
+    private readonly sourceOf: (node: AnyNode) => UserSource | undefined,
+  ) {}
 
   /** Makes the edits that precede a node's children, and returns those that follow them. */
   rewrite(node: AnyNode, parent: AnyNode | undefined): (() => void)[] {
@@ -47,6 +51,8 @@ export class FunctionNames {
       if (id && first?.type === 'StaticBlock' && namingOf(first.body[0])?.name === id)
         this.removed.add(first);
     }
+    if (parent?.type === 'AssignmentPattern' && 'id' in node && !node.id)
+      return this.nameDefault(node, parent.left);
     const { target, name } = (node.type === 'CallExpression' ? namingOf(node) : undefined) ?? {};
     if (target?.type !== 'FunctionExpression' && target?.type !== 'ArrowFunctionExpression')
       return [];
@@ -55,6 +61,15 @@ export class FunctionNames {
     const [{ editor }, key] = [this, JSON.stringify(name)];
     editor.replace({ start: node.start, end: target.start }, `({ ${key}: `);
     return [editor.replace.bind(editor, { start: target.end, end: node.end }, ` })[${key}]`)];
+  }
+
+  /** The bundler leaves a parameter's default to be named by its position, which any probe changes. */
+  private nameDefault({ start, end }: AnyNode, parameter: AnyNode): (() => void)[] {
+    if (parameter.type !== 'Identifier') return [];
+    // The bundler appends a number to a variable that shadows another.
+    const [written = ''] = /^[\p{ID_Continue}$]+/u.exec(this.sourceOf(parameter)?.rest ?? '') ?? [];
+    const name = written && parameter.name.startsWith(written) ? written : parameter.name;
+    return [this.editor.wrap(start, end, `({ "${name}": `, ` })["${name}"]`)];
   }
 
   /** A function can be used before its declaration, so it gets its name when the block starts. */

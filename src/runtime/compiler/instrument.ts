@@ -26,6 +26,7 @@ import { FunctionRanges } from './function-ranges';
 import { HookCleanup } from './hook-cleanup';
 import { awaits, childrenOf, isReference, ModuleScope } from './module-variables';
 import { blockProbe, rewriteBlock } from './package-blocks';
+import { rewriteNamespace } from './resolution';
 import { SloppyModules } from './sloppy-modules';
 import { isDisguise, parseBundle, rewriteScope } from './sloppy-syntax';
 import { anchor } from './source-map';
@@ -166,7 +167,7 @@ class Rewriter implements Editor {
   /** The function of each module that is evaluated on demand, and whether that is CommonJS. */
   private readonly moduleBodies = new Map<unknown, boolean>();
   private readonly sloppy: SloppyModules;
-  private readonly names = new FunctionNames(this);
+  private readonly names = new FunctionNames(this, (node) => this.sourceOf(node));
   private readonly closures = new Closures(this);
   private hooks: HookCleanup | undefined;
   private isInLibrary = false;
@@ -235,6 +236,7 @@ class Rewriter implements Editor {
     this.sloppy.rewrite(node, parent);
     this.imports.rewrite(node, parent);
     this.rewriteComputedLoad(node, parent);
+    rewriteNamespace(this, node, this.originOf);
     if (parent !== undefined) this.markStatement(node, parent);
     for (const object of changedObjects(node)) this.changed.add(object);
     const isExecutor =
@@ -572,9 +574,7 @@ class Rewriter implements Editor {
     }
   }
 
-  private originOf({ loc }: AnyNode): Origin | undefined {
-    return this.locate(loc!.start.line, loc!.start.column);
-  }
+  private readonly originOf = ({ loc }: AnyNode) => this.locate(loc!.start.line, loc!.start.column);
 
   private readonly isInPackage = (node: AnyNode) => Boolean(this.originOf(node)?.packageName);
 

@@ -42,7 +42,10 @@ export function captureAdvice(isMissingApi = false): (problem: string) => string
     const isModule = owner in NODE_API && !(owner in globalThis);
     const suspects = isMissingApi ? [...packages, ...(isModule ? [owner] : [])] : [];
     const feature = NEEDS.find(([name]) => suspects.some((each) => name.test(each)))?.[1];
-    const fix = suspects[0] && replaceAdvice(suspects[0], program.plugin !== undefined);
+    // A package that loads another's file, as the loaders of add-ons do, is not the one to replace.
+    const culprit =
+      suspects.find((name) => problem.includes(`/node_modules/${name}/`)) ?? suspects[0];
+    const fix = culprit && replaceAdvice(culprit, program.plugin !== undefined);
     const added = [cause, feature, fix].filter(Boolean);
     return added.length > 0 ? [`${problem.replace(/\.$/, '')}.`, ...added].join(' ') : problem;
   };

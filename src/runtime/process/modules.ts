@@ -194,7 +194,10 @@ function loadModule(name: string, parent: unknown, how: 'require' | 'import'): u
   const path = file ?? (IS_PATH.test(name) ? pathOf(name).replace(/\/$/, '') : '');
   const named = Reflect.get(globalThis, Symbol.for(NAMED_FILES)) as Files | undefined;
   const load = findModule(Object.assign(files, named), path);
-  if (load) return load();
+  if (load) {
+    const exports = load() as { __esModule?: boolean } | null | undefined;
+    return how === 'require' && exports?.__esModule ? chosenExport(exports) : exports;
+  }
   resolveModule(name, code);
   // Packages try many paths for an add-on, and none could work.
   if (path.endsWith('.node')) refuseFeature(`the native add-on ${name} cannot be simulated`);
@@ -270,6 +273,31 @@ export function importModule(given: string | URL, file = ''): unknown {
     __esModule?: boolean;
   };
   return !isBuiltIn(specifier) && exports.__esModule ? exports : namespaceOf(exports);
+}
+
+const chosenExport = (all: object) => ('module.exports' in all ? all['module.exports'] : all);
+
+export function requireNamespace(all: object): unknown {
+  // Node.js sets the flag only beside a default export. TypeScript that becomes CommonJS always has it.
+  if (!('__esModule' in all) && ('default' in all || !(Symbol.toStringTag in all)))
+    Object.defineProperty(all, '__esModule', { value: true });
+  return chosenExport(all);
+}
+
+export function importMeta(file: string, main: boolean): object {
+  const urlOf = (path: string) => new URL(`file://${virtualPath(path)}`).href;
+  const [url, filename] = [urlOf(file), virtualPath(file)];
+  const resolve = (given: unknown) => {
+    const name = String(given);
+    if (/^(\.\.?$|\.{0,2}\/|\w+:)/.test(name)) return new URL(name, url).href;
+    if (isBuiltIn(name)) return `node:${name}`;
+    const found = externals.resolved?.find((each) => each[0] === file && each[1] === name);
+    if (found) return urlOf(found[2]);
+    resolveModule(name, 'ERR_MODULE_NOT_FOUND');
+    const fix = 'pass the name of an exported file as a string literal';
+    return refuseFeature(`import.meta.resolve cannot find ${name} in the simulation; ${fix}`);
+  };
+  return { dirname: filename.slice(0, filename.lastIndexOf('/')), filename, main, resolve, url };
 }
 
 export function namespaceOf(module: object): object {

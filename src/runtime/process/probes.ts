@@ -22,11 +22,13 @@ import { beginEval, declareGlobals } from './language/function';
 import {
   externals,
   findModule,
+  importMeta,
   importModule,
   moduleFields,
   namespaceOf,
   requireFrom,
   requireModule,
+  requireNamespace,
   throwNotFound,
 } from './modules';
 import { virtualPath } from './process';
@@ -141,11 +143,9 @@ export const probes: Probes = {
   },
   callable: (all) =>
     !all.__esModule && typeof all.default === 'function' ? namespaceOf(all.default) : all,
-  importMeta(file, isMain) {
-    const filename = virtualPath(file);
-    const dirname = filename.slice(0, filename.lastIndexOf('/'));
-    return { url: new URL(`file://${filename}`).href, filename, dirname, main: isMain };
-  },
+  tagNamespace: (all) => Object.defineProperty(all, Symbol.toStringTag, { value: 'Module' }),
+  requireNamespace,
+  importMeta,
   module: (definition, { file, isEntry, isPackage }) => ({
     evaluate(exports?: object, module = {}) {
       const outer = loading.isPackage;

@@ -71,6 +71,8 @@ test('probes change neither values, names nor the code that errors quote', () =>
     let late; late ??= () => {};
     const { named = function () {}, Kind = class {} } = {};
     log(late.name, named.name, Kind.name, (log(0), none) ?? 0, '' || NaN, 0 && 1);
+    function defaults(late = () => {}, { wait = async () => {}, Base = class {} } = {}) { log(late.name, wait.name, Base.name); }
+    defaults();
     log((await none) ? 1 : 2);`,
   });
 });

@@ -367,3 +367,34 @@ test.each<[Record<string, string>, string[]]>([
   expect(end).toEqual(EXITED);
   expect([...lan.differences].map((each) => each.split(',')[0])).toEqual(expected);
 });
+
+test('using and await using dispose of their resources in reverse order', () => {
+  const output = outputOf({
+    'main.mjs': `import './old.cjs';
+      const sync = (name) => ({ [Symbol.dispose]: () => console.log(name) });
+      const slow = (name) => ({ async [Symbol.asyncDispose]() { await new Promise(setImmediate); console.log(name); } });
+      await using last = slow('module');
+      { using a = sync('a'), none = null; await using b = slow('b'), c = sync('c'); }
+      async function* items() { await using source = slow('source'); yield slow('item'); yield slow('never'); }
+      for await (await using item of items()) break;
+      try { using bad = { [Symbol.dispose]() { throw 'second'; } }; throw 'first'; }
+      catch ({ name, error, suppressed }) { console.log(name, error, suppressed); }`,
+    'old.cjs': `using file = { [Symbol.dispose]: () => console.log('CommonJS') };`,
+  });
+  expect(output.join()).toBe('CommonJS,c,b,a,item,source,SuppressedError second first,module');
+});
+
+test.each([
+  ['src/main.ts', 'original();', 'src/main.ts'],
+  ['webpack://app/./main.ts', 'original();', 'webpack:/app/main.ts'],
+  ['src/main.ts', null, 'main.js'],
+])('a source map can name the absent file %s, with the content %s', (source, content, file) => {
+  const map = { version: 3, sources: [source], sourcesContent: [content], mappings: 'AAAA' };
+  const inline = `data:application/json;base64,${btoa(JSON.stringify(map))}`;
+  for (const url of ['main.js.map', inline]) {
+    const text = `compiled();\n//# sourceMappingURL=${url}\n`;
+    const { sites, sources } = compile({ 'main.js': text, 'main.js.map': JSON.stringify(map) });
+    expect(sites).toEqual([{ file, line: 1 }]);
+    expect(sources).toEqual({ [file]: content ?? text });
+  }
+});
