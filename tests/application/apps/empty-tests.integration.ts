@@ -42,6 +42,7 @@ test.each([
     `await call('store:81');`,
     /^fail: client threw .*fetch failed.*store:81 refused the connection/,
   ],
+  [`await call('localhost');`, /^fail: .*localhost:80 refused .* use a server's name/],
 ])('the client %s gives %s', (source, verdict) => {
   const tester = client(source);
   install(tester, 'checker', `module.exports = () => require('assert').ok(true) ?? true;`);

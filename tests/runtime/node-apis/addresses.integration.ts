@@ -36,14 +36,14 @@ function simulate(server: string, client: string) {
   const directory = writeFiles({
     'server.js': `${PRELUDE} (async () => { ${server} })();`,
     'client.js': `${PRELUDE} (async () => { ${client} })();`,
-    's.yaml': 'apps: [{ name: web, run: server.js }, { run: client.js, client: true }]\nexpect: [appsPass]',
+    's.yaml': 'apps: [{ name: web, run: server.js }, { run: client.js, client: true }]',
   });
-  const { events, verdicts } = runScenario(loadScenario(join(directory, 's.yaml')));
-  return { verdicts, output: events.where({ kind: 'appLogged' }).map(({ text }) => text.trim()) };
+  const { events } = runScenario(loadScenario(join(directory, 's.yaml')));
+  return events.where({ kind: 'appLogged' }).map(({ text }) => text.trim());
 }
 
 test('a server can listen only on its own addresses', () => {
-  const { output } = simulate(
+  const output = simulate(
     `await listen(80, 'web'); await listen(80, 'localhost');
     console.log(await listen(80), await listen(81, 'client'), await bind(81, '192.0.2.1'), await dial(80));`,
     `console.log(await dial(80, '127.0.0.1'), await dial(80, 'web'));`,
@@ -51,13 +51,8 @@ test('a server can listen only on its own addresses', () => {
   expect(output).toEqual(['EADDRINUSE EADDRNOTAVAIL EADDRNOTAVAIL localhost', 'ECONNREFUSED web']);
 });
 
-test("a client that only tries localhost is told to use a server's name", () => {
-  const { verdicts } = simulate('await listen(80);', `await fetch('http://localhost');`);
-  expect(JSON.stringify(verdicts)).toContain("own machine, so use a server's name");
-});
-
 test('a broadcast or a multicast reaches every socket that shares a port', () => {
-  const { output } = simulate(
+  const output = simulate(
     `for (const name of 'ab') (await bind(7, '', true)).on('message', (text) => console.log(name + text)).addMembership('239.0.0.1');`,
     `const socket = await bind(0);
     socket.setBroadcast(true);

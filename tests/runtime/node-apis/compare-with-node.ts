@@ -19,6 +19,14 @@ export function packagePath(name: string): string {
   return JSON.stringify(createRequire(join(__dirname, '../packages/package.json')).resolve(name));
 }
 
+/** Returns the path of Node.js 24 or later, for cases that Node.js 20 cannot run. */
+export function currentNode(): string {
+  const path = process.env['RINGSIM_NODE'];
+  if (path) return path;
+  if (parseInt(process.versions.node) >= 24) return process.execPath;
+  throw new Error('this suite compares with Node.js 24 or later; set RINGSIM_NODE to its path');
+}
+
 const REAL_CASE_MS_MAX = 60_000;
 
 const RUNNER = `
@@ -70,6 +78,7 @@ export function runCases(
   prelude: string,
   bodies: readonly string[],
   settings = '',
+  binary = process.execPath,
 ): (index: number) => void {
   const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
   const directory = writeFiles({
@@ -78,7 +87,7 @@ export function runCases(
     'program.js': PROGRAM,
     'plugin.js': PLUGIN.replace('WORDS', JSON.stringify(bodies.map((_, i) => `case${i}`))),
   });
-  const node = spawnSync(process.execPath, ['on-node.js'], {
+  const node = spawnSync(binary, ['on-node.js'], {
     cwd: directory,
     encoding: 'utf8',
     maxBuffer: Infinity,
@@ -120,13 +129,14 @@ export function runCases(
  * On Node.js, the cases run in one process, each in an empty working directory, so they must close
  * what they open, and listen only on loopback. In the simulator, each has its own runs.
  * @param prelude CommonJS code that precedes the cases, such as calls of `require`
+ * @param binary the Node.js to compare with, if not the one that runs the simulator
  */
-export function compareWithNode(prelude: string, cases: Cases): void {
+export function compareWithNode(prelude: string, cases: Cases, binary?: string): void {
   const names = Object.keys(cases);
   let expectMatch: (index: number) => void;
 
   beforeAll(() => {
-    expectMatch = runCases(prelude, Object.values(cases));
+    expectMatch = runCases(prelude, Object.values(cases), '', binary);
   });
 
   test.each(names)('%s', (name) => {
