@@ -94,7 +94,7 @@ that value without the warning, write it in the scenario.
 /** Title of the section that documents the node selectors shared by all actions. */
 const NODES = 'Nodes';
 const NODES_INTRO =
-  'Select nodes with `n3`, `[n1, n2]`, `random`, `introducers`, or a map with exactly one of the selectors below. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
+  'Select nodes with `n3`, `[n1, n2]`, `random`, `busiest`, `introducers`, or a map with exactly one of the selectors below. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
 const ANOMALIES_HEAD =
   '## Anomaly switches\n\nThese keys exist only to demonstrate [anomalies](../guides/anomalies.md).\n';
 const TOP_LEVEL = 'Top level';

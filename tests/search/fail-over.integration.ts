@@ -6,6 +6,7 @@ import { generate } from '../../src/search/generate/generate-scenario';
 import { programLines } from '../../src/search/program-coverage';
 import { ResultAccumulator } from '../../src/search/results';
 import { runSeedSync } from '../../src/search/seed-run';
+import { type FaultStep, targetsOf } from '../../src/scenario/model/fault-plan';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { client, server } from '../support/programs';
 import { scaledTrials } from '../support/trials';
@@ -79,7 +80,21 @@ response.end();`,
         ),
       );
     expect(cuts).toEqual(expect.arrayContaining([[2], [2, 2]]));
-    expect(plans.filter(({ length }) => length <= 4).length).toBeGreaterThan(80);
+    // Four of the others are series of quick restarts.
+    expect(plans.filter(({ length }) => length <= 4).length).toBeGreaterThan(80 - 4);
+  });
+
+  test('outages aim at the leader, alone and in sequences, and some restarts are immediate', () => {
+    const shapeOf = (step: FaultStep) => {
+      const downtime = Number(Reflect.get(step, 'restartAfter'));
+      if (downtime < 32) return 'quick';
+      if ('interrupt' in step) return downtime >= 2000 ? 'mid-request' : 'call';
+      return targetsOf(step).some((target) => 'busiest' in target) ? 'leader' : 'named';
+    };
+    const shapes = plans.map((plan) => plan.map(shapeOf).join());
+    expect(shapes[0]).toBe('leader');
+    for (const start of ['mid-request,leader', 'named,leader', 'leader,leader', 'quick,'.repeat(5)])
+      expect(shapes.filter((shape) => shape.startsWith(start)).length).toBeGreaterThanOrEqual(3);
   });
 
   test.each([
@@ -168,6 +183,20 @@ for (const key of spooled) assert.equal(await call('api/' + key), 'true', 'lost'
     }),
   );
   expect(failure).toContain('lost');
+});
+
+test('a fault at a line hits whichever copy runs it with the seed', () => {
+  const leader = `(globalThis.leader ??= 'store-' + Math.ceil(3 * Math.random()))`;
+  const apps = [
+    serving('response.end();', 'store', 3),
+    working(2, `call(${leader}).catch(() => {})`),
+  ];
+  const scenario = cluster({ apps });
+  const steps = seedsTo(20)
+    .flatMap((seed) => generate(scenario, seed, { kinds: ['restart'] }).scenario.faults)
+    .flatMap((step) => ('interrupt' in step ? step : []));
+  expect(new Set(steps.map((step) => step.apps!.length))).toEqual(new Set([3]));
+  expect(steps.some(({ restartAfter }) => restartAfter! < 32)).toBe(true);
 });
 
 test('a record that follows a torn one is read again, by a later restart', () => {

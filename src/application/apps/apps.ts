@@ -26,6 +26,7 @@ import { appLanOf } from './app-network';
 import type { Lan } from '../../runtime/machine/lan';
 import { versionsOf } from '../../scenario/builder/programs';
 import { InjectedSteps } from '../faults/injected-steps';
+import { RecentTraffic } from '../faults/recent-traffic';
 import { RollingUpgrade } from '../faults/rolling-upgrade';
 import { RECOVERY_TICKS } from '../../scenario/model/app-events';
 
@@ -39,6 +40,7 @@ export class Apps {
   readonly window: FaultWindow;
   readonly injected: InjectedSteps;
   readonly rolling: RollingUpgrade;
+  readonly traffic = new RecentTraffic();
   readonly machines: readonly Address[];
   private readonly placed: readonly AppMachine[];
   private readonly context: ProcessContext;
@@ -97,6 +99,8 @@ export class Apps {
     for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])
       kernel.machineOf(machine).clock.startAt(APPS_EPOCH_MS);
     kernel.subscribe({ kinds: ['clientCrashed', 'appExited'], on: this.onEnded.bind(this) });
+    // A client can inject a fault at any time, so the steps of the scenario do not tell if this is needed.
+    if (hasPrograms(scenario)) kernel.subscribe(this.traffic);
     for (const { address, app } of this.placed)
       if (app.at !== undefined) this.startAt(app.at, address, undefined);
     if (deployment === undefined) this.startAll();

@@ -37,6 +37,7 @@ import type { ActionRunner } from '../../plugins/running/action-runner';
 import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
 import type { Interrupts } from './interrupts';
+import type { RecentTraffic } from './recent-traffic';
 import type { RollingUpgrade } from './rolling-upgrade';
 import { isPreload } from '../../hash-table/messages/request-numbers';
 
@@ -44,6 +45,7 @@ import { isPreload } from '../../hash-table/messages/request-numbers';
 interface Supervisor {
   readonly window: FaultWindow;
   readonly rolling: RollingUpgrade;
+  readonly traffic: RecentTraffic;
   readonly machines: readonly Address[];
   terminate(machine: Address): void;
   canUpgrade(machine: Address): boolean;
@@ -428,7 +430,7 @@ export class FaultInjector {
   private upgrade(step: StepOf<'upgrade'>, { id }: Occurrence): Action {
     const { kernel } = this;
     const apps = this.cluster.apps!;
-    // `random` chooses among the servers that still run the old version.
+    // A selector chooses among the servers that still run the old version.
     const old = apps.machines.filter((machine) => apps.canUpgrade(machine));
     const nodes = this.nodesOf(step.upgrade, step.id, old).filter((node) => old.includes(node));
     for (const node of nodes) {
@@ -674,14 +676,18 @@ export class FaultInjector {
 
   private nodesOf(target: Target, id: string, candidates?: Address[]): Address[] {
     const { kernel, coordinators } = this;
-    const { nodes, introducers } = this.cluster;
-    const up = candidates ?? (nodes === 0 ? this.cluster.apps!.upServers() : kernel.upNodes());
+    const { nodes, introducers, apps } = this.cluster;
+    const up = candidates ?? (nodes === 0 ? apps!.upServers() : kernel.upNodes());
     return nodesOf(target, {
       nodes,
       introducers,
       up,
       coordinators,
       eventNodes: this.eventNodes,
+      servers: () =>
+        apps!.traffic.rank(
+          apps!.upServers().filter((each) => candidates?.includes(each) !== false),
+        ),
       ring: () => this.ringOf(up),
       stream: () => this.streamOf(`fault ${id}`),
     });

@@ -21,6 +21,8 @@ export interface TargetContext {
   readonly coordinators: ReadonlyMap<string, Address>;
   /** The node of the latest event of each kind. */
   readonly eventNodes?: ReadonlyMap<string, Address>;
+  /** Returns the live servers, busiest first. */
+  readonly servers?: () => readonly Address[];
   readonly stream: () => Stream;
 }
 
@@ -39,6 +41,11 @@ export function nodesOf(target: Target, context: TargetContext): Address[] {
   if ('nodes' in target) return [...new Set(target.nodes)];
   if ('draw' in target) return target.draw === 'one' ? sample(up, 1, context) : half(context);
   if ('random' in target) return sample(up, target.random, context);
+  if ('busiest' in target) {
+    const { busiest } = target;
+    const ranked = context.servers?.() ?? [];
+    return ranked.filter((server) => busiest === true || busiest.includes(server)).slice(0, 1);
+  }
   if ('replica' in target) {
     return replicasOf(target.of).slice(...only(REPLICA_RANKS.indexOf(target.replica)));
   }

@@ -20,6 +20,8 @@ export type Target =
   | { readonly draw: 'half' }
   /** The given number of nodes, chosen at random. */
   | { readonly random: number }
+  /** The server that has recently sent the most messages, of all servers or of those listed. */
+  | { readonly busiest: true | readonly Address[] }
   /** The replica with the given rank, such as the primary, of the key named by `of`. */
   | { readonly replica: ReplicaRank; readonly of: string }
   /** The given number of randomly chosen replicas of the key named by `of`. */

@@ -39,6 +39,8 @@ export type TargetMap =
   | { readonly zone: string | readonly string[] }
   /** The given number of nodes, chosen at random. */
   | { readonly random: Count }
+  /** The server that has recently sent the most messages, of all servers or of those listed. */
+  | { readonly busiest: true | readonly NodeSpec[] }
   /** The replica with the given rank, such as the primary, of the key named by `of`. */
   | { readonly replica: ReplicaRank; readonly of: string }
   /** The given number of randomly chosen replicas of the key named by `of`. */
@@ -60,10 +62,11 @@ export type TargetMap =
   | { readonly draw: 'one' | 'half' };
 
 /**
- * The nodes that a fault affects: a node, a list of nodes, `random`, `introducers` (the seed nodes)
- * or a selector map.
+ * The nodes that a fault affects: a node, a list of nodes, `random`, `busiest`, `introducers` (the
+ * seed nodes) or a selector map.
  */
-export type TargetSpec = NodeSpec | 'random' | 'introducers' | readonly NodeSpec[] | TargetMap;
+export type TargetSpec =
+  NodeSpec | 'random' | 'busiest' | 'introducers' | readonly NodeSpec[] | TargetMap;
 
 /** Message delay: a constant or a distribution. */
 export type LatencySpec =

@@ -41,6 +41,7 @@ export const targets: Readonly<Record<string, Validator>> = {
   nodes: object({ nodes: list(natural) }),
   draw: object({ draw: oneOf('one', 'half') }),
   random: object({ random: natural }),
+  busiest: object({ busiest: dynamic((value) => (value === true ? oneOf(true) : list(natural))) }),
   replica: object({ replica: oneOf(...REPLICA_RANKS), of: text }),
   replicas: object({ replicas: natural, of: text }),
   noReplicaOf: object({ noReplicaOf: text }),

@@ -315,12 +315,27 @@ function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
   }
 }
 
+function requireServers(
+  place: ErrorLocation,
+  listed: true | readonly Address[],
+  { programs = [], clients }: Limits,
+): void {
+  const servers = programs.flatMap(({ app, address }) => (isServer(app) ? address : []));
+  if (servers.length === 0)
+    throw new InputError(place, 'needs servers under `apps`; select a node with `nodeOf`');
+  if (!servers.some((server) => clients.includes(server)))
+    throw new InputError(place, 'selects a server, but this fault needs a node such as n3');
+  if (listed !== true && (listed.length === 0 || listed.some((each) => !servers.includes(each))))
+    throw new InputError(place, 'must be `true` or a list of servers, without clients or nodes');
+}
+
 function requireTarget(place: ErrorLocation, target: Target, limits: Limits): void {
   const { nodes, ring } = limits;
   if ('nodes' in target) requireHosts(place, target.nodes, limits);
   const servers = limits.programs?.filter(({ app }) => isServer(app)).length ?? 0;
   if ('random' in target)
     requireInteger(withDetail(place, 'random'), target.random, 1, nodes || servers);
+  if ('busiest' in target) requireServers(withDetail(place, 'busiest'), target.busiest, limits);
   if ('replicas' in target)
     requireInteger(withDetail(place, 'replicas'), target.replicas, 1, nodes);
   if ('nodeOf' in target) requireEvent(withDetail(place, 'nodeOf'), target.nodeOf, limits);

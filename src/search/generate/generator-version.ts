@@ -9,7 +9,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
 /** Libraries change the explorer's budget, system calls add faults, and programs have their own. */
-const VERSIONS = { libraries: 11, systemCalls: 12, programs: 14, upgrades: 15 };
+const VERSIONS = { libraries: 11, programs: 16, upgrades: 17, systemCalls: 18 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 

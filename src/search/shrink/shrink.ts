@@ -34,6 +34,7 @@ import {
   withSpareTime,
 } from './schedule';
 import { milderFaults, simplestFaults } from './simplest-faults';
+import { fewerServers } from './fewer-servers';
 import { withNodes } from './remove-nodes';
 
 /** The number of keys with scripted writes from which a run is shrunk like an episode run. */
@@ -140,6 +141,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
     yield* trials.attempt(() => materialize(run));
   yield* cheaperRuns(trials);
   yield* fewerSteps(trials);
+  yield* fewerServers(trials);
   if (isCostly) yield* milderFaults(trials);
   yield* namedCalls(trials);
   yield* oneLongPause(trials, durationTicks);
@@ -164,6 +166,7 @@ function* repeat(passes: typeof PASSES, trials: Trials): ShrinkStep<void> {
  */
 const PASSES = [
   fewerSteps,
+  fewerServers,
   fewerClients,
   smallerBursts,
   fewerOperations,

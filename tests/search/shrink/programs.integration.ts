@@ -1,6 +1,7 @@
 import { loadScenario } from '../../../src';
 import { shrinkFailure } from '../../../src/cli/commands/search/shrink-failure';
 import { workMeter } from '../../../src/runtime/work-meter';
+import { toFileObject } from '../../../src/scenario/formats/yaml/write';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { describeNeeded, neededFaults } from '../../../src/search/needed-faults';
 import { shrink } from '../../../src/search/shrink/shrink';
@@ -55,6 +56,30 @@ test('single faults come next, and a crash replaces a power failure that is not 
   const { steps, needed } = shrunk(counter(2));
   expect(steps.slice(0, 3).map(({ scenario }) => scenario.faults.length)).toEqual([3, 3, 1]);
   expect(needed).toBe('Faults needed: restart.');
+});
+
+test.each([
+  ['crash: { nodes: [db-1, db-2, db-3] }', { crash: { nodes: ['db-2'] } }],
+  ['crash: busiest', { crash: { nodes: ['db-2'] } }],
+  [
+    'interrupt: { with: crash, call: send, line: "server.js:1", apps: [db-1, db-2] }',
+    { interrupt: { apps: ['db-2'] } },
+  ],
+  [
+    'partition: { groups: [[db-1, db-2], [db-3, client]] }',
+    { partition: { groups: [{ nodes: ['db-2'] }, { nodes: ['client'] }] } },
+  ],
+])('only the needed servers remain of %s', (action, expected) => {
+  const files = {
+    'server.js': `require('http').createServer((_, reply) => reply.end()).listen(80);`,
+    'client.mjs': `const get = () => fetch('http://db-2', { signal: AbortSignal.timeout(100) });
+      await get();
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+      await get();`,
+  };
+  const apps = 'apps: [{ name: db, run: server.js, copies: 3 }, { run: client.mjs, client: true }]';
+  const { scenario } = shrunk(load(files, `${apps}\nfaults: [{ at: 1s, ${action} }]`));
+  expect(toFileObject(scenario)).toMatchObject({ faults: [expected] });
 });
 
 test.each([

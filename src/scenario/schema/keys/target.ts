@@ -30,6 +30,10 @@ const SELECTORS = {
     min: 1,
     max: NODES_MAX,
   }).schema,
+  busiest: withDescription(
+    z.union([flag('All servers.').schema, list(node('A server.').schema)]),
+    'Selects the live server that has recently sent the most messages, which is usually the leader: of all servers (`true`), or of a list.',
+  ),
   replica: word('Selects one live replica of the key given in `of`.', REPLICA_RANKS).schema,
   replicas: count('Selects this many random replicas of the key given in `of`.', {
     min: 1,
@@ -63,9 +67,13 @@ export const ONE_TARGET: ExclusiveKeys = {
   atLeast: 1,
 };
 
-/** Target shorthands: `n3`, `random`, `introducers`, `[n1, n2]`. */
+/** Target shorthands: `n3`, `random`, `busiest`, `introducers`, `[n1, n2]`. */
 export const TARGET_SHORTHANDS = [
-  nodeOr('A node, a random node, or the introducers.', ['random', 'introducers']).schema,
+  nodeOr('A node, a random node, the busiest server, or the introducers.', [
+    'random',
+    'busiest',
+    'introducers',
+  ]).schema,
   list(node('A node.').schema),
 ] as const;
 
@@ -85,8 +93,11 @@ export function target(
     schema: withDescription(schema, description, about.implicitDefault),
     build: buildTarget,
     byDefault: () => undefined,
-    write: (built, inWords) =>
-      'nodes' in built ? { nodes: built.nodes.map((each) => writeAddress(each, inWords)) } : built,
+    write: (built, inWords) => {
+      const names = (hosts: readonly Address[]) => hosts.map((each) => writeAddress(each, inWords));
+      if ('busiest' in built && built.busiest !== true) return { busiest: names(built.busiest) };
+      return 'nodes' in built ? { nodes: names(built.nodes) } : built;
+    },
   };
 }
 
@@ -162,6 +173,11 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   if (Array.isArray(document)) return { nodes: named };
   if ('path' in document) {
     if (document.value === 'random') return { random: 1 };
+    if (document.value === 'busiest') {
+      // Released scenarios may have a program with this name.
+      const program = setting.programs?.find(({ name }) => name === 'busiest');
+      return program === undefined ? { busiest: true } : { nodes: [program.address] };
+    }
     return document.value === 'introducers' ? { introducers: true } : { nodes: named };
   }
   const { random, replica, replicas, of, noReplicaOf, coordinatorOf, slots, draw } = document;
@@ -171,6 +187,9 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   if (document.zone !== undefined)
     return { nodes: nodesInZones(document, setting, path).map(({ value }) => value) };
   if (random !== undefined) return { random: values.count(random, nodes || undefined) };
+  if (document.busiest === true) return { busiest: true };
+  if (Array.isArray(document.busiest))
+    return { busiest: document.busiest.map((each) => values.host(each, setting)) };
   if (replica !== undefined) return { replica, of: key };
   if (replicas !== undefined) return { replicas: values.count(replicas, nodes), of: key };
   if (noReplicaOf !== undefined) return { noReplicaOf };

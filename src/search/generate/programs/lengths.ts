@@ -22,6 +22,11 @@ const BLOCKED_SHARE = 0.9;
 /** The most of `span` that one outage takes. */
 export const LONGEST_SHARE = 0.9;
 
+const IMMEDIATE_TICKS_MAX = 31;
+
+/** Returns a downtime that is too short for a timeout or a failure detector to notice. */
+export const immediateTicks = (draw: Stream): number => logUniform(draw, 1, IMMEDIATE_TICKS_MAX);
+
 export const outlasting = (timeout: number): number => Math.ceil(1.25 * timeout);
 
 const patienceOf = ({ patience }: ProgramProbe): number =>

@@ -1,22 +1,25 @@
 /** Collects the fault steps of one run of programs. */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
+import type { Address } from '../../../host/base/address';
 import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
 import { hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Stream } from '../../../simulation/random';
 import { oneOf } from '../random-choice';
 import type { Case } from './cases';
-import { Lengths } from './lengths';
+import { copiesOf } from './copies';
+import { immediateTicks, Lengths } from './lengths';
 import type { ProgramProbe } from './probe';
 import type { Provocation } from './provocations';
-import { jitterOf } from './timed-kinds';
+import { jitterOf, type TimedStep } from './timed-kinds';
 
 /** Most runs have no more faults than this. */
 export const FAULTS_MAX = 4;
 const BROADCASTS = 8;
 
-const callsOf = ({ counts }: Case) => [...counts.values()].reduce((sum, count) => sum + count);
+export const callsOf = ({ counts }: Case): number =>
+  [...counts.values()].reduce((sum, count) => sum + count);
 
 const isRepeatable = ({ interrupt, skip, lastsTicks }: Case['step']) =>
   interrupt !== 'crash' && skip === undefined && lastsTicks === undefined;
@@ -28,8 +31,8 @@ export class Plan {
   readonly lengths: Lengths;
 
   constructor(
-    private readonly scenario: Scenario,
-    private readonly probe: ProgramProbe,
+    readonly scenario: Scenario,
+    readonly probe: ProgramProbe,
     private readonly prefix: string,
   ) {
     this.lengths = new Lengths(scenario, probe);
@@ -42,6 +45,17 @@ export class Plan {
     this.steps.push({ id, at: tick, ...action, ...window });
     for (const key of ofCase ? [name, ofCase] : [name])
       this.ids.set(key, [...(this.ids.get(key) ?? []), id]);
+  }
+
+  /** Adds the steps of one fault, if the run has room for it. */
+  addTimed(name: FaultKindName, at: number, steps: readonly TimedStep[]): void {
+    if (!this.lengths.admit(steps)) return;
+    for (const { after = 0, ...action } of steps) this.add(name, at + after, action);
+  }
+
+  /** Crashes the first server that runs a line from a given time on. */
+  addCrash(each: Case, at: number, restartAfter: number): void {
+    this.addCase(each, at, { apps: this.hostsOf(each), restartAfter });
   }
 
   /** Skips the gaps between the calls of `withFaults`, in which a step would be dropped. */
@@ -58,7 +72,7 @@ export class Plan {
   /** Repeats a fault of a probe, or a part of it. Returns the tick at which that ends. */
   provoke({ name, at, ticks, action }: Provocation, share = 1): number {
     const length = ticks === undefined ? 1 : this.lengths.long(share * ticks, at);
-    if (this.lengths.admit([action(length)])) this.add(name, at, action(length));
+    this.addTimed(name, at, [action(length)]);
     return at + length;
   }
 
@@ -71,7 +85,7 @@ export class Plan {
       this.addBroadcasts(draw, each, each.fanOut);
       return;
     }
-    const { step, counts, provocation } = each;
+    const { step, provocation } = each;
     const calls = callsOf(each) * (provocation ? 0.4 : 0.7);
     // Later work often repairs the damage of one fault, so it hits several calls if there is room.
     const room = Math.floor((FAULTS_MAX - Number(provocation !== undefined)) / turns);
@@ -84,7 +98,7 @@ export class Plan {
       // Each earlier hit causes a retry, which must get through.
       const { skip = Math.max(hit, Math.floor(calls * share)) + hit } = step;
       const length = hit > 0 && this.isPlainDelay(step) && { for: this.longDelay(draw) };
-      this.addCase(each, 0, { skip, apps: [...counts.keys()], ...length, ...restart });
+      this.addCase(each, 0, { skip, apps: this.hostsOf(each), ...length, ...restart });
     }
   }
 
@@ -98,11 +112,12 @@ export class Plan {
       return;
     }
     const { step, counts, provocation } = each;
-    const hosts = [...counts.keys()];
+    const hosts = this.hostsOf(each);
     // A random time would miss calls that come together, as those that follow a fault do.
     const isCounted = at === undefined && (provocation !== undefined || draw.below(2) === 0);
     const skip = step.skip ?? draw.below(isCounted ? callsOf(each) : 2);
-    const aim = { skip, apps: isCounted || draw.below(2) === 0 ? hosts : [oneOf(draw, hosts)] };
+    const isAnywhere = isCounted || draw.below(2) === 0 || counts.size < hosts.length;
+    const aim = { skip, apps: isAnywhere ? hosts : [oneOf(draw, hosts)] };
     const length = this.isPlainDelay(step) && {
       for: draw.below(3) === 0 ? this.longDelay(draw) : this.lengths.short(draw),
     };
@@ -123,6 +138,13 @@ export class Plan {
       this.add('restart', at, { crash: { nodes: [...new Set(nodes)] }, restartAfter: 1 });
   }
 
+  /** With another seed than that of the probe, another copy may lead, and so run the line. */
+  private hostsOf({ step, counts }: Case): Address[] {
+    const seen = [...counts.keys()];
+    if (step.line === undefined) return seen;
+    return [...new Set([...seen, ...copiesOf(this.scenario, seen[0]!)])];
+  }
+
   private isPlainDelay(step: Case['step']): boolean {
     return step.interrupt === 'delay' && step.for === this.lengths.late;
   }
@@ -132,9 +154,11 @@ export class Plan {
     return this.lengths.long(this.lengths.late * draw.between(2, 6));
   }
 
-  /** Some crashes at a call last long enough to start a fail-over. */
+  /** Some crashes at a call last long enough to start a fail-over, and some go unnoticed. */
   private downtime(draw: Stream): number {
-    return draw.below(3) === 0
+    const choice = draw.below(3);
+    if (choice === 1) return immediateTicks(draw);
+    return choice === 0
       ? this.lengths.long(this.lengths.span * draw.between(0.2, 0.5))
       : this.lengths.short(draw);
   }
@@ -144,7 +168,7 @@ export class Plan {
    * aims by count, because steps that are due together would delay every call of a broadcast.
    */
   private addBroadcasts(draw: Stream, each: Case, fanOut: number): void {
-    const apps = [...each.counts.keys()];
+    const apps = this.hostsOf(each);
     const broadcasts = Math.ceil(callsOf(each) / fanOut);
     for (const n of new Set(Array.from({ length: BROADCASTS }, () => draw.below(broadcasts)))) {
       const skip = n * fanOut + draw.below(2);

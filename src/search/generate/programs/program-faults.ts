@@ -6,6 +6,7 @@
  */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
+import type { Address } from '../../../host/base/address';
 import { HALF_OPEN_TICKS, RECOVERY_TICKS } from '../../../scenario/model/app-events';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -13,6 +14,8 @@ import type { RandomRoot, Stream } from '../../../simulation/random';
 import { logUniform, oneOf, someOf } from '../random-choice';
 import { batchesOf, interleave } from './batches';
 import { type Case, casesOf } from './cases';
+import { busiestOf, copiesOf } from './copies';
+import { addFailOver, replicaSetsOf } from './fail-overs';
 import { LONGEST_SHARE } from './lengths';
 import { FAULTS_MAX, Plan } from './plan';
 import { type ProgramProbe, proberOf } from './probe';
@@ -36,6 +39,7 @@ export interface ProgramFaults {
 interface Choices {
   readonly probe: ProgramProbe;
   readonly targets: ProgramTargets;
+  readonly replicaSets: readonly (readonly Address[])[];
   readonly timed: readonly TimedKind[];
   readonly healthy: readonly Case[];
   readonly provoked: readonly Case[];
@@ -136,29 +140,31 @@ function choicesOf(scenario: Scenario, named: readonly FaultKindName[] | undefin
     }
   }
   const healthy = casesOf(probe, probe, targets).filter(isNamed);
-  return { probe, targets, timed, healthy, provoked: [...provoked.values()] };
+  const replicaSets = replicaSetsOf(scenario, targets);
+  return { probe, targets, replicaSets, timed, healthy, provoked: [...provoked.values()] };
 }
 
 /** Each kind first gets a run of its own, with one long fault. Later runs have a few faults. */
 function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): void {
-  const { probe, targets, timed, healthy } = choices;
+  const { probe, targets, timed } = choices;
   const { lengths } = plan;
-  const add = (kind: TimedKind, victim: number, at: number, ticks: number) => {
-    const victims = targets[kind.on];
-    const fault = {
-      victim: victims[victim % victims.length]!,
-      ticks,
-      shortTicks: lengths.short(draw),
-    };
-    const steps = kind.steps(draw, fault, targets);
-    if (!lengths.admit(steps)) return;
-    for (const { after = 0, ...action } of steps) plan.add(kind.name, at + after, action);
-  };
-  if (turn < timed.length) {
-    const at = Math.floor(probe.ticks * draw.between(0.05, 0.15));
-    add(timed[turn]!, turn, at, lengths.long(lengths.span * draw.between(0.7, 0.85), at));
+  const kind = timed[turn];
+  if (kind === undefined) {
+    addFailOver(plan, draw, choices, turn - timed.length);
+    if (plan.steps.length === 0) addRandomOutages(plan, draw, choices);
     return;
   }
+  const at = Math.floor(probe.ticks * draw.between(0.05, 0.15));
+  const ticks = lengths.long(lengths.span * draw.between(0.7, 0.85), at);
+  const victim = targets[kind.on][turn % targets[kind.on].length]!;
+  const target = busiestOf(copiesOf(plan.scenario, victim));
+  const fault = { victim, target, ticks, shortTicks: lengths.short(draw) };
+  plan.addTimed(kind.name, at, kind.steps(draw, fault, targets));
+}
+
+function addRandomOutages(plan: Plan, draw: Stream, choices: Choices): void {
+  const { probe, targets, timed, healthy } = choices;
+  const { lengths } = plan;
   const weighted = timed.flatMap((kind) =>
     Array<TimedKind>(kind.isOutage ? OUTAGE_WEIGHT : 1).fill(kind),
   );
@@ -171,13 +177,14 @@ function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): v
       draw.below(4) === 0 ? lengths.short(draw) : lengths.long(share * lengths.span, at);
     if (i > 0 && healthy.length > 0 && draw.below(4) === 0)
       plan.addRandom(draw, oneOf(draw, healthy), at);
-    else
-      add(
-        oneOf(draw, kinds),
-        draw.below(targets.hosts.length * targets.servers.length || 1),
-        at,
-        ticks,
-      );
+    else {
+      const kind = oneOf(draw, kinds);
+      const victim = oneOf(draw, targets[kind.on]);
+      const copies = copiesOf(plan.scenario, victim);
+      const target = busiestOf(copies.length > 1 && draw.below(2) === 0 ? copies : [victim]);
+      const fault = { victim, target, ticks, shortTicks: lengths.short(draw) };
+      plan.addTimed(kind.name, at, kind.steps(draw, fault, targets));
+    }
     // The next fault falls during the fail-over, or during the recovery that follows this one.
     const next = at + (draw.below(2) === 0 ? draw.below(ticks) : ticks + draw.below(lengths.late));
     at = next < probe.ticks ? next : draw.below(probe.ticks);
@@ -191,7 +198,7 @@ function addUpgrades(plan: Plan, draw: Stream, choices: Choices, turn: number): 
     const choice = turn < PLAIN_UPGRADES ? undefined : draw.below(4);
     if (choice === 0 && healthy.length > 0) addCases(plan, draw, choices);
     else if ((choice === 1 || choice === 2) && timed.length > 0)
-      addOutages(plan, draw, choices, Infinity);
+      addRandomOutages(plan, draw, choices);
   });
 }
 

@@ -5,6 +5,7 @@ import type { Address } from '../../../host/base/address';
 import type { Action } from '../../../scenario/model/fault-plan';
 import { appMachines } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
+import { busiestOf, copiesOf } from './copies';
 import { Lengths } from './lengths';
 import type { ProgramProbe } from './probe';
 import type { ProgramTargets } from './targets';
@@ -41,7 +42,8 @@ export function provocationsOf(
   const [outage, errors] = [lengthOf(SHARES.outage), lengthOf(SHARES.errors, probe.ticks - middle)];
   return victims.flatMap((victim: Address) => {
     const apps = [victim];
-    const crash = (restartAfter: number) => ({ crash: { nodes: apps }, restartAfter });
+    const target = busiestOf(copiesOf(scenario, victim));
+    const crash = (restartAfter: number) => ({ crash: target, restartAfter });
     const hasSocket = probe.lines.some(
       ({ example, counts }) => counts.has(victim) && 'connection' in example,
     );
@@ -56,7 +58,7 @@ export function provocationsOf(
     const all: (Provocation | false)[] = [
       {
         ...{ name: 'partition', title: 'a partition', at, ticks: outage },
-        action: (ticks) => isolation(victim, ticks, targets),
+        action: (ticks) => isolation(target, ticks, targets),
       },
       { name: 'restart', title: 'a crash', at, ticks: outage, action: crash },
       // If the work is short, a server that stays down for a timeout returns only after it.

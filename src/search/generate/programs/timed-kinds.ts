@@ -2,9 +2,9 @@
 
 import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
-import type { Action } from '../../../scenario/model/fault-plan';
+import type { Action, Target } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
-import { isolating, links, someNodes } from '../fault-kind';
+import { links, someNodes } from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
 import type { ProgramTargets } from './targets';
 
@@ -13,6 +13,8 @@ export type TimedStep = Action & { readonly after?: number };
 
 export interface TimedFault {
   readonly victim: Address;
+  /** The victim, or a selector that chooses one of its copies when the fault fires. */
+  readonly target: Target;
   /** The length of the fault, and a time near the programs' timeouts. */
   readonly ticks: number;
   readonly shortTicks: number;
@@ -25,6 +27,8 @@ export interface TimedKind {
   readonly least?: number;
   /** Whether it can start a fail-over. Such kinds are chosen more often. */
   readonly isOutage?: true;
+  /** Whether it takes the whole server `target` out of service, and ignores `victim`. */
+  readonly usesTarget?: true;
   /** Whether it is generated only if the user names it. */
   readonly isOptIn?: true;
   readonly steps: (draw: Stream, fault: TimedFault, all: ProgramTargets) => readonly TimedStep[];
@@ -36,14 +40,18 @@ const CLOCK_STEP_TICKS = { min: 16, max: 65_535 };
 
 const peersOf = (victim: Address, all: readonly Address[]) => all.filter((each) => each !== victim);
 
-const cut = (victim: Address, peers: readonly Address[], ticks: number) => ({
-  partition: isolating(victim, peers),
+/** A server that a selector chooses leaves the second group when the fault fires. */
+const cut = (target: Target, peers: readonly Address[], ticks: number) => ({
+  partition: [
+    target,
+    { nodes: peers.filter((peer) => !('nodes' in target && target.nodes.includes(peer))) },
+  ],
   for: ticks,
 });
 
 /** Cuts a server off from the other servers. Clients still reach it, unless it has no peers. */
-export function isolation(victim: Address, ticks: number, all: ProgramTargets): Action {
-  return cut(victim, [...all.nodes, ...(all.peers.length > 1 ? all.peers : all.hosts)], ticks);
+export function isolation(target: Target, ticks: number, all: ProgramTargets): Action {
+  return cut(target, [...all.nodes, ...(all.peers.length > 1 ? all.peers : all.hosts)], ticks);
 }
 
 /** The first seeds take these in order, so each name comes once before any comes again. */
@@ -52,17 +60,19 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     name: 'partition',
     on: 'servers',
     isOutage: true,
-    steps: (draw, { victim, ticks }, all) => [
+    usesTarget: true,
+    steps: (draw, { target, ticks }, all) => [
       draw.below(3) > 0
-        ? isolation(victim, ticks, all)
-        : cut(victim, [...all.nodes, ...all.hosts], ticks),
+        ? isolation(target, ticks, all)
+        : cut(target, [...all.nodes, ...all.hosts], ticks),
     ],
   },
   {
     name: 'restart',
     on: 'servers',
     isOutage: true,
-    steps: (_, { victim, ticks }) => [{ crash: { nodes: [victim] }, restartAfter: ticks }],
+    usesTarget: true,
+    steps: (_, { target, ticks }) => [{ crash: target, restartAfter: ticks }],
   },
   {
     // Replicas hide a missing sync unless they lose power together.
@@ -81,7 +91,8 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     name: 'pause',
     on: 'servers',
     isOutage: true,
-    steps: (_, { victim, ticks }) => [{ pause: { nodes: [victim] }, for: ticks }],
+    usesTarget: true,
+    steps: (_, { target, ticks }) => [{ pause: target, for: ticks }],
   },
   {
     name: 'loss',
@@ -119,7 +130,7 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     isOutage: true,
     steps: (draw, { victim, ticks }, { servers }) => [
       {
-        ...cut(victim, [oneOf(draw, peersOf(victim, servers))], ticks),
+        ...cut({ nodes: [victim] }, [oneOf(draw, peersOf(victim, servers))], ticks),
         ...(draw.below(3) === 0 && { oneWay: true }),
       },
     ],
@@ -135,8 +146,8 @@ export const TIMED_KINDS: readonly TimedKind[] = [
       const first = someOf(draw, peers, draw.integer(1, peers.length - 1));
       const rest = peers.filter((peer) => !first.includes(peer));
       return [
-        cut(victim, first, Math.ceil(ticks * draw.between(0.4, 0.9))),
-        cut(victim, rest, ticks),
+        cut({ nodes: [victim] }, first, Math.ceil(ticks * draw.between(0.4, 0.9))),
+        cut({ nodes: [victim] }, rest, ticks),
       ];
     },
   },
@@ -144,8 +155,9 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     name: 'power-failure',
     on: 'servers',
     isOutage: true,
-    steps: (draw, { victim, ticks }) => [
-      { crash: { nodes: [victim] }, unsynced: oneOf(draw, UNSYNCED), restartAfter: ticks },
+    usesTarget: true,
+    steps: (draw, { target, ticks }) => [
+      { crash: target, unsynced: oneOf(draw, UNSYNCED), restartAfter: ticks },
     ],
   },
   {
