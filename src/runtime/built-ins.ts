@@ -9,6 +9,9 @@ export const SHARED =
   Uint8ClampedArray WeakMap WeakSet atob btoa decodeURI decodeURIComponent encodeURI
   encodeURIComponent escape isFinite isNaN parseFloat parseInt unescape`.split(/\s+/);
 
+/** The members that these have gained since Node.js 20 work only if the engine has them. */
+export const WITHOUT_POLYFILL = ['DataView.prototype', 'JSON'];
+
 // Saved at load time, because a program can replace them.
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { getPrototypeOf, isExtensible, setPrototypeOf } = Reflect;

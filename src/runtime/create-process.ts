@@ -6,6 +6,7 @@
 import { UnsupportedError } from '../simulation/execution-context';
 import { openTurn } from '../simulation/leak-guard';
 import { findBuiltIns, SHARED } from './built-ins';
+import { engineGaps } from './engine-gaps';
 import type { ProcessHost, VirtualProcess } from './process-host';
 import type { CompiledProgram } from './process-types';
 import type { Realm, Runtime } from './realm';
@@ -98,6 +99,7 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     noteProgress,
     SharedObjects,
     builtIns,
+    engineGaps: engineGaps(),
     stackMaps,
     isNew: !scripts.has(program.code),
     evaluate,

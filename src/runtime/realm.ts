@@ -1,5 +1,6 @@
 /** The contract between `createProcess`, the compiler and the runtime that each boot evaluates. */
 
+import type { EngineGaps } from './engine-gaps';
 import type { ProcessHost, VirtualProcess } from './process-host';
 import type { CompiledProgram } from './process-types';
 import type { SharedObjects } from './shared-objects';
@@ -46,6 +47,7 @@ export interface Realm {
   readonly SharedObjects: typeof SharedObjects;
   /** Watches `sharedObjects`. */
   readonly builtIns: SharedObjects;
+  readonly engineGaps: EngineGaps;
   /** The decoded `stackMap` of each program, which its boots share. */
   readonly stackMaps: WeakMap<CompiledProgram, object>;
   /** Whether this thread has not evaluated the program before. */
@@ -109,6 +111,8 @@ export interface Probes {
   readonly optional: (value: unknown) => unknown;
   /** Wraps the object of `key in object`. Returns an empty object if that global is a stand-in. */
   readonly optionalIn: (owner: unknown, key: string) => unknown;
+  /** See `newer-apis.ts`. */
+  readonly newer: object;
   /** Returns a prototype that is about to receive a method with a computed name. */
   readonly growing: (prototype: unknown) => unknown;
   /** Gives a function that was renamed its original name, and returns it. */

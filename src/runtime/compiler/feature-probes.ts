@@ -1,41 +1,58 @@
-/** Hides the stand-ins of optional classes and internal members from code that tests for them. */
+/** Hides the stand-ins of optional classes and members from code that tests for them. */
 
-import type { AnyNode, VariableDeclaration } from 'acorn';
+import type { AnyNode } from 'acorn';
 import type { Editor } from './editor';
 import { isReference } from './module-variables';
+import { INTERNAL, NEWER, NEWER_GLOBALS, rewriteNewerTest, rewriteNewerUse } from './newer-names';
 
 /** Packages have a fallback for these. */
 const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
 
-/** Node.js does not promise its members with an underscore, so a test of one has a fallback. */
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the file needs no inferred type
-const INTERNAL = new Set(JSON.stringify(require('../process/node-api.json')).match(/\b_[a-z]\w+/g));
+const isOptional = (key: string) => INTERNAL.has(key) || NEWER.has(key);
 
-function isInternal(node: AnyNode): boolean {
-  if (node.type === 'ChainExpression') return isInternal(node.expression);
-  if (node.type !== 'MemberExpression' || node.computed) return false;
-  return node.property.type === 'Identifier' && INTERNAL.has(node.property.name);
+interface Seen {
+  /** The variables that were initialized with an optional member, and where their blocks end. */
+  readonly aliases: Map<string, { key: string; end: number }>;
+  /** The `try` blocks and functions that may still contain the current node, outermost first. */
+  readonly scopes: AnyNode[];
 }
 
-/** The variables of a bundle that were initialized with an internal member, and where their blocks end. */
-const aliases = new WeakMap<Editor, Map<string, number>>();
+const seenByBundle = new WeakMap<Editor, Seen>();
 
-function noteAliases(editor: Editor, { declarations }: VariableDeclaration, end: number): void {
-  const ends = aliases.get(editor) ?? new Map<string, number>();
-  aliases.set(editor, ends);
-  const note = (id: AnyNode) => {
-    if (id.type === 'Identifier') ends.set(id.name, Math.max(end, ends.get(id.name) ?? 0));
+/** Returns the key of the optional member or global that a node reads. */
+function optionalKey(seen: Seen, node: AnyNode, parent: AnyNode): string | undefined {
+  if (node.type === 'ChainExpression') return optionalKey(seen, node.expression, node);
+  if (node.type === 'MemberExpression') {
+    const key = !node.computed && node.property.type === 'Identifier' ? node.property.name : '';
+    const isOwn = node.object.type === 'ThisExpression' || node.object.type === 'Super';
+    return INTERNAL.has(key) || (NEWER.has(key) && !isOwn) ? key : undefined;
+  }
+  if (!isReference(node, parent)) return undefined;
+  const alias = seen.aliases.get(node.name);
+  if (alias && node.start < alias.end) return alias.key;
+  return NEWER_GLOBALS.has(node.name) ? node.name : undefined;
+}
+
+function note(seen: Seen, node: AnyNode, parent: AnyNode): void {
+  const { aliases, scopes } = seen;
+  while ((scopes.at(-1)?.end ?? Infinity) <= node.start) scopes.pop();
+  const isCaught = parent.type === 'TryStatement' && parent.block === node && !!parent.handler;
+  if (isCaught || node.type.includes('Function')) scopes.push(node);
+  const alias = (id: AnyNode, key = '') => {
+    if (id.type !== 'Identifier' || !isOptional(key)) return;
+    aliases.set(id.name, { key, end: Math.max(parent.end, aliases.get(id.name)?.end ?? 0) });
   };
-  for (const { id, init } of declarations) {
-    if (init && isInternal(init)) note(id);
+  if (node.type === 'ImportDeclaration')
+    for (const each of node.specifiers)
+      if ('imported' in each && 'name' in each.imported) alias(each.local, each.imported.name);
+  if (node.type !== 'VariableDeclaration') return;
+  for (const { id, init } of node.declarations) {
+    if (init) alias(id, optionalKey(seen, init, node));
     if (id.type !== 'ObjectPattern') continue;
     for (const each of id.properties)
-      if ('key' in each && 'name' in each.key && INTERNAL.has(each.key.name)) note(each.value);
+      if ('key' in each && 'name' in each.key) alias(each.value, each.key.name);
   }
 }
-
-const isAlias = (editor: Editor, node: AnyNode, parent: AnyNode): boolean =>
-  isReference(node, parent) && node.start < (aliases.get(editor)?.get(node.name) ?? 0);
 
 /** The last operand of `||` is left out, because it is the fallback and not the test. */
 function isTested(node: AnyNode, parent: AnyNode): boolean {
@@ -60,35 +77,46 @@ export function rewriteFeatureProbe(
   isInPackage: (node: AnyNode) => boolean,
 ): (() => void) | undefined {
   const { start, end, type } = node;
+  if (!seenByBundle.has(editor)) seenByBundle.set(editor, { aliases: new Map(), scopes: [] });
+  const seen = seenByBundle.get(editor)!;
+  note(seen, node, parent);
+  const closeTest = rewriteNewerTest(editor, node, parent, isInPackage);
+  if (closeTest) return closeTest;
   if (parent.type === 'BinaryExpression' && parent.operator === 'in' && parent.right === node) {
     const key = parent.left.type === 'Literal' ? String(parent.left.value) : '';
-    const isOptional = /^\w+$/.test(key) && OPTIONAL_FEATURE.test(key) && isInPackage(node);
-    if (!isOptional && !INTERNAL.has(key)) return undefined;
+    const isFeature = /^\w+$/.test(key) && OPTIONAL_FEATURE.test(key) && isInPackage(node);
+    if (!isFeature && !INTERNAL.has(key)) return undefined;
     return editor.wrap(start, end, '$sim.optionalIn((', `), "${key}")`);
   }
-  if (node.type === 'VariableDeclaration') noteAliases(editor, node, parent.end);
-  if (isInternal(node) || isAlias(editor, node, parent))
-    return rewriteInternal(editor, node, parent);
+  const key = optionalKey(seen, node, parent);
+  if (key !== undefined) {
+    const close = rewriteTest(editor, node, parent);
+    if (close || !NEWER.has(key)) return close;
+    const isCaught = seen.scopes.at(-1)?.type === 'BlockStatement';
+    return rewriteNewerUse(editor, node, parent, { key, isCaught, isInPackage: isInPackage(node) });
+  }
   const isTypeOf = parent.type === 'UnaryExpression' && parent.operator === 'typeof';
   const isMember = type === 'MemberExpression' || type === 'ChainExpression';
   if (!isTypeOf && !(isMember && isTested(node, parent))) return undefined;
   const name = editor.code.slice(start, end);
   if (!OPTIONAL_FEATURE.test(name) || !isInPackage(node)) return undefined;
-  // The program may have deleted the global.
-  const guard = isMember ? '' : `typeof ${name} === "undefined" ? void 0 : `;
-  return editor.wrap(start, end, `$sim.optional(${guard}`, ')');
+  return editor.wrap(start, end, `$sim.optional(${isMember ? '' : unlessDeleted(name)}`, ')');
 }
 
-function rewriteInternal(editor: Editor, node: AnyNode, parent: AnyNode): (() => void) | undefined {
+const unlessDeleted = (global: string) => `typeof ${global} === "undefined" ? void 0 : `;
+
+function rewriteTest(editor: Editor, node: AnyNode, parent: AnyNode): (() => void) | undefined {
   const text = editor.code.slice(node.start, node.end);
   const isGuarded = editor.code.startsWith('?.', node.end);
   if (isGuarded && parent.type === 'CallExpression' && node.type !== 'Identifier') {
     // The call must keep its receiver.
     const [, owner, key] = /^(?!super\.)([\w$.]+)\.(\w+)$/.exec(text) ?? [];
     if (owner === undefined) return undefined;
-    return editor.wrap(node.start, node.start + owner.length, '$sim.optionalIn(', `, "${key!}")`);
+    const probe = NEWER.has(key!) ? '$sim.newer.optionalIn(' : '$sim.optionalIn(';
+    return editor.wrap(node.start, node.start + owner.length, probe, `, "${key!}")`);
   }
   const isCompared = parent.type === 'BinaryExpression' && /^[!=]=/.test(parent.operator);
   if (!isGuarded && !isCompared && !isTested(node, parent)) return undefined;
-  return editor.wrap(node.start, node.end, '$sim.optional(', ')');
+  const guard = NEWER_GLOBALS.has(text) ? unlessDeleted(text) : '';
+  return editor.wrap(node.start, node.end, `$sim.optional(${guard}`, ')');
 }

@@ -63,8 +63,8 @@ export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $global,
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
 const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 
-/** Built-in methods that depend on the locale or return a native promise. */
-const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
+/** Built-in methods that depend on the locale. */
+const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase))$/;
 
 /** Matches a declaration that cannot be read before it runs. */
 const LEXICAL = /^(export\s+(default\s+)?)?(const(?!\s+enum\b)|let|class)\b/;

@@ -37,15 +37,26 @@ export const RUNTIME_BUILD: BuildOptions = {
   alias: {
     stream: 'readable-stream/lib/stream',
     qs: './src/runtime/process/utilities/querystring.ts',
+    // For this platform, the main file of ws only throws an error.
+    ws: './node_modules/ws/lib/websocket.js',
   },
-  define: { 'process.env.NODE_ENV': '"production"' },
-  // readable-stream must use the virtual `process`, not the npm package.
-  external: ['process/'],
-  // A module that loads late must not keep what one boot has assigned to these two globals.
-  banner: { js: 'const require = () => process; let Promise, queueMicrotask;' },
+  define: {
+    'process.env.NODE_ENV': '"production"',
+    'process.env.WS_NO_BUFFER_UTIL': 'true',
+    'process.env.WS_NO_UTF_8_VALIDATE': 'true',
+  },
+  // readable-stream must use the virtual `process`, not the npm package. ws uses the others.
+  external: ['process/', 'crypto', 'http', 'https', 'net', 'querystring', 'tls', 'zlib'],
+  // A module that loads late must not keep what one boot has assigned to these globals.
+  banner: {
+    js: `const require = (name) => name === 'process/' ? process : getBuiltinModule(name);
+      let Promise, queueMicrotask, getBuiltinModule;`,
+  },
   format: 'iife',
   globalName: 'runtime',
-  footer: { js: '({ Promise, queueMicrotask } = globalThis); return runtime;' },
+  footer: {
+    js: '({ Promise, queueMicrotask, process: { getBuiltinModule } } = globalThis); return runtime;',
+  },
   supported: LOWERED,
   minifyWhitespace: true,
   minifySyntax: true,

@@ -4,6 +4,7 @@ import { type Descriptor, isSame, propertyOf, setProperty } from '../built-ins';
 import { accessorOf } from './built-in-changes';
 import { realm } from './current-realm';
 import { isObject } from './execution';
+import { newerGetter } from './newer-apis';
 import { optional, unsupportedApi, unsupportedGetter } from './unsupported';
 
 /** A module, a class or a prototype of Node.js 20, as `scripts/build/node-api.js` describes it. */
@@ -14,6 +15,8 @@ interface Shape {
    * key that is not in `constants`.
    */
   readonly members?: Record<string, string>;
+  /** The names that Node.js 24 and 26 have added, separated by spaces. */
+  readonly newer?: string;
   readonly constants?: Record<string, unknown>;
   /** The members that have members of their own. A class has the part `prototype`. */
   readonly parts?: Record<string, Shape>;
@@ -52,7 +55,21 @@ export function partialApi<T extends object>(
       list === '*' ? Object.keys(api).filter((key) => !(key in constants)) : list.split(' ');
     for (const name of names) completeMember(path, api, shape, name, flags);
   }
+  for (const name of shape.newer?.split(' ') ?? []) {
+    const key = keyOf(name);
+    if (key !== undefined && !(key in api))
+      setProperty(api, key, field(key, newerGetter(key, memberName(path, name))));
+  }
   return api;
+}
+
+/** A browser may lack a symbol. */
+export const keyOf = (name: string) =>
+  name.startsWith('@') ? (Reflect.get(Symbol, name.slice(1)) as symbol | undefined) : name;
+
+function memberName(path: string, name: string): string {
+  if (path === 'global') return name;
+  return name.startsWith('@') ? `${path}[Symbol.${name.slice(1)}]` : `${path}.${name}`;
 }
 
 function completeMember(
@@ -62,17 +79,9 @@ function completeMember(
   name: string,
   flags: string,
 ): void {
-  // A browser may lack a symbol.
-  const key = name.startsWith('@')
-    ? (Reflect.get(Symbol, name.slice(1)) as symbol | undefined)
-    : name;
+  const key = keyOf(name);
   if (key === undefined || (flags.includes('i') && key in api)) return;
-  const member =
-    path === 'global'
-      ? name
-      : key === name
-        ? `${path}.${name}`
-        : `${path}[Symbol.${name.slice(1)}]`;
+  const member = memberName(path, name);
   const own = propertyOf(api, key);
   const found: Descriptor | undefined =
     key === Symbol.toStringTag ? own : (own ?? inherited(api, key));

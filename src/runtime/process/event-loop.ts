@@ -23,6 +23,7 @@ import {
 } from './execution';
 import { VirtualFunction } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
+import { newerBuiltIn } from './language/newer-built-ins';
 import { pendingAssertions, reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
@@ -100,6 +101,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   restore = () => {
     undoBuiltInChanges();
     useSort('native');
+    realm.engineGaps.supply = undefined;
     releaseStackHook();
     setErrorHooks(stackTraceLimit, prepareStackTrace);
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
@@ -111,6 +113,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   // Any function leads to this constructor, whose code would see the real globals.
   functionPrototype.constructor = VirtualFunction;
   useSort('own');
+  realm.engineGaps.supply = newerBuiltIn;
   applyBuiltInChanges(changes, isGuarded);
 }
 

@@ -1,7 +1,6 @@
 /** Fills the global object of the process. */
 
 import { Buffer } from 'buffer';
-import { latest } from './advice';
 import { completeBuffer } from './utilities/buffer';
 import { share } from './built-in-changes';
 import { completeGlobals, NODE_API, partialApi } from './complete-api';
@@ -14,13 +13,15 @@ import { DateTimeFormat } from './language/date-format';
 import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
 import { portableMath } from './language/math';
-import { requireModule } from './modules';
-import { processResources } from './utilities/os';
+import { coreJs, Iterator, reserveNewerBuiltIns } from './language/newer-built-ins';
+import { getBuiltinModule, requireModule } from './modules';
+import { loadEnvFile } from './utilities/env-file';
+import { Navigator, navigator, processResources } from './utilities/os';
 import { performance, virtualProcess } from './process';
 import { VirtualPromise } from './language/promise';
 import { structuredClone } from './utilities/structured-clone';
 import { timerFunctions } from './timers';
-import { loading, unsupportedApi, withStandIns } from './unsupported';
+import { unsupportedApi, withStandIns } from './unsupported';
 
 type Fetch = (...args: unknown[]) => unknown;
 
@@ -31,21 +32,22 @@ function lateGlobal(name: string): unknown {
   if (name === 'Atomics') return completeGlobals(require('./utilities/atomics'))[name];
   if (name === 'WebAssembly') return completeGlobals(require('./utilities/web-assembly'))[name];
   if (name === 'CryptoKey' || name === 'SubtleCrypto') return subtleCrypto()[name];
+  if (/DisposableStack|SuppressedError/.test(name)) return coreJs().polyfills[name];
   const events = completeGlobals(require('./utilities/abort'));
+  if (name === 'WebSocket') return completeGlobals(require('./http/web-socket'))[name];
   if (!/^(fetch|Headers|Request|Response)$/.test(name)) return events[name] ?? unsupportedApi(name);
   return completeGlobals(require('./http/fetch'))[name];
 }
 
-/** Node.js 20 lacks these, so a package must not find them. In the user's code, they stop the run. */
-const OF_LATER_VERSIONS = ['EventSource', 'WebSocket'];
+/** The late globals that Node.js 20 lacks. */
+const NEWER =
+  'AsyncDisposableStack CloseEvent DisposableStack ErrorEvent SuppressedError WebSocket';
 
 function defineLate(name: string): void {
   let value: unknown;
-  const isHidden = () =>
-    OF_LATER_VERSIONS.includes(name) && (loading.isPackage || latest.package !== '');
   Object.defineProperty(globalThis, name, {
     configurable: true,
-    get: () => (isHidden() ? undefined : (value ??= share(lateGlobal(name), name))),
+    get: () => (value ??= share(lateGlobal(name), name)),
     set: (given: unknown) =>
       Object.defineProperty(globalThis, name, { value: given, writable: true }),
   });
@@ -131,11 +133,14 @@ export function installGlobals(): void {
     performance: partialApi('performance', performance),
     process: partialApi(
       'process',
-      Object.assign(virtualProcess, processResources, { getBuiltinModule: requireModule }),
+      Object.assign(virtualProcess, processResources, { getBuiltinModule, loadEnvFile }),
     ),
   });
+  for (const [name, value] of Object.entries({ Iterator, Navigator, navigator }))
+    Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
+  reserveNewerBuiltIns();
   const names = Object.values(NODE_API['global']!.members!).join(' ').split(' ');
-  for (const name of [...names, ...OF_LATER_VERSIONS])
+  for (const name of [...names, ...NEWER.split(' ')])
     if (/^[A-Z]/.test(name) && !(name in globalThis)) defineLate(name);
   partialApi('global', globalThis);
 }

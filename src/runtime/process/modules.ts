@@ -7,7 +7,7 @@ import { latest } from './advice';
 import { share, shareUnread } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
 import { bufferFunctions } from './utilities/buffer';
-import { partialApi } from './complete-api';
+import { NODE_API, partialApi } from './complete-api';
 import { os } from './utilities/os';
 import { host, program } from './current-realm';
 import { noteInOwnCode } from './differences';
@@ -16,10 +16,11 @@ import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
 import { callHost, currentSite, siteWithCallers, execution, unsupported } from './execution';
 import { virtualPath, virtualProcess } from './process';
+import { markAsUncloneable } from './utilities/structured-clone';
 import { timerPromises } from './utilities/timer-promises';
 import { cryptoModule } from './utilities/web-crypto';
 import { timerFunctions } from './timers';
-import { loading, refuseFeature, unsupportedApi } from './unsupported';
+import { loading, optional, refuseFeature, unsupportedApi } from './unsupported';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -66,7 +67,7 @@ function lazyAssert(load: () => AnyFunction): unknown {
       if (key === '__esModule') return undefined;
       const member: unknown = Reflect.get(load(), key);
       const isAssertion = Object.hasOwn(load(), key) && /^[a-z]/.test(String(key));
-      if (!host.onAssert || typeof member !== 'function' || !isAssertion) return member;
+      if (!host.onAssert || typeof optional(member) !== 'function' || !isAssertion) return member;
       if (!members.has(member)) {
         const observed = lazyAssert(() => member as AnyFunction);
         members.set(member, observed).set(observed, observed);
@@ -127,7 +128,7 @@ const PARTIAL: Record<string, () => object> = {
     return (require('./http/http') as typeof import('./http/http')).http;
   },
   https: () => (require('./http/https') as typeof import('./http/https')).https,
-  module: () => ({ createRequire: requireFrom }),
+  module: () => ({ createRequire: requireFrom, globalPaths: [], isBuiltin: isNodeModule }),
   net: () => (require('./net/net') as typeof import('./net/net')).net,
   os: () => os,
   path,
@@ -147,6 +148,7 @@ const PARTIAL: Record<string, () => object> = {
   util: () => withModule(util().util, 'types', 'util/types'),
   'util/types': () => util().types(),
   v8: () => small().v8,
+  worker_threads: () => ({ markAsUncloneable, isInternalThread: false, threadName: '' }),
 };
 
 export const loaded = new Map<string, unknown>();
@@ -160,6 +162,16 @@ function requireBuiltIn(name: string): unknown {
   }
   return loaded.get(name);
 }
+
+function isNodeModule(name: string): boolean {
+  const listed = NODE_API['module']!.constants!['builtinModules'] as string[];
+  return (
+    listed.includes(name.replace(/^node:/, '')) || (name.startsWith('node:') && name in NODE_API)
+  );
+}
+
+export const getBuiltinModule = (name: string) =>
+  isNodeModule(name) ? requireBuiltIn(name.replace(/^node:/, '')) : undefined;
 
 /** The imports that the compiler left out of the bundle. */
 export const externals: Probes['externals'] = { builtIn: [], missing: [], installed: [] };

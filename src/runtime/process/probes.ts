@@ -31,16 +31,10 @@ import {
   requireNamespace,
   throwNotFound,
 } from './modules';
+import { newerProbes } from './newer-apis';
 import { virtualPath } from './process';
 import { watchPromise } from './language/stuck-promises';
-import {
-  loading,
-  optional,
-  optionalIn,
-  refuseFeature,
-  rejectApi,
-  stopIfFailedProbe,
-} from './unsupported';
+import { loading, optional, optionalIn, refuseFeature, stopIfFailedProbe } from './unsupported';
 import { mayBePooled } from './utilities/buffer';
 
 export const probes: Probes = {
@@ -97,8 +91,8 @@ export const probes: Probes = {
   beginEval,
   optional,
   optionalIn,
+  newer: newerProbes,
   checkMethod(owner, method) {
-    if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
     if (method === 'localeCompare' && typeof owner === 'string')
       return { localeCompare: localeCompare.bind(undefined, owner) };
     if (/^toLocale(Lower|Upper)Case$/.test(method) && typeof owner === 'string')

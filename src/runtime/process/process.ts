@@ -85,6 +85,11 @@ const env = privately({ ...host.env }, (value, name) => {
   return String(value);
 });
 
+const callerOf =
+  (method: string) => (target: Record<PropertyKey, (() => void) | undefined> | undefined) => {
+    (target?.[Symbol.for(`nodejs.${method}`)] ?? target?.[method])?.call(target);
+  };
+
 export const virtualProcess = Object.assign(processEvents, {
   [Symbol.toStringTag]: 'process',
   argv: privately(['node', virtualPath(program.file), ...host.args]),
@@ -108,6 +113,8 @@ export const virtualProcess = Object.assign(processEvents, {
   exit,
   kill,
   nextTick,
+  ref: callerOf('ref'),
+  unref: callerOf('unref'),
   hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
   uptime: () => now() / 1000,
   cwd: () => DIRECTORY,

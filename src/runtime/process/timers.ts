@@ -108,6 +108,10 @@ class Timeout {
     return this;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   [Symbol.toPrimitive](): number {
     return this.#id;
   }

@@ -10,7 +10,7 @@ const PROBED = new Set(['then', 'toJSON', '__esModule']);
 
 /** A library that could catch the failure of these would retry, or skip the code under test. */
 const REACHES_OUTSIDE =
-  /^(fetch|WebSocket|EventSource|dgram|dns)\b|^(http[s2]?|net|tls)\..*(request|\bget$|connect|server)/i;
+  /^(fetch|EventSource|dgram|dns)\b|^(http[s2]?|net|tls)\..*(request|\bget$|connect|server)/i;
 
 /** Whether the top-level code of a package is running. Such code tries out optional features. */
 export const loading = { isPackage: false };
@@ -32,7 +32,9 @@ export function refuseFeature(problem: string): never {
 
 export function rejectApi(name: string): never {
   const reject = REACHES_OUTSIDE.test(name) ? refuse : refuseFeature;
-  const fix = /^(https|http2|tls)\b/.test(name) ? ', which has HTTP/1.1 but no TLS or HTTP/2' : '';
+  const fix = /^(https|http2|tls|wss)\b/.test(name)
+    ? ', which has HTTP/1.1 but no TLS or HTTP/2'
+    : '';
   return reject(`${name} is not available in the simulation${fix}`);
 }
 

@@ -8,9 +8,9 @@ test.each([
   ],
   [`await fetch('https://service.invalid')`, 'has HTTP/1.1 but no TLS or HTTP/2'],
   [`require('http2').connect('http://service.invalid')`, 'has HTTP/1.1 but no TLS or HTTP/2'],
-  [`Function('return this')().WebSocket()`, 'WebSocket is not available'],
-  [`(() => {}).constructor('WebSocket()')()`, 'WebSocket is not available'],
-  [`new WebSocket('ws://service.invalid')`, 'WebSocket is not available'],
+  [`Function('return this')().EventSource()`, 'EventSource is not available'],
+  [`(() => {}).constructor('EventSource()')()`, 'EventSource is not available'],
+  [`new WebSocket('wss://service.invalid')`, 'wss in WebSocket is not available'],
   [`require('fs').watch('.')`, 'fs.watch is not available'],
   [`(async () => {}).constructor('')`, 'AsyncFunction is not available'],
   [`process.getBuiltinModule('https').get()`, 'https.get is not available'],
@@ -27,7 +27,6 @@ test.each([
   [`require('zlib').gzipSync('', { info: true })`, 'the option info of zlib is not available'],
   [`eval('1')`, 'eval is not available'],
   [`new Function('return async () => 1')`, 'native promise'],
-  [`await Array.fromAsync([])`, 'Array.fromAsync is not available'],
   [`(1000).toLocaleString()`, "toLocaleString depends on the machine's locale"],
   [`process.argv?.[0].localeCompare('b', 'sv')`, 'localeCompare with the locale sv'],
   [`'a'.localeCompare('ä')`, 'localeCompare with text other than printable ASCII'],
@@ -94,12 +93,12 @@ describe.each(['exports.use =', 'export const use ='])('a package with %s', (dec
   });
 });
 
-test('a package that looks for Brotli or WebSocket finds neither, but a call stops the run', () => {
+test('a package that looks for Brotli or EventSource finds neither, but a call stops the run', () => {
   const { output, end } = run({
     'main.js': `const { found, later } = require('prober');\nconsole.log(found.join(), later());\nrequire('zlib').createBrotliCompress();`,
     'node_modules/prober/index.js': `const zlib = require('zlib');
-      exports.found = ['createBrotliCompress' in zlib, typeof zlib.createBrotliDecompress, 'createGzip' in zlib, typeof WebSocket];
-      exports.later = () => typeof WebSocket;`,
+      exports.found = ['createBrotliCompress' in zlib, typeof zlib.createBrotliDecompress, 'createGzip' in zlib, typeof EventSource];
+      exports.later = () => typeof EventSource;`,
   });
   expect(output).toEqual(['false,undefined,true,undefined undefined']);
   expect(end).toMatchObject({
@@ -135,12 +134,11 @@ test('a package that tests an optional class for truth, or with in, finds no sta
   expect(output).toEqual(['false,own,true,own,false true,native,false,2,true']);
 });
 
-test('the file system is empty and read-only, and later versions of Node.js add nothing', () => {
+test('the file system is empty and read-only', () => {
   expect(
     outputOf(`import fs from 'node:fs/promises';
-      console.log(await fs.readdir('.'), await fs.writeFile('a', '').catch((error) => error.code));
-      console.log(fs.glob, require('util').getCallSites, typeof navigator);`),
-  ).toEqual(['[] EROFS', 'undefined undefined undefined']);
+      console.log(await fs.readdir('.'), await fs.writeFile('a', '').catch((error) => error.code));`),
+  ).toEqual(['[] EROFS']);
 });
 
 test('eval in a CommonJS module sees its variables, and stays inside the process', () => {

@@ -72,6 +72,15 @@ export class Dir {
     this.#entries = undefined;
   }
 
+  [Symbol.dispose](): void {
+    this.#entries = undefined;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this[Symbol.dispose]();
+    return Promise.resolve();
+  }
+
   async *[Symbol.asyncIterator](): AsyncGenerator {
     try {
       for (let entry; (entry = this.readSync());) yield await Promise.resolve(entry);

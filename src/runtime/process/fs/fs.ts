@@ -103,7 +103,9 @@ function callbackForm(name: string, call = CALLS[name]!): AnyFunction {
     requireCallback(done);
     const args = withBuffer(name, given);
     runLater(call(...args), (error, result) => {
-      if (RESULTS[name]) done(error, result ?? 0, args[1]);
+      const isMissing = name === 'stat' && (error as { code?: string } | null)?.code === 'ENOENT';
+      if (isMissing && optionsOf(args[1]).throwIfNoEntry === false) done(null, undefined);
+      else if (RESULTS[name]) done(error, result ?? 0, args[1]);
       else if (result === undefined) done(error);
       else done(error, result);
     });
@@ -195,6 +197,10 @@ class FileHandle extends EventEmitter {
     await this.#closed;
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
   createReadStream(options?: object): unknown {
     return streams.createReadStream(undefined, { ...options, fd: this });
   }
@@ -254,5 +260,24 @@ for (const [name, call] of Object.entries(CALLS)) {
 }
 Reflect.set(fs['realpath']!, 'native', callbackForm('realpath', nativeRealpath));
 Reflect.set(fs['realpathSync']!, 'native', syncForm('realpath', nativeRealpath));
+
+/** Returns the result of `mkdtempDisposable`. */
+function disposableDirectory(path: unknown, rm: AnyFunction, symbol: symbol): object {
+  const remove = () => rm(path, { recursive: true, force: true });
+  return { path, remove, [symbol]: remove };
+}
+fs['mkdtempDisposableSync'] = (...args: unknown[]) =>
+  disposableDirectory(
+    runNow(CALLS['mkdtemp']!(...args)),
+    syncForm('rm', CALLS['rm']!),
+    Symbol.dispose,
+  );
+fsPromises['mkdtempDisposable'] = async (...args: unknown[]) =>
+  disposableDirectory(
+    await promiseForm('mkdtemp', ...args),
+    promiseForm.bind(null, 'rm'),
+    Symbol.asyncDispose,
+  );
+
 const streams = fileStreams({ ...fs }, hold);
 Object.assign(fs, streams);

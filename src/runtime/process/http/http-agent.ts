@@ -7,6 +7,7 @@ import type { HttpSocket, OutgoingMessage } from './http-outgoing';
 import { KEEP_ALIVE_MARGIN_MS } from './http-server';
 import { net } from '../net/net';
 import { timers } from '../timers';
+import { rejectOptions } from '../unsupported';
 
 export interface Target {
   readonly host?: string | undefined;
@@ -61,11 +62,14 @@ export class Agent extends EventEmitter {
   maxFreeSockets: number;
   maxTotalSockets: number;
   keepAliveMsecs: number;
+  agentKeepAliveTimeoutBuffer: number;
   readonly sockets: Lists<Socket> = {};
   readonly freeSockets: Lists<Socket> = {};
   readonly requests: Lists<[Request, Target]> = {};
 
-  constructor(readonly options: Partial<Agent & Target> & { scheduling?: string } = {}) {
+  constructor(
+    readonly options: Partial<Agent & Target> & { scheduling?: string; proxyEnv?: object } = {},
+  ) {
     super();
     this.keepAlive = options.keepAlive ?? false;
     // Zero also means the default.
@@ -73,6 +77,8 @@ export class Agent extends EventEmitter {
     this.maxFreeSockets = Number(options.maxFreeSockets) || 256;
     this.maxTotalSockets = options.maxTotalSockets ?? Infinity;
     this.keepAliveMsecs = Number(options.keepAliveMsecs) || 1000;
+    this.agentKeepAliveTimeoutBuffer = options.agentKeepAliveTimeoutBuffer ?? KEEP_ALIVE_MARGIN_MS;
+    rejectOptions('proxyEnv', options.proxyEnv, ['HTTP_PROXY', 'http_proxy']);
   }
 
   get totalSocketCount(): number {
@@ -80,7 +86,7 @@ export class Agent extends EventEmitter {
   }
 
   keepSocketAlive(socket: Socket): boolean {
-    const limitMs = (keepAliveHintMs(socket) ?? Infinity) - KEEP_ALIVE_MARGIN_MS;
+    const limitMs = (keepAliveHintMs(socket) ?? Infinity) - this.agentKeepAliveTimeoutBuffer;
     if (limitMs <= 0) return false;
     socket.setKeepAlive(true, this.keepAliveMsecs);
     socket.setTimeout(Math.min(this.options.timeout ?? 0, limitMs));

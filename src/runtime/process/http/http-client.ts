@@ -37,6 +37,7 @@ interface Options extends Target {
   readonly headers?: HeaderList;
   readonly auth?: string;
   readonly setHost?: boolean;
+  readonly setDefaultHeaders?: boolean;
   readonly maxHeaderSize?: number;
   readonly agent?: Agent | false | null;
   readonly createConnection?: Connect;
@@ -93,7 +94,7 @@ export class ClientRequest extends OutgoingMessage {
     const port = Number(options.port ?? defaultPort);
     this._setAll(options.headers);
     const name = host.includes(':') ? `[${host}]` : host;
-    if (options.setHost !== false && !this.hasHeader('host'))
+    if ((options.setHost ?? options.setDefaultHeaders) !== false && !this.hasHeader('host'))
       this.setHeader('Host', port === defaultPort ? name : `${name}:${port}`);
     if (auth !== undefined && !this.hasHeader('authorization'))
       this.setHeader('Authorization', `Basic ${Buffer.from(auth).toString('base64')}`);
@@ -125,7 +126,8 @@ export class ClientRequest extends OutgoingMessage {
     for (const each of [this, this.#options]) rejectOptions('http', each, UNSUPPORTED_OPTIONS);
     const defaults: Pairs = [['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']];
     const [line, label] = [`${this.method} ${this.path} HTTP/1.1`, labelOf(this.method, this.path)];
-    this._storeHead(line, label, defaults, !USUALLY_WITHOUT_BODY.test(this.method));
+    if (this.#options.setDefaultHeaders === false) this._storeHead(line, label, [], false);
+    else this._storeHead(line, label, defaults, !USUALLY_WITHOUT_BODY.test(this.method));
   }
 
   onSocket(socket: HttpSocket | undefined, error?: Error | null): void {

@@ -5,6 +5,7 @@ import { finished, Readable } from 'stream';
 import { bindContext } from '../context';
 import { type Kind, type Next, Parser } from './http-parser';
 import { nextTick } from '../jobs';
+import { AbortController } from '../utilities/abort';
 
 export const MAX_HEADER_SIZE = 16_384;
 
@@ -40,6 +41,14 @@ function joined(raw: readonly string[]): Record<string, string> {
 
 /** As in Node.js, a copy such as `{ ...request }` has no `headers`. */
 const HEADERS = Symbol('headers');
+
+const controllers = new WeakMap<object, AbortController>();
+
+/** Returns the controller of `message.signal`, which few messages need. */
+export function controllerOf(message: object): AbortController {
+  if (!controllers.has(message)) controllers.set(message, new AbortController());
+  return controllers.get(message)!;
+}
 
 export class IncomingMessage extends Readable {
   httpVersion = '';
@@ -78,6 +87,20 @@ export class IncomingMessage extends Readable {
     this[HEADERS] = headers;
   }
 
+  get signal(): unknown {
+    return controllerOf(this).signal;
+  }
+
+  /** Programs for Node.js 20 add their own. */
+  set signal(value: unknown) {
+    Object.defineProperty(this, 'signal', {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
+  }
+
   get headersDistinct(): object {
     return distinct(this.rawHeaders);
   }
@@ -110,7 +133,10 @@ export class IncomingMessage extends Readable {
       });
     };
     this.aborted = !this.readableEnded || !this.complete;
-    if (this.aborted) this.emit('aborted');
+    if (this.aborted) {
+      this.emit('aborted');
+      controllerOf(this).abort();
+    }
     if (this.aborted && this.socket?.destroyed === false)
       finished(this.socket.destroy(error ?? undefined), report);
     else report();
@@ -121,7 +147,7 @@ export type Part = Parser['incomplete'];
 
 /** The options and properties of servers and requests that would change how they parse or send. */
 export const UNSUPPORTED_OPTIONS = `insecureHTTPParser joinDuplicateHeaders uniqueHeaders
-  maxHeadersCount rejectNonStandardBodyWrites httpAllowHalfOpen`.split(/\s+/);
+  maxHeadersCount rejectNonStandardBodyWrites httpAllowHalfOpen httpValidation`.split(/\s+/);
 
 interface Reader {
   readonly Message: typeof IncomingMessage;

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { omitUndefined } from '../../../common/omit-undefined';
 import { utcNow } from '../language/date';
 import {
+  controllerOf,
   IncomingMessage,
   MAX_HEADER_SIZE,
   type Pairs,
@@ -19,6 +20,7 @@ import {
   validateHeaderValue,
 } from './http-outgoing';
 import { STATUS_CODES } from './http-parser';
+import { noteDifference } from '../differences';
 import { interleaveJobs } from '../event-loop';
 import { nextTick } from '../jobs';
 import { net } from '../net/net';
@@ -107,6 +109,7 @@ export class ServerResponse extends OutgoingMessage {
 
 const TIMES_MS = {
   keepAliveTimeout: 5000,
+  keepAliveTimeoutBuffer: KEEP_ALIVE_MARGIN_MS,
   headersTimeout: 60_000,
   requestTimeout: 300_000,
   connectionsCheckingInterval: 30_000,
@@ -116,6 +119,7 @@ const DEFAULTS = {
   ...TIMES_MS,
   maxHeaderSize: MAX_HEADER_SIZE,
   requireHostHeader: true,
+  shouldUpgradeCallback: undefined as ((request: IncomingMessage) => boolean) | undefined,
   IncomingMessage,
   ServerResponse,
 };
@@ -128,6 +132,7 @@ export class Server extends NetServer {
   timeout = 0;
   maxRequestsPerSocket = 0;
   declare keepAliveTimeout: number;
+  declare keepAliveTimeoutBuffer: number;
   declare headersTimeout: number;
   declare requestTimeout: number;
   declare connectionsCheckingInterval: number;
@@ -140,6 +145,8 @@ export class Server extends NetServer {
     const given = omitUndefined({ ...(typeof args[0] === 'object' && args[0]) });
     super({ ...given, allowHalfOpen: true });
     rejectOptions('http', given, UNSUPPORTED_OPTIONS);
+    if (Reflect.get(given, 'optimizeEmptyRequests'))
+      noteDifference('sets optimizeEmptyRequests, which has no effect');
     this.#options = { ...DEFAULTS, ...given };
     for (const name of Object.keys(TIMES_MS) as (keyof typeof TIMES_MS)[]) {
       this[name] = this.#options[name];
@@ -170,6 +177,11 @@ export class Server extends NetServer {
 
   closeAllConnections(): void {
     for (const socket of this.#connections.keys()) socket.destroy();
+  }
+
+  #shouldUpgrade(request: IncomingMessage): boolean {
+    const { shouldUpgradeCallback: decide } = this.#options;
+    return decide ? decide.call(this, request) : this.listenerCount('upgrade') > 0;
   }
 
   #serve(socket: Socket): void {
@@ -211,7 +223,7 @@ export class Server extends NetServer {
       if (!response.shouldKeepAlive) socket.end(() => socket.destroy());
       else if (responses.length > 0) responses[0]!.assignSocket(socket);
       else if (this.keepAliveTimeout > 0)
-        socket.setTimeout(this.keepAliveTimeout + KEEP_ALIVE_MARGIN_MS);
+        socket.setTimeout(this.keepAliveTimeout + this.keepAliveTimeoutBuffer);
     };
     const listeners = Object.entries({
       error: onError,
@@ -231,7 +243,10 @@ export class Server extends NetServer {
       close: () => {
         deadline?.close();
         this.#connections.delete(socket);
-        for (const { req } of responses) req.destroy(failure('ECONNRESET', 'aborted'));
+        for (const { req } of responses) {
+          req.destroy(failure('ECONNRESET', 'aborted'));
+          controllerOf(req).abort();
+        }
       },
     });
     const expire = () => {
@@ -249,7 +264,7 @@ export class Server extends NetServer {
       },
       onHead: (request, keepsAlive) => {
         socket.setTimeout(this.timeout);
-        if (request.upgrade && (request.method === 'CONNECT' || this.listenerCount('upgrade') > 0))
+        if (request.upgrade && (request.method === 'CONNECT' || this.#shouldUpgrade(request)))
           return 'upgrade';
         request.upgrade = false;
         const response = new this.#options.ServerResponse(request).on('finish', onFinish);

@@ -17,3 +17,9 @@ export const http = Object.defineProperty(
   'globalAgent',
   { ...globalAgent, enumerable: true, configurable: true },
 );
+
+for (const name of ['WebSocket', 'CloseEvent', 'MessageEvent'])
+  Object.defineProperty(http, name, {
+    configurable: true,
+    get: (): unknown => Reflect.get(globalThis, name),
+  });

@@ -80,6 +80,10 @@ class AsyncIterator {
   [Symbol.asyncIterator](): this {
     return this;
   }
+
+  async [Symbol.asyncDispose](this: Source): Promise<void> {
+    await this.return?.();
+  }
 }
 
 class AsyncGenerator extends AsyncIterator {

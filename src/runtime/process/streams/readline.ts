@@ -88,6 +88,10 @@ class LineReader extends EventEmitter {
     this.emit('close');
   }
 
+  [Symbol.dispose](): void {
+    if (!this.closed) this.close();
+  }
+
   setPrompt(prompt: string): void {
     this.#prompt = prompt;
   }

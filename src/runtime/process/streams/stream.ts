@@ -1,5 +1,6 @@
 /** The modules `stream` and `stream/consumers`. */
 
+import type { Writable } from 'node:stream';
 import { Buffer } from 'buffer';
 
 type Functions = Record<string, (...args: unknown[]) => unknown>;
@@ -13,6 +14,14 @@ Object.defineProperty(stream, 'name', { value: 'Stream' });
 // Without this, a destroyed Duplex never calls the callbacks of its buffered writes.
 const methodsOf = (type: string) => (stream[type] as { prototype: Functions }).prototype;
 methodsOf('Duplex')['destroy'] = methodsOf('Writable')['destroy']!;
+Reflect.set(methodsOf('Writable'), Symbol.asyncDispose, async function (this: Writable) {
+  const { abortError } = require('../utilities/abort') as typeof import('../utilities/abort');
+  if (!this.destroyed) this.destroy(this.writableFinished ? undefined : abortError());
+  const error = await new Promise<Error | undefined>((resolve) =>
+    (stream as Functions)['finished']!(this, resolve),
+  );
+  if (error && error.name !== 'AbortError') throw error;
+});
 // The package has these functions, but not the code behind them.
 for (const type of ['Readable', 'Writable', 'Duplex'] as const) {
   for (const name of ['fromWeb', 'toWeb']) {
@@ -34,5 +43,6 @@ export const consumers = {
   buffer,
   text,
   arrayBuffer: async (source: AsyncIterable<string>) => new Uint8Array(await buffer(source)).buffer,
+  bytes: async (source: AsyncIterable<string>) => new Uint8Array(await buffer(source)),
   json: async (source: AsyncIterable<string>) => JSON.parse(await text(source)) as unknown,
 };

@@ -77,6 +77,20 @@ export class MessageEvent extends Event {
   }
 }
 
+export class CloseEvent extends Event {
+  constructor(type: string, init?: object) {
+    super(type, init);
+    Object.assign(this, { wasClean: false, code: 0, reason: '' }, init);
+  }
+}
+
+export class ErrorEvent extends Event {
+  constructor(type: string, init?: object) {
+    super(type, init);
+    Object.assign(this, { message: '', filename: '', lineno: 0, colno: 0, error: undefined }, init);
+  }
+}
+
 type ListenerOptions = boolean | { once?: boolean; capture?: boolean; signal?: AbortSignal };
 
 const optionsOf = (given?: ListenerOptions) =>
@@ -191,8 +205,8 @@ function abort(
   return signal;
 }
 
-export function abortError(signal: AbortSignal): Error {
-  const error = new Error('The operation was aborted', { cause: signal.reason });
+export function abortError(signal?: AbortSignal): Error {
+  const error = new Error('The operation was aborted', signal && { cause: signal.reason });
   return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
 }
 
@@ -213,7 +227,7 @@ export function abortable(
         settle(value);
       };
       const onAbort = () => {
-        settleWith(reject)(abortError(signal!));
+        settleWith(reject)(abortError(signal));
       };
       const release = start(settleWith(resolve), settleWith(reject));
       signal?.addEventListener('abort', onAbort);

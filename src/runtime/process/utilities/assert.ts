@@ -2,13 +2,13 @@
 
 import { partialApi } from '../complete-api';
 import { isObject } from '../execution';
+import { asPackage } from '../newer-apis';
 
 type Compare = (a: unknown, b: unknown) => boolean;
 
-export const comparisons = require('assert/build/internal/util/comparisons') as Record<
-  'isDeepEqual' | 'isDeepStrictEqual',
-  Compare
->;
+export const comparisons = asPackage((): unknown =>
+  require('assert/build/internal/util/comparisons'),
+) as Record<'isDeepEqual' | 'isDeepStrictEqual', Compare>;
 
 /** @param path the objects that contain `a`, to end cycles */
 function isEqual(compare: Compare, a: unknown, b: unknown, path: unknown[]): boolean {

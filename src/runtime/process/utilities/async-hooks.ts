@@ -28,6 +28,21 @@ export class AsyncResource {
 
 export class AsyncLocalStorage {
   readonly #key = { isEnabled: false };
+  readonly #defaultValue: unknown;
+  #name: string;
+
+  constructor({ defaultValue, name = '' }: { defaultValue?: unknown; name?: string } = {}) {
+    [this.#defaultValue, this.#name] = [defaultValue, name];
+  }
+
+  get name(): string {
+    return this.#name;
+  }
+
+  /** Programs for Node.js 20 can add such a field. */
+  set name(name: string) {
+    this.#name = name;
+  }
 
   static bind(callback: AnyFunction): AnyFunction {
     return AsyncResource.bind(callback);
@@ -38,12 +53,12 @@ export class AsyncLocalStorage {
   }
 
   getStore(): unknown {
-    return this.#key.isEnabled ? active.scope.context?.get(this.#key) : undefined;
+    return this.#key.isEnabled ? this.#stored() : this.#defaultValue;
   }
 
   run(store: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
     if (Object.is(store, this.getStore())) return callback(...args);
-    const outer = active.scope.context?.get(this.#key);
+    const outer = this.#stored();
     this.#key.isEnabled = true;
     this.#set(store);
     try {
@@ -55,6 +70,7 @@ export class AsyncLocalStorage {
 
   /** In Node.js 20, this only hides the store, and a `run` in the callback reveals it again. */
   exit(callback: AnyFunction, ...args: unknown[]): unknown {
+    if (this.#defaultValue !== undefined) return this.run(undefined, callback, ...args);
     const { isEnabled } = this.#key;
     this.disable();
     try {
@@ -73,9 +89,14 @@ export class AsyncLocalStorage {
     this.#key.isEnabled = false;
   }
 
+  #stored(): unknown {
+    const { context } = active.scope;
+    return context?.has(this.#key) ? context.get(this.#key) : this.#defaultValue;
+  }
+
   #set(store: unknown): void {
     const stores = new Map(active.scope.context).set(this.#key, store);
-    if (store === undefined) stores.delete(this.#key);
+    if (Object.is(store, this.#defaultValue)) stores.delete(this.#key);
     active.scope.context = stores;
   }
 }

@@ -140,8 +140,11 @@ export const nodeCrypto: Record<string, unknown> = {
   ...{ Hash, Hmac, KeyObject },
   createHash: (name: string, options?: TransformOptions) => new Hash(name, options),
   createHmac: (...args: ConstructorParameters<typeof Hmac>) => new Hmac(...args),
-  hash: (name: string, data: unknown, encoding = 'hex') =>
-    encoded(algorithmOf(name)(bytesOf(data, 'input')), encoding),
+  hash: (name: string, data: unknown, given: string | { outputEncoding?: string } = {}) =>
+    encoded(
+      algorithmOf(name)(bytesOf(data, 'input')),
+      typeof given === 'string' ? given : (given.outputEncoding ?? 'hex'),
+    ),
   createSecretKey: (key: unknown, encoding?: BufferEncoding) =>
     new KeyObject(keyBytes(key, encoding)),
   createPrivateKey: keyParser('createPrivateKey'),

@@ -1,8 +1,10 @@
-/** The module `os`, and what `process` reports about its user and its resources. Nothing varies. */
+/** The module `os`, `navigator`, and what `process` reports about its resources. Nothing varies. */
 
+import { partialApi } from '../complete-api';
 import { host } from '../current-realm';
 import { noteDifference } from '../differences';
 import { DIRECTORY, virtualProcess } from '../process';
+import { defineFields, setFields } from '../read-only-fields';
 import { systemCall } from '../system-call';
 import { monotonicMs, timers } from '../timers';
 import { rejectApi } from '../unsupported';
@@ -57,6 +59,21 @@ export const os = {
   }),
   version: () => '#1 SMP',
 };
+
+const NAVIGATOR = {
+  hardwareConcurrency: 1,
+  language: 'en-US',
+  languages: Object.freeze(['en-US']),
+  platform: 'Linux x86_64',
+  userAgent: 'Node.js/20',
+};
+
+export function Navigator(): never {
+  throw new TypeError('Illegal constructor');
+}
+const prototype = partialApi('navigator', Navigator.prototype as object, { newer: 'locks' });
+defineFields(prototype, Object.keys(NAVIGATOR));
+export const navigator = setFields(Object.create(prototype) as object, NAVIGATOR);
 
 const userId = () => USER_ID;
 const memoryUsage = () => ({

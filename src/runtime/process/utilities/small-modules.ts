@@ -18,6 +18,7 @@ export const v8 = {
 /** Code takes no time, so the event loop is never late, and no garbage is collected. */
 export const perfHooks = {
   performance,
+  eventLoopUtilization: performance.eventLoopUtilization,
   monitorEventLoopDelay: () =>
     withStandIns('IntervalHistogram', {
       ...{ enable: () => true, disable: () => true, reset: ignore, percentile: () => 0 },

@@ -9,13 +9,20 @@ type View = new (buffer: unknown, offset: number, length: number) => object;
 
 const ERRORS = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
 
+const uncloneable = new WeakSet();
+
+export function markAsUncloneable(value: unknown): void {
+  if (isObject(value)) uncloneable.add(value);
+}
+
 export function structuredClone(root: unknown, options?: { transfer?: unknown[] }): unknown {
   const transfer = options?.transfer ?? [];
   if (!transfer.every((each) => each instanceof ArrayBuffer))
     rejectApi('a transfer of anything but an ArrayBuffer');
   const copies = new Map<unknown, object>();
   const clone = (value: unknown): unknown => {
-    if ([Function, Symbol, Promise, WeakMap, WeakSet].some((type) => Object(value) instanceof type))
+    const types = [Function, Symbol, Promise, WeakMap, WeakSet];
+    if (uncloneable.has(value as object) || types.some((type) => Object(value) instanceof type))
       throw new DOMException(`${typeof value} could not be cloned.`, 'DataCloneError');
     if (!isObject(value) || copies.has(value)) return copies.get(value) ?? value;
     const keep = <T extends object>(copy: T) => (copies.set(value, copy), copy);

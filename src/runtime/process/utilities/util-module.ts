@@ -4,14 +4,18 @@ import type * as NodeUtil from 'node:util';
 import { privately, share } from '../built-in-changes';
 import { realm } from '../current-realm';
 import { noteInOwnCode } from '../differences';
+import { asPackage } from '../newer-apis';
 import { failure } from '../node-errors';
 import { emitWarning, virtualProcess } from '../process';
 import { rejectOptions } from '../unsupported';
+import { parseEnv } from './env-file';
+import { styleText } from './style-text';
 import { format, inspect, inspected, promisify } from './util';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
-const packaged = () => require('util') as typeof NodeUtil & Record<string, AnyFunction>;
+const packaged = () =>
+  asPackage(() => require('util') as typeof NodeUtil & Record<string, AnyFunction>);
 
 const FROM_PACKAGE =
   `callbackify isArray isBoolean isDate isError isFunction isNull isNullOrUndefined
@@ -29,6 +33,7 @@ export const types = () => ({
   isProxy: (value: object) => realm.proxies.has(value),
   isKeyObject: hasTag('KeyObject'),
   isCryptoKey: hasTag('CryptoKey'),
+  isFloat16Array: hasTag('Float16Array'),
   isExternal: () => false,
 });
 
@@ -77,6 +82,7 @@ function noted(name: string, show: (...args: never[]) => string) {
 
 export const util = {
   ...{ promisify, deprecate, debuglog, debug: debuglog, TextDecoder, TextEncoder },
+  ...{ parseEnv, styleText },
   format: noted('format', format),
   inspect: Object.assign(noted('inspect', inspect), { custom: inspect.custom }),
   ...Object.fromEntries(
@@ -91,7 +97,10 @@ export const util = {
   _extend: (target: object, source: unknown) =>
     typeof source === 'object' ? Object.assign(target, source) : target,
   isBuffer: (value: unknown) => Buffer.isBuffer(value),
-  isDeepStrictEqual(actual: unknown, expected: unknown): boolean {
+  isDeepStrictEqual(actual: unknown, expected: unknown, skipPrototype?: unknown): boolean {
+    // As the callback of an array's method, this receives an index or the array.
+    if (skipPrototype === true)
+      rejectOptions('util.isDeepStrictEqual', { skipPrototype }, ['skipPrototype']);
     const { comparisons } = require('./assert') as typeof import('./assert');
     return comparisons.isDeepStrictEqual(actual, expected);
   },

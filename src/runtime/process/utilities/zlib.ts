@@ -51,7 +51,7 @@ class Zlib extends Transform {
   constructor(format: keyof typeof FORMATS, given?: Options | null) {
     const options = given ?? {};
     super({ ...(options as object), objectMode: false });
-    rejectOptions('zlib', options, ['dictionary', 'info']);
+    rejectOptions('zlib', options, ['dictionary', 'info', 'rejectGarbageAfterEnd']);
     if (typeof options.chunkSize === 'number' && options.chunkSize < MIN_CHUNK_SIZE) {
       const message = `The value of "options.chunkSize" is out of range. It must be >= ${MIN_CHUNK_SIZE}. Received ${options.chunkSize}`;
       throw failure('ERR_OUT_OF_RANGE', message, RangeError);
