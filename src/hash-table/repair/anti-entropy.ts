@@ -49,6 +49,8 @@ export interface AntiEntropyDependencies extends KeyListDependencies {
   readonly isUp: (node: Address) => boolean;
   /** Whether this node's data is complete, meaning that it is neither recovering nor rebuilding. */
   readonly isWhole: () => boolean;
+  /** See `postponement`. */
+  readonly isPostponed?: (() => boolean) | undefined;
 }
 
 export interface ComparisonOptions extends AntiEntropyOptions {
@@ -106,6 +108,7 @@ export class AntiEntropy {
   private readonly syncDue = new Timer('antiEntropy', () => {
     this.host.setTimer(this.options.everyTicks, this.syncDue);
     this.state.exchange.pruneTimedOut();
+    if (this.state.isPostponed?.() === true) return;
     const partner = this.nextPartner();
     if (partner !== undefined) this.syncIfIdle(partner.address);
   });

@@ -54,6 +54,8 @@ export interface HintsView {
   isUp(node: Address): boolean;
   /** Whether the node is a current or pending ring owner. */
   isOwner(node: Address): boolean;
+  /** See `postponement`. */
+  readonly isPostponed?: (() => boolean) | undefined;
 }
 
 /**
@@ -240,8 +242,9 @@ export class HintedHandoff {
   /** Timer that resends unacknowledged hints. */
   private readonly handOffDue = new Timer('handOff', () => {
     this.handOffTimer = undefined;
+    const isPostponed = this.view.isPostponed?.() === true;
     for (const [home, replicaHints] of this.hints) {
-      if (this.view.isUp(home)) this.handOff(home, replicaHints);
+      if (!isPostponed && this.view.isUp(home)) this.handOff(home, replicaHints);
     }
     this.scheduleTimers();
   });

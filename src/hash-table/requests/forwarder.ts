@@ -71,6 +71,8 @@ interface Pending {
 /** A coordinator may be silent for this many sweeps or this many rounds, whichever takes longer. */
 const FAILOVER_SWEEPS = 4;
 const FAILOVER_ROUNDS = 3;
+/** A retry needs a round of consensus, which costs several times as much as the first attempt. */
+const CONGESTED_FAILOVER_SWEEPS = 8;
 const REJECTIONS_MAX = 8;
 /** The delay after the first rejection. It doubles with each further one. */
 const BACKOFF_TICKS = 5;
@@ -194,7 +196,8 @@ export class Forwarder {
   private isOverdue({ heardAt, route, message }: Pending, coordinator: Address): boolean {
     const { context } = this;
     const silence = context.host.monotonicNow() - heardAt;
-    if (silence < FAILOVER_SWEEPS * context.sweepTicks) return false;
+    const sweeps = context.isCongested() ? CONGESTED_FAILOVER_SWEEPS : FAILOVER_SWEEPS;
+    if (silence < sweeps * context.sweepTicks) return false;
     // A distant node loses every round to a nearby one that has taken over.
     if (coordinator === context.host.self && route.isOvertaken?.(message) === true) return true;
     // A second coordinator would only interrupt the rounds of one that is slow.

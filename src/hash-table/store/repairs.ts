@@ -11,6 +11,7 @@ import { AntiEntropy } from '../repair/anti-entropy';
 import { HintedHandoff } from '../repair/hinted-handoff';
 import { Offers } from '../repair/offers';
 import { PurgeParticipant } from '../repair/purge-participant';
+import { postponement } from '../repair/postponement';
 import { RecordExchange } from '../repair/record-exchange';
 import { Stabilizer } from '../repair/stabilizer';
 import { TombstoneGc } from '../repair/tombstone-gc';
@@ -125,7 +126,9 @@ export class Repairs {
     });
     this.digests = isMerkle ? new RangeDigests(index) : undefined;
     const isWhole = () => !replica.recovering && !store.recovery.mayLackData;
-    const synced = { ...listed, digests: this.digests, ring, isUp, isWhole };
+    const { isCongested } = dependencies;
+    const isPostponed = isCongested && postponement(host, isCongested);
+    const synced = { ...listed, digests: this.digests, ring, isUp, isWhole, isPostponed };
     this.antiEntropy =
       antiEntropy && new AntiEntropy(host, { ...antiEntropy, replicas, offerRetryTicks }, synced);
     // Keep the hints for a removed node unless the ring is operator-managed. On a ring that follows
@@ -138,7 +141,7 @@ export class Repairs {
         { ...options, ...hints },
         offerRetryTicks,
         store.systemRecords,
-        { isUp, isOwner },
+        { isUp, isOwner, isPostponed: isCongested && postponement(host, isCongested) },
         store.clock.wall,
       );
     this.streams = new StreamSessions(host, offerRetryTicks, listed, {

@@ -7,11 +7,15 @@ import type { PeerTable } from './peer-table';
 
 /** A host need not report a shorter lag. */
 export const LAG_TICKS_MIN = 50;
-/** A lag counts for this many rounds. */
+/** One lag of this length suffices, because the node is about to read all that arrived meanwhile. */
+const STALL_TICKS = 500;
+/** Otherwise it takes two lags within this many rounds. */
 const MEMORY_ROUNDS = 6;
+/** Admission shortens the lags, so a node stays saturated until it has had none for this many rounds. */
+const RECOVERY_ROUNDS = 12;
 
 export class SaturationMonitor {
-  /** Whether this node's inputs keep waiting for the CPU. A single pause does not count. */
+  /** Whether this node's inputs keep waiting for the CPU. A single short lag does not count. */
   isSaturated = false;
   /** Whether some quorum of this node's requests may have to wait for a saturated node. */
   isCongested = false;
@@ -22,7 +26,9 @@ export class SaturationMonitor {
   onRound(lagTicks: number): void {
     const { peers } = this;
     const isLagging = lagTicks >= LAG_TICKS_MIN;
-    this.isSaturated = ++this.roundsSinceLag <= MEMORY_ROUNDS && (isLagging || this.isSaturated);
+    const rounds = ++this.roundsSinceLag;
+    if (lagTicks >= STALL_TICKS || (isLagging && rounds <= MEMORY_ROUNDS)) this.isSaturated = true;
+    else if (rounds > RECOVERY_ROUNDS) this.isSaturated = false;
     if (isLagging) this.roundsSinceLag = 0;
     const slow = peers.present.filter(
       ({ number }) => peers.isSaturated(number) || !peers.isConnected(number),

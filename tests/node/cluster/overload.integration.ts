@@ -1,3 +1,4 @@
+import { tombstone } from '../../../src/hash-table/data/record';
 import { isAnswered } from '../../../src/history/operation-span';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -111,6 +112,31 @@ describe('a congested node', () => {
     expect(count('keyPrepare')).toBe(NODES.length * (1 + 2 + 3 + 4));
     cluster.wait(3);
     expect(store.store.promises!.size).toBe(0);
+  });
+
+  test('postpones anti-entropy and the resending of hints, but not forever', () => {
+    const { cluster, store } = congestFirstNode();
+    const sent = jest.spyOn(store.context.host, 'send');
+    const kinds = () => new Set(sent.mock.calls.map(([, { kind }]) => kind));
+    // Otherwise the node would answer the rounds that its peers start.
+    jest.spyOn(store.repairs.antiEntropy!, 'onDigests').mockReturnValue();
+    store.repairs.hints!.onMissed(2, 'k', tombstone(store.context.clock.stamp()));
+    cluster.wait(29);
+    for (const kind of ['copy', 'syncDigests']) expect(kinds()).not.toContain(kind);
+    cluster.wait(12);
+    for (const kind of ['copy', 'syncDigests']) expect(kinds()).toContain(kind);
+  });
+
+  test.each([
+    [1_700, 1],
+    [2_700, 2],
+  ])('sends a write whose coordinator stalls for %i ms to %i nodes', (ticks, nodes) => {
+    const { cluster, store, count } = congestFirstNode();
+    const key = Array.from({ length: 50 }, (_, i) => `k${i}`).find(
+      (each) => store.store.guard.replicasOf(each).join() === '2,3,1',
+    )!;
+    cluster.inject({ pause: { nodes: [2] }, for: ticks }).request(1, 'increment', key, '1');
+    expect(count('keyCommand')).toBe(nodes);
   });
 
   test('does not repeat requests whose replies are merely late', () => {

@@ -6,13 +6,19 @@
 /** The target is this much above the usual latency, and well below the second before a failover. */
 const QUEUEING_TICKS = 250;
 const TARGET_SHARE_MAX = 1 / 4;
+/**
+ * The usual latency is an average over at least this time. Queues form before the congestion is
+ * detected, and their delay must not become part of the target.
+ */
+const USUAL_TICKS_MIN = 10_000;
 const USUAL_WEIGHT = 1 / 32;
 const LIMIT_MIN = 2;
 /**
  * The limit also covers as many operations as a healthy node handles messages in this time. If other
  * processes take a fast node's CPU, a lower limit only lowers its throughput, and not its latency.
+ * With a higher one, operations on a starved node overlap on their keys, and need rounds of consensus.
  */
-const BATCH_TICKS = 4;
+const BATCH_TICKS = 1;
 const INITIAL_LIMIT_MIN = 8;
 /** A latency reflects the limit of one round trip ago, so a full correction would oscillate. */
 const GAIN = 1 / 2;
@@ -29,6 +35,7 @@ const SECOND_TICKS = 1_000;
 export class ConcurrencyLimit {
   /** A moving average of the latency without congestion, which is due to links and disks. */
   private usualTicks = 0;
+  private lastEndedAt = 0;
   private inFlight = 0;
   /** Undefined while the cluster is not congested. */
   private limit: number | undefined;
@@ -76,9 +83,12 @@ export class ConcurrencyLimit {
     // An operation that ends at once has not involved any replica.
     if (ticks === 0) return;
     this.second.operations++;
+    const sinceLastTicks = now - this.lastEndedAt;
+    this.lastEndedAt = now;
     const targetTicksMax = this.timeoutTicks * TARGET_SHARE_MAX;
     if (this.limit === undefined) {
-      this.usualTicks += USUAL_WEIGHT * (Math.min(ticks, targetTicksMax) - this.usualTicks);
+      const weight = Math.min(USUAL_WEIGHT, sinceLastTicks / USUAL_TICKS_MIN);
+      this.usualTicks += weight * (Math.min(ticks, targetTicksMax) - this.usualTicks);
       return;
     }
     const targetTicks = Math.min(this.usualTicks + QUEUEING_TICKS, targetTicksMax);
