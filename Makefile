@@ -12,7 +12,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-EVERYDAY := build run test lint clean
+EVERYDAY := build bundles package run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site screenshot distclean
 BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-client bench-page \
@@ -21,7 +21,8 @@ BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
-build: $(BUNDLES) dist/course.js.cache dist/licences.txt ## Builds the command and the library (the default)
+build: types bundles ## Builds the command, the library and its types (the default)
+bundles: $(BUNDLES) dist/course.js.cache dist/licences.txt ## Builds everything but the types, which is faster
 
 # Prints each target with the comment at the end of its rule.
 help:
@@ -133,11 +134,14 @@ dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
 	$(BUNDLE) scripts/build/licences.ts --outfile=.build/licences.js
 	node .build/licences.js
 
-# Type declarations for the package. npm builds them before it packs or installs a checkout.
-types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json scripts/build/declarations.js
-	rm -rf $@
-	$(BIN)/tsc -p tsconfig.types.json
-	node scripts/build/declarations.js
+types: $(DEPENDENCIES) $(SOURCES) tsconfig.json scripts/build/declarations.js
+	node $(V8_FLAGS) scripts/build/declarations.js
+
+# The name has no version, so that the commands that install it stay the same.
+TARBALL := ringsim.tgz
+package: build ## Builds ringsim.tgz, to install in another project
+	npm pack --ignore-scripts --loglevel=error --pack-destination=$(dir $(TARBALL)) > /dev/null
+	mv $(dir $(TARBALL))ringsim-$(VERSION).tgz $(TARBALL)
 
 api: $(GENERATED) ## Generates the API reference from docstrings
 	$(BIN)/typedoc
@@ -148,7 +152,7 @@ schema: $(GENERATED) ## Regenerates the JSON schema and the reference tables
 	node .build/scenario-docs.js
 	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
-docs: build ## Regenerates the anomalies guide and the figures in docs
+docs: bundles ## Regenerates the anomalies guide and the figures in docs
 	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=.build/anomaly-docs.js
 	node .build/anomaly-docs.js
@@ -166,17 +170,17 @@ docs: build ## Regenerates the anomalies guide and the figures in docs
 	./Application compare examples/quorums.yaml --vary cluster.replication.r=1,2,3 --vary cluster.replication.w=1,2,3 \
 	  --measures 'stale reads,read latency p95,write latency p95' --seeds 10 --svg docs/quorums.svg > /dev/null
 
-site: build ## Builds the docs and the playground as a static site
+site: bundles ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js
 	node .build/site.js
 
-screenshot: build ## Retakes the README's picture of the viewer
+screenshot: bundles ## Retakes the README's picture of the viewer
 	$(BUNDLE) scripts/docs/screenshot.ts --external:playwright-core --outfile=.build/screenshot.js
 	node .build/screenshot.js
 
 # Builds silently, so that the compiler's commands do not bury the result.
 run: ## Runs testcases/create.conf
-	$(MAKE) -s build
+	$(MAKE) -s bundles
 	./Application testcases/create.conf
 
 # Simulations make many short-lived objects, so a larger young generation saves time. Workers inherit it.
@@ -188,7 +192,7 @@ test test-integration: V8_FLAGS += --no-turbo-inlining $(if $(filter v20.%,$(she
 # Suites share bytecode, and no core is free for the garbage collector's threads. The other targets
 # keep the defaults, because they measure the heap.
 test: V8_FLAGS += --no-flush-bytecode --single-threaded-gc --initial-old-space-size=512
-test: build ## Runs the fast tests
+test: bundles ## Runs the fast tests
 	$(JEST)
 
 # Packages that only an integration test imports, which would slow down every other installation.
@@ -199,7 +203,7 @@ $(TEST_PACKAGES)/$(DEPENDENCIES): $(TEST_PACKAGES)/package-lock.json
 
 # CI makes these while the linter leaves a core idle.
 .PHONY: integration-inputs
-integration-inputs: build types $(TEST_PACKAGES)/$(DEPENDENCIES)
+integration-inputs: build $(TEST_PACKAGES)/$(DEPENDENCIES)
 
 # Suites with real nodes spend much of their time waiting, so one more worker keeps the cores busy.
 SPARE_WORKER = --maxWorkers=$(shell node -p 'String(os.availableParallelism() + 1)')
@@ -209,7 +213,7 @@ test-integration: integration-inputs ## Runs the tests that need processes, a br
 	$(JEST) $(SPARE_WORKER) --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB
 
 # Needs Node.js 22.18 or later; npm skips the binding on older ones.
-test-lsm: build ## Tests lsm storage with RocksDB
+test-lsm: bundles ## Tests lsm storage with RocksDB
 	$(INSTALL_ROCKSDB)
 	$(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
 
@@ -236,7 +240,7 @@ lint-api:
 # The bench targets print the tables of docs/internals/benchmarks.md. They accept
 # QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
 # accepts CASES and ROUNDS.
-bench: build ## Measures the simulator, or compares it with BASE=COMMIT
+bench: bundles ## Measures the simulator, or compares it with BASE=COMMIT
 	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
 	node .build/bench.js
 
@@ -246,40 +250,40 @@ bench-explorer: dist/apps/runtime.js $(TEST_PACKAGES)/$(DEPENDENCIES) ## Measure
 	node .build/bench-explorer.js
 
 # Needs Node.js 22.18 or later.
-bench-node: build ## Measures one real node with each storage engine
+bench-node: bundles ## Measures one real node with each storage engine
 	$(INSTALL_ROCKSDB)
 	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
 	node .build/bench-node.js
 
-bench-cluster: build ## Compares three nodes with etcd and Redis; needs Go
+bench-cluster: bundles ## Compares three nodes with etcd and Redis; needs Go
 	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
 	node .build/bench-cluster.js
 
-bench-overload: build ## Overloads three nodes, their simulation and etcd
+bench-overload: bundles ## Overloads three nodes, their simulation and etcd
 	$(BUNDLE) bench/cluster/overload/main.ts $(LAZY) --external:@grpc/grpc-js --outfile=.build/bench-overload.js
 	node .build/bench-overload.js
 
-bench-client: build ## Compares the client library with ioredis
+bench-client: bundles ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
 	node .build/bench-client.js
 
-bench-page: build ## Measures the viewer in a browser
+bench-page: bundles ## Measures the viewer in a browser
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
 	node .build/bench-page.js
 
-golden: build ## Updates the golden fingerprints and transcripts
+golden: bundles ## Updates the golden fingerprints and transcripts
 	UPDATE_GOLDEN=1 $(JEST) golden
 
-grade-full: build ## Grades each course scenario with 1,000 seeds
+grade-full: bundles ## Grades each course scenario with 1,000 seeds
 	./Application grade testcases/*.conf --seeds 1000
 
-test-slow: build ## Runs the slow tests, and property tests with all cases
+test-slow: bundles ## Runs the slow tests, and property tests with all cases
 	$(JEST) --testMatch '**/*.slow.ts'
 	RINGSIM_RANDOM_SEED=1 $(JEST) --testMatch '**/*.{test,integration}.ts' \
 	  --setupFiles ./tests/support/all-trials.ts --findRelatedTests tests/support/trials.ts
 
 # SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
-test-cluster: build ## Injects faults into real nodes for MINUTES=60
+test-cluster: bundles ## Injects faults into real nodes for MINUTES=60
 	$(if $(filter lsm,$(STORAGE)),$(INSTALL_ROCKSDB))
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=.build/test-cluster.js
 	node .build/test-cluster.js
@@ -293,7 +297,7 @@ search-protocols: dist/ringsim.js ## Times the search for each protocol bug
 	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-protocols.js
 	node .build/search-protocols.js
 
-search-programs: build ## Searches two clusters of programs for their bugs
+search-programs: bundles ## Searches two clusters of programs for their bugs
 	$(BUNDLE) tests/search/programs/main.ts --outfile=.build/search-programs.js
 	node .build/search-programs.js
 
@@ -313,7 +317,7 @@ model: ## Checks the models of consensus and purges with Spin
 	tests/model/check.sh
 
 clean: ## Removes the build output and the course logs
-	rm -rf dist .build types $(dir $(GENERATED)) docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
+	rm -rf dist .build types ringsim.tgz $(dir $(GENERATED)) docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
 
 distclean: clean ## Removes the build output, the logs and the dependencies
 	rm -rf node_modules $(TEST_PACKAGES)/node_modules

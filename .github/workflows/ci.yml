@@ -35,5 +35,5 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
-      - run: make build
+      - run: make bundles
       - run: npx jest --ci golden

@@ -7,7 +7,7 @@ import { APPLICATION, tempDirectoryPerTest, QUICK, ROOT } from '../support/cli-p
 
 const a = tempDirectoryPerTest();
 
-const NOT_BUILT = 'ringsim is not built yet: run make, or install with npm scripts enabled\n';
+const NOT_BUILT = 'ringsim is not built yet: run make, or see its docs/guides/install.md\n';
 
 test('the launcher explains how to build ringsim if it is not built', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-bare-'));

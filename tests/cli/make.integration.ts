@@ -25,6 +25,7 @@ beforeAll(() => {
     'Makefile',
     'package.json',
     'package-lock.json',
+    'tsconfig.json',
     'src',
     'scripts',
     'entry',
@@ -70,10 +71,18 @@ test('make help lists every described target in 80 columns, starting with the de
   expect(help).not.toMatch(/.{81}/);
 });
 
-test('make builds without network access', () => {
+test('make run builds without network access, and make adds the types', () => {
   expect(existsSync(bundle())).toBe(false);
+  run('make', 'run');
+  expect([existsSync(bundle()), existsSync(join(copy, 'types'))]).toEqual([true, false]);
   run('make');
-  expect(existsSync(bundle())).toBe(true);
+  expect(existsSync(join(copy, 'types', 'index.d.ts'))).toBe(true);
+});
+
+test('make test does not wait for the types', () => {
+  const commands = run('make', '--dry-run', '--always-make', 'test');
+  expect(commands).toContain('esbuild');
+  expect(commands).not.toContain('declarations.js');
 });
 
 test('make writes a code cache that V8 accepts', () => {
@@ -102,7 +111,7 @@ test('make installs missing development dependencies, even if NODE_ENV is produc
 test('make rebuilds after a source file changes', () => {
   const source = join(copy, 'src', 'cli', 'main.ts');
   writeFileSync(source, `${readFileSync(source, 'utf8')}\nconsole.log('changed');\n`);
-  expect(run('make')).toContain('esbuild');
+  expect(run('make', 'bundles')).toContain('esbuild');
   expect(readFileSync(bundle(), 'utf8')).toContain('"changed"');
   cpSync(join(ROOT, 'src', 'cli', 'main.ts'), source);
 });
@@ -127,7 +136,7 @@ test('make clean removes only the build output and the logs', () => {
   const dependencies = readdirSync(join(copy, 'node_modules'));
   const before = readdirSync(copy);
   run('make', 'clean');
-  const removed = ['dist', '.build', ...LOGS];
+  const removed = ['dist', '.build', 'types', ...LOGS];
   expect(readdirSync(copy)).toEqual(before.filter((name) => !removed.includes(name)));
   expect(readdirSync(join(copy, 'node_modules'))).toEqual(dependencies);
   expect(existsSync(join(copy, 'Application'))).toBe(true);

@@ -11,7 +11,7 @@ const SITE = join(ROOT, 'dist', 'site');
 
 beforeAll(() => {
   // Skip the build, because other suites are using the bundles.
-  execFileSync('make', ['-o', 'build', 'site'], { cwd: ROOT });
+  execFileSync('make', ['-o', 'bundles', 'site'], { cwd: ROOT });
 });
 
 test('the site contains every page, and all of its links resolve', () => {

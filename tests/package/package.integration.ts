@@ -115,6 +115,9 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
       'system.yaml',
       'table.js',
     ].map((file) => `examples/ring-store/${file}`),
+    'examples/sharded-search/github-actions.yml',
+    'examples/sharded-search/kubernetes.yaml',
+    'examples/sharded-search/slurm.sh',
     'examples/spanning-tree.ts',
     'examples/spanning-tree.yaml',
     'examples/tokens.yaml',
@@ -161,7 +164,7 @@ test('every entry point in package.json is packed, and is built on installs from
   expect(files.filter((file) => !project.packed.includes(file))).toEqual([]);
   // `prepare` is the only script that npm runs for git and directory dependencies. An
   // installed copy is already built and has no Makefile.
-  expect(scripts['prepare']).toBe('test ! -f Makefile || make build types');
+  expect(scripts['prepare']).toBe('test ! -f Makefile || make build');
 });
 
 test('every relative link in the docs points to a packed file', () => {

@@ -6,9 +6,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -39,12 +37,13 @@ export class InstalledPackage {
     this.write('package.json', '{ "name": "empty", "private": true }');
     if (files !== undefined) cpSync(files, this.path, { recursive: true });
     const quiet = ['--prefer-offline', '--no-audit', '--no-fund'];
-    this.mustRun('npm', 'install', ...quiet, from ?? join(this.path, TARBALL));
+    // Package managers block install scripts, so the tarball must work without them.
+    const source = from === undefined ? ['--ignore-scripts', join(this.path, TARBALL)] : [from];
+    this.mustRun('npm', 'install', ...quiet, ...source);
   }
 
   private pack(): string[] {
-    this.mustRun('npm', 'pack', '--silent', '--pack-destination', this.path, ROOT);
-    renameSync(join(this.path, readdirSync(this.path)[0]!), join(this.path, TARBALL));
+    this.mustRun('make', '-C', ROOT, 'package', `TARBALL=${join(this.path, TARBALL)}`);
     const { lines } = this.mustRun('tar', '-tf', TARBALL);
     return lines.map((line) => line.replace(/^package\//, ''));
   }

@@ -14,7 +14,7 @@ interface Template {
 }
 
 const LOCATION_NOTE = `\`package.json\` refers to ringsim by its path on this computer. On another computer, run
-\`npm install --save-dev PATH\` with the path of a ringsim clone.
+\`npm install --save-dev PATH\` with the path of \`ringsim.tgz\`, which \`make package\` builds in a clone.
 `;
 
 const APP_README = `# My app
