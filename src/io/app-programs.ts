@@ -12,13 +12,13 @@ export function programLoader(directory: string): ProgramLoader {
     const { compileProgram } =
       // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
       require('../runtime/compiler/compile-program') as typeof import('../runtime/compiler/compile-program');
-    const { run, replace } = mapPaths(app, (path) =>
+    const { run, cwd, replace } = mapPaths(app, (path) =>
       isAbsolute(path) ? path : join(directory, path),
     );
     const isTest = app.test !== undefined;
-    const key = JSON.stringify([run, replace, isTest]);
+    const key = JSON.stringify([run, cwd, replace, isTest]);
     if (!programs.has(key))
-      programs.set(key, compileProgram(run, process.cwd(), replace, false, isTest));
+      programs.set(key, compileProgram(run, process.cwd(), replace, false, isTest, cwd));
     return programs.get(key)!;
   };
 }
@@ -26,6 +26,6 @@ export function programLoader(directory: string): ProgramLoader {
 /** Returns the scenario as a file in a directory must hold it, so that its paths resolve. */
 export function withPathsFrom(directory: string, scenario: Scenario): Scenario {
   return mapApps(scenario, (app) =>
-    mapPaths(app, (path) => relative(directory, path).replaceAll(sep, '/')),
+    mapPaths(app, (path) => relative(directory, path).replaceAll(sep, '/') || '.'),
   );
 }

@@ -101,6 +101,7 @@ function searchOf(name: string, options: SimulateOptions, testPath: string) {
     // The scenario's validation reports a missing path.
     ...(typeof app.run === 'string' && { run: locate(app.run) }),
     ...(typeof app.upgrade === 'string' && { upgrade: locate(app.upgrade) }),
+    ...(typeof app.cwd === 'string' && { cwd: locate(app.cwd) }),
     ...(app.replace && { replace: mapReplacements(app.replace as Record<string, string>, locate) }),
   }));
   const hasSteps = Array.isArray(faults) && faults.some((each) => typeof each === 'object');

@@ -100,6 +100,8 @@ export interface StackMap {
 export interface CompiledProgram {
   /** Path of the entry file, in the form of `SourceSite.file`. */
   readonly file: string;
+  /** The app's `cwd`, in the same form. */
+  readonly cwd?: string;
   /** SHA-256 of the contents of the bundled files, in hexadecimal. It ignores their location. */
   readonly digest: string;
   /** The bundled program, which reports its position as an index into `sites`. */
@@ -135,6 +137,8 @@ export interface CompiledProgram {
  * is in Base64. That of a directory is its names, separated by NUL. A directory's name ends in `/`.
  */
 export interface ProjectFiles {
+  /** The program's working directory on that disk. Default: `WORKING_DIRECTORY`. */
+  readonly directory?: string | undefined;
   /** What has been read so far. */
   readonly known: Record<string, string>;
   /** Undefined in the viewer. */

@@ -22,5 +22,5 @@ export function projectOf(app: AppOptions): ProjectFiles {
     if (!path.endsWith('/')) return found[0] ?? '';
     return [...new Set(found.flatMap((names) => names.split('\0')))].join('\0');
   };
-  return { known: {}, read };
+  return { known: {}, read, directory: projects[0]!.directory };
 }

@@ -69,6 +69,7 @@ const compilations = new Map<string, Compilation>();
  * @param baseDirectory the directory that `path` and the reported source positions are relative to
  * @param replace the path of the file that replaces each module
  * @param isTest whether the file is a test file, of which the program runs one `test.simulate`
+ * @param cwd the program's working directory, if it is not `baseDirectory`
  * @throws InputError if a file is missing or cannot be compiled
  */
 export function compileProgram(
@@ -77,6 +78,7 @@ export function compileProgram(
   replace: Replacements = {},
   isPlugin = false,
   isTest = false,
+  cwd?: string,
 ): CompiledProgram {
   const entry = findEntry(path, baseDirectory);
   const base = realpathSync(baseDirectory);
@@ -87,7 +89,8 @@ export function compileProgram(
     throw new InputError('replace', `"${invalid}" ${problem}`);
   }
   const replacements = mapReplacements(replace, (file) => findEntry(file, baseDirectory));
-  const key = JSON.stringify([base, entry, replacements, isPlugin, isTest]);
+  const directory = cwd === undefined ? undefined : findDirectory(cwd, base);
+  const key = JSON.stringify([base, entry, replacements, isPlugin, isTest, directory]);
   let known = compilations.get(key);
   try {
     // Only the bundler knows what resolution depends on: links, `exports`, tsconfig.json and more.
@@ -95,10 +98,10 @@ export function compileProgram(
       bundleProgram(entry, base, replacements, isPlugin, texts, isTest);
     const first = bundle();
     if (known?.version !== versionOf(first, known?.inputs ?? [])) {
-      const whole = completed(first, bundle, entry, base, isPlugin);
+      const whole = completed(first, bundle, entry, base, isPlugin, directory);
       const { built, inputs } = whole;
       if (!isPlugin && !isTest) rejectSimulator(built.metafile, base);
-      const program = compile(whole, entry, base, replacements, isPlugin, isTest);
+      const program = compile(whole, entry, base, replacements, isPlugin, isTest, directory);
       known = { program, inputs, version: versionOf(first, inputs) };
     }
   } catch (error) {
@@ -121,6 +124,12 @@ function findEntry(path: string, baseDirectory: string): string {
   throw new InputError(path, 'is not a file; name a JavaScript or TypeScript file');
 }
 
+function findDirectory(cwd: string, base: string): string {
+  const path = resolve(base, cwd);
+  if (existsSync(path) && statSync(path).isDirectory()) return realpathSync(path);
+  throw new InputError(cwd, 'is not a directory; `cwd` must name one that exists');
+}
+
 /** The bundle lacks comments and types, which reports quote and the digest covers. */
 function versionOf({ outputFiles }: Built, inputs: readonly string[]): string {
   const stats = inputs.map((file) => statSync(file, { throwIfNoEntry: false }));
@@ -140,6 +149,7 @@ function completed(
   entry: string,
   base: string,
   isPlugin: boolean,
+  cwd = base,
 ) {
   const isUsers = (file: string) => packageOf(file, entry) === '' && !isOwn(file);
   const lines = first.outputFiles[1]!.text.split('\n');
@@ -149,7 +159,7 @@ function completed(
   const sources = loaders.length > 0 ? filesOf(first.metafile).filter(isUsers) : [];
   const named = new Set(
     sources.flatMap((file) =>
-      file.endsWith('.json') ? [] : namedIn(file, base, loaders.some(isUsers)),
+      file.endsWith('.json') ? [] : namedIn(file, cwd, loaders.some(isUsers)),
     ),
   );
   const { files, names } = computedNames(first.metafile, [...new Set(loaders)], isUsers);
@@ -225,6 +235,7 @@ function compile(
   replacements: Replacements,
   isPlugin: boolean,
   isTest: boolean,
+  cwd: string | undefined,
 ): CompiledProgram {
   // Only an ES module can have a top-level await, and only a function's await can be lowered.
   // The program is therefore bundled first, and lowered once it is a function.
@@ -295,7 +306,7 @@ function compile(
     .reduce((sum, file) => sum + statSync(file).size, 0);
   const importsFs = imported.some((name) => /^(node:)?fs(\/promises)?$/.test(name));
   const fileUse = !importsFs ? 'none' : CREATES_FILES.test(code) ? 'writes' : 'reads';
-  const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))]);
+  const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))], cwd);
   const cited = new Set(sites.map(({ file }) => file));
   const readPackage = (file: string) => {
     const path = paths.find((each) => inStack(each) === file);
@@ -303,6 +314,7 @@ function compile(
   };
   return {
     file: displayPath(base, entry),
+    ...(cwd !== undefined && { cwd: displayPath(base, cwd) || '.' }),
     digest: sha256(digests.join()),
     code: `${SLOPPY_PROLOGUE}Object.assign($sim.externals, ${externals});
 ${code}

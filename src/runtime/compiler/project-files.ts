@@ -11,14 +11,19 @@ const PACKAGE_DIRECTORY = /[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+$/;
 type Mount = readonly [real: string, path: string];
 
 /** @param sources the program's files, of which the entry file is the first */
-export function projectFiles(base: string, sources: readonly string[]): ProjectFiles {
+export function projectFiles(base: string, sources: readonly string[], cwd?: string): ProjectFiles {
   let mounts: Mount[] | undefined;
-  return { known: {}, read: (path) => read(path, (mounts ??= mountsOf(base, sources))) };
+  const directories = () => sources.map((file) => dirname(file)).concat(cwd ?? []);
+  return {
+    known: {},
+    read: (path) => read(path, (mounts ??= mountsOf(base, directories()))),
+    directory: cwd && mountsOf(base, [cwd])[0]![1].slice(0, -1),
+  };
 }
 
-/** Returns the directories from a file up to its package, or only its own if it is in none. */
-function directoriesOf(file: string): string[] {
-  const all = [dirname(file)];
+/** Returns a directory and, if it is in a package, its parents up to that package. */
+function directoriesOf(directory: string): string[] {
+  const all = [directory];
   while (dirname(all.at(-1)!) !== all.at(-1)) all.push(dirname(all.at(-1)!));
   const installed = all.findIndex((each) => PACKAGE_DIRECTORY.test(each));
   const own = () => all.findIndex((each) => existsSync(join(each, 'package.json')));
@@ -26,8 +31,8 @@ function directoriesOf(file: string): string[] {
 }
 
 /** Follows `virtualPath`, which drops each leading `..`, so several directories can share a path. */
-function mountsOf(base: string, sources: readonly string[]): Mount[] {
-  return [...new Set(sources.flatMap(directoriesOf))].flatMap((real): Mount[] => {
+function mountsOf(base: string, directories: readonly string[]): Mount[] {
+  return [...new Set(directories.flatMap(directoriesOf))].flatMap((real): Mount[] => {
     const fromBase = `${relative(base, real).replaceAll(sep, '/')}/`;
     const mount = [real, posix.join('/app', fromBase.replace(/^(\.\.\/)+/, ''), '/')] as const;
     return /^(\.\.\/)+$/.test(fromBase) ? [mount, [real, '/']] : [mount];

@@ -65,11 +65,12 @@ export class FileTree {
   /** Resolves a path, of which only the last name may be missing. Ignores a trailing slash. */
   locate(path: string): Place {
     const { root } = this.files;
+    const { directory = WORKING_DIRECTORY } = this.hardware.project;
     if (path === '') fail('ENOENT');
     requireLength(path, PATH_BYTES_MAX);
     const [ancestors, names]: [Directory[], string[]] = [[], []];
     let entry: Entry | undefined = root;
-    for (const name of (path.startsWith('/') ? path : `${WORKING_DIRECTORY}/${path}`).split('/')) {
+    for (const name of (path.startsWith('/') ? path : `${directory}/${path}`).split('/')) {
       if (name === '') continue;
       if (!isDirectory(entry)) fail(entry === undefined ? 'ENOENT' : 'ENOTDIR');
       if (name === '..') {

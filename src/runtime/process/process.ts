@@ -117,6 +117,6 @@ export const virtualProcess = Object.assign(processEvents, {
   unref: callerOf('unref'),
   hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
   uptime: () => now() / 1000,
-  cwd: () => DIRECTORY,
+  cwd: () => program.project.directory ?? DIRECTORY,
   emitWarning,
 });

@@ -123,10 +123,15 @@ export function pluginsOf(scenario: Scenario): Plugins {
   const custom = customProtocolOf(membership);
   const protocols =
     custom === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, custom]]);
-  const loadProgram: ProgramLoader = ({ run, replace }) => {
+  const loadProgram: ProgramLoader = ({ run, cwd, replace }) => {
     const app = scenario.apps
       ?.flatMap(versionsOf)
-      .find((each) => each.run === run && JSON.stringify(each.replace) === JSON.stringify(replace));
+      .find(
+        (each) =>
+          each.run === run &&
+          each.cwd === cwd &&
+          JSON.stringify(each.replace) === JSON.stringify(replace),
+      );
     if (app === undefined) throw new InputError(run, 'is not a program of the scenario');
     return programOf(app);
   };

@@ -13,7 +13,14 @@ const UPGRADE = Symbol.for('ringsim.upgrade');
 export type ProgramLoader = (app: AppOptions) => CompiledProgram;
 
 function withProgram(app: AppOptions, program: CompiledProgram): AppOptions {
-  const attached = { ...app, run: program.file, digest: program.digest, [PROGRAM]: program };
+  const { file, digest, cwd } = program;
+  const attached = {
+    ...app,
+    run: file,
+    ...(cwd !== undefined && { cwd }),
+    digest,
+    [PROGRAM]: program,
+  };
   return app.replace === undefined ? attached : { ...attached, replace: program.replace };
 }
 
@@ -40,13 +47,14 @@ export function versionsOf(app: AppOptions): AppOptions[] {
   return next === undefined ? [app] : [app, { ...app, ...{ run: app.upgrade!, [PROGRAM]: next } }];
 }
 
-/** Changes the paths of an entry's programs and those of its replacements. */
+/** Changes the paths of an entry's programs, working directory and replacements. */
 export function mapPaths(app: AppOptions, map: (path: string) => string): AppOptions {
-  const { run, upgrade, replace } = app;
+  const { run, upgrade, cwd, replace } = app;
   return {
     ...app,
     run: map(run),
     ...(upgrade !== undefined && { upgrade: map(upgrade) }),
+    ...(cwd !== undefined && { cwd: map(cwd) }),
     ...(replace && { replace: mapReplacements(replace, map) }),
   };
 }

@@ -18,6 +18,8 @@ export interface AppOptions {
   readonly copies: number;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** The program's working directory, in the form of `run`. Default: that of ringsim. */
+  readonly cwd?: string;
   /** The path of the file that takes the place of each module, in the form of `run`. */
   readonly replace?: Readonly<Record<string, string>>;
   /** Delay before a process that crashed or failed starts again. Default: 1s for a server, and never for others. */

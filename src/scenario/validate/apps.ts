@@ -65,6 +65,10 @@ function requireNoCluster({ tickMicros, cluster }: Scenario): void {
 function requirePrograms(scenario: Scenario): void {
   const stray = scenario.apps?.findIndex(({ test, client }) => test !== undefined && !client) ?? -1;
   if (stray >= 0) throw new InputError(fieldAt('apps', stray, 'test'), 'needs `client: true`');
+  const diskless =
+    scenario.apps?.findIndex((app) => app.cwd !== undefined && !isProgram(app)) ?? -1;
+  if (diskless >= 0)
+    throw new InputError(fieldAt('apps', diskless, 'cwd'), 'needs `name` or `client: true`');
   const fixed =
     scenario.apps?.findIndex((app) => app.upgrade !== undefined && !isServer(app)) ?? -1;
   if (fixed >= 0)

@@ -28,6 +28,9 @@ export const app = map(
       text('An argument.'),
     ),
     env: dictionary('Environment variables, with the same substitutions as `args`.'),
+    cwd: text('Working directory of a server or a client, relative to the scenario file.', {
+      implicitDefault: 'that of ringsim',
+    }),
     replace: dictionary(
       'Files that take the place of packages or built-in modules, such as `{ pino: ./logger.js }`. Paths are relative to the scenario file.',
     ),
