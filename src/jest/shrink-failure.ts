@@ -13,6 +13,7 @@ import { runToEnd } from '../application/create-application';
 import type { Run } from '../application/run';
 import { loadPlugin } from '../plugins/loading/load-plugin';
 import { createReproducer, reproducerLines } from '../io/reproducer';
+import { PACKAGE_RUNNER } from '../io/package-runner';
 import {
   attachPlugins,
   NO_PLUGINS,
@@ -152,7 +153,7 @@ function report(
   options?: Parameters<typeof reproducerLines>[1],
 ): Report {
   const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
-  const commandFor = (name: string, file: string) => `npx ringsim ${name} ${file}`;
+  const commandFor = (name: string, file: string) => `${PACKAGE_RUNNER} ringsim ${name} ${file}`;
   const reproducer = createReproducer({ ...shrunk, scenario }, commandFor);
   const needed = reproducer.faults && describeNeeded(reproducer);
   return { lines: ['', ...reproducerLines(reproducer, options)], needed };

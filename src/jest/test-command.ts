@@ -2,6 +2,7 @@
 
 import { relative } from 'node:path';
 import { detectShell } from '../io/detect-shell';
+import { PACKAGE_RUNNER } from '../io/package-runner';
 import { type Shell, quoteShellArg, withEnvironment } from '../io/shell-quote';
 
 /** What remains of 80 columns after the test runner's indentation and a label. */
@@ -55,7 +56,7 @@ function jestCommand(path: string, testName: string, shell: Shell): [string, str
   const file = isPlain
     ? quoteShellArg(path, shell)
     : `--runTestsByPath ${quoteShellArg(path, shell)}`;
-  return [`npx jest ${file}`, exactPattern(testName)];
+  return [`${PACKAGE_RUNNER} jest ${file}`, exactPattern(testName)];
 }
 
 /**
@@ -64,7 +65,7 @@ function jestCommand(path: string, testName: string, shell: Shell): [string, str
  */
 function vitestCommand(path: string, testName: string, shell: Shell): [string, string] {
   const name = exactPattern(testName).replaceAll(' > ', '( >)? ');
-  return [`npx vitest run ${quoteShellArg(path, shell)}`, name];
+  return [`${PACKAGE_RUNNER} vitest run ${quoteShellArg(path, shell)}`, name];
 }
 
 /** Returns a regular expression that matches only `name`. */
@@ -75,8 +76,8 @@ function exactPattern(name: string): string {
 /** Describes the running script or `node:test` file. Inside Jest or Vitest, the file is unknown. */
 export function runningScript(): RunningTest {
   const { env, argv, execArgv } = process;
-  if (env['VITEST'] !== undefined) return { command: ['npx', 'vitest', 'run'] };
-  if (env['JEST_WORKER_ID'] !== undefined) return { command: ['npx', 'jest'] };
+  if (env['VITEST'] !== undefined) return { command: [PACKAGE_RUNNER, 'vitest', 'run'] };
+  if (env['JEST_WORKER_ID'] !== undefined) return { command: [PACKAGE_RUNNER, 'jest'] };
   const [, testPath = '', ...args] = argv;
   // `node --test` passes dozens of default flags to each file. Only those that load code matter.
   const loads = /^(-r|--require|--import|--loader|--experimental-\w+-types)(=|$)/;

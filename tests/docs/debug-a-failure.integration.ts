@@ -1,6 +1,6 @@
 /** Follows the guide "Debug a failure" in a project that has ringsim and Jest installed. */
 
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { debug } from '../support/debugger';
@@ -54,4 +54,13 @@ test('a failed search becomes a regression test that survives edits', () => {
     a.here.read('server.js').replace('reply = await fetch', 'reply = await globalThis.fetch'),
   );
   expect(run('npx jest').stdout).toMatch(/never\s+fired.*^Tests: +1 failed/ms);
+});
+
+test.each(['db.cjs', 'db.mjs'])("the reference's breakpoint condition works in %s", (file) => {
+  const reference = readFileSync(join(ROOT, 'docs/reference/debugging.md'), 'utf8');
+  const [, condition = ''] = /a condition such as\s+`(.+?)`/.exec(reference) ?? [];
+  a.here.write(file, 'setTimeout(() => {\n  console.log(1);\n});');
+  a.here.write('x.yaml', `{ duration: 1s, apps: [{ name: db-2, run: ${file} }] }`);
+  const { stops } = debug(a.here, { [`${file}:2`]: condition }, 'Application', 'x.yaml');
+  expect(Object.values(stops)).toEqual([true]);
 });

@@ -3,6 +3,7 @@
 import { posix, win32 } from 'node:path';
 import { type Shell, quoteShellArg } from '../../io/shell-quote';
 import { detectShell } from '../../io/detect-shell';
+import { PACKAGE_RUNNER } from '../../io/package-runner';
 
 declare const RINGSIM_VERSION: string | undefined;
 
@@ -48,6 +49,7 @@ export function cliName({ script, here, path, platform, shell }: Invocation): st
   const isOnPath = (directory: string) => path.split(delimiter).includes(directory);
   const [project = '', installed] = script.split(`${sep}node_modules${sep}`);
   if (installed !== undefined) {
+    if (PACKAGE_RUNNER === 'yarn') return 'yarn ringsim';
     // On Windows, a global install is launched by a shim next to `node_modules`.
     if (platform === 'win32' && isOnPath(project)) return 'ringsim';
     const isHere = `${here}${sep}`.startsWith(`${project}${sep}`);

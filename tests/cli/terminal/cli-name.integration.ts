@@ -33,6 +33,17 @@ test.each([
   expect(cliName({ script, here, path, platform: 'win32', shell: 'cmd' })).toBe(name);
 });
 
+test("under Yarn Plug'n'Play, commands start with yarn", () => {
+  const { here } = a;
+  const path = 'ringsim.zip/node_modules/ringsim/Application';
+  mkdirSync(dirname(here.at(path)), { recursive: true });
+  symlinkSync(APPLICATION, here.at(path));
+  here.write('.pnp.cjs', "process.versions.pnp = '3';");
+  expect(here.shell(`node -r ./.pnp.cjs ${path} init`).lastLine).toBe(
+    'Done. Run the scenario with yarn ringsim run scenario.yaml, and the test with yarn jest',
+  );
+});
+
 test('the help, errors and replay commands use the name that the CLI was started with', () => {
   const path = 'node_modules/.bin/ringsim';
   const name = 'npx ringsim';

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { PACKAGE_RUNNER } from '../../../io/package-runner';
 import { command, collectPositionals } from '../../flags/command';
 import { OutputFiles } from '../../files/output-files';
 import { CLI_NAME } from '../../terminal/cli-name';
@@ -36,7 +37,7 @@ export const init = command({
     const again = formatCommand('run', join(directory, SCENARIO));
     printLine(
       template === undefined
-        ? `Done. Run the scenario with ${again}, and the test with npx jest`
+        ? `Done. Run the scenario with ${again}, and the test with ${PACKAGE_RUNNER} jest`
         : 'Done. Run npm install in that directory, then follow its README.md',
     );
     return 0;

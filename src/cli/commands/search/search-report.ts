@@ -123,7 +123,7 @@ export async function printSearch(
     const { replay: _, ...commands } = buildCommands(failure, report, reproducer);
     const isBrief = answer?.faults !== undefined;
     if ((reproducer === undefined && !isBrief) || report.shrinking?.directory !== undefined)
-      printCommands(commands);
+      printCommands(commands, reproducer?.file !== undefined);
     answer ??= reproducer;
     if (answer?.faults !== undefined && report.shrinking?.directory === undefined)
       room = PRINTED_WITH_STORY_MAX;
@@ -199,8 +199,9 @@ function printGroup(title: string, group: FailureGroup, all: number): void {
   printLine(escapeControlCharacters(`${title}, ${where}: ${text}`));
 }
 
-function printCommands({ replay, explain, view, shrink }: Commands): void {
-  const labeled = { Replay: replay, Explain: explain, View: view, Shrink: shrink };
+function printCommands({ replay, explain, view, shrink }: Commands, isShrunk = false): void {
+  const last = isShrunk ? 'Replay shrunk' : 'Shrink';
+  const labeled = { Replay: replay, Explain: explain, View: view, [last]: shrink };
   for (const [label, command] of Object.entries(labeled))
     if (command !== undefined) printLine(`  ${label}: ${command}`);
 }
