@@ -87,7 +87,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   /** The lines whose calls of `assert` or `expect` have been recorded. */
   private readonly assertLines = new Set<string>();
   private readonly diskSteps = new Map<DiskToken, () => void>();
-  private readonly sources = new WeakMap<Call, string>();
+  private readonly sites = new WeakMap<Call, SourceSite | undefined>();
   readonly libraryCalls = new Map<number, Call>();
   /** The delay before the next boot, if this one crashes or fails. */
   restartAfter: number | undefined;
@@ -224,9 +224,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const call = { call: ++this.context.calls, command: description.command, key: description.key };
     const { args } = description;
     const resends = earlier?.call.call ?? 0;
-    const source = formatSite(site);
-    this.sources.set(call, source);
-    this.record({ kind: 'appCalled', ...call, args, source, resends });
+    this.sites.set(call, site);
+    this.record({ kind: 'appCalled', ...call, args, ...sourceFields(site), resends });
     return call;
   }
 
@@ -245,7 +244,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
     // A step keeps waiting if another one has already stopped the process.
     if (this.backlog) return undefined;
-    return this.context.interrupts.atCommand(this.address, call, this.sources.get(call)!, before);
+    return this.context.interrupts.atCommand(this.address, call, this.sites.get(call), before);
   }
 
   interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {

@@ -110,17 +110,17 @@ export class Interrupts implements CallFaults {
   atCommand(
     machine: Address,
     call: Call,
-    source: string,
+    site: SourceSite | undefined,
     before: 'send' | 'reply',
   ): Hit | undefined {
     const hit = this.take(
       machine,
       before === 'send',
-      () => `${call.command} ${source}`,
-      ({ step }) => {
+      () => `${call.command} ${formatSite(site)}`,
+      ({ step, isAtLine }) => {
         const { command = call.command, key = call.key } = step;
         const isSame = command.toUpperCase() === call.command.toUpperCase() && key === call.key;
-        return step.call === undefined && isSame;
+        return step.call === undefined && isSame && isAtLine(site);
       },
     );
     return hit && { ...hit, call, crash: this.crash.bind(this, machine, hit.step) };

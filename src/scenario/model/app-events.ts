@@ -97,7 +97,7 @@ interface CallFields {
 export const ARGS_MAX = 32;
 
 /** A process made a call. Connection setup, such as HELLO and INFO, is not recorded. */
-export interface AppCalled extends CallFields {
+export interface AppCalled extends CallFields, CallerFields {
   readonly kind: 'appCalled';
   /** All arguments, with long ones abridged. */
   readonly args: readonly string[];
@@ -315,7 +315,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   },
   appCalled: {
     number: 186,
-    fields: { ...call, args: listOf(string, 0xffff), source: unhashed, resends: counter },
+    fields: { ...call, args: listOf(string, 0xffff), source: unhashed, resends: counter, callers },
   },
   appServed: { number: 187, fields: { ...reply, from: address } },
   appReplied: { number: 188, fields: reply },

@@ -81,8 +81,14 @@ function requireCall(place: ErrorLocation, step: Interrupt): void {
     throw new InputError(place, '`anchor` needs `line`, which names its file');
   if (step.via !== undefined && line === undefined)
     throw new InputError(place, '`via` needs `line`');
+  for (const each of [step, ...(step.via ?? [])])
+    if (each.line !== undefined && !/.:[1-9]\d*$/.test(each.line))
+      throw new InputError(
+        withDetail(place, each === step ? 'line' : 'via'),
+        'must be a file and a line, such as server.js:20',
+      );
   if (call === undefined) {
-    const key = (['line', 'nodes', 'unsynced'] as const).find((each) => step[each] !== undefined);
+    const key = (['nodes', 'unsynced'] as const).find((each) => step[each] !== undefined);
     if (key !== undefined || changesCall)
       throw new InputError(
         place,
@@ -99,10 +105,4 @@ function requireCall(place: ErrorLocation, step: Interrupt): void {
     );
   if (changesCall && !isBeforeCall(step))
     throw new InputError(withDetail(place, 'before'), `\`with: ${fault}\` cannot follow its call`);
-  for (const each of [step, ...(step.via ?? [])])
-    if (each.line !== undefined && !/.:[1-9]\d*$/.test(each.line))
-      throw new InputError(
-        withDetail(place, each === step ? 'line' : 'via'),
-        'must be a file and a line, such as server.js:20',
-      );
 }

@@ -6,12 +6,18 @@ import { formatSite, NEAR_CALLERS, pathOf } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
 import { methodOf } from '../../scenario/model/interrupts';
 
+/** Empty for the calls that no line of the user's files has led to. */
+export type Aim = Pick<Interrupt, 'line' | 'via'>;
+
+export interface CallPath {
+  /** The program and the name of the call. */
+  readonly kind: string;
+  readonly lines: readonly string[];
+}
+
 /** The calls of one kind that an `interrupt` step with this `line` and `via` matches. */
-export interface CallLine {
+export interface CallLine extends Aim {
   readonly name: CallName | 'idle';
-  /** Undefined for the calls that no line of the user's files has led to. */
-  readonly line: string | undefined;
-  readonly via: Interrupt['via'];
   /** The number of calls on each machine that made any. */
   readonly counts: ReadonlyMap<Address, number>;
   /** Those numbers for each method, such as `PUT`, if the line sends HTTP requests. */
@@ -21,10 +27,7 @@ export interface CallLine {
   readonly example: SystemCall;
 }
 
-interface Origin {
-  /** The program and the name of the call. */
-  readonly kind: string;
-  readonly lines: readonly string[];
+interface Origin extends CallPath {
   readonly example: SystemCall;
   readonly counts: Map<Address, number>;
   readonly methods: Map<string, Map<Address, number>>;
@@ -34,31 +37,38 @@ interface Origin {
 }
 
 /** Bounds the work for each seed. */
-const ORIGINS_MAX = 1000;
+export const ORIGINS_MAX = 1000;
 
 /** A reproducer must not depend on where it is saved, or on the absolute paths of a plug-in. */
+export function portableLines(path: readonly string[]): string[] {
+  return [...new Set(path.map((line) => line.replace(/^([A-Z]:|\/).*[\\/]|^(\.\.\/)+/, '')))];
+}
+
 function linesOf({ name, site, isIdle }: SystemCall): string[] {
   // Chance decides which use of a pool opens a connection, or is the last before it is idle.
   const path = pathOf(site, isIdle === true || name === 'connect' ? NEAR_CALLERS : undefined);
-  const lines = path.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]|^(\.\.\/)+/, ''));
-  return [...new Set(lines)];
+  return portableLines(path.map(formatSite));
 }
 
 /**
  * Returns a few lines that tell a path from the others, starting with the one that fewest share, such
  * as a helper's caller. The fewer lines a step names, the more runs and edits it survives.
  */
-function tellingLines(path: readonly string[], all: readonly Origin[]): string[] {
-  const chosen: string[] = [];
-  for (let left = all; ;) {
-    const [best] = path
+export function aimAt(path: CallPath, all: readonly CallPath[]): Aim {
+  const chosen: { line: string }[] = [];
+  for (let left = all.filter(({ kind }) => kind === path.kind); ;) {
+    const [best] = path.lines
       .map((line) => ({ line, sharing: left.filter(({ lines }) => lines.includes(line)) }))
       .sort((a, b) => a.sharing.length - b.sharing.length);
-    if (!best || (chosen.length > 0 && best.sharing.length === left.length)) return chosen;
-    chosen.push(best.line);
+    if (best === undefined) return {};
+    if (chosen[0] && best.sharing.length === left.length)
+      return { ...chosen[0], via: chosen.slice(1) };
+    chosen.push({ line: best.line });
     left = best.sharing;
   }
 }
+
+export const keyOf = ({ kind, lines }: CallPath): string => [kind, ...lines.toSorted()].join(' ');
 
 const nameOf = ({ name, isIdle = false }: SystemCall) => (isIdle ? 'idle' : name);
 
@@ -77,7 +87,7 @@ export class CallLines {
   add(call: SystemCall, tick: number): void {
     const kind = `${String(this.groupOf(call.host))} ${nameOf(call)}`;
     const lines = linesOf(call);
-    const key = [kind, ...lines.toSorted()].join(' ');
+    const key = keyOf({ kind, lines });
     if (!this.origins.has(key) && this.origins.size < ORIGINS_MAX)
       this.origins.set(key, {
         kind,
@@ -104,13 +114,9 @@ export class CallLines {
     const own = [...this.origins].flatMap(([key, origin]) => (known.has(key) ? [] : origin));
     const all = [...known.values(), ...own];
     return own.map(({ kind, lines, example, counts, methods, calls, moments }) => {
-      const [line, ...others] = tellingLines(
-        lines,
-        all.filter((each) => each.kind === kind),
-      );
-      const via = line === undefined ? undefined : others.map((each) => ({ line: each }));
+      const aim = aimAt({ kind, lines }, all);
       const fanOut = Math.ceil(calls / moments.size - 0.25);
-      return { name: nameOf(example), line, via, counts, methods, fanOut, example };
+      return { name: nameOf(example), ...aim, counts, methods, fanOut, example };
     });
   }
 }

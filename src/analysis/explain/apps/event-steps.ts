@@ -13,7 +13,8 @@ import { joinWithAnd } from '../format/join-with-and';
 import { nodesIn, stepOf } from '../../state/fault-steps';
 import { faultTimeline } from '../../state/fault-timeline';
 import { valuesIn } from '../format/payload';
-import { parseSource } from '../story/system-trace';
+import type { Helpers } from '../story/helpers';
+import { parseSite, parseSource } from '../story/system-trace';
 import type { StoryStep } from '../story/types';
 import { describeAppEvent, formatCall, isAppEvent, shorten } from '../format/describe-app-event';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
@@ -52,21 +53,24 @@ export function describeSteps(
   subject: SimulationEvent,
   plan: TimedPlan,
   rename: (text: string) => string,
+  helpers: Helpers,
 ): EventStep[] {
   const name = subject.kind === 'appAsserted' ? subject.name : undefined;
   return recorded
     .filter(({ event }) => event.kind !== 'appAsserted' || event.name === name || !event.holds)
     .map((each) => {
-      const step = describeStep(each, plan);
+      const step = describeStep(each, plan, helpers);
       const input = each.event.kind === 'changed' ? rename(step.input) : step.input;
       return { ...step, node: rename(step.node), input };
     });
 }
 
-function describeStep(recorded: RecordedStep, plan: TimedPlan): EventStep {
+function describeStep(recorded: RecordedStep, plan: TimedPlan, helpers: Helpers): EventStep {
   const { event, call, reply, isReceived } = recorded;
   const { id, time, node = '' } = event;
-  const source = parseSource(call?.source ?? ('source' in event ? event.source : ''));
+  const source = call
+    ? helpers.lineOf(parseSite(call))
+    : parseSource('source' in event ? event.source : '');
   const step = { ...PLAIN_STEP, event: id, lastEvent: id, time, node, source, fault: id };
   if (call !== undefined && event.kind !== 'appInterrupted') {
     const input = `${formatCall(call)}${call.resends === 0 ? '' : ' (resent)'}`;

@@ -38,7 +38,7 @@ export function* explainAppEvent(
   const machines = appMachines(scenario);
   const rename = renamerOf(scenario);
   const untraced = recorded.filter(({ event }) => !isTraced(event) || event.id === id);
-  const events = describeSteps(untraced, subject, plan, rename);
+  const events = describeSteps(untraced, subject, plan, rename, trace.helpers);
   const shown = withHostNames(subject, scenario);
   // One handler often logs every error and exits, so the logged error says where the failure began.
   const logged = recorded

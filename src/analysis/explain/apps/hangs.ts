@@ -1,6 +1,6 @@
 /** Finds what servers and clients were still waiting for when a story ended. */
 
-import { formatSite, type SourceSite } from '../../../runtime/process-types';
+import { formatSite, NEAR_CALLERS, pathOf, type SourceSite } from '../../../runtime/process-types';
 import { formatSource, withSource } from '../story/format-source';
 import { stackOf } from '../story/helpers';
 import { marksOf, type PassingRuns, waitMark } from '../story/passing-runs';
@@ -43,7 +43,9 @@ function stuckAwaits(
   // A function that awaits another one is not where the wait began.
   const outer = new Set(
     all.flatMap(({ turn, site }) =>
-      (site.callers ?? []).flatMap((each) => (isSameLine(each, site) ? [] : keyOf(turn, each))),
+      [...pathOf(site, NEAR_CALLERS), ...context.trace.helpers.withinHandler(site)].flatMap(
+        (each) => (isSameLine(each, site) ? [] : keyOf(turn, each)),
+      ),
     ),
   );
   // Some waits last to the end of every run, so those that stand out come first.

@@ -16,13 +16,13 @@ export function listFaults(
   passing: PassingRuns,
   rename: (text: string) => string,
 ): NonNullable<Story['faults']> {
-  const steps = describeSteps(recorder.steps(), recorder.subject!, plan, rename);
+  const { turns, helpers } = describer.trace;
+  const steps = describeSteps(recorder.steps(), recorder.subject!, plan, rename, helpers);
   const faults = steps.filter(({ role }) => role === 'fault');
   // A step that lasts hits many calls.
   const firsts = faults.filter(
     (step) => faults.find(({ fault, node }) => fault === step.fault && node === step.node) === step,
   );
-  const { turns, helpers } = describer.trace;
   const acts = [...turns.values()].flatMap((turn) => turn.acts.filter(({ fault }) => fault));
   const lines = firsts.map((step) => {
     const { node, time, event, fault } = step;

@@ -200,8 +200,8 @@ function mainFacts(facts: readonly Fact[], width: number, rankOf: (fact: Fact) =
 /** If an act's line is in a file that serves as a library, returns the line that called into it. */
 function libraryCallerOf(act: Act, line: Source | undefined, { trace, sources }: ProgramContext) {
   // The caller of a reply or of a socket's error has merely started the server.
-  const isOrdered = act.args !== undefined || (act.name === 'send' && !isReply(act));
-  const stack = isOrdered ? stackOf(act.site) : [];
+  const isOrdered = act.args !== undefined || (act.name === 'send' && act.isRequest !== false);
+  const stack = isOrdered ? trace.helpers.withinHandler(act.site) : [];
   const index = stack.findIndex((each) => isSameLine(each, line));
   const caller = index < 0 ? undefined : stack.slice(index).find(({ file }) => file !== line!.file);
   return caller && trace.helpers.isCaller(caller) && sources.imports(caller, line!)
@@ -210,10 +210,10 @@ function libraryCallerOf(act: Act, line: Source | undefined, { trace, sources }:
 }
 
 /** Returns the last line that a turn ran in the functions that a line called. */
-export function calleeOf({ lines }: Turn, site: Source): Source | undefined {
+export function calleeOf({ lines }: Turn, site: Source): SourceSite | undefined {
   const isInside = (line: SourceSite) =>
     !isSameLine(line, site) && line.callers?.some((each) => isSameLine(each, site)) === true;
-  return stackOf([...lines].findLast(isInside))[0];
+  return [...lines].findLast(isInside);
 }
 
 /** Chooses the line of an action, or else the line at which the program stopped. */
@@ -228,28 +228,37 @@ function sourceOf(
     const wait = turn.waits[0]?.site;
     // A library that waits for the callback of its user has decided nothing.
     const callee = wait && calleeOf(turn, wait);
-    if (callee && callee.file !== wait.file && !sources.imports(wait, callee)) return callee;
+    if (callee && callee.file !== wait.file && !sources.imports(wait, callee))
+      return stackOf(callee)[0];
     return helpers.lineOf(wait ?? [...turn.branches, ...turn.lines].at(-1));
   }
   const line = helpers.lineOf(act.site)!;
-  if (!isReply(act) || replySites.get(act.turn.node)!.size > 1) return line;
-  // One line sends every reply, so it passes on what a handler, called just above, has returned.
+  if (!isAnswer(act) || replySites.get(act.turn.node)!.size > 1) return line;
+  // One line sends every reply, so it passes on what a handler, called there or above, has returned.
   const returned = [...act.turn.lines].findLast(({ callers: [caller] = [] }) => {
-    const gap = caller?.file === line.file ? line.line - caller.line : 0;
-    return gap > 0 && gap <= REPLY_LINES_MAX;
+    const gap = caller?.file === line.file ? line.line - caller.line : -1;
+    return gap >= 0 && gap <= REPLY_LINES_MAX;
   });
-  return stackOf(returned)[0] ?? line;
+  // That function may only dispatch the request.
+  return helpers.lineOf(returned && (calleeOf(act.turn, returned) ?? returned)) ?? line;
 }
 
 export function isReply({ name, message }: Act): boolean {
   return name === 'send' && /^\d/.test(message?.label ?? '');
 }
 
-/** Returns the lines at which each machine sends HTTP responses. */
+/** Whether an act begins a server's reply, in HTTP or in a protocol of its own. */
+function isAnswer(act: Act): boolean {
+  return (
+    isReply(act) || (act.isRequest === false && act.message !== undefined && !act.message.framing)
+  );
+}
+
+/** Returns the lines at which each machine sends replies. */
 export function replySitesOf({ turns, helpers }: SystemTrace): Map<Address, Set<string>> {
   const sites = new Map<Address, Set<string>>();
   for (const { node, acts } of turns.values())
-    for (const { site } of acts.filter(isReply))
+    for (const { site } of acts.filter(isAnswer))
       sites.set(node, (sites.get(node) ?? new Set<string>()).add(formatSite(helpers.lineOf(site))));
   return sites;
 }

@@ -185,7 +185,7 @@ export class CallDescriber {
     return facts.map(({ act, text }) => {
       const line = this.trace.helpers.lineOf(act.site);
       // A reply from another file comes from a function that sends them all.
-      const isRoutine = /^(replied|tried to reply)/.test(text) && line?.file !== source?.file;
+      const isRoutine = act.isRequest === false && line?.file !== source?.file;
       if (line === undefined || isRoutine || isSameLine(line, previous)) return text;
       return withSource(text, (previous = line));
     });

@@ -31,12 +31,14 @@ export function suspectLines(
     const ranked = rank(found, sources);
     if (ranked.length === 0) continue;
     const own = ranked.filter((line) => !isInPackage(line)).slice(0, LINES_MAX.own);
-    const kept = ranked
-      .filter((line) => isInPackage(line) || own.includes(line))
-      .slice(0, LINES_MAX.all);
+    const kept = [...own, ...ranked.filter(isInPackage)].slice(0, LINES_MAX.all);
     const orderOf = ({ file }: Line) => kept.findIndex((each) => each.file === file);
     const lines = kept.toSorted(
-      (a, b) => +a.passesError - +b.passesError || orderOf(a) - orderOf(b) || a.line - b.line,
+      (a, b) =>
+        +isInPackage(a) - +isInPackage(b) ||
+        +a.passesError - +b.passesError ||
+        orderOf(a) - orderOf(b) ||
+        a.line - b.line,
     );
     const share =
       ranked.length > lines.length ? ` (${lines.length} of ${ranked.length} lines)` : '';

@@ -32,7 +32,9 @@ export interface Turn extends Pick<EventView, 'id' | 'time' | 'node' | 'kind' | 
 }
 
 /** A system call, a change of a socket, or a line on the console. */
-export interface Act extends Partial<Pick<SystemCall, 'site' | 'connection' | 'args'>> {
+export interface Act extends Partial<
+  Pick<SystemCall, 'site' | 'connection' | 'args' | 'isRequest'>
+> {
   readonly turn: Turn;
   readonly name: CallName | SocketChange | 'stdout' | 'stderr';
   readonly target: string;
@@ -125,10 +127,7 @@ export class SystemTrace implements PluginSink, Tracer {
       if (event.kind === 'appInterrupted' && event.isIdle !== true && act !== undefined)
         act.fault = event;
       if (event.kind !== 'appLogged') return;
-      const [site, ...callers] = [event.source, ...(event.callers ?? [])].flatMap(
-        (each) => parseSource(each) ?? [],
-      );
-      this.add(event.stream, { target: '', site: site && { ...site, callers } }, event.text);
+      this.add(event.stream, { target: '', site: parseSite(event) }, event.text);
       return;
     }
     this.block = undefined;
@@ -148,11 +147,16 @@ export class SystemTrace implements PluginSink, Tracer {
     this.hasLines = true;
     let previous: SourceSite | undefined;
     const seen = new Set<SourceSite>();
+    const awaiting = new Set<SourceSite | undefined>();
     caller.followLines((site, isWaiting) => {
       const turn = this.keepTurn();
       if (turn === undefined) return;
       const isCalled = turn.lines.size > 0 && previous?.line === site.callers?.[0]?.line;
       if (!seen.has(site)) this.helpers.add(site, isCalled);
+      // A function that has waited, or a callback of the disk, only continues earlier work.
+      if (isWaiting) awaiting.add(site.callers?.[0]);
+      if (turn.lines.size === 0 && turn.kind !== 'stored' && !awaiting.has(site.callers?.[0]))
+        this.helpers.addHandler(site);
       seen.add((previous = site));
       turn.lines.delete(site);
       turn.lines.add(site);
@@ -174,7 +178,7 @@ export class SystemTrace implements PluginSink, Tracer {
       typeof data === 'string' ? data : byteStringOf(data),
     );
     // A plug-in reveals only the lines of its system calls.
-    if (!this.hasLines && !/^(listen|accept|receive)$/.test(name)) this.helpers.add(site, true);
+    if (!this.hasLines && !/^(listen|accept|receive)$/.test(name)) this.helpers.addPath(site);
     return (result) => {
       if (act === undefined) return;
       act.result = Object(result) as NonNullable<Act['result']>;
@@ -228,13 +232,13 @@ export class SystemTrace implements PluginSink, Tracer {
 
   private add(
     name: Act['name'],
-    call: Pick<Act, 'target' | 'site' | 'connection' | 'args'>,
+    call: Pick<Act, 'target' | 'site' | 'connection' | 'args' | 'isRequest'>,
     data: string,
   ) {
     const turn = this.keepTurn();
     if (turn === undefined) return undefined;
     // If only a package has run, the user's line is merely the one that once started it.
-    const site = (turn.lines.size === 0 ? this.block : undefined) ?? call.site;
+    const site = (turn.lines.size === 0 ? this.block : handlerOf(call, turn)) ?? call.site;
     const act: Act = { ...call, site, turn, name, data };
     turn.acts.push(act);
     if (act.connection === undefined) return act;
@@ -338,6 +342,12 @@ export class SystemTrace implements PluginSink, Tracer {
   }
 }
 
+/** A framework sends a handler's result on behalf of the line that started the server. */
+function handlerOf({ site, isRequest }: Pick<Act, 'site' | 'isRequest'>, { lines }: Turn) {
+  if (isRequest !== false || site === undefined || lines.has(site)) return undefined;
+  return [...lines].findLast(({ callers }) => isSameLine(callers?.[0], site));
+}
+
 /** Whether an act emptied a file by opening it. */
 export function isTruncation({ name, args, result }: Act): boolean {
   return name === 'open' && ((args![1] as number) & O.TRUNC) !== 0 && result?.value !== undefined;
@@ -349,6 +359,11 @@ export function parseSource(text = ''): SourceSite | undefined {
   return colon < 0
     ? undefined
     : { file: text.slice(0, colon), line: Number(text.slice(colon + 1)) };
+}
+
+export function parseSite(event: { source: string; callers?: readonly string[] }) {
+  const site = parseSource(event.source);
+  return site && { ...site, callers: (event.callers ?? []).map((each) => parseSource(each)!) };
 }
 
 export const isSameLine = (a?: SourceSite, b?: SourceSite): boolean =>

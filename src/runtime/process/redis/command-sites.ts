@@ -6,14 +6,17 @@
 import type { CommandOrigin } from '../../machine/system-calls';
 import { captureAdvice } from '../advice';
 import { program } from '../current-realm';
-import { currentSite, isObject } from '../execution';
+import { isObject, siteWithCallers } from '../execution';
 
 const created = new WeakMap<object, CommandOrigin>();
 const encoded: CommandOrigin[] = [];
 export let commandCount = 0;
 
 /** Capturing a stack is slow, and nothing refuses the commands of a plug-in. */
-const here = () => ({ site: currentSite(), withAdvice: program.plugin ? String : captureAdvice() });
+const here = () => ({
+  site: siteWithCallers(),
+  withAdvice: program.plugin ? String : captureAdvice(),
+});
 
 export function commandCreated(command: unknown): void {
   if (!isObject(command)) return;

@@ -307,9 +307,7 @@ export const FAULTS = {
         'Match this system call, or `any` that can have the fault, instead of Redis commands.',
         ['any', ...CALL_NAMES],
       ),
-      line: text(
-        'Match only system calls that this line, such as `server.js:20`, makes or leads to.',
-      ),
+      line: text('Match only calls that this line, such as `server.js:20`, makes or leads to.'),
       anchor,
       via: list(
         "Further lines that must be on the call's path, to select one use of a helper.",

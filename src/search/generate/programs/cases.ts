@@ -6,7 +6,7 @@ import type { Address } from '../../../host/base/address';
 import { formatSite } from '../../../runtime/process-types';
 import type { Interrupt } from '../../../scenario/model/fault-plan';
 import { CALL_FAULTS, type Fault, type Place } from '../call-faults';
-import type { CallLine } from '../call-lines';
+import { type Aim, aimAt, type CallLine } from '../call-lines';
 import { lateTicksOf, outlasting, PATIENCE_TICKS } from './lengths';
 import { IDLE_TICKS, type ProgramProbe } from './probe';
 import type { Provocation } from './provocations';
@@ -67,14 +67,16 @@ export function casesOf(
       ),
     ),
   );
-  const ofCommands = commands.flatMap(({ command, line, host, skip }) =>
+  const paths = [...new Set([...healthy.commands, ...commands])];
+  const aimed = commands.map((each) => ({ ...each, aim: aimAt(each, paths) }));
+  const ofCommands = aimed.flatMap(({ command, host, aim }) =>
     (targets.servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap(
       (interrupt) =>
         (['send', 'reply'] as const).map((before): Case => ({
           name: interrupt === 'crash' ? 'restart' : 'reset',
-          title: `${interrupt} ${before === 'send' ? 'before' : 'after'} ${command}`,
-          line,
-          step: { interrupt, before, command, distinct: true, skip },
+          title: `${interrupt} ${before === 'send' ? 'before' : 'after'} ${command}${viaOf(aim.via)}`,
+          line: aim.line ?? 'a package',
+          step: { interrupt, before, command, ...aim, skip: 0 },
           counts: new Map([[host, 1]]),
         })),
     ),
@@ -86,6 +88,8 @@ export function casesOf(
     ...(probe === healthy ? ofRareTimeouts(probe) : []),
   ];
 }
+
+const viaOf = (via: Aim['via'] = []) => via.map(({ line }) => ` via ${line}`).join('');
 
 function caseOf(
   name: FaultKindName,
@@ -108,10 +112,9 @@ function caseOf(
     idleTicks: call === 'idle' ? IDLE_TICKS : undefined,
     halfOpen: healthy.windows.length > 0 ? isHalfOpen : undefined,
   });
-  const what = `${title} ${call === 'idle' ? 'an idle connection' : call}`;
   return {
     name,
-    title: [what, ...(via ?? []).map((each) => each.line)].join(' via '),
+    title: `${title} ${call === 'idle' ? 'an idle connection' : call}${viaOf(via)}`,
     line: line ?? 'a package',
     step: { ...fault, before, call: example.name, ...options },
     counts,

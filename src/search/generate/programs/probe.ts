@@ -9,7 +9,14 @@ import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { appMachines, hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { restartDelayOf } from '../../../scenario/parts/apps';
-import { type CallLine, CallLines } from '../call-lines';
+import {
+  type CallLine,
+  CallLines,
+  type CallPath,
+  keyOf,
+  ORIGINS_MAX,
+  portableLines,
+} from '../call-lines';
 import { PROBE_SEED, runProbe } from '../run-probe';
 import { auditTickOf } from './redis-faults';
 import { type Timeout, Timeouts } from './timeouts';
@@ -17,13 +24,10 @@ import { type Timeout, Timeouts } from './timeouts';
 /** A connection counts as idle if it has carried no data for this long. */
 export const IDLE_TICKS = 20;
 
-/** The calls of one Redis command from one line. */
-export interface CommandLine {
+/** The calls of one Redis command on one path. */
+export interface CommandLine extends CallPath {
   readonly command: string;
-  readonly line: string;
   readonly host: Address;
-  /** The number of other lines that sent this command first. */
-  readonly skip: number;
 }
 
 /** What the programs did while faults were allowed. */
@@ -64,11 +68,8 @@ function createProber(scenario: Scenario): Prober {
   const groupOf = (machine: Address) => scenario.apps!.indexOf(programs.get(machine)!);
   const healthyCalls = new CallLines(groupOf);
   const healthy = probe(scenario, healthyCalls, groupOf, Infinity);
-  const isNew = ({ command, line, host }: CommandLine) =>
-    !healthy.commands.some(
-      (each) =>
-        each.command === command && each.line === line && groupOf(each.host) === groupOf(host),
-    );
+  const known = new Set(healthy.commands.map(keyOf));
+  const isNew = (command: CommandLine) => !known.has(keyOf(command));
   const results = new Map([['[]', healthy]]);
   return (steps = []) => {
     const key = JSON.stringify(steps);
@@ -113,12 +114,11 @@ function probe(
         kernel.isOver ||= windows.length >= windowsMax;
       });
     } else if (isOpen()) {
-      const { command, source: line } = event.data;
-      const key = `${groupOf(host)} ${command} ${line}`;
-      const same = [...commands.values()].filter(
-        (each) => each.host === host && each.command === command,
-      );
-      if (!commands.has(key)) commands.set(key, { command, line, host, skip: same.length });
+      const { command, source, callers = [] } = event.data;
+      const lines = portableLines(source === '' ? [] : [source, ...callers]);
+      const found = { kind: `${groupOf(host)} ${command}`, lines, command, host };
+      if (!commands.has(keyOf(found)) && commands.size < ORIGINS_MAX)
+        commands.set(keyOf(found), found);
     }
   };
   const application = createApplication(scenario, PROBE_SEED, [
