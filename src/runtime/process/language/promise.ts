@@ -67,7 +67,8 @@ export class VirtualPromise {
 
   then(onFulfilled?: unknown, onRejected?: unknown): VirtualPromise {
     const Species = (this.constructor as typeof VirtualPromise)[Symbol.species];
-    const derived = Species === VirtualPromise ? undefined : Species.withResolvers();
+    const derived =
+      Species === VirtualPromise ? undefined : VirtualPromise.withResolvers.call(Species);
     const next = derived?.promise ?? new VirtualPromise(INTERNAL);
     const site = marked?.callback === onFulfilled ? marked?.site : undefined;
     if (site !== undefined) pendingAssertions.set(next, site);
