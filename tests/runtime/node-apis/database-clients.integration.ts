@@ -3,7 +3,7 @@
 import { symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFiles } from '../process/test-machine';
-import { compareWithNode } from './compare-with-node';
+import { type Cases, compareWithNode, currentNode } from './compare-with-node';
 
 // Sequelize needs its driver to be imported by name. The programs of one suite share this link.
 beforeAll(() => {
@@ -45,7 +45,11 @@ const POSTGRES = `${SERVER}
     send('C', 'SELECT 1\\0'), send('Z', 'I');
   }).then((port) => 'postgres://user:secret@' + host + ':' + port + '/test');`;
 
-compareWithNode(SERVER, {
+function compare(prelude: string, cases: Cases): void {
+  compareWithNode(prelude, cases, currentNode());
+}
+
+compare(SERVER, {
   mongodb: `
     const { BSON, MongoClient } = require('mongodb'), stored = [];
     const port = await serve((bytes) => bytes.readInt32LE(0), (message, socket) => {
@@ -64,7 +68,7 @@ compareWithNode(SERVER, {
     await client.close();`,
 });
 
-compareWithNode(POSTGRES, {
+compare(POSTGRES, {
   TypeORM: `
     const { DataSource, EntitySchema } = require('typeorm');
     const url = await postgres((sql) => (log(sql), { version: 'PostgreSQL 16.1', id: 1, user_id: 1, user_name: 'a' }));
@@ -75,7 +79,7 @@ compareWithNode(POSTGRES, {
     await source.destroy();`,
 });
 
-compareWithNode(POSTGRES, {
+compare(POSTGRES, {
   'graphile-worker': `
     const { Logger, runOnce } = require('graphile-worker'), jobs = [1, 2];
     const connectionString = await postgres((sql) => {
@@ -89,7 +93,7 @@ compareWithNode(POSTGRES, {
     return outcomes;`,
 });
 
-compareWithNode(POSTGRES, {
+compare(POSTGRES, {
   Sequelize: `
     require('pg');
     const { DataTypes, Sequelize } = require('sequelize');

@@ -1,6 +1,6 @@
 /** The unmodified packages that services are made of, as the manual lists them. */
 
-import { type Cases, compareWithNode, packagePath } from './compare-with-node';
+import { type Cases, compareWithNode, currentNode, packagePath } from './compare-with-node';
 
 const load = (name: string) => `require(${packagePath(name)})`;
 const loadModule = (name: string) => `(await import(${packagePath(name)}))`;
@@ -22,7 +22,7 @@ const PRELUDE = `const { once } = require('node:events'), fs = require('node:fs'
 
 /** Every run bundles its program, so each case is a program of its own. */
 function compareEach(cases: Cases): void {
-  for (const [name, body] of Object.entries(cases)) compareWithNode(PRELUDE, { [name]: body });
+  for (const [name, body] of Object.entries(cases)) compareWithNode(PRELUDE, { [name]: body }, currentNode());
 }
 
 describe('servers', () => {
@@ -70,7 +70,7 @@ describe('servers', () => {
     'GraphQL Yoga': `
       const { createYoga, createSchema } = ${load('graphql-yoga')};
       const schema = createSchema({ typeDefs: 'type Query { add(a: Int): Int }', resolvers: { Query: { add: (_, { a }) => a + 1 } } });
-      return serving(createYoga({ schema }), (url) => post(url + '/graphql', { query: '{ add(a: 1) }' }));`,
+      return serving(createYoga({ schema, logging: false }), (url) => post(url + '/graphql', { query: '{ add(a: 1) }' }));`,
     'Aedes and MQTT.js': `
       const broker = await ${loadModule('aedes')}.Aedes.createBroker();
       await serving(net.createServer(broker.handle), async (url) => {
