@@ -7,7 +7,7 @@ import { noteInOwnCode } from '../../runtime/process/differences';
 import { host, program, realm } from '../../runtime/process/current-realm';
 import { events } from '../../runtime/process/utilities/events';
 import { callHost, unsupported } from '../../runtime/process/execution';
-import { externals, loaded } from '../../runtime/process/modules';
+import { loaded } from '../../runtime/process/modules';
 import { probes } from '../../runtime/process/probes';
 import { virtualProcess } from '../../runtime/process/process';
 import { VirtualPromise } from '../../runtime/process/language/promise';
@@ -95,7 +95,6 @@ export const loadPlugin: PluginLoader = (api, machines) => {
     libraries,
     variables,
   }) as () => unknown;
-  externals.builtIn = ['ringsim', ...externals.builtIn];
   loaded.set('ringsim', api);
   return (select) => {
     // This instance is on no node, so whatever its top-level code starts has no effect.

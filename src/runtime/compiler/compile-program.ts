@@ -1,7 +1,7 @@
 /** Compiles a user's program, with its dependencies, so that it can run as a virtual process. */
 
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { builtinModules, isBuiltin } from 'node:module';
+import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { TraceMap } from '@jridgewell/trace-mapping';
 import type { Metafile } from 'esbuild';
@@ -299,7 +299,7 @@ function compile(
       displayPath(base, file),
     ]),
   );
-  const externals = JSON.stringify({ builtIn: builtinModules, missing, installed, resolved });
+  const externals = JSON.stringify({ missing, installed, resolved });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
   const sourceBytes = files
     .filter((file) => libraryBytes === 0 || !libraries.includes(file))

@@ -174,10 +174,12 @@ export const getBuiltinModule = (name: string) =>
   isNodeModule(name) ? requireBuiltIn(name.replace(/^node:/, '')) : undefined;
 
 /** The imports that the compiler left out of the bundle. */
-export const externals: Probes['externals'] = { builtIn: [], missing: [], installed: [] };
+export const externals: Probes['externals'] = { missing: [], installed: [] };
 
 function isBuiltIn(name: string): boolean {
-  return /^(node|ringsim):/.test(name) || externals.builtIn.includes(name);
+  // Only a plug-in is given this module.
+  if (name === 'ringsim') return loaded.has(name);
+  return /^(node|ringsim):/.test(name) || isNodeModule(name);
 }
 
 export function requireModule(name: string): unknown {

@@ -22,7 +22,8 @@ const PRELUDE = `const { once } = require('node:events'), fs = require('node:fs'
 
 /** Every run bundles its program, so each case is a program of its own. */
 function compareEach(cases: Cases): void {
-  for (const [name, body] of Object.entries(cases)) compareWithNode(PRELUDE, { [name]: body }, currentNode());
+  for (const [name, body] of Object.entries(cases))
+    compareWithNode(PRELUDE, { [name]: body }, currentNode());
 }
 
 describe('servers', () => {
