@@ -81,6 +81,7 @@ test('a search that injects nothing is undecided', async () => {
 });
 
 test.each([
+  ['0.9.0', 0],
   ['0.8.0', 0],
   ['0.7.0', 0],
   ['0.6.0', 0],
