@@ -3,7 +3,7 @@
 import { createApplication } from '../src/application/create-application';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { timed } from './cpu-time';
-import { IS_QUICK } from './report';
+import { IS_QUICK, median } from './report';
 
 const SLICES = IS_QUICK ? 1 : 20;
 const SLICE_EVENTS = IS_QUICK ? 1000 : 50_000;
@@ -21,8 +21,6 @@ workload: { clients: ${clients}, thinkTime: 1ms, timeout: 10s, keys: 100 }`;
     return () => timed(() => application.advance(SLICE_EVENTS)).seconds;
   });
   // Alternating slices see the same load on the machine, and the median ignores the warm-up.
-  const ratios = Array.from({ length: SLICES }, () => limited!() / unlimited!()).sort(
-    (a, b) => a - b,
-  );
-  return `${ratios[SLICES >> 1]!.toFixed(2)} times the cost without it`;
+  const ratios = Array.from({ length: SLICES }, () => limited!() / unlimited!());
+  return `${median(ratios).toFixed(2)} times the cost without it`;
 }

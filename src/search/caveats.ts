@@ -29,7 +29,7 @@ export const CAVEAT_KINDS = [
   'onlyInjected',
   'notUpgraded',
 ] as const;
-export type CaveatKind = (typeof CAVEAT_KINDS)[number];
+type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
 export interface Caveat {
   readonly kind: CaveatKind;

@@ -108,7 +108,7 @@ function* localRun(seed: SearchSeed): OptionalRun {
   if (Number(seed.seed) % LOCAL_SEEDS.every !== LOCAL_SEEDS.first) return undefined;
   const local: Scenario = { ...scenario, network: { ...network, selfMessages: 'local' } };
   const run = yield* mainRun({ ...seed, scenario: local });
-  return run && { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
+  return run && withOnlyChecks(run);
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */
@@ -187,9 +187,12 @@ function needsLongerRun({ unmet }: MatchedCheck, { mode }: Seed): boolean {
   return mode !== 'none' && unmet !== undefined && !hasNothingToCheck(unmet);
 }
 
-/** Contributes only the results of its checks, because the report's coverage is of another run. */
 function* runForChecks(seed: Seed, checks: Scenario['expect'], requires?: Requirements): Steps {
-  const run = yield* runWithFaults(seed, { isFixed: true, checks }, requires);
+  return withOnlyChecks(yield* runWithFaults(seed, { isFixed: true, checks }, requires));
+}
+
+/** Keeps only the results of a run's checks, because the report's coverage is of another run. */
+function withOnlyChecks(run: SeedRun): SeedRun {
   return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
 }
 

@@ -6,7 +6,7 @@ import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import { appEvents } from './app-events';
 
 /** Fields by name. Nodes have the type of their address, not of their name. */
-export type EventFields = Readonly<Record<string, Field<unknown>>>;
+type EventFields = Readonly<Record<string, Field<unknown>>>;
 
 const string = text(0xffff);
 /** An object whose fields vary. */

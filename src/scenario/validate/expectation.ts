@@ -27,7 +27,7 @@ export function requireSupportedChecks(scenario: Scenario): void {
 }
 
 /** What a check's parameters can refer to. A file reader knows it before the scenario is complete. */
-export interface CheckContext {
+interface CheckContext {
   readonly nodes: number;
   readonly storeEvents?: readonly string[] | undefined;
   /** The IDs of the scripted operations; undefined if there may be others. */
@@ -36,7 +36,7 @@ export interface CheckContext {
   hintOf(name: string, names: readonly string[]): string;
 }
 
-export interface ParameterProblem {
+interface ParameterProblem {
   /** The parameter as a file names it; empty if the problem is with the whole check. */
   readonly path: readonly (string | number)[];
   readonly text: string;

@@ -15,6 +15,7 @@ import { type Combination, executeComparison, loadComparedPlugins } from './comp
 import { csvCell, csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
 import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
+import { workloadClientsOf } from '../../../scenario/model/machines';
 import { formatJson } from '../../terminal/json';
 import {
   exitCodeOf,
@@ -182,9 +183,7 @@ async function runComparison(
     ];
     return words.join(' ') + formatPluginFlags(pluginPathsOf(scenarios[combination]!));
   });
-  const isOpen = scenarios.every(
-    ({ workload }) => 'clients' in workload && workload.clients.loop === 'open',
-  );
+  const isOpen = scenarios.every((scenario) => workloadClientsOf(scenario)?.loop === 'open');
   const offered = all.filter(({ figure }) => isOpen && figure === 'offered load');
   const report = { title, facts, seeds: seeds.length, settings, rows: shown, offered };
   outputs.page?.write(

@@ -21,7 +21,7 @@ import {
 } from '../../charts/line-chart';
 import { assignRoles, type Axis, axisOf, type Setting } from './setting-roles';
 
-export interface ComparisonReport {
+interface ComparisonReport {
   readonly title: string;
   readonly facts: string;
   /** Number of seeds that ran for each combination of settings. */

@@ -67,9 +67,7 @@ export class RunSaver {
       });
     this.targets = [
       ...(save === undefined ? [] : [{ files: directory, name: EVENTS_FILE }]),
-      ...(eventsFile === undefined || events === undefined
-        ? []
-        : [{ files: eventsFile, name: basename(events) }]),
+      ...(eventsFile === undefined ? [] : [{ files: eventsFile, name: basename(events!) }]),
     ];
     if (save !== undefined) this.checks = new RunChecks(seeded.scenario);
     if (this.targets.length > 0) {
