@@ -54,18 +54,19 @@ function reportStaleReads(
   byDelete: boolean,
   tickMicros?: number,
 ): RawVerdict {
-  const { staleReads, undecidedCounts, undecidedByClockFaults } = ledger;
+  const { staleReads, staleCounts, undecidedCounts, undecidedByClockFaults } = ledger;
   const stale = staleReads.filter((read) => read.byDelete === byDelete);
-  const open = undecidedCounts[byDelete ? 'byDelete' : 'byWrite'];
-  if (stale.length === 0 && open > 0)
-    return reportProblem(check, 'unknown', 'unknownWrites', describeUndecidedReads(open));
+  const kind = byDelete ? 'byDelete' : 'byWrite';
+  const open = undecidedCounts[kind];
+  const undecided = (code: string, reads: number, why: string) =>
+    reportProblem(check, 'unknown', code, `${pluralize(reads, 'read')} cannot be checked: ${why}`);
+  if (stale.length === 0 && open > 0) {
+    const why = `more than ${UNKNOWN_MAX} writes were superseded or have an unknown outcome`;
+    return undecided('unknownWrites', open, why);
+  }
   if (stale.length === 0 && !byDelete && undecidedByClockFaults > 0) {
-    return reportProblem(
-      check,
-      'unknown',
-      'clockFault',
-      describeClockFaultReads(undecidedByClockFaults),
-    );
+    const why = 'a clock fault may have expired values early';
+    return undecided('clockFault', undecidedByClockFaults, why);
   }
   if (stale.length === 0) return pass(check, 'no read was stale');
   const evidence = stale.flatMap((read) => [read.event, read.failedWrite ?? read.supersededBy]);
@@ -74,19 +75,8 @@ function reportStaleReads(
     'fail',
     stale.map((read) => describeStaleRead(read, tickMicros)),
     evidence.filter((event) => event > 0),
+    staleCounts[kind],
   );
-}
-
-function describeUndecidedReads(reads: number): string {
-  return `${formatReadCount(reads)} cannot be checked: more than ${UNKNOWN_MAX} writes were superseded or have an unknown outcome`;
-}
-
-function describeClockFaultReads(reads: number): string {
-  return `${formatReadCount(reads)} cannot be checked: a clock fault may have expired values early`;
-}
-
-function formatReadCount(reads: number): string {
-  return pluralize(reads, 'read');
 }
 
 function describeStaleRead(
