@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../../history/run';
 import type { Expectation } from '../../scenario/model/expectation';
+import { workloadClientsOf } from '../../scenario/model/machines';
 import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-reads';
 import { overdueAtEndOf } from '../measures/overdue';
@@ -158,7 +159,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   },
   cacheCoherent: (sinks, scenario) => {
     // Commands such as EXPIRE rule out a cache, and uncached reads must be linearizable.
-    const mix = 'clients' in scenario.workload ? scenario.workload.clients.mix : undefined;
+    const mix = workloadClientsOf(scenario)?.mix;
     if (COMMAND_KINDS.some((kind) => (mix?.[kind] ?? 0) > 0)) {
       const evaluate = FACTORIES.linearizable(sinks, scenario, { check: 'linearizable' });
       return (run, now) => ({ ...evaluate(run, now), check: 'cacheCoherent' });

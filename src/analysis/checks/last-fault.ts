@@ -27,14 +27,16 @@ export function isBackup(event: EventView): boolean {
 }
 
 /** The window of `network.loss` has no events, nor has a ring request that reached no node. */
-export function lastSilentFault({ plan, scenario: { network, durationTicks } }: RunRecord): number {
-  const window = network.loss?.probability
-    ? [network.loss.firstTick, network.loss.lastTick + 1]
-    : [];
+export function lastSilentFault({ plan, scenario }: RunRecord): number {
   return Math.max(
     plan.faults.findLast((step) => hasEffect(step, 'ring'))?.at ?? 0,
-    ...window.filter((tick) => tick < durationTicks),
+    ...lossTicksOf(scenario).filter((tick) => tick < scenario.durationTicks),
   );
+}
+
+/** Returns the ticks at which `network.loss` begins and ends, if it loses anything. */
+export function lossTicksOf({ network: { loss } }: RunRecord['scenario']): number[] {
+  return loss?.probability ? [loss.firstTick, loss.lastTick + 1] : [];
 }
 
 /** A written `within`, and the last fault, from which it counts. */

@@ -7,6 +7,7 @@
 
 import type { RunRecord } from '../../history/run';
 import { ATTEMPT_TICKS } from '../../node/client/cluster-client';
+import { workloadClientsOf } from '../../scenario/model/machines';
 
 /** An operation in progress. `client` is 0 or less if the scenario submitted it directly to a node. */
 export interface PendingOperation {
@@ -24,10 +25,9 @@ export function overdueAtEndOf(
   { scenario, counts }: RunRecord,
   now = counts.ticks ?? scenario.durationTicks,
 ): OverdueTest {
-  const { cluster, workload } = scenario;
-  const clients = 'clients' in workload ? workload.clients : undefined;
+  const clients = workloadClientsOf(scenario);
   const timeoutOf = (client: number): number => {
-    if (client <= 0) return cluster.store?.operationTimeoutTicks ?? Infinity;
+    if (client <= 0) return scenario.cluster.store?.operationTimeoutTicks ?? Infinity;
     // A program may have exited without waiting for its operation.
     if (clients === undefined || client > clients.count) return Infinity;
     return client <= (clients.libraryCount ?? 0) ? ATTEMPT_TICKS : clients.timeoutTicks;

@@ -4,6 +4,7 @@ import { isAnswered } from '../../history/operation-span';
 import { type Address, clientNumber, isClient } from '../../host/base/address';
 import type { EventName, EventSink, EventView } from '../../host/base/events';
 import { CLIENT_RETRY } from '../../node/client/retry-loop';
+import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ClientsOptions } from '../../scenario/parts/clients';
 
@@ -43,12 +44,11 @@ export class OverloadCollector implements EventSink {
   private readonly lastTick: number;
 
   constructor(private readonly scenario: Scenario) {
-    const { workload, cluster } = scenario;
-    this.clients = 'clients' in workload ? workload.clients : undefined;
+    this.clients = workloadClientsOf(scenario);
     this.lastTick = this.clients?.lastTick ?? Infinity;
     if (this.clients) this.kinds.push('asked', 'answered', 'timer');
     else this.from = 0;
-    if (cluster.cpu) this.kinds.push('delivered');
+    if (scenario.cluster.cpu) this.kinds.push('delivered');
   }
 
   on({ kind, node, time, data }: EventView): void {

@@ -13,6 +13,7 @@ import {
 } from '../../history/operation-span';
 import { requestKey, type RequestKey } from '../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
+import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from './early-expiry';
 import { decodeChange } from '../../history/change';
@@ -90,8 +91,7 @@ export class StalenessTracker implements EventSink {
     private readonly scenario: Scenario,
     private readonly onRead: (read: MeasuredRead) => void,
   ) {
-    const { workload } = scenario;
-    this.cacheTicks = ('course' in workload ? 0 : workload.clients?.cache?.ttlTicks) ?? 0;
+    this.cacheTicks = workloadClientsOf(scenario)?.cache?.ttlTicks ?? 0;
   }
 
   on(event: ViewFor<StalenessTracker>): void {

@@ -4,6 +4,7 @@ import type { RawVerdict } from '../../../history/verdict';
 import { type Address, clientAddress, clientNumber, nodeName } from '../../../host/base/address';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
 import { type EventSink, type EventView, type EventName, hasKind } from '../../../host/base/events';
+import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
@@ -31,8 +32,7 @@ export class CacheCoherent implements EventSink {
   private missedInvalidation: Incoherence | undefined;
 
   constructor(private readonly scenario: Scenario) {
-    const { workload } = scenario;
-    this.clients = 'course' in workload ? undefined : workload.clients;
+    this.clients = workloadClientsOf(scenario);
     this.staleness = new StalenessTracker(scenario, (read) => {
       this.onRead(read);
     });

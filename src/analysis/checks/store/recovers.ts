@@ -16,6 +16,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { overdueAtEndOf, type PendingOperation } from '../../measures/overdue';
 import { faultTimeline } from '../../state/fault-timeline';
+import { lossTicksOf } from '../last-fault';
 
 const CHECK = 'recovers';
 /** In units of a second, or of the clients' timeout if that is longer. */
@@ -145,8 +146,6 @@ function surgeAt({ plan }: RunRecord, tick: number): number {
 
 /** Returns the ticks at which faults began or ended, in order. */
 function faultTicksOf({ plan, scenario }: RunRecord): number[] {
-  const { loss } = scenario.network;
-  const ofLoss = loss?.probability ? [loss.firstTick, loss.lastTick + 1] : [];
   const steps = plan.faults.filter((step) => hasTargets(step) && !('backup' in step));
-  return [...steps.map(({ at }) => at), ...ofLoss].sort((a, b) => a - b);
+  return [...steps.map(({ at }) => at), ...lossTicksOf(scenario)].sort((a, b) => a - b);
 }
