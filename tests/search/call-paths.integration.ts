@@ -141,13 +141,14 @@ serve(() => {
     `const fs = require('fs');
 exports.serve = (handle) => require('http').createServer((request, response) => {
   const result = handle();
-  try { fs.writeFileSync('used', 'x'); } catch (unwound) { response.statusCode = 500; }
+  try { fs.writeFileSync('used', 'x'); }
+  catch (unwound) { response.statusCode = 500; }
   response.end(result);
 }).listen(80);
 if (fs.existsSync('used')) { exports.isRecovered = true; }`,
   );
   const work = client(`assert.equal(await eventually(() => call('store')), '1');`);
   const report = reportOf([store, work], crash({}));
-  expect(report).toMatch(/passed: app.mjs:4 .* framework\/index.js:7/);
+  expect(report).toMatch(/passed: app.mjs:4 .* framework\/index.js:8/);
   expect(report).not.toContain('unwound');
 });

@@ -47,8 +47,11 @@ const STOPPED = new Error('the process has stopped');
  * thus inherits its callers, without an allocation.
  */
 const BASE = program.sites.length + 1;
-/** Mutual recursion, as in a parser, has too many paths. Beyond these, it keeps its near callers. */
-const PATHS_MAX = 20_000;
+/**
+ * A new path keeps only its near callers once there are this many. A parser's recursion can have
+ * millions, so it must leave room for other code.
+ */
+const PATHS_MAX = { recursive: 10_000, all: 30_000 };
 
 /** The indexes of the calling lines of each path, innermost first. No two are equal. */
 const paths: (readonly number[])[] = [[]];
@@ -72,9 +75,9 @@ function addFrame(caller: number): number {
 /** Keeps only the latest round of a recursion. That one may be a wrapper that is used inside itself. */
 function bounded(path: number[]): number[] {
   const [second, last] = [path.indexOf(path[0]!, 1), path.lastIndexOf(path[0]!)];
-  if (second < 0) return path.slice(0, CALLERS_MAX);
-  path.splice(second, last - second);
-  return path.slice(0, paths.length < PATHS_MAX ? CALLERS_MAX : NEAR_CALLERS);
+  if (second > 0) path.splice(second, last - second);
+  const hasRoom = paths.length < PATHS_MAX[second > 0 ? 'recursive' : 'all'];
+  return path.slice(0, hasRoom ? CALLERS_MAX : NEAR_CALLERS);
 }
 
 /** Identifies the calls that led to the current site. */
