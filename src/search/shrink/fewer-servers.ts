@@ -3,27 +3,46 @@
 import { minimize } from '../../common/delta-debugging';
 import { InputError } from '../../common/input-error';
 import type { Address } from '../../host/base/address';
+import type { EventView } from '../../host/base/events';
 import { type FaultStep, type Target, targetsOf } from '../../scenario/model/fault-plan';
 import { hasPrograms } from '../../scenario/model/machines';
-import type { ShrinkStep, Trials } from './trials';
+import { runAndCheck, type ShrinkStep, type Trials } from './trials';
 
 export function* fewerServers(trials: Trials): ShrinkStep<void> {
   if (!hasPrograms(trials.smallest)) return;
   yield* namedServers(trials);
   for (const [index, step] of trials.smallest.faults.entries()) {
-    const reduce = (all: readonly Address[], change: (kept: typeof all) => FaultStep) =>
-      trials.search(minimize(all), (kept) => {
-        if (kept.length === 0) throw new InputError('nodes', 'a step needs at least one');
-        return { ...trials.smallest, faults: trials.smallest.faults.with(index, change(kept)) };
-      });
-    if ('interrupt' in step) yield* reduce(step.apps ?? [], (apps) => ({ ...step, apps }));
+    yield* struckServers(trials, index);
     // A server that is never started or resumed would fail a run for another reason.
-    else if (!('start' in step || 'resume' in step))
-      for (const target of targetsOf(step)) {
-        const current = trials.smallest.faults[index]!;
-        if ('nodes' in target)
-          yield* reduce(target.nodes, (nodes) => withTarget(current, target, { nodes }));
-      }
+    if ('start' in step || 'resume' in step) continue;
+    for (const target of targetsOf(step)) {
+      const { smallest } = trials;
+      yield* trials.search(minimize('nodes' in target ? target.nodes : []), (nodes) => {
+        if (nodes.length === 0) throw new InputError('nodes', 'a step needs at least one');
+        const smaller = withTarget(smallest.faults[index]!, target, { nodes });
+        return { ...smallest, faults: smallest.faults.with(index, smaller) };
+      });
+    }
+  }
+}
+
+/** Limits an `interrupt` step to one of the servers that it hit. */
+function* struckServers(trials: Trials, index: number): ShrinkStep<void> {
+  const { smallest, result, isExhausted } = trials;
+  const step = smallest.faults[index]!;
+  if (!('interrupt' in step && 'at' in step) || (step.apps ?? []).length < 2 || isExhausted) return;
+  const armedAt = result.run?.plan.faults.find(({ id }) => id === step.id)?.at ?? step.at;
+  const hits = new Map<Address, number>();
+  const on = ({ node, time, data }: EventView<'appInterrupted'>) => {
+    if (data.step === step.id && !hits.has(node)) hits.set(node, time);
+  };
+  runAndCheck(smallest, trials.seed, [{ kinds: ['appInterrupted'], on }]);
+  for (const [server, time] of hits) {
+    // `skip` also counted the calls of the other servers, so a time may have to replace it.
+    for (const aim of [{}, { at: step.at + Math.max(0, time - 1 - armedAt), skip: 0 }]) {
+      const faults = smallest.faults.with(index, { ...step, ...aim, apps: [server] });
+      if (yield* trials.attempt(() => ({ ...smallest, faults }))) return;
+    }
   }
 }
 

@@ -62,7 +62,7 @@ test.each([
   ['crash: { nodes: [db-1, db-2, db-3] }', { crash: { nodes: ['db-2'] } }],
   ['crash: busiest', { crash: { nodes: ['db-2'] } }],
   [
-    'interrupt: { with: crash, call: send, line: "server.js:1", apps: [db-1, db-2] }',
+    'interrupt: { with: crash, call: send, line: "server.js:1", skip: 1, apps: [db-1, db-2] }',
     { interrupt: { apps: ['db-2'] } },
   ],
   [
@@ -75,6 +75,7 @@ test.each([
     'client.mjs': `const get = () => fetch('http://db-2', { signal: AbortSignal.timeout(100) });
       await get();
       await new Promise((resolve) => setTimeout(resolve, 1000));
+      await fetch('http://db-1', { signal: AbortSignal.timeout(100) }).catch(() => {});
       await get();`,
   };
   const apps = 'apps: [{ name: db, run: server.js, copies: 3 }, { run: client.mjs, client: true }]';
