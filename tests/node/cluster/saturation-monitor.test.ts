@@ -1,17 +1,20 @@
 import { SaturationMonitor } from '../../../src/node/cluster/saturation-monitor';
 
-const quiet = (rounds: number) => new Array<number>(rounds).fill(0);
-
 test.each([
-  ['one short lag', [499], false],
-  ['one long lag', [500], true],
-  ['two lags within 1.5 s', [50, ...quiet(5), 50], true],
-  ['two lags further apart', [50, ...quiet(6), 50], false],
-  ['lags that have become rare', [50, 50, ...quiet(11), 50, ...quiet(12)], true],
-  ['more than 3 s without a lag', [50, 50, ...quiet(13)], false],
-])('saturation after %s', (_, lags, isSaturated) => {
-  const peers = { present: [], isSaturated: () => false, isConnected: () => true };
-  const monitor = new SaturationMonitor(peers);
-  for (const lag of lags) monitor.onRound(lag);
-  expect(monitor.isSaturated).toBe(isSaturated);
+  ['one short pause', [499, 0, 0], '...'],
+  ['one long pause', [500, 0, 0], 'SSS'],
+  ['short lags', [49, 49, 49], '...'],
+  ['rare lags', [50, 0, 0, 0, 0, 0, 0, 50], '........'],
+  ['repeated lags', [50, 0, 50, ...new Array<number>(13).fill(0)], '..SSSSSSSSSSSSS.'],
+])('saturation after %s', (_, lags, expected) => {
+  const monitor = new SaturationMonitor({
+    present: [],
+    isSaturated: () => false,
+    isConnected: () => true,
+  });
+  const states = lags.map((lag) => {
+    monitor.onRound(lag);
+    return monitor.isSaturated ? 'S' : '.';
+  });
+  expect(states.join('')).toBe(expected);
 });
