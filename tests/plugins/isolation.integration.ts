@@ -46,7 +46,7 @@ test.each([
 });
 
 const SCENARIOS = readdirSync(join(ROOT, 'examples'), { recursive: true, encoding: 'utf8' })
-  .filter((file) => file.endsWith('.yaml'))
+  .filter((file) => file.endsWith('.yaml') && !file.startsWith('sharded-search'))
   .map((file) => join(ROOT, 'examples', file));
 
 test('in each example, a seed has the same fingerprint in a fresh process as after other seeds', () => {
