@@ -12,7 +12,6 @@ import type { RunEvaluation, UnmetExpectation } from './run-evaluation';
 import { worstResult } from './verdict';
 
 export * from './run-evaluation';
-export { exitCodeOf } from './verdict';
 
 /** The code of a check that passed although it is listed under `expectFailure`. */
 export const UNEXPECTED_PASS = 'unexpectedPass';

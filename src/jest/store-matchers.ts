@@ -62,7 +62,7 @@ export function toReplicate(
   requireNumber(wanted, 'copies', 1);
   const within = ticksWithin(replication.within, run);
   const copies = new ReplicaTracker(wanted, ringPlan(cluster));
-  const required = () => replication.copies ?? Math.max(1, Math.min(wanted, copies.liveCount));
+  const required = () => replication.copies ?? Math.max(1, Math.min(wanted, copies.up.size));
   const isShort = () =>
     copies.liveReplicas(key).length - copies.liveReplicasLacking(key).length < required();
   const expiresAt = () => {

@@ -134,10 +134,6 @@ export class ReplicaTracker implements EventSink {
     }
   }
 
-  get liveCount(): number {
-    return this.up.size;
-  }
-
   /** Whether too few live nodes hold the acknowledged value of a key's state. */
   isUnderReplicated(key: string, copies: KeyReplication): boolean {
     if (this.required !== undefined) return this.holders(key, copies).length < this.required;

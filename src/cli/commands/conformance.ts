@@ -12,7 +12,7 @@ import { advance } from '../workers/advance';
 import { startRun } from '../workers/start-run';
 import { command, collectPositionals } from '../flags/command';
 import { formatJson } from '../terminal/json';
-import { exitCodeOf } from '../../application/run-evaluator';
+import { exitCodeOf } from '../../application/verdict';
 import { CLI_NAME } from '../terminal/cli-name';
 import { formatFlag, formatPluginFlags } from '../files/scenario-file';
 import { parseSeeds } from '../flags/seeds';

@@ -17,11 +17,8 @@ import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import { formatJson } from '../../terminal/json';
-import {
-  exitCodeOf,
-  type RunEvaluation,
-  describeFailedRuns,
-} from '../../../application/run-evaluator';
+import { exitCodeOf } from '../../../application/verdict';
+import { type RunEvaluation, describeFailedRuns } from '../../../application/run-evaluator';
 import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';

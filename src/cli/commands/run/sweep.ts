@@ -2,11 +2,8 @@
 
 import type { Part } from '../../../scenario/formats/conf/read';
 import { formatJson } from '../../terminal/json';
-import {
-  exitCodeOf,
-  type RunEvaluation,
-  describeFailedRuns,
-} from '../../../application/run-evaluator';
+import { exitCodeOf } from '../../../application/verdict';
+import { type RunEvaluation, describeFailedRuns } from '../../../application/run-evaluator';
 import { runAndCheckAll } from '../../workers/checked-runs';
 import {
   formatSeedRangeCommand,

@@ -1,14 +1,13 @@
 /** Prints the results of a search. */
 
 import { join } from 'node:path';
-import { exitCodeOf } from '../../../application/run-evaluator';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { boundsLines } from '../../../search/bounds';
 import { unusedCatches } from '../../../search/code-coverage';
 import type { FailureGroup } from '../../../search/outcomes';
 import { formatShare, summarizeSearch } from '../../../search/summary';
-import type { Extent } from '../../../application/verdict';
+import { exitCodeOf, type Extent } from '../../../application/verdict';
 import { NONDETERMINISM } from '../../../search/failure-identity';
 import {
   countOf,
