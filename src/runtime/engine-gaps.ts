@@ -16,7 +16,8 @@ export class EngineGaps {
   reserve(owner: object, key: PropertyKey, name: string, isUnusable: boolean): void {
     const found = getOwnPropertyDescriptor(owner, key);
     // Jest shares some built-ins between test files, each of which has its own instance.
-    const holder = (found?.get as { [KEY]?: () => unknown } | undefined)?.[KEY]?.();
+    const mark = Reflect.get(found?.get ?? {}, KEY) as (() => unknown) | undefined;
+    const holder = mark?.();
     if (holder === this || (found && !holder && !isUnusable)) return;
     const original: unknown = Reflect.get(owner, key);
     const read = (receiver: unknown) => (this.supply ? this.supply(name, receiver) : original);

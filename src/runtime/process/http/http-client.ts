@@ -102,7 +102,7 @@ export class ClientRequest extends OutgoingMessage {
       !!this.agent && (this.agent.keepAlive || this.agent.maxSockets < Infinity);
     if (typeof args.at(-1) === 'function') this.once('response', args.at(-1) as () => void);
     const { signal } = options;
-    const abort = () => this.destroy(abortError(signal!));
+    const abort = () => this.destroy(abortError(signal));
     if (signal?.aborted) abort();
     else if (signal) {
       signal.addEventListener('abort', abort);

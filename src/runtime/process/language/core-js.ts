@@ -3,7 +3,9 @@
 import { SHARED } from '../../built-ins';
 import { realm } from '../current-realm';
 
-const [global, { random }, { supply }] = [globalThis, Math, realm.engineGaps];
+const global = globalThis;
+const random = Reflect.get(Math, 'random');
+const { supply } = realm.engineGaps;
 const shared = Object.fromEntries(
   SHARED.map((name) => [name, Reflect.get(global, name) as unknown]),
 );

@@ -78,7 +78,7 @@ export function on(source: Source, name: string, options: OnOptions = {}) {
   };
   const endings = close.map((each): [string, Listener] => [each, () => void end()]);
   const abort = () => {
-    fail(abortError(signal!));
+    fail(abortError(signal));
   };
   const removers = [
     listen(source, [[name, add], ...onError(source, name, fail), ...endings]),
