@@ -9,7 +9,7 @@ import { setFlagsFromString } from 'node:v8';
 const CHECK_INTERVAL_MS = 200;
 /** A process is starved if a check is this late, although it has used less than this share of a core. */
 const LAG_MS_MIN = 80;
-const CORES_MAX = 1 / 4;
+const CORES_MAX = 1 / 8;
 const HOLD_MS = 3_000;
 /** After each such number of checks, V8 may optimize for one interval, because starvation can last. */
 const CHECKS_MAX = 30;

@@ -68,3 +68,9 @@ test('a fast node that has been starved since its start keeps large batches', ()
   server.isCongested = true;
   expect(server.run(30, 500, 1, 2_000)).toBe(32);
 });
+
+test('a fast node that shares its cores keeps whole batches', () => {
+  const server = new Server(1 / 32);
+  server.isCongested = true;
+  expect(server.run(30, 500, 1, 500)).toBeGreaterThanOrEqual(128);
+});

@@ -14,11 +14,16 @@ const USUAL_TICKS_MIN = 10_000;
 const USUAL_WEIGHT = 1 / 32;
 const LIMIT_MIN = 2;
 /**
- * The limit also covers as many operations as a healthy node handles messages in this time. If other
- * processes take a fast node's CPU, a lower limit only lowers its throughput, and not its latency.
- * With a higher one, operations on a starved node overlap on their keys, and need rounds of consensus.
+ * A batch has as many operations as a healthy node handles messages in this time. If other processes
+ * take a fast node's CPU, a smaller limit mostly lowers its throughput, and not its latency.
  */
-const BATCH_TICKS = 1;
+const BATCH_TICKS = 4;
+/**
+ * The limit therefore falls below a batch only for this much queueing. Operations then overlap on their
+ * keys, and need rounds of consensus.
+ */
+const BATCH_QUEUEING_TICKS = 750;
+const BATCH_SHARE_MIN = 1 / 4;
 const INITIAL_LIMIT_MIN = 8;
 /** A latency reflects the limit of one round trip ago, so a full correction would oscillate. */
 const GAIN = 1 / 2;
@@ -42,7 +47,7 @@ export class ConcurrencyLimit {
   /** A decaying maximum of the operations that ended per second. */
   private peak = 0;
   private second = { endsAt: 0, operations: 0 };
-  private readonly limitMin: number;
+  private readonly batch: number;
 
   /** @param perMessageTicks see `AdmissionOptions.perMessageTicks` */
   constructor(
@@ -50,7 +55,7 @@ export class ConcurrencyLimit {
     readonly isCongested: () => boolean,
     perMessageTicks = Infinity,
   ) {
-    this.limitMin = Math.max(LIMIT_MIN, BATCH_TICKS / perMessageTicks);
+    this.batch = BATCH_TICKS / perMessageTicks;
   }
 
   /** @param isContinuation see `Applicant.isContinuation` */
@@ -59,7 +64,8 @@ export class ConcurrencyLimit {
       ? Math.max(
           this.limit ?? Math.max(this.inFlight, INITIAL_LIMIT_MIN),
           this.peak * PEAK_SHARE_MIN,
-          this.limitMin,
+          this.batch * BATCH_SHARE_MIN,
+          LIMIT_MIN,
         )
       : undefined;
     return this.inFlight < (isContinuation ? 2 : 1) * (this.limit ?? Infinity);
@@ -91,7 +97,8 @@ export class ConcurrencyLimit {
       this.usualTicks += weight * (Math.min(ticks, targetTicksMax) - this.usualTicks);
       return;
     }
-    const targetTicks = Math.min(this.usualTicks + QUEUEING_TICKS, targetTicksMax);
+    const queueingTicks = this.limit < this.batch ? BATCH_QUEUEING_TICKS : QUEUEING_TICKS;
+    const targetTicks = Math.min(this.usualTicks + queueingTicks, targetTicksMax);
     const step = Math.max(STEP_MIN, GAIN * (1 - ticks / targetTicks));
     // A fast operation says nothing about a limit that is mostly unused.
     if (step < 0 || 2 * used >= this.limit) this.limit += step;
