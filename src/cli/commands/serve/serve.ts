@@ -11,7 +11,7 @@ import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-
 import { parseJoinList } from '../../flags/join-list';
 import { parseRecordFlags } from '../../flags/record-flags';
 import { keepHeapCompact } from '../../process/compact-heap';
-import { paceCompiler } from '../../process/pace-compiler';
+import { paceEngine } from '../../process/pace-engine';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { onStopSignal } from '../../process/stop-signals';
 import { isolatedLookup } from '../../process/isolated-lookup';
@@ -58,7 +58,7 @@ export const serve = command({
     const { RunningNode } = await import('../../../server/running-node.js');
     const settings = await loadSettings(flags.config);
     if (settings.storage?.kind === 'lsm') keepHeapCompact();
-    paceCompiler();
+    paceEngine();
     const joining = contacts.length === 0 ? '' : `, joining ${join.join(' ')}`;
     log.write(
       'starting',

@@ -22,7 +22,7 @@ const BATCH_TICKS = 4;
  * The limit therefore falls below a batch only for this much queueing. Operations then overlap on their
  * keys, and need rounds of consensus.
  */
-const BATCH_QUEUEING_TICKS = 750;
+const BATCH_QUEUEING_TICKS = 600;
 const BATCH_SHARE_MIN = 1 / 4;
 const INITIAL_LIMIT_MIN = 8;
 /** A latency reflects the limit of one round trip ago, so a full correction would oscillate. */

@@ -1,0 +1,59 @@
+/**
+ * Postpones V8's background work while the process is starved of CPU time. An overload runs branches
+ * that have never run, so V8 discards much of its optimized code. Under a CPU quota, compiling it again
+ * can take half of the time that is left, and one full garbage collection can take seconds.
+ */
+
+import { setFlagsFromString } from 'node:v8';
+
+const CHECK_INTERVAL_MS = 200;
+/** A process is starved if a check is this late, although it has used less than this share of a core. */
+const LAG_MS_MIN = 80;
+const CORES_MAX = 1 / 8;
+const HOLD_MS = 3_000;
+/** After each such number of checks, V8 may optimize for one interval, because starvation can last. */
+const CHECKS_MAX = 75;
+
+/** Newer versions would never optimize a function that became hot while TurboFan was disabled. */
+const COMPILER = process.versions.node.startsWith('20.')
+  ? { usual: '--turbofan', starved: '--no-turbofan' }
+  : {
+      usual:
+        '--maglev-inlining --invocation-count-for-maglev=400 --invocation-count-for-turbofan=3000',
+      starved:
+        '--no-maglev-inlining --invocation-count-for-maglev=12000 --invocation-count-for-turbofan=90000',
+    };
+/**
+ * V8 usually starts a full collection once the young generation would not fit below the heap's next
+ * limit, and queues make that generation grow. A starved process waits for 95% of the limit instead.
+ */
+const COLLECTOR = {
+  usual: '--incremental-marking-hard-trigger=0',
+  starved: '--incremental-marking-hard-trigger=95',
+};
+
+export function paceEngine(): void {
+  let last = sample();
+  let starvedUntil = 0;
+  let starvedChecks = 0;
+  let flags = `${COMPILER.usual} ${COLLECTOR.usual}`;
+  setInterval(() => {
+    const now = sample();
+    const elapsedMs = now.ms - last.ms;
+    const cores = (now.cpuMs - last.cpuMs) / elapsedMs;
+    last = now;
+    if (elapsedMs >= CHECK_INTERVAL_MS + LAG_MS_MIN && cores < CORES_MAX)
+      starvedUntil = now.ms + HOLD_MS;
+    const isStarved = now.ms < starvedUntil;
+    starvedChecks = isStarved ? (starvedChecks + 1) % CHECKS_MAX : 0;
+    const compiler = starvedChecks > 0 ? COMPILER.starved : COMPILER.usual;
+    const wanted = `${compiler} ${isStarved ? COLLECTOR.starved : COLLECTOR.usual}`;
+    if (wanted !== flags) setFlagsFromString(wanted);
+    flags = wanted;
+  }, CHECK_INTERVAL_MS).unref();
+}
+
+function sample(): { ms: number; cpuMs: number } {
+  const { user, system } = process.cpuUsage();
+  return { ms: performance.now(), cpuMs: (user + system) / 1_000 };
+}
