@@ -8,6 +8,7 @@ import { UNEXPECTED_PASS } from '../application/run-evaluator';
 import { runAsWritten } from '../application/run-scenario';
 import type { SimulationOptions } from '../application/simulation';
 import type { EmptyAssertion } from '../application/verdict';
+import { engineGaps } from '../runtime/engine-gaps';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
@@ -233,10 +234,15 @@ export function prepareSearch(
     const results = new ResultAccumulator();
     // Unlike the other clocks, `uptime` keeps running under fake timers.
     const deadline = process.uptime() + maxMs / 1000;
-    for (const [index, seed] of list.entries()) {
-      const run = () => withReplay(runSeed, seed, running, () => report?.needed) as SeedResult;
-      results.add(index, isReplay() ? run() : withoutConsole(run));
-      if (process.uptime() >= deadline) break;
+    const release = engineGaps().keep();
+    try {
+      for (const [index, seed] of list.entries()) {
+        const run = () => withReplay(runSeed, seed, running, () => report?.needed) as SeedResult;
+        results.add(index, isReplay() ? run() : withoutConsole(run));
+        if (process.uptime() >= deadline) break;
+      }
+    } finally {
+      release();
     }
     lcov?.write();
     const empty = watched?.whyVacuous();

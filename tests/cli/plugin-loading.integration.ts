@@ -190,6 +190,7 @@ describe.each([
           const before = globals();
           ringsim.runScenario(ringsim.loadScenario('ts.yaml'));
           run(1, imported);
+          expect(() => ringsim.searchScenario(ringsim.cluster({ nodes: 2 }, { protocol: imported }), { seeds: 1, shrink: false }, () => {})).toThrow('reading');
           expect(() => run(2, { ...imported, name: 'copy' })).toThrow('reading');
           for (const other of [make(), { ...imported, create() {} }])
             expect(() => run(1, other)).toThrow('at the top level of its own module');
@@ -201,7 +202,7 @@ describe.each([
     const path = `PATH="${join(ROOT, 'node_modules/.bin')}:$PATH"`;
     const { stdout } = a.here.shell(`${path} NO_COLOR=1 ${command} x.test.${extension} 2>&1`);
     expect(stdout).toMatch(/Tests:? +2 failed.*1 passed/);
-    expect(stdout).toContain(`x.test.${extension}:15:`);
+    expect(stdout).toContain(`x.test.${extension}:16:`);
     expect(stdout).toContain(`async.${extension}:4:`);
     if (command === 'jest') expect(stdout).toContain('é%.ts:2:');
   });

@@ -94,6 +94,7 @@ const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
+  realm.engineGaps.beginTurn(newerBuiltIn);
   watchSharedObjects();
   const { stackTraceLimit, prepareStackTrace } = errorHooks;
   const hadHook = 'prepareStackTrace' in errorHooks;
@@ -101,7 +102,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   restore = () => {
     undoBuiltInChanges();
     useSort('native');
-    realm.engineGaps.supply = undefined;
+    realm.engineGaps.endTurn();
     releaseStackHook();
     setErrorHooks(stackTraceLimit, prepareStackTrace);
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
@@ -113,7 +114,6 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   // Any function leads to this constructor, whose code would see the real globals.
   functionPrototype.constructor = VirtualFunction;
   useSort('own');
-  realm.engineGaps.supply = newerBuiltIn;
   applyBuiltInChanges(changes, isGuarded);
 }
 

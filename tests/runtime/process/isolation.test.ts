@@ -18,8 +18,6 @@ test('a change to a built-in object lasts for one boot, and no other code sees i
       delete arrays.flat;
     }, 1);
     setTimeout(show, 10);`);
-  // The first boot defines the accessors of `engine-gaps.ts`.
-  run({ 'main.js': '' });
   const before = builtIns();
   const machines = [1, 2].map(() => new TestMachine(program).run(5));
   expect(builtIns()).toEqual(before);

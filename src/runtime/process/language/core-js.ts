@@ -17,7 +17,6 @@ realm.engineGaps.supply = () => undefined;
 try {
   require('core-js-pure/modules/es.array.from-async');
   require('core-js-pure/modules/es.error.is-error');
-  require('core-js-pure/modules/es.math.f16round');
   require('core-js-pure/modules/es.object.group-by');
   require('core-js-pure/modules/es.regexp.escape');
   require('core-js-pure/modules/es.map.group-by');
@@ -59,6 +58,13 @@ export const polyfills = require('core-js-pure/internals/path') as Record<
   string,
   Record<string, (...args: unknown[]) => unknown> | undefined
 >;
+
+export const roundToFloat = require('core-js-pure/internals/math-float-round') as (
+  value: number,
+  epsilon: number,
+  largest: number,
+  smallestNormal: number,
+) => number;
 
 interface Decoded {
   bytes: Uint8Array | number[];

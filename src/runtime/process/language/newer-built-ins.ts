@@ -79,8 +79,13 @@ const getters = new Map<string, (receiver: unknown) => unknown>();
 
 export const newerBuiltIn = (name: string, receiver: unknown) => getters.get(name)?.(receiver);
 
+const f16round = (value: number) => coreJs().roundToFloat(value, 1 / 1_024, 65_504, 1 / 16_384);
+
 export function reserveNewerBuiltIns(): void {
+  // Each process has its own `Math`, which therefore needs no accessor.
+  Object.defineProperty(Math, 'f16round', { value: f16round, writable: true, configurable: true });
   for (const [path, { newer }] of Object.entries(NODE_API['language']!.parts!)) {
+    if (path === 'Math') continue;
     const [type, prototype] = path.split('.') as [string, 'prototype'?];
     const global = Reflect.get(globalThis, type) as { prototype: object };
     const polyfills = () => coreJs().polyfills[prototype ? `${type}Prototype` : type];
