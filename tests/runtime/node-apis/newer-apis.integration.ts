@@ -67,6 +67,10 @@ compareWithNode(
       await stack.disposeAsync();
       log(server.listening, file.fd, nameOf(() => directory.readSync()), streams.map((each) => each.errored.name));
       return [fs.existsSync(other.path), await fs.promises.stat(path, { throwIfNoEntry: false })];`,
+    'an asynchronous stat of a missing file': `
+      for (const throwIfNoEntry of [false, true])
+        for (const stat of [fs.promises.stat, require('util').promisify(fs.stat)])
+          log(await stat('missing', { throwIfNoEntry }).catch((error) => error.code));`,
     'files of variables': String.raw`
       fs.writeFileSync('.env', '# C=1\nexport B = two words # c\r\nA="x\\ny#"\nM=\'1\nN=2\'\nE=\nQ="open\nU=a=b\nnothing\nKEPT=new');
       process.env.KEPT = 'old';

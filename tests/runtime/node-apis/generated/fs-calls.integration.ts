@@ -32,6 +32,9 @@ const PRELUDE = `const fs = require('fs'), { relative } = require('path');
   const readable = (fd) => (fs.readSync(fd, Buffer.alloc(1), 0, 1, 0), fd);
   // A move onto an ancestor is one mistake, and a final slash another. POSIX allows either error.
   const oneMistake = (...paths) => relative(...paths.map(String)).endsWith('..') ? paths.map((path) => String(path).replace(/[/]$/, '')) : paths;
+  // Node.js 20 has this option only in statSync. The suite newer-apis compares the other forms.
+  const stat = (api, path, throwIfNoEntry) => api === sync || throwIfNoEntry ? api.stat(path, { throwIfNoEntry })
+    : api.stat(path, { throwIfNoEntry }).catch((error) => { if (error.code !== 'ENOENT') throw error; });
   const onlyCode = (error) => error.code;
   const tree = () => fs.readdirSync('t', { recursive: true }).sort()
     .map((name) => fs.statSync('t/' + name).isFile() ? name + '=' + fs.readFileSync('t/' + name) : name).join();`;
@@ -95,7 +98,7 @@ const CALLS = [
   'callback.readdir("t", { withFileTypes: $bool, recursive: true })',
   'promises.readdir(`./t/$name/`, { withFileTypes: $bool, recursive: true })',
   'list(await $fs.opendir($path))',
-  '$fs.stat($path, { throwIfNoEntry: $bool })',
+  'stat($fs, $path, $bool)',
   '$fs.lstat($path, { throwIfNoEntry: false })',
   '$fs.access($path, $slot)',
   'fs.existsSync($path)',
