@@ -102,7 +102,7 @@ export function describeUnfiredLines(
     const path = [step.anchor === undefined ? 'that line' : now[0], ...now.slice(1)].join(' via ');
     const why = gone
       ? `its code${gone === places[0] ? '' : ' under `via`'}, ${JSON.stringify(gone.anchor!.code)}, is gone or cannot be told from a copy`
-      : `${path} made no matching call${isNearOnly(step) ? ' (to match calls more than two levels deep, add `via: []`)' : ''}`;
+      : `${path} made no matching call${step.skip ? ' after those that `skip` ignores' : ''}${isNearOnly(step) ? ' (to match calls more than two levels deep, add `via: []`)' : ''}`;
     const fix = `correct its \`line\`${step.anchor === undefined ? '' : ' and remove its `anchor`'}, or remove the step and run "ringsim search --faults" (in a test, omit \`faults\`)`;
     return `the fault at ${step.line} never fired: ${why}; ${fix}`;
   });

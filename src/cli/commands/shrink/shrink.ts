@@ -207,6 +207,7 @@ function sizeOf(scenario: Scenario): number {
 /** Formats a size such as `3 steps, about 8250 operations and 5 nodes`. */
 function describeSize(scenario: Scenario): string {
   const { steps, operations, nodes } = countsOf(scenario);
+  if (nodes === 0) return pluralize(steps, 'step');
   const { workload } = scenario;
   const hasClients = !('course' in workload) && workload.clients !== undefined;
   const about = hasClients ? 'about ' : '';
