@@ -14,29 +14,32 @@ const HOLD_MS = 3_000;
 /** After each such number of checks, V8 may optimize for one interval, because starvation can last. */
 const CHECKS_MAX = 75;
 
-/** Newer versions would never optimize a function that became hot while TurboFan was disabled. */
-const COMPILER = process.versions.node.startsWith('20.')
+/**
+ * Newer versions would never optimize a function that became hot while TurboFan was disabled, so it
+ * runs rarely there, and without inlining. Maglev is then cheap enough to replace the discarded code.
+ * Parallel garbage collection costs more CPU time in all.
+ */
+const FLAGS = process.versions.node.startsWith('20.')
   ? { usual: '--turbofan', starved: '--no-turbofan' }
   : {
       usual:
-        '--maglev-inlining --invocation-count-for-maglev=400 --invocation-count-for-turbofan=3000',
+        '--maglev-inlining --turbo-inlining --parallel-scavenge --invocation-count-for-turbofan=3000',
       starved:
-        '--no-maglev-inlining --invocation-count-for-maglev=12000 --invocation-count-for-turbofan=90000',
+        '--no-maglev-inlining --no-turbo-inlining --no-parallel-scavenge --invocation-count-for-turbofan=90000',
     };
 /**
  * V8 usually starts a full collection once the young generation would not fit below the heap's next
- * limit, and queues make that generation grow. A starved process waits for 95% of the limit instead.
+ * limit. A busy node's young generation is about as large as that room, so it would collect every few
+ * seconds. A collection cannot be postponed once it has begun, so this applies at all times.
  */
-const COLLECTOR = {
-  usual: '--incremental-marking-hard-trigger=0',
-  starved: '--incremental-marking-hard-trigger=95',
-};
+const COLLECT_NEAR_LIMIT = '--incremental-marking-hard-trigger=95';
 
 export function paceEngine(): void {
+  setFlagsFromString(COLLECT_NEAR_LIMIT);
   let last = sample();
   let starvedUntil = 0;
   let starvedChecks = 0;
-  let flags = `${COMPILER.usual} ${COLLECTOR.usual}`;
+  let flags = FLAGS.usual;
   setInterval(() => {
     const now = sample();
     const elapsedMs = now.ms - last.ms;
@@ -44,10 +47,8 @@ export function paceEngine(): void {
     last = now;
     if (elapsedMs >= CHECK_INTERVAL_MS + LAG_MS_MIN && cores < CORES_MAX)
       starvedUntil = now.ms + HOLD_MS;
-    const isStarved = now.ms < starvedUntil;
-    starvedChecks = isStarved ? (starvedChecks + 1) % CHECKS_MAX : 0;
-    const compiler = starvedChecks > 0 ? COMPILER.starved : COMPILER.usual;
-    const wanted = `${compiler} ${isStarved ? COLLECTOR.starved : COLLECTOR.usual}`;
+    starvedChecks = now.ms < starvedUntil ? (starvedChecks + 1) % CHECKS_MAX : 0;
+    const wanted = starvedChecks > 0 ? FLAGS.starved : FLAGS.usual;
     if (wanted !== flags) setFlagsFromString(wanted);
     flags = wanted;
   }, CHECK_INTERVAL_MS).unref();
