@@ -116,6 +116,10 @@ compareWithNode(
       const blob = await echo(Buffer.from('ab'));
       socket.binaryType = 'arraybuffer';
       log(blob instanceof Blob, blob.size, await blob.text(), new Uint8Array(await echo(blob)));
+      log(String(blob), require('util').inspect(blob).includes('size: 2'), socket.bufferedAmount);
+      socket.send('é');
+      socket.send(new Uint8Array(100));
+      log(socket.bufferedAmount);
       socket.close(4000, 'done');
       log(socket.readyState === WebSocket.CLOSING, http.WebSocket === WebSocket);
       const event = await next(socket, 'close');

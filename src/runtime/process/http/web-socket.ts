@@ -3,7 +3,7 @@
 import { Buffer } from 'buffer';
 import type { WebSocket as Client } from 'ws';
 import { asPackage } from '../newer-apis';
-import { rejectApi, rejectOptions, withStandIns } from '../unsupported';
+import { rejectApi, rejectOptions } from '../unsupported';
 import {
   CloseEvent,
   DOMException,
@@ -32,18 +32,39 @@ interface Init {
 const blobContents = new WeakMap<object, Buffer>();
 
 /** A program cannot create a `Blob`, but it can read or forward one that it has received. */
-function blobOf(content: Buffer): object {
-  const blob = withStandIns('Blob', {
-    __proto__: Blob.prototype,
-    [Symbol.toStringTag]: 'Blob',
-    size: content.length,
-    type: '',
-    arrayBuffer: () => Promise.resolve(new Uint8Array(content).buffer),
-    bytes: () => Promise.resolve(new Uint8Array(content)),
-    text: () => Promise.resolve(new TextDecoder().decode(content)),
-  });
-  blobContents.set(blob, content);
-  return blob;
+class ReceivedBlob {
+  readonly size: number;
+  readonly type = '';
+
+  static {
+    Object.setPrototypeOf(this.prototype, Blob.prototype);
+    Object.defineProperty(this.prototype, Symbol.toStringTag, { value: 'Blob' });
+  }
+
+  constructor(content: Buffer) {
+    this.size = content.length;
+    blobContents.set(this, content);
+  }
+
+  arrayBuffer(): Promise<ArrayBuffer> {
+    return Promise.resolve(new Uint8Array(blobContents.get(this)!).buffer);
+  }
+
+  bytes(): Promise<Uint8Array> {
+    return Promise.resolve(new Uint8Array(blobContents.get(this)!));
+  }
+
+  text(): Promise<string> {
+    return Promise.resolve(new TextDecoder().decode(blobContents.get(this)));
+  }
+
+  slice(): never {
+    return rejectApi('Blob.slice');
+  }
+
+  stream(): never {
+    return rejectApi('Blob.stream');
+  }
 }
 
 function connect(address: string, init: Init): Client {
@@ -66,13 +87,14 @@ export class WebSocket extends EventTarget {
   readonly #client: Client;
   readonly #handlers = new Map<string, unknown>();
   #binaryType = 'blob';
+  #bufferedAmount = 0;
 
   static {
     Object.assign(this, STATES);
     Object.assign(this.prototype, STATES);
     const define = Object.defineProperty.bind(undefined, this.prototype);
     define(Symbol.toStringTag, { value: 'WebSocket', configurable: true });
-    for (const name of ['url', 'readyState', 'bufferedAmount', 'extensions', 'protocol'] as const)
+    for (const name of ['url', 'readyState', 'extensions', 'protocol'] as const)
       define(name, {
         configurable: true,
         get(this: WebSocket) {
@@ -125,7 +147,12 @@ export class WebSocket extends EventTarget {
   };
 
   #binary(bytes: Buffer): object {
-    return this.#binaryType === 'blob' ? blobOf(bytes) : new Uint8Array(bytes).buffer;
+    return this.#binaryType === 'blob' ? new ReceivedBlob(bytes) : new Uint8Array(bytes).buffer;
+  }
+
+  /** Unlike that of `ws`, it counts only payloads, and stays up until their writes have called back. */
+  get bufferedAmount(): number {
+    return this.#bufferedAmount;
   }
 
   get binaryType(): string {
@@ -142,7 +169,10 @@ export class WebSocket extends EventTarget {
       throw new DOMException('Sent before connected.', 'InvalidStateError');
     if (readyState !== STATES.OPEN) return;
     const isBinary = ArrayBuffer.isView(data) || data instanceof ArrayBuffer;
-    this.#client.send(isBinary ? data : (blobContents.get(data as object) ?? String(data)));
+    const payload = isBinary ? data : (blobContents.get(data as object) ?? String(data));
+    const size = typeof payload === 'string' ? Buffer.byteLength(payload) : payload.byteLength;
+    this.#bufferedAmount += size;
+    this.#client.send(payload, () => (this.#bufferedAmount -= size));
   }
 
   close(code?: number, reason = ''): void {
