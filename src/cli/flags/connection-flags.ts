@@ -2,6 +2,8 @@
 
 import type { Argv } from 'yargs';
 import { InputError } from '../../common/input-error';
+import { detectShell } from '../../io/detect-shell';
+import { quoteShellArg } from '../../io/shell-quote';
 import {
   type ClientCredentials,
   ConnectionError,
@@ -11,6 +13,9 @@ import { CLI_NAME } from '../terminal/cli-name';
 import { readPassword } from './credentials';
 import { readPem } from './tls-files';
 import { textFlag } from './flag-types';
+
+/** The default `--port` of `owners`. */
+export const DEFAULT_PORT = '7001';
 
 export function withHostFlag(flags: Argv) {
   return flags.options({
@@ -55,4 +60,23 @@ export async function withConnectionHint<T>(connecting: Promise<T>): Promise<T> 
       `${CONNECTION_REFUSED}; to start a local cluster, run: ${CLI_NAME} cluster`,
     );
   }
+}
+
+/**
+ * Formats the user's connection flags, so that a suggested command connects to the same cluster.
+ */
+export function connectionFlags(
+  given: Partial<Record<'host' | 'port' | 'passwordFile' | 'tlsCa', string | undefined>>,
+): string {
+  const flags = Object.entries({
+    host: given.host === 'localhost' ? undefined : given.host,
+    port: given.port === DEFAULT_PORT ? undefined : given.port,
+    'password-file': given.passwordFile,
+    'tls-ca': given.tlsCa,
+  });
+  return flags
+    .map(([name, value]) =>
+      value === undefined ? '' : ` --${name} ${quoteShellArg(value, detectShell())}`,
+    )
+    .join('');
 }

@@ -28,11 +28,17 @@ export class ClusterConnection {
   private constructor(
     private readonly client: RespClient,
     readonly address: string,
+    private readonly flags: string,
   ) {}
 
-  static async open(node: Contact, credentials: ClientCredentials): Promise<ClusterConnection> {
+  /** @param flags see `connectionFlags` */
+  static async open(
+    node: Contact,
+    credentials: ClientCredentials,
+    flags: string,
+  ): Promise<ClusterConnection> {
     const client = await withConnectionHint(RespClient.connect(node, credentials));
-    return new ClusterConnection(client, `${node.host}:${node.port}`);
+    return new ClusterConnection(client, `${node.host}:${node.port}`, flags);
   }
 
   async estimateKeys(): Promise<number> {
@@ -112,7 +118,7 @@ export class ClusterConnection {
       if (retries === RETRIES_MAX || performance.now() - this.succeededAt > OUTAGE_MS)
         throw new ClusterError(
           this.address,
-          `${problem}; check the cluster with ${CLI_NAME} owners`,
+          `${problem}; check the cluster with ${CLI_NAME} owners${this.flags}`,
         );
       await setTimeout(BACKOFF_MS << retries);
     }

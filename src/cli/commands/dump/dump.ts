@@ -15,6 +15,7 @@ import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { withStoredData } from '../../files/stopped-node';
 import {
+  connectionFlags,
   readClientCredentials,
   withCredentialFlags,
   withHostFlag,
@@ -59,7 +60,11 @@ export const dump = command({
     if (dataDir !== undefined)
       return withStoredData(dataDir, (identity) => dumpNode(dataDir, identity, out));
     const node = { host, port: parsePort('--port', port!) };
-    const cluster = await ClusterConnection.open(node, readClientCredentials(flags));
+    const cluster = await ClusterConnection.open(
+      node,
+      readClientCredentials(flags),
+      connectionFlags({ ...flags, host, port }),
+    );
     return dumpCluster(cluster, out).finally(() => {
       cluster.close();
     });

@@ -4,6 +4,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { InputError } from '../../../common/input-error';
 import { unreadable } from '../../../common/system-error';
 import {
+  connectionFlags,
   readClientCredentials,
   withCredentialFlags,
   withHostFlag,
@@ -62,7 +63,11 @@ export const restore = command({
     try {
       printLine(`Checking ${path}`);
       const { keys, hasSiblings } = await validate(path, read, size);
-      const cluster = await ClusterConnection.open(node, credentials);
+      const cluster = await ClusterConnection.open(
+        node,
+        credentials,
+        connectionFlags({ ...flags, host, port }),
+      );
       try {
         if (hasSiblings && !(await cluster.hasVectorClocks()))
           throw new InputError(path, NO_SIBLINGS);

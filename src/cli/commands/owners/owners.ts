@@ -7,6 +7,8 @@ import { ConnectionError } from '../../../server/client/resp-client';
 import { command, collectPositionals } from '../../flags/command';
 import { confirm, YES_FLAG } from '../../terminal/confirm';
 import {
+  connectionFlags,
+  DEFAULT_PORT,
   readClientCredentials,
   withConnectionHint,
   withCredentialFlags,
@@ -15,18 +17,14 @@ import {
 import { isChanging, type OwnersStatus, describeProgress } from './owners-status';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { RingClient, UndecidedError } from './ring-client';
-import { quoteShellArg } from '../../../io/shell-quote';
 import { type Column, formatTable } from '../../terminal/table';
 import { formatZoneTable } from '../../terminal/zone-table';
 import { printLine, printProse, warn } from '../../terminal/terminal';
-import { detectShell } from '../../../io/detect-shell';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { textFlag } from '../../flags/flag-types';
 
 /** Interval between polls of a ring change's progress. */
 const POLL_MS = 200;
-
-const DEFAULT_PORT = '7001';
 
 const ABORTED = 1;
 const UNDECIDED = 3;
@@ -134,25 +132,6 @@ function parseSubcommand(name: string, ids: readonly string[]): OwnersSubcommand
   throw new InputError(name, `wrong number of node IDs; usage: ${CLI_NAME} owners ${change.usage}`);
 }
 
-/**
- * Formats the user's connection flags, so that a suggested command connects to the same cluster.
- */
-function connectionFlags(
-  given: Record<'host' | 'port' | 'passwordFile' | 'tlsCa', string | undefined>,
-): string {
-  const flags = Object.entries({
-    host: given.host === 'localhost' ? undefined : given.host,
-    port: given.port === DEFAULT_PORT ? undefined : given.port,
-    'password-file': given.passwordFile,
-    'tls-ca': given.tlsCa,
-  });
-  return flags
-    .map(([name, value]) =>
-      value === undefined ? '' : ` --${name} ${quoteShellArg(value, detectShell())}`,
-    )
-    .join('');
-}
-
 const COLUMNS: readonly Column[] = [
   { head: 'node', align: 'left' },
   { head: 'state', align: 'left' },
@@ -212,9 +191,10 @@ async function followChange(
     printLine(startMessage(...ids));
     printLine('Press Ctrl-C to stop waiting; the ring change will continue.');
   }
-  process.once('SIGINT', exitOnInterrupt);
+  const onInterrupt = () => exitOnInterrupt(flags);
+  process.once('SIGINT', onInterrupt);
   const { owners: all } = await pollUntilDone(ring, ids, flags);
-  process.off('SIGINT', exitOnInterrupt);
+  process.off('SIGINT', onInterrupt);
   if (isDone(all, ...ids)) {
     printLine(doneMessage(...ids));
     return 0;
@@ -225,8 +205,10 @@ async function followChange(
   return ABORTED;
 }
 
-function exitOnInterrupt(): never {
-  printLine(`The ring change is still in progress. To check its status, run: ${CLI_NAME} owners`);
+function exitOnInterrupt(flags: string): never {
+  printLine(
+    `The ring change is still in progress. To check its status, run: ${CLI_NAME} owners${flags}`,
+  );
   process.exit(INTERRUPTED);
 }
 

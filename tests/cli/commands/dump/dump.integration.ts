@@ -148,7 +148,7 @@ test('a restore that the cluster cannot complete says so', async () => {
     const { code, stderr } = await restore(port);
     expect([code, stderr]).toEqual([
       1,
-      expect.stringMatching(/UNAVAILABLE.*\nThe restore stopped/),
+      expect.stringMatching(/UNAVAILABLE.* owners .*--port \d+\nThe restore stopped/),
     ]);
   });
 });
