@@ -48,6 +48,22 @@ test('each app has its own directory, wherever a scenario, a reproducer or a sav
   expect((await runCli(a.here, 'replay', 'saved')).lastLine).toMatch(/identical|same/);
 });
 
+test.each(['', ', anchor: { code: fs.copyFileSync name.txt path.resolve copy.txt }'])(
+  'a step finds its line from any directory%s',
+  (anchor) => {
+    const step = `with: crash, call: open, before: call, line: api/src/server.js:2${anchor}`;
+    a.here.write(
+      'api/x.yaml',
+      `${FILES['api/system.yaml']}\nfaults: [{ at: 0s, interrupt: { ${step} } }]`,
+    );
+    for (const directory of ['.', 'api', 'api/routes']) {
+      const command = `'${APPLICATION}' run '${a.here.at('api/x.yaml')}' --no-logs`;
+      a.here.shell(`cd ${directory} && ${command} --events '${a.here.at('events')}'`);
+      expect(a.here.read('events')).toContain('"appInterrupted"');
+    }
+  },
+);
+
 test('in a simulated test, cwd is relative to the test file', () => {
   mkdirSync(a.here.at('node_modules'));
   symlinkSync(ROOT, a.here.at('node_modules/ringsim'));
@@ -56,7 +72,7 @@ test('in a simulated test, cwd is relative to the test file', () => {
 });
 
 test.each([
-  ['name: a, cwd: missing', 'missing: is not a directory'],
+  ['name: a, cwd: missing', 'apps[1].cwd: missing: is not a directory'],
   ['name: a, cwd: api/name.txt', 'api/name.txt: is not a directory'],
   ['cwd: api', 'needs `name` or `client: true`'],
 ])('%s is rejected', async (keys, message) => {

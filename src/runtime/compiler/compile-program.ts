@@ -127,7 +127,7 @@ function findEntry(path: string, baseDirectory: string): string {
 function findDirectory(cwd: string, base: string): string {
   const path = resolve(base, cwd);
   if (existsSync(path) && statSync(path).isDirectory()) return realpathSync(path);
-  throw new InputError(cwd, 'is not a directory; `cwd` must name one that exists');
+  throw new InputError('cwd', `${cwd}: is not a directory; name one that exists`);
 }
 
 /** The bundle lacks comments and types, which reports quote and the digest covers. */

@@ -24,16 +24,19 @@ function filesOf({ line }: Place, { apps }: Interrupt, scenario: Scenario) {
   const all = [...programs, ...pluginsIn(scenario.cluster)].flatMap(({ sources }) =>
     Object.entries(sources),
   );
-  const isNamed = ([file]: [string, string]) =>
-    `/${file.replaceAll('\\', '/')}`.endsWith(`/${line.slice(0, colon)}`);
-  return { number: Number(line.slice(colon + 1)), files: [...new Map(all.filter(isNamed))] };
+  const name = `/${line.slice(0, colon)}`;
+  const suffixOf = (file: string) => `/${file.replaceAll('\\', '/').replace(/^(\.\.\/)+/, '')}`;
+  const named = all.filter(([file]) => `/${file.replaceAll('\\', '/')}`.endsWith(name));
+  // A path starts where ringsim did, which may be below the directory from which a step names it.
+  const files = named.length > 0 ? named : all.filter(([file]) => name.endsWith(suffixOf(file)));
+  return { number: Number(line.slice(colon + 1)), files: [...new Map(files)] };
 }
 
 /** Returns where a line is in the current code, as `file:line`. A formatter may split it. */
 function linesOf(place: Place, step: Interrupt, scenario: Scenario): string[] {
   const { line, anchor } = place;
-  if (anchor === undefined) return [line];
   const { number, files } = filesOf(place, step, scenario);
+  if (anchor === undefined) return [line, ...files.map(([file]) => `${file}:${number}`)];
   const found = files.map(([file, source]) => ({ file, lines: findAnchor(source, anchor) }));
   // Two versions of a program may have files with the same name and the same code.
   const unmoved = found.filter(({ lines }) => lines.includes(number));

@@ -141,7 +141,8 @@ function compileApp(
     });
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    for (const line of error.message.split('\n')) values.report(['apps', index, key], line);
+    if (error.place === 'cwd') values.report(['apps', index, 'cwd'], error.problem);
+    else for (const line of error.message.split('\n')) values.report(['apps', index, key], line);
     return app;
   }
 }
