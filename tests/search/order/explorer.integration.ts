@@ -6,6 +6,7 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import { causeOf } from '../../../src/search/cause';
 import { caveatLines } from '../../../src/search/caveats';
 import { coverageLines } from '../../../src/search/coverage-report';
+import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { runSeedSync } from '../../../src/search/seed-run';
@@ -14,6 +15,9 @@ import { failureIn } from '../../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { TUNED, writeCase } from './cases';
 import { leaseStore } from './lease-store';
+
+// As in every search. Otherwise, each step would add and remove the newer built-ins.
+afterAll(engineGaps().keep());
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());

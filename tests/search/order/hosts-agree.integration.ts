@@ -7,11 +7,15 @@ import raft from '../../../examples/raft-store';
 import { runToEnd } from '../../../src/application/create-application';
 import { PropertyMonitor } from '../../../src/plugins/running/property-monitor';
 import type { Scenario } from '../../../src/scenario/model/scenario';
+import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { scaledTrials } from '../../support/trials';
 import { TUNED, writeCase } from './cases';
+
+// As in every search. Otherwise, each step would add and remove the newer built-ins.
+afterAll(engineGaps().keep());
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());

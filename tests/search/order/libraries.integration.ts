@@ -2,10 +2,14 @@
 
 import { mkdirSync, readFileSync } from 'node:fs';
 import { loadScenario } from 'ringsim';
+import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
+
+// As in every search. Otherwise, each step would add and remove the newer built-ins.
+afterAll(engineGaps().keep());
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
