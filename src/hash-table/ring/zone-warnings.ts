@@ -11,7 +11,7 @@ import {
   stateAfterMovement,
   zoneIn,
 } from './consensus/ring-state';
-import type { RingFacts } from './diagnosis';
+import { type RingFacts, unavailableFraction } from './diagnosis';
 import type { TokenRing } from './placement/token-ring';
 import type { NodeZone } from './placement/zones';
 import { type ZoneLoad, zoneLoadsOf } from './zone-loads';
@@ -102,8 +102,11 @@ function criticalZones(facts: RingFacts, ring: TokenRing): ZoneWarning[] {
 
 function outageWarnings(facts: RingFacts): ZoneWarning[] {
   const nodes = unavailableNodes(facts);
-  const zones = (nodes.length === 0 ? [] : liveZoneLoads(facts))
-    .filter((load) => load.withoutQuorum > 0 && load.nodes.some((node) => !nodes.includes(node)))
+  if (nodes.length === 0) return [];
+  // No zone can preserve a quorum that is already lost.
+  const lost = unavailableFraction(facts);
+  const zones = liveZoneLoads(facts)
+    .filter((load) => load.withoutQuorum > lost && load.nodes.some((node) => !nodes.includes(node)))
     .map(({ zone }) => zone);
   return zones.length === 0 ? [] : [{ cause: 'outage', nodes, zones }];
 }

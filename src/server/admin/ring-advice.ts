@@ -147,8 +147,13 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
     `owners force-remove ${ids}`,
   ];
   switch (cause) {
-    case 'noMajority':
-      return outage('The ring cannot change, because no quorum of ring members is available.');
+    case 'noMajority': {
+      const lost = unavailableFraction(facts);
+      const keys = lost === 0 ? '' : `${formatPercent(lost)} of the key space has no quorum. `;
+      return outage(
+        `${keys}The ring cannot change, because no quorum of ring members is available.`,
+      );
+    }
     case 'noQuorum':
       return outage(
         `${formatPercent(unavailableFraction(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,

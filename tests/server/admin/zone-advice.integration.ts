@@ -122,6 +122,15 @@ test.each([
   },
 );
 
+test('with two zones down, the quorum is lost, and no warning claims that the last zone keeps it', () => {
+  const sim = clusterOf('abc')
+    .inject({ crash: { nodes: [2, 3] } })
+    .wait(30);
+  const { problems, said } = statusOf(sim);
+  expect(problems[0]!.problem).toContain('100% of the key space has no quorum.');
+  expect(said).toBe('');
+});
+
 test('with a zone down, ring changes need the others, and force-remove warns about the layout', () => {
   const sim = clusterOf('aabbc')
     .inject({ crash: { nodes: [5] } })
