@@ -152,6 +152,15 @@ export const CASES: Readonly<Record<string, Case>> = {
       1,
     ),
   },
+  // Each build generates its own faults, because they decide how long a seed runs.
+  programs: {
+    rounds: 3,
+    isOptional: true,
+    prepare: pluginCommand('tests/search/programs/replicated-log', [
+      ...['search', 'system.yaml', '--faults'],
+      ...['--seeds', IS_QUICK ? '1' : '25', '--jobs', '1'],
+    ]),
+  },
   test: {
     rounds: 1,
     isOptional: true,
