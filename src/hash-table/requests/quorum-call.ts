@@ -1,7 +1,7 @@
 /**
  * Sends one request to a key's replicas, counts their replies, and times out. What the replies mean
- * is up to the caller's `CallPolicy`. Unlike Dynamo's coordinator (2007, section 5), a call never
- * resends its request.
+ * is up to the caller's `CallPolicy`. Unlike Dynamo's coordinator (2007, section 5), a call resends
+ * only a read that it did not send to all replicas at once.
  */
 
 import { InFlightMap } from '../../host/base/in-flight-map';
@@ -84,7 +84,8 @@ export interface QuorumCall {
   readonly deadline: TimerId;
   /** The deadline on the monotonic clock. */
   readonly endsAt: number;
-  speculativeRetry: TimerId | undefined;
+  /** The timer of a read's next attempt. */
+  retry: TimerId | undefined;
   /** Estimated memory use, including the values in its replies. */
   bytes: number;
 }
@@ -164,7 +165,7 @@ export class QuorumCalls {
       number,
       deadline: this.host.setTimer(operationTimeoutTicks, this.timedOut, number),
       endsAt: this.host.monotonicNow() + operationTimeoutTicks,
-      speculativeRetry: undefined,
+      retry: undefined,
       bytes: 0,
     };
     this.byId.set(id, call);
@@ -182,7 +183,7 @@ export class QuorumCalls {
   send(call: QuorumCall): void {
     const first = this.initialTargets(call);
     if (isRead(call) && first !== call.quorum.targets)
-      call.speculativeRetry = this.host.setTimer(
+      call.retry = this.host.setTimer(
         this.speculationTicks(call.request),
         this.retryDue,
         call.number,
@@ -262,7 +263,23 @@ export class QuorumCalls {
   /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
   private readonly retryDue = new Timer('askOthers', (number) => {
     const call = this.byNumber.get(number);
-    if (call !== undefined && call.outcome === undefined) this.sendToRemaining(call);
+    if (call === undefined || call.outcome !== undefined) return;
+    this.sendToRemaining(call);
+    // An overdue request may only be queued, so the delay is that of a congested round.
+    const ticks = Math.ceil(this.options.operationTimeoutTicks / 4);
+    call.retry = this.host.setTimer(ticks, this.resendDue, number);
+  });
+
+  /**
+   * Asks all silent replicas at once. The earlier attempts were apart in time, so each may have met
+   * another node of a rolling restart, although a quorum was up throughout.
+   */
+  private readonly resendDue = new Timer('askAgain', (number) => {
+    const call = this.byNumber.get(number);
+    if (call === undefined || call.outcome !== undefined) return;
+    for (const target of call.contacted)
+      if (!call.replies.some(({ from }) => from === target.address))
+        this.host.send(target.address, requestTo(target, call.request));
   });
 
   inspect(): unknown {
@@ -276,7 +293,7 @@ export class QuorumCalls {
     if (!this.byNumber.delete(call.number)) return;
     this.byId.delete(call.request);
     this.host.cancel(call.deadline);
-    if (call.speculativeRetry !== undefined) this.host.cancel(call.speculativeRetry);
+    if (call.retry !== undefined) this.host.cancel(call.retry);
     this.bytes -= call.bytes;
     invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
     call.policy.onClosed?.(call);

@@ -318,7 +318,7 @@ describe('a coordinator', () => {
     expect(completed().map((end) => end.reason)).toEqual([reason]);
   });
 
-  test('never resends a request by itself', () => {
+  test('never resends a request that went to all replicas', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('read'));
     host.take();

@@ -71,6 +71,21 @@ test('contacts the remaining replicas if one does not reply in time', () => {
   expect(asked()).toEqual([13]);
   answer(13, 5);
   expect(ends()).toEqual(['of 5']);
+  pass();
+  expect(asked()).toEqual([]);
+});
+
+test('asks the silent replicas once more, and then times out', () => {
+  const { host, asked, answer, pass } = read(1);
+  asked();
+  answer(11, 5);
+  pass();
+  asked();
+  pass();
+  expect(asked()).toEqual([12, 13]);
+  pass();
+  expect([asked(), host.timers]).toEqual([[], []]);
+  expect(host.recorded('completed')).toMatchObject([{ outcome: 'unknown' }]);
 });
 
 test('contacts the remaining replicas immediately if one rejects the request', () => {
