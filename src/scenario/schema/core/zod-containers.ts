@@ -134,12 +134,15 @@ function exclusive(groups: readonly ExclusiveKeys[]): Record<string, unknown> {
 }
 
 export function list<S extends z.ZodType>(item: S) {
-  return z.array(item, {
-    error: ({ input }) =>
-      isLeaf(input)
-        ? `expected a list, such as [${truncateInput(input()).replace(/,? +/g, ', ')}]`
-        : 'expected a list',
-  });
+  return z.array(item, { error: ({ input }) => `expected a list${suggestList(item, input)}` });
+}
+
+/** Suggests the list of a scalar's words, unless that list would be rejected too. */
+function suggestList(item: z.ZodType, input: unknown): string {
+  if (!isLeaf(input)) return '';
+  const words = input().split(/,? +/);
+  const isValid = words.every((word) => item.safeParse(Object.assign(() => word, input)).success);
+  return isValid ? `, such as [${truncateInput(words.join(', '))}]` : '';
 }
 
 /** Attaches a description and a documented default to a schema. */

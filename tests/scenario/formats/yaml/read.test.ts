@@ -736,6 +736,15 @@ test.each([
   expect(warnings).toEqual([`x.yaml:3:${line.indexOf('^') + 1}: ${warning}`]);
 });
 
+test.each([
+  ['faults: crash', ''],
+  ['faults: [{ at: 5s, disk: { nodes: n1, fails: sync write } }]', ', such as [sync, write]'],
+  ['faults: [{ at: 5s, disk: { nodes: n1, fails: sync never } }]', ''],
+])('suggests a list only if its items are valid: %s', (text, suggestion) => {
+  const [problem] = problemsIn(`${MINIMAL_SCENARIO}${text}\n`);
+  expect(problem!.split('expected a list')[1]).toBe(suggestion);
+});
+
 test('rejects invalid UTF-8 and oversized files', () => {
   expect(problemsIn(Uint8Array.from([0x61, 0xff]))).toEqual([
     'x.yaml:1:2: not UTF-8 text: save the file as UTF-8',
