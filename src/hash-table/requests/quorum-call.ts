@@ -1,7 +1,7 @@
 /**
  * Sends one request to a key's replicas, counts their replies, and times out. What the replies mean
  * is up to the caller's `CallPolicy`. Unlike Dynamo's coordinator (2007, section 5), a call resends
- * only a read that it did not send to all replicas at once.
+ * nothing on a timer.
  */
 
 import { InFlightMap } from '../../host/base/in-flight-map';
@@ -84,8 +84,7 @@ export interface QuorumCall {
   readonly deadline: TimerId;
   /** The deadline on the monotonic clock. */
   readonly endsAt: number;
-  /** The timer of a read's next attempt. */
-  retry: TimerId | undefined;
+  speculativeRetry: TimerId | undefined;
   /** Estimated memory use, including the values in its replies. */
   bytes: number;
 }
@@ -165,7 +164,7 @@ export class QuorumCalls {
       number,
       deadline: this.host.setTimer(operationTimeoutTicks, this.timedOut, number),
       endsAt: this.host.monotonicNow() + operationTimeoutTicks,
-      retry: undefined,
+      speculativeRetry: undefined,
       bytes: 0,
     };
     this.byId.set(id, call);
@@ -183,7 +182,7 @@ export class QuorumCalls {
   send(call: QuorumCall): void {
     const first = this.initialTargets(call);
     if (isRead(call) && first !== call.quorum.targets)
-      call.retry = this.host.setTimer(
+      call.speculativeRetry = this.host.setTimer(
         this.speculationTicks(call.request),
         this.retryDue,
         call.number,
@@ -200,6 +199,24 @@ export class QuorumCalls {
     for (const target of quorum.targets)
       if (!contacted.includes(target)) this.host.send(target.address, requestTo(target, request));
     return true;
+  }
+
+  /**
+   * Sends each read that awaits a lost peer to all silent replicas. In a rolling restart, the others
+   * are up now, but may have been down when they were asked. A timer could not tell such a replica
+   * from a slow one, and would double the traffic of a full link.
+   */
+  onDisconnected(peer: Address): void {
+    for (const call of this.byNumber.values()) {
+      if (!isRead(call) || call.outcome !== undefined) continue;
+      const { quorum, replies, request } = call;
+      const silent = quorum.targets.filter(
+        ({ address }) => !replies.some(({ from }) => from === address),
+      );
+      if (!silent.some(({ address }) => address === peer)) continue;
+      call.contacted = quorum.targets;
+      for (const target of silent) this.host.send(target.address, requestTo(target, request));
+    }
   }
 
   /** Counts further memory that a call holds until it is closed. */
@@ -263,23 +280,7 @@ export class QuorumCalls {
   /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
   private readonly retryDue = new Timer('askOthers', (number) => {
     const call = this.byNumber.get(number);
-    if (call === undefined || call.outcome !== undefined) return;
-    this.sendToRemaining(call);
-    // An overdue request may only be queued, so the delay is that of a congested round.
-    const ticks = Math.ceil(this.options.operationTimeoutTicks / 4);
-    call.retry = this.host.setTimer(ticks, this.resendDue, number);
-  });
-
-  /**
-   * Asks all silent replicas at once. The earlier attempts were apart in time, so each may have met
-   * another node of a rolling restart, although a quorum was up throughout.
-   */
-  private readonly resendDue = new Timer('askAgain', (number) => {
-    const call = this.byNumber.get(number);
-    if (call === undefined || call.outcome !== undefined) return;
-    for (const target of call.contacted)
-      if (!call.replies.some(({ from }) => from === target.address))
-        this.host.send(target.address, requestTo(target, call.request));
+    if (call !== undefined && call.outcome === undefined) this.sendToRemaining(call);
   });
 
   inspect(): unknown {
@@ -293,7 +294,7 @@ export class QuorumCalls {
     if (!this.byNumber.delete(call.number)) return;
     this.byId.delete(call.request);
     this.host.cancel(call.deadline);
-    if (call.retry !== undefined) this.host.cancel(call.retry);
+    if (call.speculativeRetry !== undefined) this.host.cancel(call.speculativeRetry);
     this.bytes -= call.bytes;
     invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
     call.policy.onClosed?.(call);

@@ -280,6 +280,7 @@ export class ActiveNode {
   }
 
   onDisconnected(peer: Address): void {
+    this.store.calls.onDisconnected(peer);
     this.store.forwarder.onDisconnected(peer);
     this.scan.onDisconnected(peer);
   }

@@ -318,13 +318,21 @@ describe('a coordinator', () => {
     expect(completed().map((end) => end.reason)).toEqual([reason]);
   });
 
-  test('never resends a request that went to all replicas', () => {
+  test('never resends a request by itself', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('read'));
     host.take();
     coordinator.onReply(11, replyOf(true, recordOf(1)));
     const [timer] = host.timers as [Timer];
     fireTimer(timer.kind, timer.data);
+    expect(host.take()).toEqual([]);
+  });
+
+  test('does not resend a write when a replica disconnects', () => {
+    const { host, coordinator } = coordinate();
+    coordinator.onOperation(operationOf('put'));
+    expect(host.take()).toHaveLength(REPLICAS.length);
+    coordinator.onDisconnected(11);
     expect(host.take()).toEqual([]);
   });
 

@@ -71,21 +71,6 @@ test('contacts the remaining replicas if one does not reply in time', () => {
   expect(asked()).toEqual([13]);
   answer(13, 5);
   expect(ends()).toEqual(['of 5']);
-  pass();
-  expect(asked()).toEqual([]);
-});
-
-test('asks the silent replicas once more, and then times out', () => {
-  const { host, asked, answer, pass } = read(1);
-  asked();
-  answer(11, 5);
-  pass();
-  asked();
-  pass();
-  expect(asked()).toEqual([12, 13]);
-  pass();
-  expect([asked(), host.timers]).toEqual([[], []]);
-  expect(host.recorded('completed')).toMatchObject([{ outcome: 'unknown' }]);
 });
 
 test('contacts the remaining replicas immediately if one rejects the request', () => {
@@ -97,6 +82,23 @@ test('contacts the remaining replicas immediately if one rejects the request', (
   answer(13, 6);
   expect(asked()).toEqual([11]);
   expect(ends()).toEqual([]);
+});
+
+test('asks all silent replicas when one of them disconnects, and only then', () => {
+  const { coordinator, asked, answer, pass, ends } = read(1);
+  asked();
+  answer(11, 5);
+  coordinator.onDisconnected(11);
+  coordinator.onDisconnected(14);
+  expect(asked()).toEqual([]);
+  coordinator.onDisconnected(13);
+  expect(asked()).toEqual([12, 13]);
+  pass();
+  expect(asked()).toEqual([]);
+  answer(12, 5);
+  expect(ends()).toEqual(['of 5']);
+  coordinator.onDisconnected(13);
+  expect(asked()).toEqual([]);
 });
 
 test('contacts all replicas during a movement', () => {
