@@ -47,7 +47,8 @@ export interface ClientExchange {
 
 /** A coordinator's request to one replica in one attempt, and the reply. */
 export interface ReplicaExchange {
-  readonly request: TrackedMessage;
+  /** The latest copy, if the request was sent again. */
+  request: TrackedMessage;
   /** Whether the receiver stands in for a replica that is down, in a sloppy quorum. */
   readonly isFallback: boolean;
   reply: TrackedMessage | undefined;
@@ -255,13 +256,8 @@ export class OperationTrace {
       const exchange = this.clientExchanges.findLast(({ request }) => request.to === node);
       if (exchange === undefined || exchange.answer?.fate === 'arrived') return;
       exchange.answer = this.messages.track(event, sendOrder());
-    } else if (type === 'replicaRequest') {
-      const attempt = this.latestOf(node);
-      if (attempt?.cause !== event.cause) return;
-      const request = this.messages.track(event, sendOrder());
-      const isFallback = ((event.data as ReplicaRequest).options?.home ?? 0) !== 0;
-      if (request !== undefined) attempt.exchanges.push({ request, isFallback, reply: undefined });
-    } else if (type === 'replicaReply' && this.causes.has(event.cause)) {
+    } else if (type === 'replicaRequest') this.onReplicaRequest(event, sendOrder);
+    else if (type === 'replicaReply' && this.causes.has(event.cause)) {
       const part = this.latestOf(nodeName(event.to))?.exchanges.find(({ request }) => {
         return request.to === node;
       });
@@ -269,6 +265,21 @@ export class OperationTrace {
       part.reply = this.messages.track(event, sendOrder());
       this.replies.set(event.id, part);
     }
+  }
+
+  private onReplicaRequest(event: EventView<'sent'>, sendOrder: () => number): void {
+    const { of } = this;
+    const attempt = this.latestOf(nodeName(event.node));
+    const { client, request: number, options } = event.data as ReplicaRequest;
+    // A coordinator may ask further replicas later, or the same ones again.
+    const hasOwnId = client === of.client && number === of.request;
+    if (attempt === undefined || (attempt.cause !== event.cause && !hasOwnId)) return;
+    const request = this.messages.track(event, sendOrder());
+    if (request === undefined) return;
+    const earlier = attempt.exchanges.find((each) => each.request.to === request.to);
+    const isFallback = (options?.home ?? 0) !== 0;
+    if (earlier === undefined) attempt.exchanges.push({ request, isFallback, reply: undefined });
+    else if (earlier.reply?.fate !== 'arrived') earlier.request = request;
   }
 
   private latestOf(coordinator: string): Attempt | undefined {

@@ -1,5 +1,6 @@
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../../src/index';
 import { explained } from '../../../support/explained-runs';
+import { scenarioOf } from '../../../support/yaml-files';
 
 type Steps = Scenario['faults'];
 type Operations = Extract<Scenario['workload'], { operations: unknown }>['operations'];
@@ -95,5 +96,33 @@ describe('a stale read', () => {
     expect(textOf(storeOf([OLD, READ]))).toMatch(
       /returned "old"\. The quorum of 1 was met by n\d\./,
     );
+  });
+});
+
+describe('a read from a quorum whose first requests are lost', () => {
+  const readAfter = (faults: string) =>
+    textOf(
+      scenarioOf(`duration: 10s
+cluster: { nodes: 3, preset: production, replication: { atomic: false } }
+network: { latency: 2ms }
+faults: [${faults}]
+workload:
+  operations:
+    - { at: 5s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 8100ms, operation: read, key: k, coordinator: n1 }`),
+    );
+  const lossTo = (nodes: string) =>
+    `{ at: 8s, link: { from: n1, to: ${nodes}, messages: [replicaRequest], loss: 100%, for: 300ms } }`;
+
+  test('counts the replica that is asked later', () => {
+    expect(readAfter(lossTo('n2'))).toContain(
+      'returned "v". The quorum of 2 was met by n1 and n3.',
+    );
+  });
+
+  test('shows the copy that was answered', () => {
+    const text = readAfter(`${lossTo('[n2, n3]')}, { at: 8500ms, stop: n3 }`);
+    expect(text).toContain('returned "v". The quorum of 2 was met by n1 and n2.');
+    expect(text.match(/n2: [a-z ]+/g)).toEqual(['n2: received the request at ']);
   });
 });
