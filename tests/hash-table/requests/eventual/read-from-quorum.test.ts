@@ -84,6 +84,13 @@ test('contacts the remaining replicas immediately if one rejects the request', (
   expect(ends()).toEqual([]);
 });
 
+// A second copy would double the traffic of large values on a slow link.
+test('asks each replica only once, however slow it is', () => {
+  const { host, asked, pass } = read(1);
+  while (host.timers.length > 0) pass();
+  expect(asked()).toEqual([11, 12, 13]);
+});
+
 test('asks all silent replicas when one of them disconnects, and only then', () => {
   const { coordinator, asked, answer, pass, ends } = read(1);
   asked();
