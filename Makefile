@@ -290,26 +290,26 @@ test-cluster: bundles ## Injects faults into real nodes for MINUTES=60
 
 # BUG='stale purge schedule' selects one bug.
 search-planted: $(GENERATED) ## Times the search for each bug planted in the store
-	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
+	$(BUNDLE) bench/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
 	node .build/search-planted.js
 
 search-protocols: dist/ringsim.js ## Times the search for each protocol bug
-	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-protocols.js
+	$(BUNDLE) bench/search/protocols/main.ts --outfile=.build/search-protocols.js
 	node .build/search-protocols.js
 
 search-programs: bundles ## Searches two clusters of programs for their bugs
-	$(BUNDLE) tests/search/programs/main.ts --outfile=.build/search-programs.js
+	$(BUNDLE) bench/search/programs/main.ts --outfile=.build/search-programs.js
 	node .build/search-programs.js
 
 # SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
 search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
-	$(BUNDLE) tests/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
+	$(BUNDLE) bench/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
 	node $(V8_FLAGS) .build/search-mutants.js
 
 # CPU_SECONDS=60 limits the search.
 search-coverage: $(GENERATED) ## Lists the store's branches that a search rarely reaches
-	$(BUNDLE) tests/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
-	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
+	$(BUNDLE) bench/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
+	$(BUNDLE) bench/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
 	node $(V8_FLAGS) .build/search-coverage.js
 
 # QUICK=1 checks only the small configurations.

@@ -166,7 +166,7 @@ export default tseslint.config(
       'examples/apps/**/*.mjs',
       'examples/{existing-code,http-server,ring-store,upgrade}/*.{js,mjs}',
       'bench/{explorer,programs}/*.js',
-      'tests/search/programs/*/*.{js,mjs}',
+      'bench/search/programs/*/*.{js,mjs}',
       'tests/runtime/packages/benchmarks/*',
     ],
     languageOptions: {

@@ -10,7 +10,7 @@ import { pluginAveraging } from './plugin-averaging';
 import { programSearch, requests } from './programs';
 import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
 import { runawayScripts } from './scripts';
-import { search } from './search';
+import { search } from './search/speed';
 import { swim } from './swim';
 
 /** A row's name and measurement. */

@@ -156,7 +156,7 @@ export const CASES: Readonly<Record<string, Case>> = {
   programs: {
     rounds: 3,
     isOptional: true,
-    prepare: pluginCommand('tests/search/programs/replicated-log', [
+    prepare: pluginCommand('bench/search/programs/replicated-log', [
       ...['search', 'system.yaml', '--faults'],
       ...['--seeds', IS_QUICK ? '1' : '25', '--jobs', '1'],
     ]),

@@ -7,7 +7,7 @@
 import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buildSync } from 'esbuild';
-import { TUNED, writeCase } from '../../tests/search/order/cases';
+import { TUNED, writeCase } from '../search/protocols/cases';
 import { cachedBuild, execute, resolveCommit } from '../compare/builds';
 import { IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
 

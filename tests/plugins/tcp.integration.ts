@@ -206,7 +206,7 @@ test('an explanation follows a lost segment to the handler that wrote it', async
 });
 
 test('a search shrinks a race to the steps that deliver data, and names them', async () => {
-  const file = resolve('tests/search/order/protocols/tcp-lock.yaml');
+  const file = resolve('tests/search/order/tcp-lock.yaml');
   const { stdout } = await runCli(a.here, 'search', file, '--faults', '--seeds=1', '--jobs=1');
   const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
   expect(saved.match(/deliver: [^,]+/g)).toEqual(Array(4).fill('deliver: tcp data'));

@@ -7,7 +7,7 @@ import { trialSeeds } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 import { runGenerated } from './run-generated';
 
-const STORE = readFileSync(`${__dirname}/planted/store.yaml`, 'utf8').replace(
+const STORE = readFileSync(`${__dirname}/../../bench/search/planted/store.yaml`, 'utf8').replace(
   'duration: 4s',
   'duration: 1s',
 );

@@ -12,7 +12,7 @@ describeInBrowser("a plug-in's TCP segments", () => {
   test('are named in the explanation of a failure', async () => {
     a.here.write(
       'x.yaml',
-      `protocol: ${join(ROOT, 'tests/search/order/protocols/tcp-lock.js')}
+      `protocol: ${join(ROOT, 'tests/search/order/tcp-lock.js')}
 duration: 1s
 cluster: { nodes: 3 }
 faults: [{ at: 450ms, crash: { nodes: n1, unsynced: lost, restartAfter: 10ms } }]`,

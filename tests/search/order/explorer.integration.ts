@@ -13,7 +13,7 @@ import { runSeedSync } from '../../../src/search/seed-run';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../../support/cli-program';
-import { TUNED, writeCase } from './cases';
+import { TUNED, writeCase } from '../../../bench/search/protocols/cases';
 import { leaseStore } from './lease-store';
 
 // As in every search. Otherwise, each step would add and remove the newer built-ins.

@@ -12,7 +12,7 @@ import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { scaledTrials } from '../../support/trials';
-import { TUNED, writeCase } from './cases';
+import { TUNED, writeCase } from '../../../bench/search/protocols/cases';
 
 // As in every search. Otherwise, each step would add and remove the newer built-ins.
 afterAll(engineGaps().keep());
@@ -85,5 +85,5 @@ test('an async store', () => {
 });
 
 test('a protocol with TCP connections', () => {
-  expectAgreement(loadScenario('tests/search/order/protocols/tcp-lock.yaml'));
+  expectAgreement(loadScenario('tests/search/order/tcp-lock.yaml'));
 });

@@ -16,7 +16,7 @@ import { caveatLines } from '../../../src/search/caveats';
 import { runSeedSync } from '../../../src/search/seed-run';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
-import { CORRECT, RAFT_BUGS, raftWith } from './raft-bugs';
+import { CORRECT, RAFT_BUGS, raftWith } from '../../../bench/search/protocols/raft-bugs';
 
 const a = tempDirectoryPerTest();
 const FILE = 'examples/raft.yaml';

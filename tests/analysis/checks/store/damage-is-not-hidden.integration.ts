@@ -8,7 +8,7 @@ import { runGenerated } from '../../../search/run-generated';
 import { ROOT } from '../../../support/cli-program';
 import { patchMethod } from '../../../support/patch-method';
 
-const FILE = join(ROOT, 'tests/search/planted/damaged-replicas.yaml');
+const FILE = join(ROOT, 'bench/search/planted/damaged-replicas.yaml');
 const ALL = readFileSync(FILE, 'utf8');
 const SCENARIOS = {
   'all replicas': ALL,

@@ -14,7 +14,7 @@ network: { loss: 50% }
 expect: [viewsAgree, noFalseRemovals]
 `;
 
-const STORE = join(ROOT, 'tests/search/planted/store.yaml');
+const STORE = join(ROOT, 'bench/search/planted/store.yaml');
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);

@@ -1,5 +1,5 @@
 import { transformSync } from 'esbuild';
-import { coverageByFile } from './rare-branches';
+import { coverageByFile } from '../../../../bench/search/coverage/rare-branches';
 
 const SOURCE = `type Sign = 1 | 0 | -1;
 const ZERO = 0;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../../support/cli-program';
-import { BLIND_BUGS } from './blind-bugs';
-import { PLANTED_BUGS } from './bugs';
+import { ROOT } from '../../../support/cli-program';
+import { BLIND_BUGS } from '../../../../bench/search/planted/blind-bugs';
+import { PLANTED_BUGS } from '../../../../bench/search/planted/bugs';
 
 const BUGS = [...PLANTED_BUGS, ...BLIND_BUGS];
 

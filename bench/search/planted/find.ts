@@ -8,8 +8,8 @@ import { crashOf, type Failure } from '../../../src/search/failure-identity';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { seedResultOf } from '../../../src/search/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
-import { auditCheck } from '../../support/audit-explanation';
-import { runGenerated } from '../run-generated';
+import { auditCheck } from '../../../tests/support/audit-explanation';
+import { runGenerated } from '../../../tests/search/run-generated';
 import { loadModule } from '../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 

@@ -36,7 +36,7 @@ function variants(file: string, scenario: (parameters: string) => string, bugs: 
     name: `${file}-${bug}`,
     isCorrect: bug === 'none',
     files: {
-      'plugin.js': readFileSync(`tests/search/order/protocols/${file}.js`, 'utf8'),
+      'plugin.js': readFileSync(`bench/search/protocols/plugins/${file}.js`, 'utf8'),
       'scenario.yaml': scenario(`bug: ${bug.replace('+assume', ', assume: true')}`),
     },
   }));

@@ -29,7 +29,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
   {
     name: 'damage hidden',
     effect: 'Replicas whose files are all damaged rebuild from each other, and serve no keys.',
-    scenario: 'tests/search/planted/damaged-replicas.yaml',
+    scenario: 'bench/search/planted/damaged-replicas.yaml',
     check: 'damageIsNotHidden',
     file: 'hash-table/store/recovery.ts',
     right: 'this.dependencies.expectsData === true || this.parts.storage.hasSetAside === true',

@@ -2,7 +2,7 @@
 
 import type { PlantedBug } from './planted-bug';
 
-const scenario = 'tests/search/planted/vector-store.yaml';
+const scenario = 'bench/search/planted/vector-store.yaml';
 
 export const VECTOR_BUGS: readonly PlantedBug[] = [
   {

@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import { mutantsOf, withSwitches } from './mutants';
+import { mutantsOf, withSwitches } from '../../../../bench/search/mutants/mutants';
 
 const SOURCE = `function f(x) {
   let y = 0;

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { crashOf } from '../../../src/search/failure-identity';
 import { seedResultOf } from '../../../src/search/results';
-import { runGenerated } from '../run-generated';
+import { runGenerated } from '../../../tests/search/run-generated';
 
 /** Runs one seed of `search FILE --faults`, and returns the check that failed, if any. */
 export function searchSeed(file: string, seed: string): string | undefined {

@@ -6,7 +6,7 @@
 
 import type { PlantedBug } from './planted-bug';
 
-const scenarioOf = (name: string) => `tests/search/planted/atomic-${name}.yaml`;
+const scenarioOf = (name: string) => `bench/search/planted/atomic-${name}.yaml`;
 
 export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {

@@ -40,7 +40,7 @@ async function compile(mutants: readonly Mutant[]) {
     }));
   };
   await build({
-    entryPoints: ['tests/search/coverage/search.ts'],
+    entryPoints: ['bench/search/coverage/search.ts'],
     bundle: true,
     platform: 'node',
     external: ['yaml', 'zod', 'esbuild'],

@@ -1,11 +1,11 @@
 /** Measures the speed of a search with generated faults on the production preset. */
 
 import { readFileSync } from 'node:fs';
-import { createApplication } from '../src/application/create-application';
-import { readYaml } from '../src/scenario/formats/yaml/read';
-import { GeneratedRun } from '../src/search/generated-run';
-import { timed } from './cpu-time';
-import { formatNumber, IS_QUICK } from './report';
+import { createApplication } from '../../src/application/create-application';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
+import { GeneratedRun } from '../../src/search/generated-run';
+import { timed } from '../cpu-time';
+import { formatNumber, IS_QUICK } from '../report';
 
 const FILE = 'testcases/production.yaml';
 const [WARM_UP_SEEDS, SEEDS] = IS_QUICK ? [0, 1] : [10, 40];

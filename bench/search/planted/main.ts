@@ -17,7 +17,7 @@ import type { SearchResult } from './find';
 import type { PlantedBug } from './planted-bug';
 
 const BUGS = process.env['BLIND'] === '1' ? BLIND_BUGS : PLANTED_BUGS;
-const HERE = 'tests/search/planted';
+const HERE = 'bench/search/planted';
 /** Every other scenario in this directory is tuned to expose particular bugs. */
 const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
 

@@ -2,7 +2,7 @@
 
 import type { PlantedBug } from './planted-bug';
 
-const scenario = 'tests/search/planted/membership.yaml';
+const scenario = 'bench/search/planted/membership.yaml';
 
 export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
   {

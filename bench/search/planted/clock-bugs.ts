@@ -36,7 +36,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
   {
     name: 'purge mark ignored by copies',
     effect: 'A replica stores an old copy that it did not request, which resurrects a purged key.',
-    scenario: 'tests/search/planted/late-hints.yaml',
+    scenario: 'bench/search/planted/late-hints.yaml',
     file: 'hash-table/store/store.ts',
     right: 'this.repairs.exchange.mayResurrect(from, copy)',
     wrong: 'false',

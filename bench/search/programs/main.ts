@@ -8,7 +8,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 const { BUG = '', CORRECT, SEEDS = '100' } = process.env;
-const FOLDER = 'tests/search/programs';
+const FOLDER = 'bench/search/programs';
 
 /** Each bug has a file with faults that trigger it, which shows that a search could find it. */
 function bugsOf(cluster: string): string[] {
