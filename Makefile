@@ -15,9 +15,7 @@ unexport MAKEFLAGS
 EVERYDAY := build bundles package run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site screenshot distclean
-BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-client bench-page \
-  search-planted search-protocols search-programs search-mutants search-coverage
-.PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
+.PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE)
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
@@ -27,7 +25,7 @@ bundles: $(BUNDLES) dist/course.js.cache dist/licences.txt ## Builds everything 
 # Prints each target with the comment at the end of its rule.
 help:
 	@list() { echo "$$1"; shift; for target in "$$@"; do \
-	  printf '  %-18s%s\n' $$target "$$(sed -n "s/^$$target:.* ## //p" Makefile)"; done; }; \
+	  printf '  %-18s%s\n' $$target "$$(sed -n "s/^$$target:.* ## //p" $(MAKEFILE_LIST))"; done; }; \
 	list 'Everyday targets:' $(EVERYDAY); echo; list 'Long tests:' $(LONG_TESTS); echo; \
 	list 'Maintenance:' $(MAINTENANCE); echo; list 'Benchmarks:' $(BENCHMARKS)
 
@@ -128,7 +126,7 @@ $(LUA): $(DEPENDENCIES) Makefile
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=1 package/LICENSE package/THIRD_PARTY_NOTICES.md
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=2 package/dist/$(@F)
 
-dist/ringsim.js dist/core.js search-planted search-mutants search-coverage: | $(LUA)
+dist/ringsim.js dist/core.js: | $(LUA)
 
 dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
 	$(BUNDLE) scripts/build/licences.ts --outfile=.build/licences.js
@@ -237,40 +235,6 @@ lint-imports:
 lint-api:
 	$(BIN)/typedoc --emit none --skipErrorChecking
 
-# The bench targets print the tables of docs/internals/benchmarks.md. They accept
-# QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
-# accepts CASES and ROUNDS.
-bench: bundles ## Measures the simulator, or compares it with BASE=COMMIT
-	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
-	node .build/bench.js
-
-# Accepts BASE, CASES and STEPS.
-bench-explorer: dist/apps/runtime.js $(TEST_PACKAGES)/$(DEPENDENCIES) ## Measures the explorer in Node.js and in Jest
-	$(BUNDLE) bench/explorer/main.ts $(LAZY) --outfile=.build/bench-explorer.js
-	node .build/bench-explorer.js
-
-# Needs Node.js 22.18 or later.
-bench-node: bundles ## Measures one real node with each storage engine
-	$(INSTALL_ROCKSDB)
-	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
-	node .build/bench-node.js
-
-bench-cluster: bundles ## Compares three nodes with etcd and Redis; needs Go
-	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
-	node .build/bench-cluster.js
-
-bench-overload: bundles ## Overloads three nodes, their simulation and etcd
-	$(BUNDLE) bench/cluster/overload/main.ts $(LAZY) --external:@grpc/grpc-js --outfile=.build/bench-overload.js
-	node .build/bench-overload.js
-
-bench-client: bundles ## Compares the client library with ioredis
-	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
-	node .build/bench-client.js
-
-bench-page: bundles ## Measures the viewer in a browser
-	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
-	node .build/bench-page.js
-
 golden: bundles ## Updates the golden fingerprints and transcripts
 	UPDATE_GOLDEN=1 $(JEST) golden
 
@@ -288,30 +252,6 @@ test-cluster: bundles ## Injects faults into real nodes for MINUTES=60
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=.build/test-cluster.js
 	node .build/test-cluster.js
 
-# BUG='stale purge schedule' selects one bug.
-search-planted: $(GENERATED) ## Times the search for each bug planted in the store
-	$(BUNDLE) bench/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
-	node .build/search-planted.js
-
-search-protocols: dist/ringsim.js ## Times the search for each protocol bug
-	$(BUNDLE) bench/search/protocols/main.ts --outfile=.build/search-protocols.js
-	node .build/search-protocols.js
-
-search-programs: bundles ## Searches two clusters of programs for their bugs
-	$(BUNDLE) bench/search/programs/main.ts --outfile=.build/search-programs.js
-	node .build/search-programs.js
-
-# SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
-search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
-	$(BUNDLE) bench/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
-	node $(V8_FLAGS) .build/search-mutants.js
-
-# CPU_SECONDS=60 limits the search.
-search-coverage: $(GENERATED) ## Lists the store's branches that a search rarely reaches
-	$(BUNDLE) bench/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
-	$(BUNDLE) bench/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
-	node $(V8_FLAGS) .build/search-coverage.js
-
 # QUICK=1 checks only the small configurations.
 model: ## Checks the models of consensus and purges with Spin
 	tests/model/check.sh
@@ -321,3 +261,6 @@ clean: ## Removes the build output and the course logs
 
 distclean: clean ## Removes the build output, the logs and the dependencies
 	rm -rf node_modules $(TEST_PACKAGES)/node_modules
+
+# The container build does not copy the benchmarks.
+-include bench/Makefile

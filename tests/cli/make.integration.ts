@@ -23,6 +23,7 @@ beforeAll(() => {
   copy = mkdtempSync(join(tmpdir(), 'ringsim-make-'));
   const parts = [
     'Makefile',
+    'bench/Makefile',
     'package.json',
     'package-lock.json',
     'tsconfig.json',
@@ -65,10 +66,15 @@ const bundle = () => join(copy, 'dist', 'ringsim.js');
 test('make help lists every described target in 80 columns, starting with the default', () => {
   const help = run('make', '--no-print-directory', 'help');
   const listed = help.match(/(?<=^ {2})\S+/gm)!;
-  const described = readFileSync(join(copy, 'Makefile'), 'utf8').match(/^[\w-]+(?=:.* ## )/gm)!;
+  const described = run('cat', 'Makefile', 'bench/Makefile').match(/^[\w-]+(?=:.* ## )/gm)!;
   expect(listed[0]).toBe('build');
   expect(listed.toSorted()).toEqual(described.toSorted());
   expect(help).not.toMatch(/.{81}/);
+});
+
+test.each(['.', 'bench'])('a benchmark starts from %s, with its variables', (directory) => {
+  const commands = run('make', '-C', directory, '--dry-run', 'bench', 'BASE=HEAD');
+  expect(commands).toContain(' bench/compare/main.ts ');
 });
 
 test('make run builds without network access, and make adds the types', () => {

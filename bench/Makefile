@@ -1,0 +1,72 @@
+# The benchmarks. The main Makefile includes this file, so paths are relative to the repository's root.
+BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-client bench-page \
+  search-planted search-protocols search-programs search-mutants search-coverage
+.PHONY: $(BENCHMARKS)
+
+# In this directory, make passes its goals to the main Makefile.
+ifndef BUNDLES
+$(BENCHMARKS):
+	$(MAKE) -C .. $@
+else
+
+# The bench targets print the tables of docs/internals/benchmarks.md. They accept
+# QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
+# accepts CASES and ROUNDS.
+bench: bundles ## Measures the simulator, or compares it with BASE=COMMIT
+	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
+	node .build/bench.js
+
+# Accepts BASE, CASES and STEPS.
+bench-explorer: dist/apps/runtime.js $(TEST_PACKAGES)/$(DEPENDENCIES) ## Measures the explorer in Node.js and in Jest
+	$(BUNDLE) bench/explorer/main.ts $(LAZY) --outfile=.build/bench-explorer.js
+	node .build/bench-explorer.js
+
+# Needs Node.js 22.18 or later.
+bench-node: bundles ## Measures one real node with each storage engine
+	$(INSTALL_ROCKSDB)
+	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
+	node .build/bench-node.js
+
+bench-cluster: bundles ## Compares three nodes with etcd and Redis; needs Go
+	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
+	node .build/bench-cluster.js
+
+bench-overload: bundles ## Overloads three nodes, their simulation and etcd
+	$(BUNDLE) bench/cluster/overload/main.ts $(LAZY) --external:@grpc/grpc-js --outfile=.build/bench-overload.js
+	node .build/bench-overload.js
+
+bench-client: bundles ## Compares the client library with ioredis
+	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
+	node .build/bench-client.js
+
+bench-page: bundles ## Measures the viewer in a browser
+	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
+	node .build/bench-page.js
+
+search-planted search-mutants search-coverage: | $(LUA)
+
+# BUG='stale purge schedule' selects one bug.
+search-planted: $(GENERATED) ## Times the search for each bug planted in the store
+	$(BUNDLE) bench/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
+	node .build/search-planted.js
+
+search-protocols: dist/ringsim.js ## Times the search for each protocol bug
+	$(BUNDLE) bench/search/protocols/main.ts --outfile=.build/search-protocols.js
+	node .build/search-protocols.js
+
+search-programs: bundles ## Searches two clusters of programs for their bugs
+	$(BUNDLE) bench/search/programs/main.ts --outfile=.build/search-programs.js
+	node .build/search-programs.js
+
+# SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
+search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
+	$(BUNDLE) bench/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
+	node $(V8_FLAGS) .build/search-mutants.js
+
+# CPU_SECONDS=60 limits the search.
+search-coverage: $(GENERATED) ## Lists the store's branches that a search rarely reaches
+	$(BUNDLE) bench/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
+	$(BUNDLE) bench/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
+	node $(V8_FLAGS) .build/search-coverage.js
+
+endif
