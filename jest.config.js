@@ -17,6 +17,7 @@ module.exports = {
   // jest can report that as an open handle. A real one still outlasts this timeout.
   workerGracefulExitTimeout: 10_000,
   runtime: '<rootDir>/scripts/jest/runtime.js',
+  testSequencer: '<rootDir>/scripts/jest/sequencer.js',
   roots: ['<rootDir>/tests'],
   // Only ends a test that hangs, so it is far above what a test needs on a busy machine.
   testTimeout: 300_000,
