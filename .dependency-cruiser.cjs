@@ -1,6 +1,7 @@
 /** The layers of src/, lowest first. Each may import only itself and the layers before it. */
 const LAYERS = [
   'common',
+  'os',
   'host',
   'simulation',
   'membership',

@@ -123,6 +123,7 @@ export default tseslint.config(
       'src/cli/**',
       'src/client/**',
       'src/io/**',
+      'src/os/**',
       'src/server/**',
       'src/jest/**',
       'src/viewer/**',

@@ -1,9 +1,9 @@
 /** `eventually`, which is the same code in a simulation and under plain Node.js. */
 
 import { parseTime } from '../common/quantities';
+import { PAUSE_MS } from '../common/retry-pauses';
 
 export const DEFAULT_TIME = '30s';
-export const PAUSE_MS = { first: 10, longest: 500 };
 
 /**
  * Repeats `check` until it does not throw, and returns its result. Once `time` has passed, it throws

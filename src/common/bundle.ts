@@ -11,3 +11,6 @@ export const IS_BUNDLE = typeof RINGSIM_VERSION === 'string';
  * when running from source.
  */
 export const PACKAGE_ROOT = resolve(__dirname, IS_BUNDLE ? '..' : '../..');
+
+/** The directory of the code that is running. */
+export const OWN_DIRECTORY = resolve(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');

@@ -7,9 +7,9 @@ export * as library from '../index';
 /** Evaluates the code that only tests need, which would slow the start of other programs. */
 export function loadTesting() {
   const { matchers } = require('./matchers') as typeof import('./matchers');
-  const { searchingTest } = require('./search') as typeof import('./search');
+  const { searchingTest } = require('./test-search') as typeof import('./test-search');
   const { simulatingTest } = require('./simulate') as typeof import('./simulate');
-  const { seededTest } = require('./seeds') as typeof import('./seeds');
+  const { seededTest } = require('./test-seeds') as typeof import('./test-seeds');
   const { resolveContainable } = require('./event-matchers') as typeof import('./event-matchers');
   return { matchers, resolveContainable, searchingTest, seededTest, simulatingTest };
 }

@@ -12,9 +12,10 @@ import { object } from '../common/validators';
 import { type EventSink, mergeSinks } from '../host/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
-import { asRecorded, type ObservedRun, requireOptions } from './observation';
+import { asRecorded, type ObservedRun } from './observation';
 import { parsePercentage, parseRate } from '../common/quantities';
 import { ticksOf } from '../scenario/parts/ticks';
+import { requireOptions } from './require-options';
 import { isInSearch } from './watch-assertion';
 
 const FILE_KEYS: Readonly<Record<string, string>> = {

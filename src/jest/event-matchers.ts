@@ -4,7 +4,8 @@ import { type MatcherContext, type MatcherResult, subsetTesters } from './matche
 import type { SimulationEvent } from '../history/event';
 import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
-import { isRecord, requireRun, resolveContained } from './observation';
+import { requireRun, resolveContained } from './observation';
+import { isRecord } from './require-options';
 import { buildResult } from './result';
 
 const COMMON_FIELDS = ['id', 'time', 'kind', 'cause'];

@@ -21,9 +21,10 @@ import { matcherLogOf } from '../search/assertion';
 import { causeOf } from '../search/cause';
 import { hasStory } from '../analysis/explain/story/story';
 import { asRecorded, type ObservedRun } from './observation';
-import { MESSAGE_LINES_MAX, seedVariable } from './seeds';
+import { MESSAGE_LINES_MAX } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
 import { formatExplanation } from '../analysis/explain/format-explanation';
+import { seedVariable } from './test-seeds';
 
 /**
  * The environment variable that requests an explanation. Its value is `yes`, an event id, or the

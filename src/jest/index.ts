@@ -5,18 +5,20 @@
 
 import { expect, test as jestTest } from '@jest/globals';
 import { loadTesting } from './core.js';
-import type { SearchingTest } from './search';
-import type { AddTest, SeededTest } from './seeds';
+import type { SearchingTest } from './test-search';
+import type { AddTest, SeededTest } from './test-seeds';
 import type { SimulatingTest } from './simulate';
 import type { RingsimMatchers } from './types';
 
 export type { ExpectedEvent } from './event-matchers';
 export type { Observers } from './membership-matchers';
 export type { By } from './observers';
-export type { SearchingTest, SearchOptions } from './search';
-export type { AddSeededTest, SeedContext, SeededTest } from './seeds';
+export type { SearchOptions } from './search';
+export type { SeedContext } from './seeds';
 export type { SimulateOptions, SimulatingTest } from './simulate';
 export type { ExpectedOutcome, Replication } from './store-matchers';
+export type { SearchingTest } from './test-search';
+export type { AddSeededTest, SeededTest } from './test-seeds';
 export type { CheckMatchers, RingsimMatchers } from './types';
 
 /* eslint-disable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-namespace,

@@ -11,7 +11,8 @@ import type { Verdict } from '../history/verdict';
 import type { CheckOptions } from '../scenario/generated/validators';
 import { evaluateCheck, expectationOf, findCheckToExplain } from './evaluate-check';
 import type { MatcherContext, MatcherResult } from './matcher';
-import { type ObservedRun, requireOptions, requireRun } from './observation';
+import { type ObservedRun, requireRun } from './observation';
+import { requireOptions } from './require-options';
 import { buildResult, isEmpty } from './result';
 import { reportListToSearch } from './watch-assertion';
 

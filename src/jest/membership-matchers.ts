@@ -16,12 +16,12 @@ import {
   type ObservedRun,
   requireRun,
   ticksWithin,
-  requireOptions,
 } from './observation';
 import { type By, formatSeen, ObserverSelection } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { evaluateCheck, findCheckToExplain } from './evaluate-check';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
+import { requireOptions } from './require-options';
 
 /** Bounds the time that a longer replay adds, as a multiple of the run's length. */
 const EXTENSION_MAX = 10;

@@ -1,6 +1,5 @@
 /** Argument validation and formatting shared by the matchers. */
 
-import { types } from 'node:util';
 import type { RecordedRun } from '../application/recorded-run';
 import type { Observation } from '../application/run';
 import type { Pattern } from '../history/event-pattern';
@@ -51,24 +50,6 @@ export function addressOf(name: unknown, run: ObservedRun): Address {
     return address;
   const all = recorded === undefined ? `n1 to n${nodes}` : names(recorded.all);
   throw new TypeError(`unknown node ${JSON.stringify(name)}; the cluster has ${all}`);
-}
-
-/** Excludes objects such as a regular expression, which has no fields and so would match anything. */
-export function isRecord(value: unknown): value is object {
-  return Object.prototype.toString.call(value) === '[object Object]';
-}
-
-/** Throws a TypeError unless the options are an object whose keys are all in `names`. */
-export function requireOptions(given: unknown, names: readonly string[]): void {
-  const isObject = isRecord(given);
-  const invalid = isObject ? Object.keys(given).find((name) => !names.includes(name)) : given;
-  if (isObject && invalid === undefined) return;
-  const shown = types.isRegExp(invalid) ? String(invalid) : JSON.stringify(invalid);
-  const valid =
-    names.length === 0
-      ? 'this matcher takes no options'
-      : `expected an object with any of: ${names.join(', ')}`;
-  throw new TypeError(`invalid option ${shown}; ${valid}`);
 }
 
 /**

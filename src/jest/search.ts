@@ -1,4 +1,4 @@
-/** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
+/** The search of a test: runs a scenario with many seeds and shrinks the first failure. */
 
 import { stripVTControlCharacters, types } from 'node:util';
 import { hasStory } from '../analysis/explain/story/story';
@@ -26,9 +26,8 @@ import { describeSubject } from '../search/subject';
 import { summarizeSearch } from '../search/summary';
 import { withoutConsole } from '../simulation/leak-guard';
 import { CoverageFile } from './coverage-file';
-import { requireOptions } from './observation';
+import { requireOptions } from './require-options';
 import {
-  type AddTest,
   appendToError,
   isReplay,
   listOf,
@@ -43,9 +42,6 @@ import { runningScript, type RunningTest } from './test-command';
 import { watchAssertion } from './watch-assertion';
 import { replaySeed } from './replay-seed';
 import { requireKnownFailures } from '../scenario/model/known-failures';
-
-/** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
-export const NO_TIMEOUT_MS = 0x7fff_ffff;
 
 /** Options for `test.search` and {@link searchScenario}. */
 export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'events'> {
@@ -62,48 +58,6 @@ export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'ev
    * the search ran, in LCOV format. Searches of one test file that name the same file add up.
    */
   readonly coverage?: string;
-}
-
-/** Adds `search` to `test`, `test.only`, `test.skip` and `test.failing`. */
-export interface SearchingTest {
-  /**
-   * Defines a test that runs a scenario with each seed and fails at the first run whose checks do
-   * not give the expected results. The error message has a minimal scenario, the cause and a
-   * command that opens the viewer. An undecided search fails too. If `RINGSIM_SEED` is set, only
-   * that seed runs.
-   * @param scenario the scenario, or a function that builds one for each seed
-   * @param assertion checks a run of each seed, to which the search adds nothing but faults
-   */
-  search: typeof searchScenario;
-}
-
-/**
- * Creates the `test.search` function.
- * @param add the framework's `test` function
- * @param running returns the currently running test
- */
-export function searchingTest(
-  add: AddTest,
-  running: () => RunningTest,
-  isFailing = false,
-): SearchingTest['search'] {
-  return function addSearch(...args) {
-    const { name, search, hasFailed } = prepareSearch(callSiteOf(addSearch), running, ...args);
-    const run = () => {
-      try {
-        search();
-      } catch (error) {
-        if (!isFailing || hasFailed()) throw error;
-        logMissingFailure(name, error);
-      }
-    };
-    add(`${name}: meets its expectations with every seed`, run, NO_TIMEOUT_MS);
-  };
-}
-
-/** Any error would satisfy `test.failing`, so a broken or undecided search must not throw. */
-export function logMissingFailure(name: string, error: unknown): void {
-  console.error(`${name}: found no failure: ${(error as Error).message}`);
 }
 
 /**

@@ -1,12 +1,13 @@
-/** `test.seeds`: defines one test per seed and adds a replay command to each failure. */
+/** The seeds that a test runs, and the replay command that ends each failure. */
 
 import { sep } from 'node:path';
 import { inspect, types } from 'node:util';
+import { OWN_DIRECTORY } from '../common/bundle';
 import { detectShell } from '../io/detect-shell';
 import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
-const VARIABLE = 'RINGSIM_SEED';
+export const SEED_VARIABLE = 'RINGSIM_SEED';
 export const MESSAGE_LINES_MAX = 10;
 const SEEDS_MAX = 1_000_000;
 
@@ -15,54 +16,14 @@ export interface SeedContext {
   readonly seed: string;
 }
 
-/** Defines one test per seed, with the seed appended to its name. */
-export type AddSeededTest = (
-  name: string,
-  body: (context: SeedContext) => unknown,
-  timeoutMs?: number,
-) => void;
-
-/** Adds `seeds` to `test`, `test.only`, `test.skip` and `test.failing`. */
-export interface SeededTest {
-  /**
-   * Defines one test per seed, like `test.each`. A failure message ends with the command that
-   * reruns the failing seed. If `RINGSIM_SEED` is set, only that seed runs.
-   * @param seeds a list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'
-   */
-  seeds: (seeds: number | readonly string[]) => AddSeededTest;
-}
-
-/** The part of the framework's `test` signature that this module uses. */
-export type AddTest = (name: string, body: () => unknown, timeoutMs?: number) => void;
-
-/**
- * Creates the `test.seeds` function.
- * @param add the framework's `test` function
- * @param running returns the currently running test
- */
-export function seededTest(add: AddTest, running: () => RunningTest): SeededTest['seeds'] {
-  return (seeds) => {
-    const list = seedsOf(seeds);
-    return (name, body, timeoutMs) => {
-      for (const seed of list) {
-        add(nameFor(name, seed), () => withReplay(body, seed, running), timeoutMs);
-      }
-    };
-  };
-}
-
-function nameFor(name: string, seed: string): string {
-  return `${name}, seed ${seed}`;
-}
-
 /** Returns the seeds to run. `RINGSIM_SEED` overrides the argument. */
 export function seedsOf(seeds: number | readonly string[]): readonly string[] {
   const list = listOf(seeds);
-  return isReplay() ? [process.env[VARIABLE]!] : list;
+  return isReplay() ? [process.env[SEED_VARIABLE]!] : list;
 }
 
 export function isReplay(): boolean {
-  return (process.env[VARIABLE] ?? '') !== '';
+  return (process.env[SEED_VARIABLE] ?? '') !== '';
 }
 
 export function listOf(seeds: number | readonly string[]): readonly string[] {
@@ -113,15 +74,7 @@ export function callingTest(reported: RunningTest): RunningTest {
 
 /** Returns the shell command that reruns a test with one seed. */
 export function replayCommand(seed: string, running: RunningTest, shell = detectShell()): string {
-  return testCommand({ [VARIABLE]: seed }, running, shell);
-}
-
-/**
- * Returns the environment variables for rerunning the current test: `RINGSIM_SEED` if `test.seeds`
- * created the test for this seed, otherwise none.
- */
-export function seedVariable(seed: string, { currentTestName = '' }: RunningTest) {
-  return currentTestName.endsWith(nameFor('', seed)) ? { [VARIABLE]: seed } : {};
+  return testCommand({ [SEED_VARIABLE]: seed }, running, shell);
 }
 
 /** Cuts a long message, such as the diff of `toEqual`, which would push a report off the screen. */
@@ -161,7 +114,8 @@ export function appendToError(thrown: unknown, line: string): unknown {
 
 /** Removes the frames that called the user's code. Jest hides them only under `node_modules`. */
 function withoutOwnCallers(stack: string): string {
-  const isOwn = (frame: string) => frame.includes(__dirname + sep) || frame.includes('evalmachine');
+  const isOwn = (frame: string) =>
+    frame.includes(OWN_DIRECTORY + sep) || frame.includes('evalmachine');
   const frames = stack.split('\n');
   const first = frames.findIndex((frame) => /\.\w+:\d+/.test(frame) && !isOwn(frame));
   return frames.filter((frame, i) => first < 0 || i < first || !isOwn(frame)).join('\n');

@@ -7,15 +7,10 @@ import { cluster } from '../io/cluster';
 import { mapReplacements } from '../runtime/process-types';
 import type { ProgramOptions } from '../scenario/fluent/input-types';
 import type { AppSpec } from '../scenario/generated/input-types';
-import {
-  callSiteOf,
-  logMissingFailure,
-  NO_TIMEOUT_MS,
-  prepareSearch,
-  type SearchOptions,
-} from './search';
-import type { AddTest } from './seeds';
+import { callSiteOf, prepareSearch, type SearchOptions } from './search';
+import type { AddTest } from './test-seeds';
 import type { RunningTest } from './test-command';
+import { logMissingFailure, NO_TIMEOUT_MS } from './test-search';
 
 const SEEDS = 100;
 

@@ -18,7 +18,6 @@ import {
   type ObservedRun,
   requireRun,
   requireNumber,
-  requireOptions,
   resolveContained,
   ticksWithin,
 } from './observation';
@@ -26,6 +25,7 @@ import { isEmpty, buildResult } from './result';
 import { notApplicable } from '../analysis/checks/applicability';
 import { NEEDS_STORE } from '../scenario/validate/assertions';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
+import { requireOptions } from './require-options';
 
 /** Options for `toReplicate`. */
 export interface Replication {

@@ -5,18 +5,20 @@
 
 import { chai, expect, test as vitestTest, type TestContext } from 'vitest';
 import { loadTesting } from './core.js';
-import type { SearchingTest } from './search.js';
-import type { AddTest, SeededTest } from './seeds.js';
+import type { SearchingTest } from './test-search.js';
+import type { AddTest, SeededTest } from './test-seeds.js';
 import type { SimulatingTest } from './simulate.js';
 import type { RingsimMatchers } from './types.js';
 
 export type { ExpectedEvent } from './event-matchers.js';
 export type { Observers } from './membership-matchers.js';
 export type { By } from './observers.js';
-export type { SearchingTest, SearchOptions } from './search.js';
-export type { AddSeededTest, SeedContext, SeededTest } from './seeds.js';
+export type { SearchOptions } from './search.js';
+export type { SeedContext } from './seeds.js';
 export type { SimulateOptions, SimulatingTest } from './simulate.js';
 export type { ExpectedOutcome, Replication } from './store-matchers.js';
+export type { SearchingTest } from './test-search.js';
+export type { AddSeededTest, SeededTest } from './test-seeds.js';
 export type { CheckMatchers, RingsimMatchers } from './types.js';
 
 /** The type of vitest's `test`, extended with `seeds`, `search` and `simulate`. */

@@ -3,8 +3,8 @@
 import { transformSync } from 'esbuild';
 import * as library from '../../src/index';
 import '../../src/jest/index';
-import { searchingTest } from '../../src/jest/search';
-import { type AddTest, seededTest } from '../../src/jest/seeds';
+import { searchingTest } from '../../src/jest/test-search';
+import { type AddTest, seededTest } from '../../src/jest/test-seeds';
 import { Heartbeat } from '../../src/membership/heartbeat/heartbeat';
 import { Stabilizer } from '../../src/hash-table/repair/stabilizer';
 import { Coordinator } from '../../src/hash-table/requests/eventual/coordinator';

@@ -1,6 +1,7 @@
 import { cluster, type FaultOptions, loadScenario, runScenario } from '../../src/index';
-import { searchingTest, type SearchOptions } from '../../src/jest/search';
-import type { AddTest } from '../../src/jest/seeds';
+import type { SearchOptions } from '../../src/jest/search';
+import type { AddTest } from '../../src/jest/test-seeds';
+import { searchingTest } from '../../src/jest/test-search';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { ANOMALIES } from '../support/anomalies';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';

@@ -20,12 +20,13 @@ import { readLimited } from '../../io/load-scenario';
 import { parseIntegerFlag } from '../flags/integer-flag';
 import { CLI_NAME } from '../terminal/cli-name';
 import { formatJson } from '../terminal/json';
-import { loadColors, printLine, printProse, warn, yieldToEventLoop } from '../terminal/terminal';
+import { loadColors, printLine, printProse, warn } from '../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from '../flags/command';
 import { areRecordings, rejectFlags } from './recordings/arguments';
 import { checkRecordings } from './recordings/check-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
 import { pluralize } from '../../common/pluralize';
+import { yieldToEventLoop } from '../../os/event-loop';
 
 const FILE_MIB_MAX = 128;
 const BUDGET_MAX = 1e14;

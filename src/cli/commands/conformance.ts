@@ -16,12 +16,13 @@ import { exitCodeOf } from '../../application/verdict';
 import { CLI_NAME } from '../terminal/cli-name';
 import { formatFlag, formatPluginFlags } from '../files/scenario-file';
 import { parseSeeds } from '../flags/seeds';
-import { yieldToEventLoop, loadColors, printLine, Progress } from '../terminal/terminal';
+import { loadColors, printLine, Progress } from '../terminal/terminal';
 import { RESULT_LABELS } from '../terminal/verdict-line';
 import { withProtocolFlag } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import type { Plugins } from '../../scenario/builder/plugins';
 import { pluralize } from '../../common/pluralize';
+import { yieldToEventLoop } from '../../os/event-loop';
 import { switchFlag, textFlag } from '../flags/flag-types';
 
 export const conformance = command({

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoteShellArg } from '../../io/shell-quote';
-import type { Part } from '../../scenario/formats/conf/read';
+import type { NamedScenario, Part } from '../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import type { CourseScenario, Scenario } from '../../scenario/model/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import { requireMemory } from '../process/memory-check';
 import { readCourseFile, readScenarioFile } from '../../io/load-scenario';
 import { findViewerLimit } from '../../viewer/viewer-limits';
@@ -22,12 +22,6 @@ import {
   type Plugins,
 } from '../../scenario/builder/plugins';
 import type { ParsedScenarioFile } from '../../scenario/formats/yaml/read';
-
-/** A course scenario and the file it was read from. */
-export interface NamedScenario {
-  readonly file: string;
-  readonly scenario: CourseScenario;
-}
 
 export interface ScenarioFile extends Omit<ParsedScenarioFile, 'warnings'> {
   readonly file: string;

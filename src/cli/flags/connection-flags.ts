@@ -10,8 +10,7 @@ import {
   CONNECTION_REFUSED,
 } from '../../server/client/resp-client';
 import { CLI_NAME } from '../terminal/cli-name';
-import { readPassword } from './credentials';
-import { readPem } from './tls-files';
+import { readPassword, readPem } from './credentials';
 import { textFlag } from './flag-types';
 
 /** The default `--port` of `owners`. */

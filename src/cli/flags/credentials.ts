@@ -10,6 +10,7 @@ import { TlsFiles, type TlsFlags } from './tls-files';
 
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
+const PEM_BYTES_MAX = 1_048_576;
 const LINE_BYTES_MAX = 4096;
 /**
  * Minimum length of the cluster secret. An eavesdropper on a handshake could brute-force a shorter
@@ -50,7 +51,7 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
       'a non-loopback address requires --password-file (for clients) and --secret-file (for nodes)',
     );
   }
-  const tlsFiles = new TlsFiles(flags, 'node');
+  const tlsFiles = new TlsFiles(flags, 'node', readPem);
   return { password, secret, certificates: tlsFiles.certificates, tlsFiles };
 }
 
@@ -63,7 +64,7 @@ export function readProxyCredentials(flags: CredentialFlags): Omit<ServerCredent
   const password = readPassword(passwordFile);
   if (!LOOPBACK.includes(host) && password === undefined)
     throw new InputError(`--host ${host}`, 'a non-loopback address requires --password-file');
-  const tlsFiles = new TlsFiles(flags, 'proxy');
+  const tlsFiles = new TlsFiles(flags, 'proxy', readPem);
   return { password, certificates: tlsFiles.certificates, tlsFiles };
 }
 
@@ -92,4 +93,10 @@ function readSingleLine(
   if (text.length > LINE_BYTES_MAX)
     throw new InputError(source, `the value is too long; the limit is ${LINE_BYTES_MAX} bytes`);
   return value;
+}
+
+export function readPem(file: string): Buffer {
+  const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
+  if (bytes.includes('-----BEGIN ')) return bytes;
+  throw new InputError(file, 'the file does not contain a PEM-encoded certificate or key');
 }

@@ -7,10 +7,8 @@ import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../../common/input-error';
 import { mapDefined } from '../../common/omit-undefined';
-import { readLimited } from '../../io/load-scenario';
 import { type Certificates, type CertificateStatus, verifyChain } from '../../server/net/tls';
 
-const PEM_BYTES_MAX = 1_048_576;
 const POLL_MS = 10_000;
 const DAY_MS = 86_400_000;
 /** Warnings start this long before expiry, or in the last quarter of a shorter lifetime. */
@@ -53,6 +51,7 @@ export class TlsFiles implements CertificateStatus {
   constructor(
     private readonly flags: TlsFlags,
     private readonly role: 'node' | 'proxy',
+    private readonly readPem: (file: string) => Buffer,
   ) {
     const { tlsCert, tlsKey, tlsCa } = flags;
     const needsPair = tlsCert ?? tlsKey ?? (role === 'node' ? tlsCa : undefined);
@@ -90,7 +89,7 @@ export class TlsFiles implements CertificateStatus {
 
   private read(): Pems {
     const { tlsCert, tlsKey, tlsCa } = this.flags;
-    const [cert, key, ca] = [tlsCert, tlsKey, tlsCa].map((file) => mapDefined(file, readPem));
+    const [cert, key, ca] = [tlsCert, tlsKey, tlsCa].map((file) => mapDefined(file, this.readPem));
     return { cert, key, ca };
   }
 
@@ -180,12 +179,6 @@ export class TlsFiles implements CertificateStatus {
       );
     }
   }
-}
-
-export function readPem(file: string): Buffer {
-  const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
-  if (bytes.includes('-----BEGIN ')) return bytes;
-  throw new InputError(file, 'the file does not contain a PEM-encoded certificate or key');
 }
 
 /** Waits for a stalled disk off the main thread. Errors are left for `readPem` to explain. */

@@ -1,14 +1,11 @@
 /** Reports an exception from a plug-in with its locations in the user's files. */
 
-import { join } from 'node:path';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { mapStack } from '../../common/source-maps';
-import { IS_BUNDLE, PACKAGE_ROOT } from '../../common/bundle';
+import { OWN_DIRECTORY } from '../../common/bundle';
 import { LeakError } from '../../simulation/leak-guard';
-import { warn } from '../terminal/terminal';
 import { TimeLimitError } from '../../simulation/time-limit';
 
-const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
 /** Captures the file name and position of a stack frame. The name may contain spaces. */
 const FRAME_PLACE = /^at (?:.*[/\\]|.*? \()?(.+:\d+:\d+)\)?$/;
 
@@ -44,21 +41,7 @@ export function formatThrown(thrown: unknown): string {
   return withoutLoadNumber(saysAll ? message : `${name}: ${message}${findSourceLocation(thrown)}`);
 }
 
-/** Every run reloads its plug-ins, so each would repeat the warnings of the first. */
-const warnedLocations = new Set<string>();
-
-/** Prints warnings about a plug-in, once for each field and source location. */
-export function printWarnings(origin: string, warnings: readonly Error[]): void {
-  for (const warning of warnings) {
-    const location = findSourceLocation(warning);
-    const id = `${origin} ${warning.message.split(/[ []/)[0]!}${location}`;
-    if (warnedLocations.has(id)) continue;
-    warnedLocations.add(id);
-    warn(escapeControlCharacters(`${origin}: warning: ${warning.message}${location}`));
-  }
-}
-
-function findSourceLocation(error: Error): string {
+export function findSourceLocation(error: Error): string {
   const [, place] = FRAME_PLACE.exec(userFrames(error)[0] ?? '') ?? [];
   return place === undefined ? '' : ` (${place})`;
 }
@@ -72,7 +55,7 @@ function userFrames({ stack = '' }: Error): string[] {
     .split('\n')
     .filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
   const isOwn = (frame: string) =>
-    frame.includes(OWN_CODE) || /node:|evalmachine|ringsim-program:/.test(frame);
+    frame.includes(OWN_DIRECTORY) || /node:|evalmachine|ringsim-program:/.test(frame);
   const others = frames.filter((frame) => !isOwn(frame));
   const local = others.filter((frame) => !frame.includes('node_modules'));
   return (local.length > 0 ? local : others).map((frame) => withoutLoadNumber(frame.trim()));

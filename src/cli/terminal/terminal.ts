@@ -148,25 +148,6 @@ function writeAboveBar(stream: NodeJS.WriteStream, text: string): void {
   if (isBarShown && text !== '') process.stderr.write(SAVE_CURSOR);
 }
 
-/**
- * Yields to the event loop so that signals are handled, and waits for stdout to drain if it is
- * full.
- */
-export function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => {
-    const isFull = process.stdout.writableNeedDrain && !process.stdout.destroyed;
-    if (!isFull) {
-      setImmediate(resolve);
-      return;
-    }
-    const resume = () => {
-      process.stdout.off('drain', resume).off('close', resume);
-      resolve();
-    };
-    process.stdout.on('drain', resume).on('close', resume);
-  });
-}
-
 const PROGRESS_AFTER_SECONDS = 1;
 const BAR_COLUMNS = 30;
 /** Number of terminal columns reserved for the text next to the progress bar. */

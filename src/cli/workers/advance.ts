@@ -13,7 +13,8 @@ import { HangError } from '../../simulation/hang-error';
 import { ReactorError } from '../../simulation/execution-context';
 import { isGuarded } from '../../simulation/leak-guard';
 import { noteProgress, TimeLimitError } from '../../simulation/time-limit';
-import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
+import { formatThrown, UserCodeError } from '../process/user-code-error';
+import { printWarnings } from '../terminal/plugin-warnings';
 import { handleSignals, takeTurn } from './turns';
 
 /** A turn can end only between two batches. */

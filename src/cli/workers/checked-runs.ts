@@ -11,6 +11,7 @@ import {
   type RunEvaluation,
   type UnmetExpectation,
 } from '../../application/run-evaluator';
+import { yieldToEventLoop } from '../../os/event-loop';
 import { NO_LOGS } from '../files/run-directory';
 import {
   explainCommand,
@@ -19,7 +20,7 @@ import {
   viewCommand,
   formatPluginFlags,
 } from '../files/scenario-file';
-import { yieldToEventLoop, Progress } from '../terminal/terminal';
+import { Progress } from '../terminal/terminal';
 import { pluginPathsOf } from '../../scenario/builder/plugins';
 
 export interface CheckedRun {

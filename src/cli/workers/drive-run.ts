@@ -13,7 +13,7 @@ import { advance, isHang } from './advance';
 import { UserCodeError } from '../process/user-code-error';
 import { RunProgress, SLICE_EVENTS } from './run-progress';
 import { startRun } from './start-run';
-import { yieldToEventLoop } from '../terminal/terminal';
+import { yieldToEventLoop } from '../../os/event-loop';
 
 export type { SeededScenario };
 

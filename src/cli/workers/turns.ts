@@ -4,7 +4,7 @@ import { createContext, Script } from 'node:vm';
 import { isMainThread } from 'node:worker_threads';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { withTimeLimit } from '../../simulation/time-limit';
-import { yieldToEventLoop } from '../terminal/terminal';
+import { yieldToEventLoop } from '../../os/event-loop';
 
 const TURN_MS = 200;
 /** It is bound here, because runs may not use `performance`. */

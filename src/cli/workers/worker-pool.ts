@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from '../../common/bundle';
-import { yieldToEventLoop } from '../terminal/terminal';
+import { yieldToEventLoop } from '../../os/event-loop';
 import { unlessAborted } from './turns';
 
 /**

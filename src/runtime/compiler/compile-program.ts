@@ -5,6 +5,7 @@ import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { TraceMap } from '@jridgewell/trace-mapping';
 import type { Metafile } from 'esbuild';
+import { OWN_DIRECTORY } from '../../common/bundle';
 import {
   type CompiledProgram,
   mapReplacements,
@@ -29,7 +30,7 @@ import { instrument, type Origin } from './instrument';
 import { accepted, COMPUTED_LOAD, namedIn } from './named-files';
 import { projectFiles } from './project-files';
 import { PRELUDE, resolvedIn } from './resolution';
-import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
+import { LOWERED, runtimeCode } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
 import { undisguise } from './sloppy-syntax';
 import { debuggerMappings, loadTraceMapping, removeAnchors, stackMappings } from './source-map';

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuildOptions } from 'esbuild';
-import { IS_BUNDLE, PACKAGE_ROOT } from '../../common/bundle';
+import { IS_BUNDLE, OWN_DIRECTORY, PACKAGE_ROOT } from '../../common/bundle';
 import { loadEsbuild } from './esbuild';
 
 /** Native async functions use native promises, and engines round `**` differently. */
@@ -68,7 +68,6 @@ export function simulatedModuleBuild(name: string): BuildOptions {
 }
 
 /** The directory of ringsim's own files in a program's bundle. */
-export const OWN_DIRECTORY = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
 
 export function simulatedModulePath(name: string): string {
   return join(OWN_DIRECTORY, IS_BUNDLE ? `apps/${name}.mjs` : SIMULATED_SOURCES[name]!);

@@ -7,6 +7,7 @@ import fs, { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
+import { readPem } from '../../../src/cli/flags/credentials';
 import { TlsFiles } from '../../../src/cli/flags/tls-files';
 import { PROTO_FILE } from '../../../src/io/bundled-proto';
 import { RespClient } from '../../../src/server/client/resp-client';
@@ -42,7 +43,7 @@ async function advance(ms: number): Promise<void> {
 
 function watch(role: 'node' | 'proxy', ca: string | undefined): void {
   logged = [];
-  files = new TlsFiles({ tlsCert, tlsKey, tlsCa: ca }, role);
+  files = new TlsFiles({ tlsCert, tlsKey, tlsCa: ca }, role, readPem);
   const on = jest.spyOn(process, 'on').mockReturnValue(process);
   files.watch((event, text) => logged.push(`${event} ${text}`));
   hangUp = on.mock.calls.find(([signal]) => signal === 'SIGHUP')![1];

@@ -6,12 +6,13 @@ import { ASSIGNMENT_POINTS } from '../../../course/grade/detect-scenario';
 import { formatCsv } from '../../terminal/csv';
 import { gradeLog } from './log-grader';
 import { formatJson } from '../../terminal/json';
-import type { NamedScenario } from '../../files/scenario-file';
+import type { NamedScenario } from '../../../scenario/formats/conf/read';
 import { findStudents, type FoundLog, type Student } from './student-directory';
 import { type LogReport, buildStudentReport, type StudentReport } from './student-report';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
-import { yieldToEventLoop, loadColors, printLine, Progress } from '../../terminal/terminal';
+import { loadColors, printLine, Progress } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
+import { yieldToEventLoop } from '../../../os/event-loop';
 
 /**
  * Grades the logs of all students. Returns exit code 0 if every log earned full points, otherwise 1.

@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import type { LineCount } from '../../../course/dbg-log-reader';
-import type { Part } from '../../../scenario/formats/conf/read';
+import type { NamedScenario, Part } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { gradeClass } from './grade-class';
 import { formatCsv } from '../../terminal/csv';
@@ -10,10 +10,11 @@ import { type GradedLog, gradeLog } from './log-grader';
 import { formatJson } from '../../terminal/json';
 import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
 import { describeSystemError } from '../../../common/system-error';
+import { yieldToEventLoop } from '../../../os/event-loop';
 import { CLI_NAME } from '../../terminal/cli-name';
-import { formatFlag, type NamedScenario, readCourseScenarios } from '../../files/scenario-file';
+import { formatFlag, readCourseScenarios } from '../../files/scenario-file';
 import { type Column, formatTable } from '../../terminal/table';
-import { yieldToEventLoop, loadColors, printLine, Progress } from '../../terminal/terminal';
+import { loadColors, printLine, Progress } from '../../terminal/terminal';
 
 export interface GradeLogFlags {
   /** A log file or a directory of logs. */

@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ASSIGNMENTS, type CourseName } from '../../../course/grade/detect-scenario';
-import { type Part, PARTS } from '../../../scenario/formats/conf/read';
+import { type NamedScenario, type Part, PARTS } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { StudentProgram, RUN_LIMITS } from './student-program';
@@ -12,8 +12,8 @@ import { readCourseFile } from '../../../io/load-scenario';
 import type { ProcessLimits } from '../../process/process-group';
 import { printProgramReport, buildProgramReport } from './program-report';
 import { runRoundRobin, ScenarioRuns } from './program-runs';
-import { formatCommand, formatFlag, type NamedScenario } from '../../files/scenario-file';
-import { printLine } from '../../terminal/terminal';
+import { formatCommand, formatFlag } from '../../files/scenario-file';
+import { printLine, Progress } from '../../terminal/terminal';
 
 export interface GradeProgramFlags {
   /** The directory that contains the program's Makefile. */
@@ -46,7 +46,12 @@ export async function gradeProgramCommand(
     await program.build();
     const logs = join(program.directory, 'logs');
     const scenarios = confs.map(({ name, conf }) => new ScenarioRuns(name, conf, logs));
-    await runRoundRobin(program, scenarios, count, limits);
+    const progress = new Progress(count * scenarios.length, 'runs', true);
+    try {
+      await runRoundRobin(program, scenarios, count, limits, (done) => progress.update(done));
+    } finally {
+      progress.stop();
+    }
     const report = buildProgramReport(scenarios, logs);
     const which = given === undefined ? '' : ` --part ${given}`;
     const flags = `${formatFlag('program', folder)} ${formatFlag('runs', runs)}${which}`;

@@ -14,7 +14,7 @@ import type { LogEntry } from '../../../course/dbg-log';
 import { DbgLogReader, type LineCount } from '../../../course/dbg-log-reader';
 import { InputError } from '../../../common/input-error';
 import { unreadable } from '../../../common/system-error';
-import type { NamedScenario } from '../../files/scenario-file';
+import type { NamedScenario } from '../../../scenario/formats/conf/read';
 
 const LOG_BYTES_MAX = 2 ** 32;
 const CHUNK_BYTES = 1 << 18;

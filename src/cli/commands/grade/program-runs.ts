@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { type Grade, Grader } from '../../../course/grade/grade';
 import type { CourseName } from '../../../course/grade/detect-scenario';
 import { InputError } from '../../../common/input-error';
+import { yieldToEventLoop } from '../../../os/event-loop';
 import type { StudentProgram, ProgramRun } from './student-program';
 import { gradeLog } from './log-grader';
 import type { ProcessLimits } from '../../process/process-group';
-import type { NamedScenario } from '../../files/scenario-file';
-import { yieldToEventLoop, Progress } from '../../terminal/terminal';
+import type { NamedScenario } from '../../../scenario/formats/conf/read';
 
 /** Grading stops after a scenario times out this many times in a row. */
 const TIMEOUTS_MAX = 3;
@@ -86,17 +86,13 @@ export async function runRoundRobin(
   scenarios: readonly ScenarioRuns[],
   count: number,
   limits: ProcessLimits,
+  onRun: (done: number) => Promise<void>,
 ): Promise<void> {
-  const progress = new Progress(count * scenarios.length, 'runs', true);
   let done = 0;
-  try {
-    for (let turn = 0; turn < count && !scenarios.some(({ isHanging }) => isHanging); turn++) {
-      for (const scenario of scenarios) {
-        await scenario.add(program, limits);
-        await progress.update(++done);
-      }
+  for (let turn = 0; turn < count && !scenarios.some(({ isHanging }) => isHanging); turn++) {
+    for (const scenario of scenarios) {
+      await scenario.add(program, limits);
+      await onRun(++done);
     }
-  } finally {
-    progress.stop();
   }
 }

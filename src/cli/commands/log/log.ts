@@ -6,17 +6,12 @@ import type { LogFilter } from '../../../course/log-filter';
 import { DbgLogReader } from '../../../course/dbg-log-reader';
 import { ReadableLog } from '../../../course/readable-log';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { yieldToEventLoop } from '../../../os/event-loop';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { readChunks, resolveLogPath } from './log-file';
 import { CLI_NAME } from '../../terminal/cli-name';
-import {
-  yieldToEventLoop,
-  wrapToTerminal,
-  isStdoutOpen,
-  loadNodeColors,
-  printLine,
-} from '../../terminal/terminal';
+import { wrapToTerminal, isStdoutOpen, loadNodeColors, printLine } from '../../terminal/terminal';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const log = command({

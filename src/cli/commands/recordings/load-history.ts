@@ -3,11 +3,12 @@
 import type { Passes } from '../../../analysis/explain/passes';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { OpenedRecordings } from '../../../io/recording-files';
+import { yieldToEventLoop } from '../../../os/event-loop';
 import { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { Playback } from '../../../recording/merge/playback';
 import { Survey } from '../../../recording/merge/survey';
 import type { Recording } from '../../../recording/recording';
-import { printProse, Progress, yieldToEventLoop } from '../../terminal/terminal';
+import { printProse, Progress } from '../../terminal/terminal';
 import { formatWallTime } from './moments';
 
 const MIB = 1024 * 1024;

@@ -36,18 +36,12 @@ import {
   viewCommand,
   formatPluginFlags,
 } from '../../files/scenario-file';
-import {
-  yieldToEventLoop,
-  loadColors,
-  wrapToTerminal,
-  print,
-  printLine,
-  printProse,
-} from '../../terminal/terminal';
+import { loadColors, wrapToTerminal, print, printLine, printProse } from '../../terminal/terminal';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import type { FaultMode } from '../../../search/saved-search';
 import { consoleSink } from '../../../analysis/summary/console-output';
+import { yieldToEventLoop } from '../../../os/event-loop';
 
 /** A story takes several replays, so a longer run leaves it to `explain`. */
 const TOLD_EVENTS_MAX = 1_000_000;

@@ -284,3 +284,9 @@ function storeScenario(
   const course = courseCluster({ name, nodes, store: true, workload }, plugins);
   return { ...course, rubric: { part: 'store', test } };
 }
+
+/** A course scenario and the file it was read from. */
+export interface NamedScenario {
+  readonly file: string;
+  readonly scenario: CourseScenario;
+}

@@ -1,6 +1,6 @@
 /** Decides how long the faults of one run last, so that a correct client outlasts them. */
 
-import { PAUSE_MS } from '../../../check/eventually';
+import { PAUSE_MS } from '../../../common/retry-pauses';
 import { SHUTDOWN_TICKS } from '../../../scenario/model/app-events';
 import { hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';

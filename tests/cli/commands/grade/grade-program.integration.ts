@@ -232,7 +232,9 @@ describe('a failed run scores zero regardless of its log', () => {
         isTimedOut: tooLate[scenario.runs.length]!,
         lastError: '',
       });
-    await runRoundRobin({ run }, [scenario], tooLate.length, { seconds: 0.2, megabytes: 1 });
+    await runRoundRobin({ run }, [scenario], tooLate.length, { seconds: 0.2, megabytes: 1 }, () =>
+      Promise.resolve(),
+    );
     expect(scenario.runs).toHaveLength(tooLate.length);
   });
 
