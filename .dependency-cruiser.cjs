@@ -13,15 +13,15 @@ const LAYERS = [
   'scenario',
   'history',
   'analysis',
-  'check',
   'course',
   'recording',
   'server',
-  'client',
   'application',
+  'run',
   'search',
   'viewer',
   'io',
+  'api',
   'cli',
 ];
 /** The same rule for the directories of src/scenario. */
@@ -74,7 +74,7 @@ const FOLDER_LAYERS = {
 };
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(plugins/async/entry|cli/(course-)?main|index|client/index|jest/(index|vitest|simulated/vitest-expect)|viewer/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
+  '^src/(plugins/async/entry|cli/(course-)?main|index|api/client/index|jest/(index|vitest|simulated/vitest-expect)|viewer/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {
@@ -134,8 +134,8 @@ module.exports = {
       name: 'application-and-server-are-apart',
       comment: 'Simulated and real hosts are independent implementations.',
       severity: 'error',
-      from: { path: '^src/(application|search|viewer|io)/' },
-      to: { path: '^src/(server|client)/' },
+      from: { path: '^src/(application|run|search|viewer|io|api)/', pathNot: '^src/api/client/' },
+      to: { path: '^src/(server|api/client)/' },
     },
     {
       name: 'server-uses-the-node-boundary',
@@ -157,10 +157,17 @@ module.exports = {
       to: { path: '^src/cli/' },
     },
     {
+      name: 'library-does-not-import-jest',
+      severity: 'error',
+      from: { path: '^src/(deprecated|index)\\.ts$' },
+      to: { path: '^src/jest/' },
+    },
+    {
       name: 'pure-layers-use-no-packages',
       severity: 'error',
       from: {
-        path: '^src/(host|simulation|membership|hash-table|node|plugins/running|history|analysis|course|recording|application|search)/',
+        path: '^src/(host|simulation|membership|hash-table|node|plugins/running|history|analysis|course|recording|application|run|search)/',
+        pathNot: '^src/(course/submissions|run/async)/',
       },
       to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?seedrandom/' },
     },

@@ -85,10 +85,10 @@ dist/index.js: dist/core.js scripts/build/library-entry.js
 	node scripts/build/library-entry.js
 
 dist/client.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/client/index.ts $(METAFILE) --outfile=$@
+	$(BUNDLE) src/api/client/index.ts $(METAFILE) --outfile=$@
 
 dist/check.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/check/index.ts $(METAFILE) --outfile=$@
+	$(BUNDLE) src/api/check/index.ts $(METAFILE) --outfile=$@
 
 dist/jest.js: dist/core.js
 	$(BUNDLE) src/jest/index.ts --external:@jest/globals --external:./core.js --outfile=$@

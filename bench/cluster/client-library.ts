@@ -1,7 +1,7 @@
 /** `make bench-client`: compares the client library with ioredis. docs/internals/benchmarks.md describes the method. */
 
 import { Redis } from 'ioredis';
-import { connect } from '../../src/client';
+import { connect } from '../../src/api/client';
 import { IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
 import { Processes } from './processes';
 import { HOST, startRingsim } from './systems';

@@ -6,7 +6,7 @@
 
 import { DEFAULT_SEED } from '../io/default-seed';
 import { Application } from '../application/application';
-import { CourseEvaluator } from '../application/course-evaluator';
+import { CourseEvaluator } from '../run/course-evaluator';
 import type { CourseScenario } from '../scenario/model/scenario';
 import { runAndReport, type Runner } from './commands/run/run-and-report';
 import { readScenarios } from './files/scenario-file';

@@ -3,9 +3,9 @@
 import { isMainThread } from 'node:worker_threads';
 import { engineGaps } from '../runtime/engine-gaps';
 import { runCommandLine } from './command-line';
-import { writeInBackground } from './process/background-output';
-import { forceExit } from './process/force-exit';
-import { allowWatchdog } from './process/watchdog';
+import { writeInBackground } from '../server/process/background-output';
+import { forceExit } from '../server/process/force-exit';
+import { allowWatchdog } from '../server/process/watchdog';
 import { handleWriteErrors } from './terminal/terminal';
 
 // Only plug-ins use the console, and their output must not mix with the JSON.

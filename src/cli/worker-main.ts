@@ -3,7 +3,7 @@
 import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
 import { compareJob } from './commands/compare/comparison-runs';
 import { searchJob } from './commands/search/search-runs';
-import { serveTasks } from './workers/worker-pool';
+import { serveTasks } from './runs/worker-pool';
 
 export function runWorker(): void {
   limitHandlerTime(LIMITS_MS.command);

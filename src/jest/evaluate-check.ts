@@ -1,9 +1,9 @@
 /** Evaluates a scenario check against a finished or unfinished run. */
 
-import { RunEvaluator } from '../application/run-evaluator';
+import { RunEvaluator } from '../run/run-evaluator';
 import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
-import { type CheckToExplain, replayPasses } from '../application/explain-run';
+import { type CheckToExplain, replayPasses } from '../run/explain-run';
 import { type Address, parseAddress } from '../host/base/address';
 import { type Expectation, samplesWork } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/passes';
@@ -15,8 +15,8 @@ import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun } from './observation';
 import { parsePercentage, parseRate } from '../common/quantities';
 import { ticksOf } from '../scenario/parts/ticks';
-import { requireOptions } from './require-options';
-import { isInSearch } from './watch-assertion';
+import { requireOptions } from '../api/require-options';
+import { isInSearch } from '../api/search/watch-assertion';
 
 const FILE_KEYS: Readonly<Record<string, string>> = {
   firstTick: 'from',

@@ -5,7 +5,7 @@ import type { SimulationEvent } from '../history/event';
 import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
 import { requireRun, resolveContained } from './observation';
-import { isRecord } from './require-options';
+import { isRecord } from '../api/require-options';
 import { buildResult } from './result';
 
 const COMMON_FIELDS = ['id', 'time', 'kind', 'cause'];

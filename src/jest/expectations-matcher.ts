@@ -1,8 +1,8 @@
 /** The `toMeetExpectations` matcher. */
 
-import { evaluateGrade } from '../application/course-evaluator';
+import { evaluateGrade } from '../run/course-evaluator';
 import type { Run } from '../application/run';
-import { describeResult } from '../application/run-evaluator';
+import { describeResult } from '../run/run-evaluator';
 import { isExplainable } from '../history/verdict';
 import { mistakeLines } from './explanation';
 import type { MatcherContext, MatcherResult } from './matcher';

@@ -8,12 +8,7 @@ import { createApplication } from '../application/create-application';
 import { ReactorError } from '../simulation/execution-context';
 import type { Scenario } from '../scenario/model/scenario';
 import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
-import {
-  type CheckToExplain,
-  explainRun,
-  explanationOf,
-  runPasses,
-} from '../application/explain-run';
+import { type CheckToExplain, explainRun, explanationOf, runPasses } from '../run/explain-run';
 import { describeMistakes } from '../course/mistakes/describe-mistakes';
 import { withoutConsole } from '../simulation/leak-guard';
 import { replayScenario, replayUntil } from '../history/replay-scenario';
@@ -21,8 +16,8 @@ import { matcherLogOf } from '../search/assertion';
 import { causeOf } from '../search/cause';
 import { hasStory } from '../analysis/explain/story/story';
 import { asRecorded, type ObservedRun } from './observation';
-import { MESSAGE_LINES_MAX } from './seeds';
-import { type RunningTest, testCommand } from './test-command';
+import { MESSAGE_LINES_MAX } from '../api/search/seeds';
+import { type RunningTest, testCommand } from '../api/search/test-command';
 import { formatExplanation } from '../analysis/explain/format-explanation';
 import { seedVariable } from './test-seeds';
 

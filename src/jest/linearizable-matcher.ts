@@ -12,9 +12,9 @@ import type { CheckOptions } from '../scenario/generated/validators';
 import { evaluateCheck, expectationOf, findCheckToExplain } from './evaluate-check';
 import type { MatcherContext, MatcherResult } from './matcher';
 import { type ObservedRun, requireRun } from './observation';
-import { requireOptions } from './require-options';
+import { requireOptions } from '../api/require-options';
 import { buildResult, isEmpty } from './result';
-import { reportListToSearch } from './watch-assertion';
+import { reportListToSearch } from '../api/search/watch-assertion';
 
 const NAME = 'toBeLinearizable';
 

@@ -1,6 +1,6 @@
 /** The subset of the custom matcher API that jest and vitest share and that ringsim uses. */
 
-import type { RunningTest } from './test-command';
+import type { RunningTest } from '../api/search/test-command';
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- matches both frameworks' types
 type Tester = (a: any, b: any, customTesters: any[]) => boolean | undefined;

@@ -4,7 +4,7 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import { MemberHistory } from '../analysis/checks/membership/member-history';
 import { settleTicksOf } from '../analysis/measures/settle-time';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
-import { runAsWritten } from '../application/run-scenario';
+import { runAsWritten } from '../application/create-simulation';
 import { replayScenario } from '../history/replay-scenario';
 import { nodeName } from '../host/base/address';
 import {
@@ -21,7 +21,7 @@ import { type By, formatSeen, ObserverSelection } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { evaluateCheck, findCheckToExplain } from './evaluate-check';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
-import { requireOptions } from './require-options';
+import { requireOptions } from '../api/require-options';
 
 /** Bounds the time that a longer replay adds, as a multiple of the run's length. */
 const EXTENSION_MAX = 10;

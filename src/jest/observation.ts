@@ -1,6 +1,6 @@
 /** Argument validation and formatting shared by the matchers. */
 
-import type { RecordedRun } from '../application/recorded-run';
+import type { RecordedRun } from '../run/recorded-run';
 import type { Observation } from '../application/run';
 import type { Pattern } from '../history/event-pattern';
 import { type Address, nodeName, parseAddress } from '../host/base/address';

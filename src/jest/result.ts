@@ -1,14 +1,14 @@
 /** Builds matcher results and their failure messages in jest's format. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import type { CheckToExplain } from '../application/explain-run';
+import type { CheckToExplain } from '../run/explain-run';
 import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
 import { explanationLines } from './explanation';
 import type { Expectation } from '../scenario/model/expectation';
 import { matcherLogOf } from '../search/assertion';
 import { evaluateCheck } from './evaluate-check';
-import { callingTest } from './seeds';
+import { callingTest } from '../api/search/seeds';
 
 const TOO_SHORT = 'undecided: the run ended before the time limit; make it longer';
 

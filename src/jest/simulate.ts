@@ -3,13 +3,13 @@
 import { dirname, resolve } from 'node:path';
 import { InputError } from '../common/input-error';
 import { omitUndefined } from '../common/omit-undefined';
-import { cluster } from '../io/cluster';
+import { cluster } from '../api/cluster';
 import { mapReplacements } from '../runtime/process-types';
 import type { ProgramOptions } from '../scenario/fluent/input-types';
 import type { AppSpec } from '../scenario/generated/input-types';
-import { callSiteOf, prepareSearch, type SearchOptions } from './search';
+import { callSiteOf, prepareSearch, type SearchOptions } from '../api/search/search-scenario';
 import type { AddTest } from './test-seeds';
-import type { RunningTest } from './test-command';
+import type { RunningTest } from '../api/search/test-command';
 import { logMissingFailure, NO_TIMEOUT_MS } from './test-search';
 
 const SEEDS = 100;

@@ -25,7 +25,7 @@ import { isEmpty, buildResult } from './result';
 import { notApplicable } from '../analysis/checks/applicability';
 import { NEEDS_STORE } from '../scenario/validate/assertions';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
-import { requireOptions } from './require-options';
+import { requireOptions } from '../api/require-options';
 
 /** Options for `toReplicate`. */
 export interface Replication {

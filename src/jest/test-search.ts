@@ -1,7 +1,7 @@
 /** `test.search`: defines a test that searches a scenario. */
 
-import { callSiteOf, prepareSearch, type searchScenario } from './search';
-import type { RunningTest } from './test-command';
+import { callSiteOf, prepareSearch, type searchScenario } from '../api/search/search-scenario';
+import type { RunningTest } from '../api/search/test-command';
 import type { AddTest } from './test-seeds';
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */

@@ -1,7 +1,7 @@
 /** `test.seeds`: defines one test per seed. */
 
-import { SEED_VARIABLE, type SeedContext, seedsOf, withReplay } from './seeds';
-import type { RunningTest } from './test-command';
+import { SEED_VARIABLE, type SeedContext, seedsOf, withReplay } from '../api/search/seeds';
+import type { RunningTest } from '../api/search/test-command';
 
 /** Defines one test per seed, with the seed appended to its name. */
 export type AddSeededTest = (

@@ -2,7 +2,7 @@
 
 import { InputError } from '../common/input-error';
 import type { Run } from '../application/run';
-import type { UnmetExpectation } from '../application/run-evaluator';
+import type { UnmetExpectation } from '../run/run-evaluator';
 import { limitAssertion } from '../application/run-limits';
 import type { Expectation } from '../scenario/model/expectation';
 import { HangError } from '../simulation/hang-error';

@@ -7,7 +7,7 @@ import { crashOf, hasStory, storyOf } from '../analysis/explain/story/story';
 import { storyOfCheck } from '../analysis/explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';
 import { createApplication } from '../application/create-application';
-import { runPasses } from '../application/explain-run';
+import { runPasses } from '../run/explain-run';
 import { escapeControlCharacters } from '../common/input-error';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';

@@ -7,11 +7,7 @@
 import { settleTicksOf } from '../analysis/measures/settle-time';
 import { ClusterHealth } from '../analysis/state/cluster-health';
 import type { Application } from '../application/application';
-import {
-  type RunEvaluation,
-  RunEvaluator,
-  type UnmetExpectation,
-} from '../application/run-evaluator';
+import { type RunEvaluation, RunEvaluator, type UnmetExpectation } from '../run/run-evaluator';
 import { isBurstRequest } from '../application/workload/burst-runner';
 import { clientAddress } from '../host/base/address';
 import type { EventSink, EventView } from '../host/base/events';
@@ -28,7 +24,7 @@ import {
 } from './generate/generate-scenario';
 import { Outages } from './generate/programs/outages';
 import { endingAt } from './times';
-import { isDropped, requiredOf, type Requirements } from '../application/verdict';
+import { isDropped, requiredOf, type Requirements } from '../run/result-rules';
 import {
   actionsOf,
   eventualPropertiesOfStore,

@@ -1,7 +1,7 @@
 /** Names the faults of a reproducer, as `tolerates` and `--fault-kinds` do. */
 
 import type { Passes } from '../analysis/explain/passes';
-import { runPasses } from '../application/explain-run';
+import { runPasses } from '../run/explain-run';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { hasEffect } from '../scenario/model/fault-traits';

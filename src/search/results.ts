@@ -3,7 +3,7 @@
  * how the seeds were divided among workers or shards.
  */
 
-import type { RunEvaluation } from '../application/run-evaluator';
+import type { RunEvaluation } from '../run/run-evaluator';
 import { type Verdict, HALF_OPEN } from '../history/verdict';
 import { nodeName } from '../host/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
@@ -21,7 +21,7 @@ import {
   requiredOf,
   type Requirements,
   worstOf,
-} from '../application/verdict';
+} from '../run/result-rules';
 
 export const NO_RESULTS: SearchResults = {
   runs: 0,

@@ -25,7 +25,7 @@ import type { Explored } from './order/explored';
 import type { ConstantRead, PropertyReads } from './property-reads';
 import type { Crash, FailureGroup, Goal, SearchResults } from './outcomes';
 import { NO_RESULTS, ResultAccumulator } from './results';
-import { runsIn } from '../application/verdict';
+import { runsIn } from '../run/result-rules';
 
 const FORMAT = 'ringsim search';
 const VERSION = 8;

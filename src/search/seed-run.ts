@@ -25,7 +25,7 @@ import type { SeedResult } from './outcomes';
 import { combineResults, countDecided, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
-import { hasNothingToCheck, type Requirements } from '../application/verdict';
+import { hasNothingToCheck, type Requirements } from '../run/result-rules';
 import type { EventSink } from '../host/base/events';
 
 export interface SeedOptions {

@@ -4,7 +4,7 @@
  */
 
 import type { Application, ApplicationOptions } from '../application/application';
-import { RunEvaluator } from '../application/run-evaluator';
+import { RunEvaluator } from '../run/run-evaluator';
 import type { EventSink } from '../host/base/events';
 import { appMachines, hasClient } from '../scenario/model/machines';
 import type { Scenario } from '../scenario/model/scenario';
@@ -16,7 +16,7 @@ import { NO_BOUNDS } from './bounds';
 import { caveatsOf, networkCaveats } from './caveats';
 import type { CodeRecorder } from './code-coverage';
 import { crashOf, NONDETERMINISM } from './failure-identity';
-import type { Requirements } from '../application/verdict';
+import type { Requirements } from '../run/result-rules';
 import type { GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';

@@ -1,6 +1,6 @@
 /** Puts the verdict of a search into words, for the CLI and for tests. */
 
-import { describeFailedRuns } from '../application/run-evaluator';
+import { describeFailedRuns } from '../run/run-evaluator';
 import { caveatLines, connectionWarnings, knownFailureLines } from './caveats';
 import { unusedCatchLines } from './code-coverage';
 import { describeInjected, injectedKinds } from './coverage-report';
@@ -12,7 +12,7 @@ import {
   type Gap,
   judgeSearch,
   type SearchVerdict,
-} from '../application/verdict';
+} from '../run/result-rules';
 
 export interface SearchSummary extends SearchVerdict<FailureGroup> {
   /** One line for each `sometimes` condition and each assertion that no run reached. */

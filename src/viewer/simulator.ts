@@ -12,7 +12,7 @@ import type { Story } from '../analysis/explain/story/types';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
-import { RunEvaluator } from '../application/run-evaluator';
+import { RunEvaluator } from '../run/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';

@@ -1,7 +1,7 @@
 import { runCli, runCliCommand } from '../support/run-cli';
 import { createApplication } from '../../src/application/create-application';
 import { limitHandlerTime } from '../../src/io/handler-time-limit';
-import { advance } from '../../src/cli/workers/advance';
+import { advance } from '../../src/cli/runs/advance';
 import { loadPlugins } from '../../src/cli/files/plugin-modules';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { tempDirectoryPerTest } from '../support/cli-program';

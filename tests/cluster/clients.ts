@@ -2,7 +2,7 @@
 
 import type { HistoryOperation } from '../../src/analysis/linearizability/model';
 import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability/models/store';
-import { type Client, ClientError, connect } from '../../src/client';
+import { type Client, ClientError, connect } from '../../src/api/client';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
 import {

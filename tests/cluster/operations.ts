@@ -1,6 +1,6 @@
 /** The clients' Redis commands and library calls, and their meaning for the linearizability checker. */
 
-import type { Client } from '../../src/client';
+import type { Client } from '../../src/api/client';
 import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability/models/store';
 
 export interface Operation {

@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type * as Library from '../../src/client/index';
+import type * as Library from '../../src/api/client/index';
 import type { ServeProcess } from '../server/lsm/serve-process';
 import { addressOf, ZonedCluster } from '../server/support/zoned-cluster';
 import { releaseWithoutZones } from './support/releases';

@@ -1,5 +1,5 @@
 import { cluster, type FaultOptions, loadScenario, runScenario } from '../../src/index';
-import type { SearchOptions } from '../../src/jest/search';
+import type { SearchOptions } from '../../src/api/search/search-scenario';
 import type { AddTest } from '../../src/jest/test-seeds';
 import { searchingTest } from '../../src/jest/test-search';
 import type { Scenario } from '../../src/scenario/model/scenario';

@@ -4,7 +4,7 @@ import { strict as assert } from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { replayCommand } from '../../src/jest/seeds';
+import { replayCommand } from '../../src/api/search/seeds';
 import { type AddTest, seededTest } from '../../src/jest/test-seeds';
 
 const VARIABLE = 'RINGSIM_SEED';

@@ -3,7 +3,7 @@
 import { createApplication } from '../../src/application/create-application';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
-import { RunEvaluator } from '../../src/application/run-evaluator';
+import { RunEvaluator } from '../../src/run/run-evaluator';
 import { CourseOutput } from '../../src/course/course-output';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { liveBytes } from '../support/heap';

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { mkdirSync } from 'node:fs';
 import { cluster, loadScenario, runScenario } from '../../src';
-import { searchScenario } from '../../src/jest/search';
+import { searchScenario } from '../../src/api/search/search-scenario';
 import { engineGaps } from '../../src/runtime/engine-gaps';
 import { Explorer } from '../../src/search/order/explorer';
 import { tempDirectoryPerTest } from '../support/cli-program';

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { loadRecording } from '../../src/io/load-recording';
+import { loadRecording } from '../../src/api/load-recording';
 import '../../src/jest';
 import type { ClientReply } from '../../src/hash-table/messages/client-messages';
 import * as batch from '../../src/hash-table/requests/linearizable/batch';

@@ -1,5 +1,5 @@
 import { appendFileSync, cpSync, mkdirSync, rmSync } from 'node:fs';
-import { loadRecording } from '../../src/io/load-recording';
+import { loadRecording } from '../../src/api/load-recording';
 import '../../src/jest';
 import type { ClientReply } from '../../src/hash-table/messages/client-messages';
 import { valueBlock } from '../../src/recording/format/blocks';

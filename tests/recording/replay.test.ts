@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { loadRecording } from '../../src/io/load-recording';
+import { loadRecording } from '../../src/api/load-recording';
 import { ClockGuard } from '../../src/hash-table/clock/clock-guard';
 import type { Host } from '../../src/host/host';
 import { Node } from '../../src/node/node';

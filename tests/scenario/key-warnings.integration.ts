@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cluster } from '../../src/io/cluster';
+import { cluster } from '../../src/api/cluster';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { minimalYaml } from '../../src/search/shrink/default-settings';
 import { readSettings } from '../../src/server/config/settings';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createApplication } from '../../src/application/create-application';
-import { RunEvaluator } from '../../src/application/run-evaluator';
+import { RunEvaluator } from '../../src/run/run-evaluator';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import type { Script } from '../../src/scenario/parts/workload';
 import { trialSeeds } from '../support/trials';

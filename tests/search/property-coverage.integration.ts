@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { loadScenario } from '../../src/index';
-import { searchScenario } from '../../src/jest/search';
+import { searchScenario } from '../../src/api/search/search-scenario';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { connect } from '../../src/client/index';
+import { connect } from '../../src/api/client/index';
 import { addressOf, ZonedCluster } from './support/zoned-cluster';
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`);

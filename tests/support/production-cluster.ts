@@ -1,6 +1,6 @@
 import type { Application } from '../../src/application/application';
 import { createApplication } from '../../src/application/create-application';
-import { cluster } from '../../src/io/cluster';
+import { cluster } from '../../src/api/cluster';
 import type { Discovery } from '../../src/application/production/deployment';
 import type { Address } from '../../src/host/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';

@@ -17,7 +17,7 @@ import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
 import { command, requirePositionals, collectPositionals } from '../flags/command';
-import { driveRun, type SeededScenario } from '../workers/drive-run';
+import { driveRun, type SeededScenario } from '../runs/drive-run';
 import { CLI_NAME } from '../terminal/cli-name';
 import { readSavedRunFile } from '../files/saved-run-file';
 import { formatCommand, formatPluginFlags } from '../files/scenario-file';

@@ -32,9 +32,9 @@ import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { PLUGIN_KINDS, type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
-import { withGeneratedFaults } from '../workers/with-generated-faults';
+import { withGeneratedFaults } from '../runs/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
-import { withException } from '../workers/viewer-exception';
+import { withException } from '../runs/viewer-exception';
 import {
   areRecordings,
   rejectOtherDirectories,

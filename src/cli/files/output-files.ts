@@ -21,7 +21,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
-import { onExit } from '../process/exit-hooks';
+import { onExit } from '../../os/exit-hooks';
 import { describeSystemError, requireUtf8Name } from '../../common/system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 

@@ -24,7 +24,7 @@ import {
 import { definitionIn, type Loader } from '../../plugins/definition/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
 import { withTimeLimit } from '../../simulation/time-limit';
-import { formatThrown, UserCodeError } from '../process/user-code-error';
+import { formatThrown, UserCodeError } from '../../run/async/user-code-error';
 import { importModule } from './import-module';
 import { pluginBehind } from '../../scenario/model/cluster-plugins';
 import { printWarnings } from '../terminal/plugin-warnings';

@@ -1,5 +1,5 @@
 import { escapeControlCharacters } from '../../common/input-error';
-import { findSourceLocation } from '../process/user-code-error';
+import { findSourceLocation } from '../../run/async/user-code-error';
 import { warn } from './terminal';
 
 /** Every run reloads its plug-ins, so each would repeat the warnings of the first. */

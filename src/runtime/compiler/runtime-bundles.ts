@@ -14,8 +14,8 @@ export const LOWERED = { 'async-await': false, 'exponent-operator': false };
 
 /** The source, under `src`, of the simulated version of each module of the package. */
 const SIMULATED_SOURCES: Readonly<Record<string, string>> = {
-  check: 'check/simulated.ts',
-  client: 'client/simulated/client.ts',
+  check: 'api/check/simulated.ts',
+  client: 'api/client/simulated/client.ts',
 };
 export const SIMULATED_MODULES = Object.keys(SIMULATED_SOURCES);
 
@@ -66,8 +66,6 @@ export function simulatedModuleBuild(name: string): BuildOptions {
   const entryPoints = [`src/${SIMULATED_SOURCES[name]!}`];
   return { ...COMMON, entryPoints, platform: 'node', format: 'esm', external: ['ringsim:process'] };
 }
-
-/** The directory of ringsim's own files in a program's bundle. */
 
 export function simulatedModulePath(name: string): string {
   return join(OWN_DIRECTORY, IS_BUNDLE ? `apps/${name}.mjs` : SIMULATED_SOURCES[name]!);

@@ -2,7 +2,7 @@
 
 import { settleTicksOf } from '../../analysis/measures/settle-time';
 import type { Application } from '../../application/application';
-import { RunEvaluator } from '../../application/run-evaluator';
+import { RunEvaluator } from '../../run/run-evaluator';
 import type { UntimedRunner } from '../../application/schedule/untimed-runner';
 import type { EventSink } from '../../host/base/events';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';

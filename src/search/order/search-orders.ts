@@ -7,7 +7,7 @@ import { silenceConsole } from '../../simulation/leak-guard';
 import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../failure-identity';
-import type { Requirements } from '../../application/verdict';
+import type { Requirements } from '../../run/result-rules';
 import { endingAt } from '../times';
 import {
   type Director,

@@ -1,6 +1,6 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
-import { RunEvaluator } from '../../application/run-evaluator';
+import { RunEvaluator } from '../../run/run-evaluator';
 import type { Application } from '../../application/application';
 import { createApplication } from '../../application/create-application';
 import { runLimits, withRunLimits } from '../../application/run-limits';

@@ -11,7 +11,7 @@ import type { Failure, Story } from '../../analysis/explain/story/types';
 import { drawSequence, sequenceOfSteps } from '../diagram/story-diagram';
 import { explainTest } from '../../course/explain-test';
 import { failureOfTest } from '../../course/mistakes/describe-mistakes';
-import type { RunEvaluation } from '../../application/run-evaluator';
+import type { RunEvaluation } from '../../run/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import { mergeSinks } from '../../host/base/events';

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type AppSpec, cluster } from '../../../src';
-import { runAsWritten } from '../../../src/application/run-scenario';
-import { inject } from '../../../src/check';
+import { runAsWritten } from '../../../src/application/create-simulation';
+import { inject } from '../../../src/api/check';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { ResultAccumulator } from '../../../src/search/results';
 import { runSeedSync } from '../../../src/search/seed-run';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { createApplication } from '../../../src/application/create-application';
-import { RunEvaluator } from '../../../src/application/run-evaluator';
+import { RunEvaluator } from '../../../src/run/run-evaluator';
 import { generateCommand } from '../../../src/application/workload/commands';
 import { SCRIPTS, TRANSACTIONS } from '../../../src/application/production/procedures';
 import {

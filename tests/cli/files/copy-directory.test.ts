@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, statSync, symlinkSync, truncateSync, utimesSync } from 'node:fs';
-import { copyDirectory } from '../../../src/cli/files/copy-directory';
+import { copyDirectory } from '../../../src/os/copy-directory';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 
 const a = tempDirectoryPerTest();

@@ -1,5 +1,5 @@
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { cluster } from '../../../src/io/cluster';
+import { cluster } from '../../../src/api/cluster';
 import { LOG_DEFAULTS } from '../../../src/hash-table/storage/storage-options';
 import { InputError } from '../../../src/common/input-error';
 import { scenarioValidatorWith } from '../../../src/scenario/validate/saved-scenario';

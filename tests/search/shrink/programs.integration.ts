@@ -1,5 +1,5 @@
 import { loadScenario } from '../../../src';
-import { shrinkFailure } from '../../../src/cli/commands/search/shrink-failure';
+import { shrinkFailure } from '../../../src/cli/commands/search/reproduce-failure';
 import { workMeter } from '../../../src/runtime/work-meter';
 import { toFileObject } from '../../../src/scenario/formats/yaml/write';
 import type { Scenario } from '../../../src/scenario/model/scenario';

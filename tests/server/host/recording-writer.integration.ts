@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import fs from 'node:fs/promises';
-import { loadRecording } from '../../../src/io/load-recording';
+import { loadRecording } from '../../../src/api/load-recording';
 import { RespClient } from '../../../src/server/client/resp-client';
 import { CA, NODE_TLS } from '../../support/certificates';
 import { tempDirectoryPerTest } from '../../support/cli-program';

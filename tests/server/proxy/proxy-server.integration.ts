@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { KvSession } from '../../../src/cli/commands/kv/kv-session';
-import { connect } from '../../../src/client';
+import { connect } from '../../../src/api/client';
 import { CACHE_DEFAULTS } from '../../../src/node/client/cache/cache-options';
 import { ProxyServer } from '../../../src/server/proxy/proxy-server';
 import { CA, NODE_TLS } from '../../support/certificates';

@@ -1,5 +1,5 @@
 import { loadScenario } from '../../../src/io/load-scenario';
-import { runAsWritten } from '../../../src/application/run-scenario';
+import { runAsWritten } from '../../../src/application/create-simulation';
 import { Simulation } from '../../../src/application/simulation';
 import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { countByBucket } from '../../../src/viewer/data/time-counts';

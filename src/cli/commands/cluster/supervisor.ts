@@ -3,7 +3,7 @@
 import { HOST, type PlannedNode, type PlannedProxy, proxyArgs, serveArgs } from './cluster-plan';
 import { ServerProcess } from './server-process';
 import { CLI_NAME } from '../../terminal/cli-name';
-import { onStopSignal } from '../../process/stop-signals';
+import { onStopSignal } from '../../../os/stop-signals';
 import { printLine } from '../../terminal/terminal';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

@@ -6,10 +6,10 @@ import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-met
 import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { advance } from '../../workers/advance';
-import { startRun } from '../../workers/start-run';
+import { advance } from '../../runs/advance';
+import { startRun } from '../../runs/start-run';
 import type { IdleStep } from '../../../application/faults/idle-steps';
-import { type RunEvaluation, RunEvaluator } from '../../../application/run-evaluator';
+import { type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
 import { ownerOf } from '../../../scenario/model/cluster-plugins';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */

@@ -6,7 +6,7 @@ import type { Override } from '../../../scenario/formats/yaml/overrides';
 import { type ComparedRun, measureRun } from './compared-run';
 import { parseYamlFile } from '../../../io/load-scenario';
 import { Progress } from '../../terminal/terminal';
-import { runTasks, type WorkerJob } from '../../workers/worker-pool';
+import { runTasks, type WorkerJob } from '../../runs/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
 import { type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
 

@@ -6,7 +6,7 @@ import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { runPasses, type SeededScenario } from '../../workers/drive-run';
+import { runPasses, type SeededScenario } from '../../runs/drive-run';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
@@ -25,7 +25,7 @@ import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
-import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { withGeneratedFaults } from '../../runs/with-generated-faults';
 import {
   areRecordings,
   rejectOtherDirectories,

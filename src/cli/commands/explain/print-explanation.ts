@@ -13,11 +13,7 @@ import { explainTest } from '../../../course/explain-test';
 import { describeMistakes, failureOfTest } from '../../../course/mistakes/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';
-import {
-  pickCheckToExplain,
-  type RunEvaluation,
-  RunEvaluator,
-} from '../../../application/run-evaluator';
+import { pickCheckToExplain, type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
 import type { EventSink, EventView } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
@@ -26,7 +22,7 @@ import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
-import { withoutConsoleAsync } from '../../workers/without-console';
+import { withoutConsoleAsync } from '../../runs/without-console';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
 

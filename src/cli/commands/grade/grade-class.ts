@@ -4,11 +4,19 @@ import { relative } from 'node:path';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { ASSIGNMENT_POINTS } from '../../../course/grade/detect-scenario';
 import { formatCsv } from '../../terminal/csv';
-import { gradeLog } from './log-grader';
+import { gradeLog } from '../../../course/submissions/log-grader';
 import { formatJson } from '../../terminal/json';
 import type { NamedScenario } from '../../../scenario/formats/conf/read';
-import { findStudents, type FoundLog, type Student } from './student-directory';
-import { type LogReport, buildStudentReport, type StudentReport } from './student-report';
+import {
+  findStudents,
+  type FoundLog,
+  type Student,
+} from '../../../course/submissions/student-directory';
+import {
+  type LogReport,
+  buildStudentReport,
+  type StudentReport,
+} from '../../../course/submissions/student-report';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine, Progress } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';

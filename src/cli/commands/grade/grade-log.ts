@@ -6,7 +6,7 @@ import type { NamedScenario, Part } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { gradeClass } from './grade-class';
 import { formatCsv } from '../../terminal/csv';
-import { type GradedLog, gradeLog } from './log-grader';
+import { type GradedLog, gradeLog } from '../../../course/submissions/log-grader';
 import { formatJson } from '../../terminal/json';
 import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
 import { describeSystemError } from '../../../common/system-error';

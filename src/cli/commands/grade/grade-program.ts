@@ -6,12 +6,12 @@ import { ASSIGNMENTS, type CourseName } from '../../../course/grade/detect-scena
 import { type NamedScenario, type Part, PARTS } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
-import { StudentProgram, RUN_LIMITS } from './student-program';
+import { StudentProgram, RUN_LIMITS } from '../../../course/submissions/student-program';
 import { formatJson } from '../../terminal/json';
 import { readCourseFile } from '../../../io/load-scenario';
-import type { ProcessLimits } from '../../process/process-group';
+import type { ProcessLimits } from '../../../os/process-group';
 import { printProgramReport, buildProgramReport } from './program-report';
-import { runRoundRobin, ScenarioRuns } from './program-runs';
+import { runRoundRobin, ScenarioRuns } from '../../../course/submissions/program-runs';
 import { formatCommand, formatFlag } from '../../files/scenario-file';
 import { printLine, Progress } from '../../terminal/terminal';
 

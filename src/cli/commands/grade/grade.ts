@@ -24,9 +24,9 @@ import {
   formatPluginFlags,
 } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
-import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
-import { runPasses } from '../../workers/drive-run';
-import { withoutConsoleAsync } from '../../workers/without-console';
+import { type CheckedRun, runAndCheckAll } from '../../runs/checked-runs';
+import { runPasses } from '../../runs/drive-run';
+import { withoutConsoleAsync } from '../../runs/without-console';
 import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';

@@ -9,7 +9,7 @@ import type { RubricRow } from '../../../course/grade/rubric-row';
 import type { Part } from '../../../scenario/formats/conf/read';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
-import type { GradedRun, ScenarioRuns } from './program-runs';
+import type { GradedRun, ScenarioRuns } from '../../../course/submissions/program-runs';
 import { formatCommand, formatFlag } from '../../files/scenario-file';
 import { formatAllRuns } from '../run/sweep';
 import { type Cell, type Column, formatTable } from '../../terminal/table';

@@ -1,6 +1,6 @@
 /** Runs the load generator through the client library. */
 
-import { type Client, ClientError, connect } from '../../../client';
+import { type Client, ClientError, connect } from '../../../api/client';
 import { addressOf } from '../../../host/base/contact';
 import type { Connector, LoadOperation } from '../../../server/client/load-connection';
 import { ConnectionError } from '../../../server/client/resp-client';

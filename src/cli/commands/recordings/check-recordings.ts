@@ -3,7 +3,7 @@
 import { LinearizableCheck } from '../../../analysis/checks/store/linearizable';
 import { formatTimeline } from '../../../analysis/linearizability/format-conflict';
 import { escapeControlCharacters } from '../../../common/input-error';
-import { exitCodeOf } from '../../../application/verdict';
+import { exitCodeOf } from '../../../run/result-rules';
 import { finalizeVerdict } from '../../../history/verdict';
 import { openRecordings } from '../../../io/recording-files';
 import { Playback } from '../../../recording/merge/playback';

@@ -18,12 +18,12 @@ import { InputError, escapeControlCharacters } from '../../../common/input-error
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Application } from '../../../application/application';
 import type { EventSink } from '../../../host/base/events';
-import type { SeededScenario } from '../../workers/drive-run';
-import { RunProgress, SLICE_EVENTS } from '../../workers/run-progress';
+import type { SeededScenario } from '../../runs/drive-run';
+import { RunProgress, SLICE_EVENTS } from '../../runs/run-progress';
 import { formatJson } from '../../terminal/json';
-import { type RunEvaluation, pickCheckToExplain } from '../../../application/run-evaluation';
-import { exitCodeOf } from '../../../application/verdict';
-import type { RunEvaluator } from '../../../application/run-evaluator';
+import { type RunEvaluation, pickCheckToExplain } from '../../../run/run-evaluation';
+import { exitCodeOf } from '../../../run/result-rules';
+import type { RunEvaluator } from '../../../run/run-evaluator';
 import type { OutputFiles } from '../../files/output-files';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
 import type { RunDocument } from './run-document';

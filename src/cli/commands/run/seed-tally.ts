@@ -3,8 +3,8 @@
 import { describeIdleReason, ineffectiveStepLines } from '../../../analysis/summary/run-summary';
 import type { IdleStep } from '../../../application/faults/idle-steps';
 import { escapeControlCharacters } from '../../../common/input-error';
-import type { UnmetExpectation } from '../../../application/run-evaluator';
-import type { CheckedRun } from '../../workers/checked-runs';
+import type { UnmetExpectation } from '../../../run/run-evaluator';
+import type { CheckedRun } from '../../runs/checked-runs';
 
 /** Maximum number of checks to print; the rest are only counted. */
 const PRINTED_MAX = 20;

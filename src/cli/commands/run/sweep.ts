@@ -2,9 +2,9 @@
 
 import type { Part } from '../../../scenario/formats/conf/read';
 import { formatJson } from '../../terminal/json';
-import { exitCodeOf } from '../../../application/verdict';
-import { type RunEvaluation, describeFailedRuns } from '../../../application/run-evaluator';
-import { runAndCheckAll } from '../../workers/checked-runs';
+import { exitCodeOf } from '../../../run/result-rules';
+import { type RunEvaluation, describeFailedRuns } from '../../../run/run-evaluator';
+import { runAndCheckAll } from '../../runs/checked-runs';
 import {
   formatSeedRangeCommand,
   type ScenarioFile,

@@ -7,7 +7,7 @@ import { boundsLines } from '../../../search/bounds';
 import { unusedCatches } from '../../../search/code-coverage';
 import type { FailureGroup } from '../../../search/outcomes';
 import { formatShare, summarizeSearch } from '../../../search/summary';
-import { exitCodeOf, type Extent } from '../../../application/verdict';
+import { exitCodeOf, type Extent } from '../../../run/result-rules';
 import { NONDETERMINISM } from '../../../search/failure-identity';
 import {
   countOf,
@@ -17,8 +17,8 @@ import {
   type SeedRange,
 } from '../../../search/saved-search';
 import { formatFaultFlag } from '../../flags/fault-flags';
-import { withGeneratedFaults } from '../../workers/with-generated-faults';
-import { withoutConsoleAsync } from '../../workers/without-console';
+import { withGeneratedFaults } from '../../runs/with-generated-faults';
+import { withoutConsoleAsync } from '../../runs/without-console';
 import { skippedChecks } from '../../../search/generate/checks';
 import { programLines } from '../../../search/program-coverage';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
@@ -285,7 +285,7 @@ async function reproduce(
     firstFailed?.seed === failure.seed
       ? { scenario: { ...firstFailed.scenario, cluster, ...(apps && { apps }) }, seed }
       : await withGeneratedFaults({ scenario: written, seed }, faults);
-  const { shrinkFailure } = await import('./shrink-failure.js');
+  const { shrinkFailure } = await import('./reproduce-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
   const groups = found.failures.length + found.undecided.length;
   const others = Math.min(groups - 1, PRINTED_WITH_STORY_MAX) * GROUP_LINES;

@@ -11,10 +11,10 @@ import type { FaultMode } from '../../../search/saved-search';
 import { stoppedRuns } from '../../../search/stopped-run';
 import type { RunRecord } from '../../../history/run';
 import { toFileObject } from '../../../scenario/formats/yaml/write';
-import { runSeed } from '../../workers/seed-run';
-import { withoutConsoleAsync } from '../../workers/without-console';
+import { runSeed } from '../../runs/seed-run';
+import { withoutConsoleAsync } from '../../runs/without-console';
 import { parseYamlFile } from '../../../io/load-scenario';
-import type { WorkerJob } from '../../workers/worker-pool';
+import type { WorkerJob } from '../../runs/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
 

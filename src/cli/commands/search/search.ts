@@ -27,7 +27,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { interceptNextSignal } from '../../process/exit-hooks';
+import { interceptNextSignal } from '../../../os/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
 import { formatJson } from '../../terminal/json';
 import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
@@ -50,7 +50,7 @@ import {
 import { parseSearchedFile, type SearchJobData, searchJob } from './search-runs';
 import { parseSeeds } from '../../flags/seeds';
 import { printLine, Progress } from '../../terminal/terminal';
-import { runTasks, chooseThreadCount } from '../../workers/worker-pool';
+import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { describePlugins, PLUGIN_KINDS } from '../../../scenario/builder/plugins';

@@ -3,7 +3,7 @@
 import { formatExplanation } from '../../../../src/analysis/explain/format-explanation';
 import { formatStory } from '../../../../src/analysis/explain/story/format-story';
 import { storyOfCheck } from '../../../../src/analysis/explain/story-of-check';
-import { explanationOf, runPasses } from '../../../../src/application/explain-run';
+import { explanationOf, runPasses } from '../../../../src/run/explain-run';
 import { loadScenario } from '../../../../src/io/load-scenario';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { unwrap } from '../../../support/explained-runs';

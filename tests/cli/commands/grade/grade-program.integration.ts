@@ -12,7 +12,7 @@ import {
   ROOT,
 } from '../../../support/cli-program';
 import { gradeProgramCommand } from '../../../../src/cli/commands/grade/grade-program';
-import { runRoundRobin, ScenarioRuns } from '../../../../src/cli/commands/grade/program-runs';
+import { runRoundRobin, ScenarioRuns } from '../../../../src/course/submissions/program-runs';
 import { readCourseScenarios } from '../../../../src/cli/files/scenario-file';
 import { fileOf, REFERENCE_LOGS, type ReferenceName } from '../../../course/grade/reference-logs';
 

@@ -1,5 +1,5 @@
-import type { UnmetExpectation } from '../../../../src/application/run-evaluator';
-import type { CheckedRun } from '../../../../src/cli/workers/checked-runs';
+import type { UnmetExpectation } from '../../../../src/run/run-evaluator';
+import type { CheckedRun } from '../../../../src/cli/runs/checked-runs';
 import { SeedTally } from '../../../../src/cli/commands/run/seed-tally';
 
 interface RunSpec {

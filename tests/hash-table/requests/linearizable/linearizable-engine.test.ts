@@ -1,4 +1,4 @@
-import { cluster } from '../../../../src/io/cluster';
+import { cluster } from '../../../../src/api/cluster';
 import type { Address } from '../../../../src/host/base/address';
 import { asBallot } from '../../../../src/hash-table/requests/linearizable/ballot';
 import { type Change, changeOf } from '../../../../src/hash-table/data/change';

@@ -1,0 +1,46 @@
+/** The library's `runScenario`, which can generate faults. */
+
+import { requireKnownOptions } from '../common/options';
+import type { Run } from '../application/run';
+import { runAsWritten, simulation } from '../application/create-simulation';
+import { noteUntriggeredSteps, type SimulationOptions } from '../application/simulation';
+import type { Scenario } from '../scenario/model/scenario';
+import { resolveSeed } from '../scenario/model/seeding';
+import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/checks';
+import { faultModeOf, type FaultOptions } from '../search/options';
+import { runSeedSync } from '../search/seed-run';
+
+/** Options for {@link runScenario}. */
+export interface RunOptions extends SimulationOptions, FaultOptions {}
+
+/**
+ * Runs a scenario from its first tick to its last. With `faults: true`, the run is that of
+ * `run --faults`, and its `scenario` includes the generated faults and checks. A listed check that
+ * they would invalidate is evaluated without them, and appears in `expected` unless it passes.
+ * @throws InputError if an option is invalid
+ */
+export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
+  requireKnownOptions('runScenario', options, ['seed', 'events', 'faults', 'beyond']);
+  const { faults: _faults, beyond: _beyond, ...others } = options;
+  const mode = faultModeOf(options, scenario);
+  if (mode === 'none') return simulation(scenario, others).finish();
+  const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
+  // The first run finds out when the cluster converges, which decides the length and the final reads.
+  const generated = runSeedSync({ scenario: written, seed }, mode).scenario;
+  const run = runAsWritten(generated, { ...others, seed });
+  noteUntriggeredSteps(written, run);
+  const omitted = withOmittedChecks(written, generated);
+  if (omitted === undefined) return run;
+  const unmet = runAsWritten(omitted, { seed }).expected.flatMap((each) => {
+    const { result, verdict, expectation, isToFail } = each;
+    if (
+      result === 'pass' ||
+      (result === 'unknown' && !isToFail && isDecidedUnderFaults(expectation, written))
+    )
+      return [];
+    // The evidence belongs to the other run.
+    const reason = `without generated faults, ${verdict.reason}`;
+    return { ...each, verdict: { ...verdict, reason, evidence: [] } };
+  });
+  return Object.assign(run, { expected: [...run.expected, ...unmet] });
+}

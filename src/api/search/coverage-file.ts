@@ -1,0 +1,37 @@
+/** The `coverage` option of a search in a test. */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { InputError } from '../../common/input-error';
+import type { Scenario } from '../../scenario/model/scenario';
+import { type CodeCoverage, mergeCoverage } from '../../search/code-coverage';
+import { formatLcov, validateCoverage } from '../../search/lcov';
+
+/** The searches of a test file often share their options, so those that name one file add up. */
+const totals = new Map<string, CodeCoverage>();
+
+export class CoverageFile {
+  private readonly path: string;
+
+  /** @throws InputError if the option is invalid */
+  constructor(path: unknown, scenario: Scenario) {
+    if (typeof path !== 'string' || path === '')
+      throw new InputError('coverage', "must be the path of a file, such as 'lcov.info'");
+    validateCoverage('coverage', path, scenario);
+    this.path = resolve(path);
+  }
+
+  add(seed: CodeCoverage): void {
+    totals.set(this.path, mergeCoverage(totals.get(this.path) ?? {}, seed));
+  }
+
+  /** @throws InputError if the file cannot be written */
+  write(): void {
+    try {
+      mkdirSync(dirname(this.path), { recursive: true });
+      writeFileSync(this.path, formatLcov(totals.get(this.path)?.code?.counts ?? []));
+    } catch (error) {
+      throw new InputError('coverage', `cannot be written: ${(error as Error).message}`);
+    }
+  }
+}

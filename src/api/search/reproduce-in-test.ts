@@ -1,0 +1,196 @@
+/** Shrinks the failure that `test.search` found, and reports it as the CLI does. */
+
+import { writeSync } from 'node:fs';
+import { isatty } from 'node:tty';
+import { fileURLToPath } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
+import { formatHeadline } from '../../analysis/explain/format/describe-event';
+import { hasStory } from '../../analysis/explain/story/story';
+import { WIDTH, wrapLine } from '../../analysis/wrap-line';
+import { siteOf, siteOfStack } from '../../common/failure-site';
+import { InputError } from '../../common/input-error';
+import { runToEnd } from '../../application/create-application';
+import type { Run } from '../../application/run';
+import { loadPlugin } from '../../plugins/loading/load-plugin';
+import { createReproducer, reproducerLines } from '../../io/reproducer';
+import { PACKAGE_RUNNER } from '../../io/package-runner';
+import {
+  attachPlugins,
+  NO_PLUGINS,
+  pluginSourcesOf,
+  withPlugin,
+} from '../../scenario/builder/plugins';
+import type { Expectation } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { SeededScenario } from '../../scenario/model/seeding';
+import type { AssertionFailure } from '../../search/assertion';
+import { causeOf } from '../../search/cause';
+import { changeLines } from '../../search/changes';
+import type { FailureIdentity } from '../../search/failure-identity';
+import { describeNeeded, type ShrunkFailure } from '../../search/needed-faults';
+import { SEARCH_EFFORT } from '../../search/shrink/effort';
+import { shrink, type Shrunk } from '../../search/shrink/shrink';
+import { type AssertedRun, shrinkAssertion } from '../../search/shrink/shrink-assertion';
+import { MESSAGE_LINES_MAX } from './seeds';
+
+const STDERR = 2;
+const MESSAGE_MAX = 300;
+/** The lines that a test runner adds to a report, such as an excerpt of the source. */
+const RUNNER_LINES = 4;
+
+export interface Report {
+  readonly lines: readonly string[];
+  /** For a failure of user code, the sentence that names the faults that it needs. */
+  readonly needed?: string | undefined;
+}
+
+/** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
+export function shrinkFailure(
+  written: Scenario,
+  { scenario, seed }: SeededScenario,
+  failure: FailureIdentity,
+  testPath: string | undefined,
+): Report {
+  const shrunk = finish(shrink(scenario, seed, failure, SEARCH_EFFORT), seed);
+  if (shrunk === undefined) return { lines: [] };
+  const changes = changeLines(written, scenario, shrunk.scenario);
+  return report(
+    {
+      ...shrunk,
+      check: failure.check,
+      changes,
+      cause: causeOf(shrunk, { linesTaken: RUNNER_LINES }),
+    },
+    testPath,
+  );
+}
+
+/**
+ * Returns the failure of the minimal scenario, and the report.
+ * @param callStack the stack of the call that defined the search
+ */
+export function shrinkFailedAssertion(
+  asserted: AssertedRun,
+  original: AssertionFailure,
+  testPath: string | undefined,
+  callStack: string,
+): Report & { readonly failure: AssertionFailure } {
+  const { written, scenario: whole, seed } = asserted;
+  const result = shrinkAssertion(asserted, original);
+  const isShrunk = typeof result !== 'string';
+  const { run, failure, ...progress } = isShrunk
+    ? result
+    : { run: asserted.run(whole), failure: original, isMinimal: false, neededSteps: [] };
+  const { check, events = [], frames } = failure;
+  const [message, before] = [summaryOf(failure), summaryOf(original)];
+  const saved: Expectation = failure.expectation ?? {
+    check: 'assertion',
+    source: siteOfStack(frames) || siteOf(/[^(\s]+:\d+(?=:\d+\)?$)/m.exec(callStack) ?? []),
+    message,
+    fingerprint: run.fingerprint,
+    ...(events.length > 0 && { events }),
+  };
+  // The file omits the listed checks, which shrinking has ignored.
+  const scenario = { ...run.scenario, expect: [], expectFailure: [saved] };
+  const isDump = hasStory(scenario, check) && before.length > MESSAGE_MAX / 2;
+  const notes = [
+    !isShrunk &&
+      `Not shrunk: ${result}. It may keep state, such as a mock's calls; assert on the run instead.`,
+    before !== message && !isDump && `Before shrinking: ${before}`,
+  ];
+  const remarks = notes.flatMap((note) => (note === false ? [] : wrapLine(note)));
+  const changes = [...remarks, ...changeLines(written, whole, scenario)];
+  const selection = failure.expectation || events.length === 0 ? [] : eventLines(run, events);
+  const linesTaken = RUNNER_LINES + MESSAGE_LINES_MAX + remarks.length;
+  const cause = [
+    ...(hasStory(scenario, check) ? remarks : selection),
+    ...causeOf({ scenario, seed }, { linesTaken }),
+  ];
+  const found = { scenario, seed, ...progress, check, changes, cause };
+  return { failure, ...report(found, testPath, { isShrunk }) };
+}
+
+/** Returns the start of a failure's message as one line. Long lines are dumps of the values. */
+function summaryOf({ reason }: AssertionFailure): string {
+  const lines = stripVTControlCharacters(reason)
+    .trim()
+    .split(/\s*\n\s*/);
+  const text = lines.filter((line, i) => i === 0 || line.length <= WIDTH).join('; ');
+  const cut = text.length > MESSAGE_MAX ? `${text.slice(0, MESSAGE_MAX)}…` : text;
+  return cut.replace(/ +/g, ' ').replace(/\.$/, '');
+}
+
+function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): string[] {
+  const timed = { ...plan, tickMicros: scenario.tickMicros, scenario };
+  const selected = events.filter(({ id }) => ids.includes(id));
+  const lines = selected.flatMap((event) => wrapLine(`  ${formatHeadline(event, timed)}`));
+  return ['Events that the assertion last selected:', ...lines, ''];
+}
+
+function finish(trials: Generator<Shrunk, boolean>, seed: string): ShrunkFailure | undefined {
+  let shrunk: Shrunk | undefined;
+  try {
+    for (let next = trials.next(); ; next = trials.next()) {
+      if (next.done === true) return shrunk && { ...shrunk, seed, isMinimal: next.value };
+      shrunk = next.value;
+      showProgress(
+        `Shrinking the failure: ${Math.min(100, Math.floor(100 * shrunk.effortShare))}%`,
+      );
+    }
+  } finally {
+    showProgress('');
+  }
+}
+
+/** Replaces the terminal's last line. A test runner would hold back `process.stderr` until the end. */
+function showProgress(text: string): void {
+  if (isatty(STDERR)) writeSync(STDERR, `\r\x1b[K${text}`);
+}
+
+function report(
+  shrunk: Parameters<typeof createReproducer>[0],
+  testPath: string | undefined,
+  options?: Parameters<typeof reproducerLines>[1],
+): Report {
+  const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
+  const commandFor = (name: string, file: string) => `${PACKAGE_RUNNER} ringsim ${name} ${file}`;
+  const reproducer = createReproducer({ ...shrunk, scenario }, commandFor);
+  const needed = reproducer.faults && describeNeeded(reproducer);
+  return { lines: ['', ...reproducerLines(reproducer, options)], needed };
+}
+
+/**
+ * Replaces the plug-ins that the test passed as objects with the modules that defined them. A module
+ * may export another variant than the test used, so it must give the same run.
+ */
+function withModules(scenario: Scenario, seed: string, testPath: string | undefined): Scenario {
+  const sources = pluginSourcesOf(scenario);
+  if (sources.every(({ path }) => path !== undefined)) return scenario;
+  let plugins = NO_PLUGINS;
+  try {
+    for (const { kind, definedAt, path = callerOf(definedAt) } of sources) {
+      if (path === undefined || path === testPath) return scenario;
+      plugins = withPlugin(plugins, kind, loadPlugin('.', path));
+    }
+    const loaded = attachPlugins(scenario, plugins);
+    return outcomeOf(loaded, seed) === outcomeOf(scenario, seed) ? loaded : scenario;
+  } catch (error) {
+    if (error instanceof InputError) return scenario;
+    throw error;
+  }
+}
+
+/** Returns the file that called `keyValueStore` or `membershipProtocol`: the third stack frame. */
+function callerOf(definedAt: Error | undefined): string | undefined {
+  const frame = definedAt?.stack?.split('\n')[3] ?? '';
+  const [, file] = /at .*? \((.+):\d+:\d+\)$/.exec(frame) ?? /at (.+):\d+:\d+$/.exec(frame) ?? [];
+  return file?.startsWith('file:') === true ? fileURLToPath(file) : file;
+}
+
+function outcomeOf(scenario: Scenario, seed: string): string {
+  try {
+    return runToEnd(scenario, seed).fingerprint;
+  } catch (error) {
+    return String(error);
+  }
+}

@@ -1,0 +1,100 @@
+/** Runs and checks scenarios over many seeds in memory, without writing logs. */
+
+import type { IdleStep } from '../../application/faults/idle-steps';
+import type { Part } from '../../scenario/formats/conf/read';
+import type { Scenario } from '../../scenario/model/scenario';
+import { advance } from './advance';
+import { UserCodeError } from '../../run/async/user-code-error';
+import { startRun } from './start-run';
+import { RunEvaluator, type RunEvaluation, type UnmetExpectation } from '../../run/run-evaluator';
+import { yieldToEventLoop } from '../../os/event-loop';
+import { NO_LOGS } from '../files/run-directory';
+import {
+  explainCommand,
+  replayCommand,
+  type ScenarioFile,
+  viewCommand,
+  formatPluginFlags,
+} from '../files/scenario-file';
+import { Progress } from '../terminal/terminal';
+import { pluginPathsOf } from '../../scenario/builder/plugins';
+
+export interface CheckedRun {
+  readonly file: string;
+  readonly name: string;
+  readonly seed: string;
+  readonly fingerprint: string;
+  readonly evaluation: RunEvaluation;
+  readonly idleSteps: readonly IdleStep[];
+  /** The plug-in's exception that ended the run early, if `survivesCrashes` is set. */
+  readonly crash?: UserCodeError;
+  readonly replay: string;
+  /** The command that opens the run in the viewer, if the viewer supports it. */
+  readonly view: string | undefined;
+  /** Returns the command that explains a failed or undecided check, if `explain` supports it. */
+  readonly explain: (unmet: UnmetExpectation) => string | undefined;
+}
+
+/** Runs each scenario with each seed, and yields every run with its check results. */
+export async function* runAndCheckAll(
+  scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
+  seeds: readonly string[],
+  part: Part | undefined,
+  { survivesCrashes = false } = {},
+): AsyncGenerator<CheckedRun> {
+  const progress = new Progress(scenarios.length * seeds.length, 'runs', true);
+  let done = 0;
+  try {
+    for (const { file, scenarioFor } of scenarios) {
+      for (const seed of seeds) {
+        const scenario = scenarioFor(seed);
+        const flags = formatPluginFlags(pluginPathsOf(scenario));
+        // This run writes no logs, so add `--no-logs` to its replay command to avoid overwriting
+        // existing logs.
+        const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
+        const explain = ({ name, isExplainable }: UnmetExpectation) =>
+          isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
+        const checked = await runAndCheckSeed(scenario, seed, survivesCrashes);
+        yield {
+          file,
+          name: scenario.name,
+          seed,
+          replay,
+          view: viewCommand(file, scenario, seed, part),
+          explain,
+          ...checked,
+        };
+        // After an infinite loop, every other seed would probably wait for the time limit too.
+        if (checked.crash?.isTimeout) break;
+        await progress.update(++done);
+        await yieldToEventLoop();
+      }
+    }
+  } finally {
+    progress.stop();
+  }
+}
+
+async function runAndCheckSeed(
+  scenario: Scenario,
+  seed: string,
+  survivesCrashes: boolean,
+): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps' | 'crash'>> {
+  const evaluator = new RunEvaluator(scenario);
+  const application = await startRun(scenario, seed, evaluator.sinks);
+  const ending = await advance(application).then(
+    () => ({}),
+    (error: unknown) => {
+      if (survivesCrashes && error instanceof UserCodeError) return { crash: error };
+      throw error;
+    },
+  );
+  const run = application.run();
+  const { fingerprint } = run;
+  return {
+    fingerprint,
+    evaluation: evaluator.finish(run),
+    idleSteps: application.idleSteps(),
+    ...ending,
+  };
+}

@@ -1,0 +1,74 @@
+/** The merged history of a real cluster, as `loadRecording` returns it. */
+
+import type { Passes } from '../analysis/explain/passes';
+import { type EventList, eventListOf } from '../history/event-list';
+import { type EventLevel, History } from '../history/history';
+import { type ClientOperation, operationsOf } from '../history/operation';
+import type { RunRecord } from '../history/run';
+import type { ClusterHistory } from '../recording/merge/cluster-history';
+import { Playback } from '../recording/merge/playback';
+import { cutWindow, type HistoryWindow } from '../recording/merge/window';
+import type { Scenario } from '../scenario/model/scenario';
+import type { Observation } from '../application/run';
+
+const SLICE_STEPS = 10_000;
+
+/** The history of a real cluster. The matchers accept it like a simulated run. */
+export class RecordedRun implements Observation {
+  /** The recorded events, in causal order. */
+  readonly events: EventList;
+  /**
+   * Client operations, in invocation order. Writes that reads have seen but that were not recorded
+   * are listed at tick 0.
+   */
+  readonly operations: readonly ClientOperation[];
+  /** Always empty, because a real cluster has no fault steps. */
+  readonly idleSteps = [];
+  /** The nodes' settings. This scenario cannot be simulated. */
+  readonly scenario: Scenario;
+  /** Always empty, because a real cluster has no seed. */
+  readonly seed = '';
+  /** The length of the run, in ticks. */
+  readonly now: number;
+  /** A sentence for each recording that is missing or incomplete. */
+  readonly gaps: readonly string[];
+  private readonly plain: RunRecord;
+
+  /** @internal */
+  constructor(
+    private readonly history: ClusterHistory,
+    level: EventLevel,
+    /** The first difference in each recording that the current code does not reproduce. */
+    readonly differences: readonly string[],
+  ) {
+    const packed = new History(level, undefined, history.scenario);
+    this.events = eventListOf(packed);
+    const playback = new Playback(history, [packed]);
+    playback.advance(Infinity);
+    this.plain = playback.record();
+    this.scenario = this.plain.scenario;
+    this.now = this.scenario.durationTicks;
+    this.gaps = history.gaps;
+    this.operations = operationsOf(this.plain, this.events);
+  }
+
+  record(): RunRecord {
+    return this.plain;
+  }
+
+  /** @internal Reads the recordings again for each pass of an analysis. */
+  runPasses<T>(passes: Passes<T>): T {
+    let pass = passes.next();
+    while (pass.done !== true) {
+      const playback = new Playback(this.history, pass.value.sinks);
+      while (!playback.advance(SLICE_STEPS) && !pass.value.isEnough());
+      pass = passes.next(playback.record());
+    }
+    return pass.value;
+  }
+
+  /** @internal Returns as much of the run as the viewer can show. */
+  window(): HistoryWindow {
+    return this.runPasses(cutWindow(0, Infinity));
+  }
+}

@@ -1,0 +1,34 @@
+import v8 from 'node:v8';
+import { paceEngine } from '../../../src/server/process/pace-engine';
+
+afterEach(() => {
+  jest.restoreAllMocks();
+  jest.useRealTimers();
+});
+
+const repeat = (count: number, ms: number) => new Array<number>(count).fill(ms);
+
+test.each([
+  ['an idle process', repeat(5, 200), 0, []],
+  ['a busy process that has a core', repeat(5, 500), 1, []],
+  ['one stall', [500, ...repeat(20, 200)], 0.05, ['held at 500', 'freed at 3500']],
+  ['lasting starvation', repeat(76, 500), 0.05, ['held at 500', 'freed at 37500', 'held at 38000']],
+])('the compiler with %s', (_, intervals, cores, expected) => {
+  let now = 0;
+  const changes: string[] = [];
+  jest.useFakeTimers();
+  jest.spyOn(performance, 'now').mockImplementation(() => now);
+  jest
+    .spyOn(process, 'cpuUsage')
+    .mockImplementation(() => ({ user: 1000 * cores * now, system: 0 }));
+  jest.spyOn(v8, 'setFlagsFromString').mockImplementation((flags) => {
+    if (flags.includes('marking')) changes.push(`fewer collections from ${now}`);
+    else changes.push(`${flags.includes('--no-') ? 'held' : 'freed'} at ${now}`);
+  });
+  paceEngine();
+  for (const ms of intervals) {
+    now += ms;
+    jest.advanceTimersToNextTimer();
+  }
+  expect(changes).toEqual(['fewer collections from 0', ...expected]);
+});
