@@ -12,7 +12,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-EVERYDAY := build bundles package run test lint clean
+EVERYDAY := build bundles package run check test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site screenshot distclean
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE)
@@ -207,8 +207,16 @@ integration-inputs: build $(TEST_PACKAGES)/$(DEPENDENCIES)
 SPARE_WORKER = --maxWorkers=$(shell node -p 'String(os.availableParallelism() + 1)')
 
 # A suite that runs a plug-in leaves memory behind. The limit replaces a worker before that piles up.
+# SUITE_LIST=FILE runs only the suites that the file lists, one on each line.
 test-integration: integration-inputs ## Runs the tests that need processes, a browser or many runs
-	$(JEST) $(SPARE_WORKER) --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB
+	$(if $(SUITE_LIST),tr '\n' '\0' < $(SUITE_LIST) | xargs -0) $(JEST) $(SPARE_WORKER) \
+	  --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB $(if $(SUITE_LIST),--runTestsByPath)
+
+# The change is what differs from the upstream branch or from main, or else the last commit.
+# BASE=COMMIT compares with that commit instead.
+check: $(DEPENDENCIES) ## Runs lint, test and the integration tests near a change
+	@$(BUNDLE) scripts/check/main.ts --outfile=.build/check.js
+	@node .build/check.js
 
 # Needs Node.js 22.18 or later; npm skips the binding on older ones.
 test-lsm: bundles ## Tests lsm storage with RocksDB
