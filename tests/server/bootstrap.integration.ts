@@ -1,4 +1,7 @@
-/** Bootstrap and admission over real sockets and files. The simulator tests cover the decisions in depth. */
+/**
+ * Bootstrap and startup checks over real sockets and files. The simulator tests cover the decisions
+ * in depth.
+ */
 
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

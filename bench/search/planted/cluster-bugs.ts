@@ -21,7 +21,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     name: 'old backup served',
     effect: 'A node starts from an old backup and serves it.',
     scenario,
-    file: 'node/cluster/admission.ts',
+    file: 'node/cluster/member-handshake.ts',
     right: "import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';",
     wrong: `import { type PeerCondition, recoveryFor } from './rollback';
       const isRolledBack = (..._: unknown[]) => false;`,

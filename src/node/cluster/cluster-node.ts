@@ -6,7 +6,6 @@
 import type { Contact } from '../../host/base/contact';
 import type { TimerKind } from '../../host/host';
 import { ActiveNode } from './active-node';
-import { Admission } from './admission';
 import { Bootstrap } from './bootstrap';
 import type { NodeBoundary, NodeInput } from './boundary';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
@@ -14,6 +13,7 @@ import { executeCommand } from './commands';
 import { type GreetingReply, type Profile, ROUND_TICKS } from './greeting';
 import type { Candidate, Identity, StoredIdentity } from './identity';
 import { IdentityStore } from './identity-store';
+import { MemberHandshake } from './member-handshake';
 import { type NodeQueries, queriesOf } from './queries';
 import { SEEDS_MAX } from './seeds';
 import { randomId, NodeSession } from './session';
@@ -29,7 +29,7 @@ export class ClusterNode implements NodeBoundary {
    * The handler of the current startup phase. Undefined while a node with an empty data directory
    * is saving its initial identity.
    */
-  private phase: Bootstrap | Admission | undefined;
+  private phase: Bootstrap | MemberHandshake | undefined;
   /** Whether the data directory was empty at the start. */
   private isNew = false;
 
@@ -100,7 +100,7 @@ export class ClusterNode implements NodeBoundary {
       session.save(candidate, () => {
         this.beginBootstrap(candidate);
       });
-    } else if ('cluster' in stored) this.beginAdmission(stored);
+    } else if ('cluster' in stored) this.beginMemberHandshake(stored);
     else this.beginBootstrap({ ...stored, id: session.options.id });
   }
 
@@ -138,19 +138,19 @@ export class ClusterNode implements NodeBoundary {
 
   private beginBootstrap(candidate: Candidate): void {
     this.phase = new Bootstrap(this.session, candidate, (identity) => {
-      this.beginAdmission(identity);
+      this.beginMemberHandshake(identity);
     });
     this.phase.onRound();
   }
 
-  private beginAdmission(identity: Identity): void {
+  private beginMemberHandshake(identity: Identity): void {
     const identityStore = new IdentityStore(this.session, identity);
-    const admission: Admission = new Admission(this.session, identityStore, {
+    const handshake: MemberHandshake = new MemberHandshake(this.session, identityStore, {
       activated: () => {
         this.active = new ActiveNode(
           this.session,
           identityStore,
-          admission.announce.bind(admission),
+          handshake.announce.bind(handshake),
         );
         this.queries = queriesOf(this.active, this.session.id);
         this.active.node.start();
@@ -161,7 +161,7 @@ export class ClusterNode implements NodeBoundary {
       conditions: () => this.active?.conditionsOf(identity.number),
       owners: () => this.active?.trustedOwners(),
     });
-    this.phase = admission;
+    this.phase = handshake;
     this.phase.onRound();
   }
 }

@@ -39,7 +39,7 @@ export interface NodeQueries {
   idOf(node: Address): string | undefined;
   /** Whether the failure detector considers a node up. */
   isUp(node: Address): boolean;
-  /** Whether this session of a peer has passed the admission check. */
+  /** Whether this session of a peer has passed the startup checks. */
   isAdmitted(peer: Address, session: number): boolean;
   /** The `--join` addresses at which a member of another cluster is running. */
   foreignNodes(): string[];

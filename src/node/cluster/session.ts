@@ -1,6 +1,6 @@
 /**
- * State and helpers that the startup phases (`Bootstrap` and `Admission`) share. A new session
- * begins each time the node starts.
+ * State and helpers that the startup phases (`Bootstrap` and `MemberHandshake`) share. A new
+ * session begins each time the node starts.
  */
 
 import type { Random } from '../../host/host';

@@ -33,7 +33,7 @@ const CHECKPOINT_ROUNDS = 40;
 const FORK_HINT =
   'To start a backup as a separate cluster, first convert it with the `fork` command.';
 
-export interface AdmissionListener {
+export interface MemberHandshakeListener {
   /**
    * Called when the node has passed its startup checks and saved its new boot number, so it may
    * serve requests.
@@ -52,7 +52,7 @@ export interface AdmissionListener {
 
 type OwnProfile = Profile & { readonly member: MemberProfile };
 
-export class Admission {
+export class MemberHandshake {
   private state: MemberProfile['state'] | 'activating' = 'starting';
   private readonly peers: PeerTable;
   private readonly claims: Claims;
@@ -79,7 +79,7 @@ export class Admission {
   constructor(
     private readonly session: NodeSession,
     private readonly identityStore: IdentityStore,
-    private readonly listener: AdmissionListener,
+    private readonly listener: MemberHandshakeListener,
   ) {
     const { id, boot, claimedBy, zone } = identityStore.identity;
     if (claimedBy !== undefined) session.halt(claimedMessage(claimedBy));
