@@ -87,7 +87,7 @@ export class ReplicatedStore {
       isReachable,
       isRingOutdated: () => dependencies.isRingOutdated?.() ?? false,
       isStopping: (node) => dependencies.isStopping?.(node) ?? false,
-      isCurrent: (node) => node === host.self || (dependencies.isCurrent?.(node) ?? true),
+      isNewerThan03: (node) => node === host.self || (dependencies.isNewerThan03?.(node) ?? true),
       hasOldPeer: () => dependencies.hasOldPeer?.() ?? false,
       roundTime: new RoundTime(host, options.operationTimeoutTicks),
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,

@@ -50,7 +50,7 @@ export interface NodeStatus {
 export interface NodeOptions extends Pick<
   StoreDependencies,
   | 'isConnected'
-  | 'isCurrent'
+  | 'isNewerThan03'
   | 'hasOldPeer'
   | 'lacks'
   | 'isStopping'
@@ -156,7 +156,7 @@ export class Node implements Reactor {
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
         isConnected: options.isConnected,
-        isCurrent: options.isCurrent,
+        isNewerThan03: options.isNewerThan03,
         hasOldPeer: options.hasOldPeer,
         lacks: options.lacks,
         isCongested: options.isCongested,

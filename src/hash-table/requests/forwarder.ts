@@ -222,7 +222,7 @@ export class Forwarder {
       .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
     const reachable = nodes.filter(
-      (node) => context.isReachable(node) && (!isProcedure(change) || context.isCurrent(node)),
+      (node) => context.isReachable(node) && (!isProcedure(change) || context.isNewerThan03(node)),
     );
     const staying = reachable.filter((node) => !context.isStopping(node));
     return staying.length > 0 ? staying : reachable;
@@ -255,7 +255,7 @@ export class Forwarder {
     pending.heardAt = pending.sentAt;
     this.byId.set(route.idOf(message), pending);
     const ticks = Math.max(0, pending.endsAt - pending.sentAt);
-    const timed = this.context.isCurrent(coordinator)
+    const timed = this.context.isNewerThan03(coordinator)
       ? route.withTimeout?.(message, ticks)
       : undefined;
     if (coordinator === host.self) route.coordinate(timed ?? message);
@@ -267,7 +267,7 @@ export class Forwarder {
     const cancellation = route.cancellationOf?.(message);
     if (cancellation === undefined) return;
     for (const node of new Set(unanswered))
-      if (context.isCurrent(node)) context.host.send(node, cancellation);
+      if (context.isNewerThan03(node)) context.host.send(node, cancellation);
   }
 
   private end(pending: Pending, result: Result): void {

@@ -31,7 +31,7 @@ export interface RequestContext extends ClusterView {
   /** See `RingPolicy.isOutdated`. */
   isRingOutdated(): boolean;
   /** Whether a node understands the message fields that release 0.3 lacks. */
-  isCurrent(node: Address): boolean;
+  isNewerThan03(node: Address): boolean;
   /** Whether some peer is known to run release 0.3 or an earlier one. */
   hasOldPeer(): boolean;
   readonly roundTime: RoundTime;

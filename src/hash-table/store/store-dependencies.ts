@@ -25,8 +25,8 @@ export interface StoreDependencies {
   readonly isStopping?: ((node: Address) => boolean) | undefined;
   /** See `ClusterView.isCongested`. */
   readonly isCongested?: (() => boolean) | undefined;
-  /** See `RequestContext.isCurrent`; true by default. */
-  readonly isCurrent?: ((node: Address) => boolean) | undefined;
+  /** See `RequestContext.isNewerThan03`; true by default. */
+  readonly isNewerThan03?: ((node: Address) => boolean) | undefined;
   /** See `RingPolicy.isOutdated`; false by default. */
   readonly isRingOutdated?: () => boolean;
   /** See `RequestContext.hasOldPeer`; false by default. */

@@ -89,7 +89,7 @@ export class ActiveNode {
       isStopping: (each) =>
         each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
       isCongested: () => this.saturation.isCongested,
-      isCurrent: (peer) => peers.isCurrent(peer),
+      isNewerThan03: (peer) => peers.isNewerThan03(peer),
       hasOldPeer: () => peers.hasOldPeer,
       lacks: (peer, capability) => peers.lacks(peer, capability),
       isAtomicEnabled: () => identityStore.isAtomic,

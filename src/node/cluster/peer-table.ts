@@ -63,7 +63,7 @@ export class PeerTable {
   }
 
   /** Whether a peer runs release 0.4 or a later one. */
-  isCurrent(number: Address): boolean {
+  isNewerThan03(number: Address): boolean {
     return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.procedures;
   }
 

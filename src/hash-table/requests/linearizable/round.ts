@@ -144,7 +144,7 @@ export class Round {
     const { context, request } = this;
     this.sentAt = context.host.monotonicNow();
     for (const node of this.awaited)
-      context.host.send(node, context.isCurrent(node) ? request : forRelease03(request));
+      context.host.send(node, context.isNewerThan03(node) ? request : forRelease03(request));
   }
 }
 

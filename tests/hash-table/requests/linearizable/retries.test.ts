@@ -285,7 +285,7 @@ describe('the size of a message', () => {
 });
 
 test('a put keeps the receipts of release 0.3, without which it would starve other writes', () => {
-  jest.spyOn(PeerTable.prototype, 'isCurrent').mockReturnValue(false);
+  jest.spyOn(PeerTable.prototype, 'isNewerThan03').mockReturnValue(false);
   const { sim, first } = start();
   const sent = watch(sim, first);
   expect(sim.execute(first, putCommand('k', 'v')).outcome).toBe('ok');
@@ -328,7 +328,7 @@ test('a command that is delayed beyond the documented bound has no effect', () =
 });
 
 test('peers of release 0.3 get no field that they cannot decode, and increments still succeed', () => {
-  jest.spyOn(PeerTable.prototype, 'isCurrent').mockReturnValue(false);
+  jest.spyOn(PeerTable.prototype, 'isNewerThan03').mockReturnValue(false);
   const { sim, first, second } = start();
   const sends = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.host, 'send'));
   expect([second, first].map((node) => sim.execute(node, INCREMENT).number)).toEqual(['1', '2']);
