@@ -55,10 +55,11 @@ export class ReplicatedStore {
     const { hints } = repairs;
     const { pending = 'none', epochCheck = false } = dependencies.rules ?? {};
     const rules = { pending, epochCheck, countHints: options.hints?.countTowardW ?? false };
+    const { peers } = dependencies;
     const view = {
       ring: () => dependencies.ring(),
       isUp: (node: Address) => dependencies.isUp?.(node) ?? true,
-      isCongested: () => dependencies.isCongested?.() ?? false,
+      peers,
       onRingMismatch: (node: Address) => dependencies.onRingMismatch?.(node),
     };
     const calls = new QuorumCalls(host, options, rules, clock, view);
@@ -69,7 +70,7 @@ export class ReplicatedStore {
       hints?.onMissed.bind(hints),
     );
     const isReachable = (node: Address) =>
-      node === host.self || (view.isUp(node) && (dependencies.isConnected?.(node) ?? true));
+      node === host.self || (view.isUp(node) && peers.isConnected(node));
     this.store = store;
     this.replica = replica;
     this.repairs = repairs;
@@ -86,9 +87,6 @@ export class ReplicatedStore {
       writeBack,
       isReachable,
       isRingOutdated: () => dependencies.isRingOutdated?.() ?? false,
-      isStopping: (node) => dependencies.isStopping?.(node) ?? false,
-      isNewerThan03: (node) => node === host.self || (dependencies.isNewerThan03?.(node) ?? true),
-      hasOldPeer: () => dependencies.hasOldPeer?.() ?? false,
       roundTime: new RoundTime(host, options.operationTimeoutTicks),
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
       sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),

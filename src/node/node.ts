@@ -25,6 +25,7 @@ import type { RingVersion } from '../hash-table/ring/ring-version';
 import { storageEvents } from '../hash-table/storage/storage-events';
 import type { StorageOptions } from '../hash-table/storage/storage-options';
 import type { StoreStatus } from '../hash-table/store/store';
+import { IDEAL_PEERS, type Peers } from '../hash-table/store/peers';
 import type { StoreDependencies } from '../hash-table/store/store-dependencies';
 import type { StoreOptions } from '../hash-table/store/store-options';
 import type { StoredRecord, Version } from '../host/stored-record';
@@ -47,18 +48,7 @@ export interface NodeStatus {
   readonly clock?: ClockStatus | undefined;
 }
 
-export interface NodeOptions extends Pick<
-  StoreDependencies,
-  | 'isConnected'
-  | 'isNewerThan03'
-  | 'hasOldPeer'
-  | 'lacks'
-  | 'isStopping'
-  | 'isCongested'
-  | 'isAtomicEnabled'
-  | 'markUsed'
-  | 'expectsData'
-> {
+export interface NodeOptions extends Pick<StoreDependencies, 'markUsed' | 'expectsData'> {
   readonly membership: MembershipOptions;
   /**
    * The key-value store's settings; undefined for a node that runs only the membership protocol.
@@ -67,11 +57,8 @@ export interface NodeOptions extends Pick<
   /** The storage engine. By default, records are kept in memory. */
   readonly storage?: StorageOptions | undefined;
   readonly ring: RingOptions;
-  /**
-   * Returns true if a peer runs an older release that does not respond to clock probes. If omitted,
-   * all peers are assumed to respond.
-   */
-  readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
+  /** Default: `IDEAL_PEERS`. */
+  readonly peers?: Peers | undefined;
   /** The clients that cache this node's keys, which are notified of changes. */
   readonly readers?:
     { onChanged(key: string, version: Version | undefined): void; clear(): void } | undefined;
@@ -130,6 +117,7 @@ export class Node implements Reactor {
       };
       const { settings, initial, zoneOf, reportsHealth = false } = options.ring;
       const { pending } = settings;
+      const { peers = IDEAL_PEERS } = options;
       const { replicas, readQuorum, writeQuorum, offerRetryTicks: retryTicks } = options.store;
       const isUp = (node: Address) => this.isUp(node);
       const status = () => this.store!.status();
@@ -150,18 +138,12 @@ export class Node implements Reactor {
           : new OperatorRing(host, operatorOptions, onVersion);
       this.ring = ring;
       this.believedUp = new Set();
-      this.clockGuard = this.makeClockGuard(options.store, options.isLegacyPeer);
+      this.clockGuard = this.makeClockGuard(options.store, peers);
       const dependencies: StoreDependencies = {
         ring: () => ring.current,
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
-        isConnected: options.isConnected,
-        isNewerThan03: options.isNewerThan03,
-        hasOldPeer: options.hasOldPeer,
-        lacks: options.lacks,
-        isCongested: options.isCongested,
-        isStopping: options.isStopping,
-        isAtomicEnabled: options.isAtomicEnabled,
+        peers,
         markUsed: options.markUsed,
         expectsData: options.expectsData,
         clock: this.clockGuard,
@@ -272,14 +254,14 @@ export class Node implements Reactor {
 
   private makeClockGuard(
     { clockGuard, maxClockOffsetTicks, writeQuorum }: StoreOptions,
-    isLegacy: NodeOptions['isLegacyPeer'] = () => false,
+    peers: Peers,
   ): ClockGuard | undefined {
     if (clockGuard !== true) return undefined;
     const options = { maxOffsetTicks: maxClockOffsetTicks!, writeQuorum };
     return new ClockGuard(this.host, options, {
       peers: () => this.otherOwners(),
       isUp: (peer) => this.isUp(peer),
-      isLegacy,
+      isLegacy: (peer) => peers.isLegacy(peer),
       trusted: () => this.store?.replica.onClockTrusted(),
     });
   }

@@ -50,7 +50,7 @@ export interface AntiEntropyDependencies extends KeyListDependencies {
   /** Whether this node's data is complete, meaning that it is neither recovering nor rebuilding. */
   readonly isWhole: () => boolean;
   /** See `postponement`. */
-  readonly isPostponed?: (() => boolean) | undefined;
+  readonly isPostponed: () => boolean;
 }
 
 export interface ComparisonOptions extends AntiEntropyOptions {
@@ -108,7 +108,7 @@ export class AntiEntropy {
   private readonly syncDue = new Timer('antiEntropy', () => {
     this.host.setTimer(this.options.everyTicks, this.syncDue);
     this.state.exchange.pruneTimedOut();
-    if (this.state.isPostponed?.() === true) return;
+    if (this.state.isPostponed()) return;
     const partner = this.nextPartner();
     if (partner !== undefined) this.syncIfIdle(partner.address);
   });

@@ -55,7 +55,7 @@ export interface HintsView {
   /** Whether the node is a current or pending ring owner. */
   isOwner(node: Address): boolean;
   /** See `postponement`. */
-  readonly isPostponed?: (() => boolean) | undefined;
+  readonly isPostponed: () => boolean;
 }
 
 /**
@@ -242,7 +242,7 @@ export class HintedHandoff {
   /** Timer that resends unacknowledged hints. */
   private readonly handOffDue = new Timer('handOff', () => {
     this.handOffTimer = undefined;
-    const isPostponed = this.view.isPostponed?.() === true;
+    const isPostponed = this.view.isPostponed();
     for (const [home, replicaHints] of this.hints) {
       if (!isPostponed && this.view.isUp(home)) this.handOff(home, replicaHints);
     }

@@ -4,18 +4,16 @@
  */
 
 import type { Host } from '../../host/host';
+import type { Peers } from '../store/peers';
 
 /** A lasting overload must not stop repairs altogether. */
 const POSTPONEMENT_TICKS_MAX = 30_000;
 
 /** Returns a function that tells whether to skip the repair that is due now. */
-export function postponement(
-  host: Pick<Host, 'monotonicNow'>,
-  isCongested: () => boolean,
-): () => boolean {
+export function postponement(host: Pick<Host, 'monotonicNow'>, peers: Peers): () => boolean {
   let endsAt: number | undefined;
   return () => {
-    if (isCongested()) {
+    if (peers.isCongested()) {
       const now = host.monotonicNow();
       endsAt ??= now + POSTPONEMENT_TICKS_MAX;
       if (now < endsAt) return true;

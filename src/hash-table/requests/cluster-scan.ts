@@ -20,6 +20,7 @@ import { splitRanges, type TokenRing } from '../ring/placement/token-ring';
 import type { RingVersion } from '../ring/ring-version';
 import { covers, KEY_BYTES_MAX, versionField } from '../data/record';
 import type { ScannedKey, LocalKeyPage, Store, StoreStatus } from '../store/store';
+import type { Peers } from '../store/peers';
 
 interface ScanRequest {
   readonly kind: 'scanRequest';
@@ -99,9 +100,7 @@ export interface ScanSource extends Pick<Store, 'keysFrom'>, Pick<RingGuard, 'se
   ringVersion(): RingVersion;
   /** Exchanges ring versions with a peer, which updates the node that is behind. */
   syncRingWith(peer: Address): void;
-  isConnected(peer: Address): boolean;
-  /** Whether a peer runs version 0.2, which cannot decode a request that has a ring tag. */
-  isLegacyPeer(peer: Address): boolean;
+  readonly peers: Pick<Peers, 'isConnected' | 'isLegacy'>;
   status(): Pick<StoreStatus, 'keys' | 'isRecovered' | 'isRebuilding'>;
 }
 
@@ -175,7 +174,7 @@ export class ClusterScan {
     else if (message.reason === 'wrong epoch') pending.hasRingMismatch = true;
     const { awaited, hasRingMismatch } = pending;
     const isReachable = (owner: Address) =>
-      owner === this.host.self || this.source.isConnected(owner);
+      owner === this.host.self || this.source.peers.isConnected(owner);
     if ([...awaited].some(isReachable)) return;
     // Wait for disconnected owners only if nothing else can complete the page.
     if (awaited.size === 0 || hasRingMismatch || this.isCovered(pending))
@@ -207,7 +206,7 @@ export class ClusterScan {
     this.pending.set(request, { query, ring, awaited, responses, timeout, hasRingMismatch: false });
     const { from, count } = query;
     for (const owner of awaited) {
-      const tag = source.isLegacyPeer(owner) ? undefined : ring.requestTag;
+      const tag = source.peers.isLegacy(owner) ? undefined : ring.requestTag;
       const message: ScanRequest = { kind: 'scanRequest', request, from, count, ring: tag };
       host.send(owner, message);
     }

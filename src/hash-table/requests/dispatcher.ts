@@ -81,7 +81,9 @@ export class Dispatcher {
     const { operation, change, context } = command;
     const { eventual, linearizable } = this.engines;
     if (isProcedure(change))
-      return this.context.store.isAtomic && !this.context.hasOldPeer() ? linearizable : undefined;
+      return this.context.store.isAtomic && !this.context.peers.hasOldPeer()
+        ? linearizable
+        : undefined;
     if (context !== undefined || isExternal(command)) return eventual;
     if (this.context.store.isAtomic) return linearizable;
     return operation === 'change' || isAtomicOperation(operation) ? undefined : eventual;

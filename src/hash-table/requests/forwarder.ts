@@ -115,7 +115,8 @@ export class Forwarder {
     this.pending.add(pending);
     this.scheduleSweep();
     const { self } = context.host;
-    const isLocal = !isRetry && !context.isStopping(self) && route.isUncontended?.(first) === true;
+    const isLocal =
+      !isRetry && !context.peers.isStopping(self) && route.isUncontended?.(first) === true;
     this.send(pending, isLocal ? self : this.coordinatorsOf(pending)[0]!);
   }
 
@@ -196,7 +197,7 @@ export class Forwarder {
   private isOverdue({ heardAt, route, message }: Pending, coordinator: Address): boolean {
     const { context } = this;
     const silence = context.host.monotonicNow() - heardAt;
-    const sweeps = context.isCongested() ? CONGESTED_FAILOVER_SWEEPS : FAILOVER_SWEEPS;
+    const sweeps = context.peers.isCongested() ? CONGESTED_FAILOVER_SWEEPS : FAILOVER_SWEEPS;
     if (silence < sweeps * context.sweepTicks) return false;
     // A distant node loses every round to a nearby one that has taken over.
     if (coordinator === context.host.self && route.isOvertaken?.(message) === true) return true;
@@ -222,9 +223,10 @@ export class Forwarder {
       .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
     const reachable = nodes.filter(
-      (node) => context.isReachable(node) && (!isProcedure(change) || context.isNewerThan03(node)),
+      (node) =>
+        context.isReachable(node) && (!isProcedure(change) || context.peers.isNewerThan03(node)),
     );
-    const staying = reachable.filter((node) => !context.isStopping(node));
+    const staying = reachable.filter((node) => !context.peers.isStopping(node));
     return staying.length > 0 ? staying : reachable;
   }
 
@@ -255,7 +257,7 @@ export class Forwarder {
     pending.heardAt = pending.sentAt;
     this.byId.set(route.idOf(message), pending);
     const ticks = Math.max(0, pending.endsAt - pending.sentAt);
-    const timed = this.context.isNewerThan03(coordinator)
+    const timed = this.context.peers.isNewerThan03(coordinator)
       ? route.withTimeout?.(message, ticks)
       : undefined;
     if (coordinator === host.self) route.coordinate(timed ?? message);
@@ -267,7 +269,7 @@ export class Forwarder {
     const cancellation = route.cancellationOf?.(message);
     if (cancellation === undefined) return;
     for (const node of new Set(unanswered))
-      if (context.isNewerThan03(node)) context.host.send(node, cancellation);
+      if (context.peers.isNewerThan03(node)) context.host.send(node, cancellation);
   }
 
   private end(pending: Pending, result: Result): void {

@@ -23,6 +23,7 @@ import type {
 } from '../messages/store-messages';
 import { allowance } from '../replica/memory-budget';
 import type { RingVersion } from '../ring/ring-version';
+import type { Peers } from '../store/peers';
 import type { CoordinatorOptions } from '../store/store-options';
 import { FullReplicas } from './full-replicas';
 import {
@@ -40,8 +41,7 @@ export interface ClusterView {
   ring(): RingVersion;
   /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
-  /** Whether nodes are short of CPU time, so that an overdue message is probably only queued. */
-  isCongested(): boolean;
+  readonly peers: Peers;
   /** Called when a replica rejects a request because it uses a different ring version. */
   onRingMismatch(node: Address): void;
 }
@@ -307,7 +307,7 @@ export class QuorumCalls {
   private speculationTicks({ value: storedBytesMax }: ReplicaRequest): number {
     const transfer = (Number(storedBytesMax) || 0) / SPECULATIVE_BYTES_PER_TICK;
     const { operationTimeoutTicks } = this.options;
-    const queueing = this.view.isCongested() ? operationTimeoutTicks / 10 : 0;
+    const queueing = this.view.peers.isCongested() ? operationTimeoutTicks / 10 : 0;
     const ticks = Math.floor(Math.min(transfer + queueing, operationTimeoutTicks / 5));
     return Math.max(SPECULATIVE_RETRY_TICKS, ticks);
   }

@@ -26,14 +26,8 @@ export interface RequestContext extends ClusterView {
   readonly writeBack: WriteBack;
   /** Whether a node is believed to be up and connected. */
   isReachable(node: Address): boolean;
-  /** Whether a node has announced that it is shutting down. */
-  isStopping(node: Address): boolean;
   /** See `RingPolicy.isOutdated`. */
   isRingOutdated(): boolean;
-  /** Whether a node understands the message fields that release 0.3 lacks. */
-  isNewerThan03(node: Address): boolean;
-  /** Whether some peer is known to run release 0.3 or an earlier one. */
-  hasOldPeer(): boolean;
   readonly roundTime: RoundTime;
   /** Whether the node has yet to complete its first clock offset check against its peers. */
   isCheckingClock(): boolean;

@@ -71,11 +71,12 @@ export class Repairs {
   ) {
     const { replica, index, guard } = store;
     const { antiEntropy, hints, replicas, offerRetryTicks } = options;
+    const { peers } = dependencies;
     const { policy, streamFrom = 'any' } = dependencies.rules ?? {};
     const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
     const ring = () => dependencies.ring();
-    const lacksPurgeGuard = (node: Address) => dependencies.lacks?.(node, 'purgeGuard') ?? false;
-    const lacksScope = (node: Address) => dependencies.lacks?.(node, 'purgeScope') ?? false;
+    const lacksPurgeGuard = (node: Address) => peers.lacks(node, 'purgeGuard');
+    const lacksScope = (node: Address) => peers.lacks(node, 'purgeScope');
     const exchange = new RecordExchange(
       host,
       options,
@@ -126,8 +127,7 @@ export class Repairs {
     });
     this.digests = isMerkle ? new RangeDigests(index) : undefined;
     const isWhole = () => !replica.recovering && !store.recovery.mayLackData;
-    const { isCongested } = dependencies;
-    const isPostponed = isCongested && postponement(host, isCongested);
+    const isPostponed = postponement(host, peers);
     const synced = { ...listed, digests: this.digests, ring, isUp, isWhole, isPostponed };
     this.antiEntropy =
       antiEntropy && new AntiEntropy(host, { ...antiEntropy, replicas, offerRetryTicks }, synced);
@@ -141,7 +141,7 @@ export class Repairs {
         { ...options, ...hints },
         offerRetryTicks,
         store.systemRecords,
-        { isUp, isOwner, isPostponed: isCongested && postponement(host, isCongested) },
+        { isUp, isOwner, isPostponed: postponement(host, peers) },
         store.clock.wall,
       );
     this.streams = new StreamSessions(host, offerRetryTicks, listed, {

@@ -7,6 +7,7 @@ import type { PersistedRing } from '../ring/consensus/persisted-ring';
 import type { RingSettings } from '../ring/placement/ring-settings';
 import type { RingVersion } from '../ring/ring-version';
 import type { StorageOptions } from '../storage/storage-options';
+import type { Peers } from './peers';
 
 /**
  * The store's dependencies on the rest of the node. If the optional ones are omitted, the store
@@ -19,27 +20,9 @@ export interface StoreDependencies {
   ringNamed?(name: string): RingVersion | undefined;
   /** Whether the failure detector considers the node up. */
   isUp?(node: Address): boolean;
-  /** Whether there is a connection to the node, whose loss reveals a crash early. */
-  readonly isConnected?: ((node: Address) => boolean) | undefined;
-  /** Whether a node has announced that it is shutting down. */
-  readonly isStopping?: ((node: Address) => boolean) | undefined;
-  /** See `ClusterView.isCongested`. */
-  readonly isCongested?: (() => boolean) | undefined;
-  /** See `RequestContext.isNewerThan03`; true by default. */
-  readonly isNewerThan03?: ((node: Address) => boolean) | undefined;
+  readonly peers: Peers;
   /** See `RingPolicy.isOutdated`; false by default. */
   readonly isRingOutdated?: () => boolean;
-  /** See `RequestContext.hasOldPeer`; false by default. */
-  readonly hasOldPeer?: (() => boolean) | undefined;
-  /**
-   * Whether a node is known to run a release without a capability; false by default. Without
-   * `purgeGuard` (0.5), it accepts any copy of a purged key and cannot decode a `generation`. Without
-   * `purgeScope` (0.6), it cannot decode a `PurgeScope` or a `PurgeRequest`.
-   */
-  readonly lacks?:
-    ((node: Address, capability: 'purgeGuard' | 'purgeScope') => boolean) | undefined;
-  /** Whether all nodes are known to support atomic operations; true by default. */
-  readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */
   readonly clock?: StoreClock | undefined;
   /** See `RequestContext.isCheckingClock`. */

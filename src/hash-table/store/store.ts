@@ -156,7 +156,7 @@ export class Store {
 
   /** Whether every node is known to honor promises. Until then, this node makes none. */
   get isAtomic(): boolean {
-    return this.options.atomic === true && (this.dependencies.isAtomicEnabled?.() ?? true);
+    return this.options.atomic === true && this.dependencies.peers.isAtomicEnabled();
   }
 
   start(): void {
@@ -220,8 +220,7 @@ export class Store {
     else if (this.repairs.isSettled(key) && !this.guard.isCurrentReplica(from, key))
       this.repairs.exchange.sendHeld(from, offer);
     // Ask for the sender's current record. An older release's answer would look like its next hint.
-    else if (this.dependencies.lacks?.(from, 'purgeGuard') !== true)
-      this.repairs.onOffer(from, offer);
+    else if (!this.dependencies.peers.lacks(from, 'purgeGuard')) this.repairs.onOffer(from, offer);
   }
 
   status(): Omit<StoreStatus, 'operations'> {

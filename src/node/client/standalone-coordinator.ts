@@ -12,6 +12,7 @@ import type { Message } from '../../host/base/message';
 import { type OperatorOptions, OperatorRing } from '../../hash-table/ring/operator-ring';
 import type { RingOptions } from '../../hash-table/ring/ring-policy';
 import { Coordinator } from '../../hash-table/requests/eventual/coordinator';
+import { IDEAL_PEERS } from '../../hash-table/store/peers';
 import type { StoreOptions } from '../../hash-table/store/store-options';
 import type {
   OperationResponse,
@@ -57,7 +58,7 @@ export class StandaloneCoordinator implements Reactor {
     const clock = new VersionClock(host, store);
     const rules = { pending, epochCheck, countHints: false };
     this.calls = new QuorumCalls(host, store, rules, clock, {
-      isCongested: () => false,
+      peers: IDEAL_PEERS,
       ring: () => this.ring.current,
       isUp,
       onRingMismatch: (node) => {

@@ -31,6 +31,7 @@ import type { KeyCommand } from '../../hash-table/requests/linearizable/messages
 import { Drain } from './drain';
 import { recordEvent } from '../../host/base/events';
 import { hasWal } from '../../hash-table/storage/storage-options';
+import type { Peers } from '../../hash-table/store/peers';
 
 /**
  * How long a node waits after startup before it checks which peers left the cluster while it was
@@ -70,29 +71,19 @@ export class ActiveNode {
     private readonly announce: () => void,
   ) {
     const { settings, isSpare, address } = session.options;
-    const { identity, peers } = identityStore;
+    const { identity, peers: table } = identityStore;
     this.disk = new DiskMonitor(session.host);
-    this.saturation = new SaturationMonitor(peers);
+    this.saturation = new SaturationMonitor(table);
     this.blockedKeys = new BlockedKeys(session.host, (key) => this.clients.hasQuorum(key));
     const host = this.hostFor(session);
-    const others = peers.present.map(({ number }) => number);
-    const isLegacyPeer = (peer: Address) =>
-      peers.isConnected(peer) && peers.get(peer)!.storageId === undefined;
+    const peers = this.peersOf(host.self);
+    const others = table.present.map(({ number }) => number);
     this.readers = new ReaderTable(host);
-    const isConnected = (peer: Address) => peers.isConnected(peer);
     const isDurable = hasWal(settings.storage) && settings.storage.fsync !== 'never';
     const node = new Node(host, {
       ...settings,
       readers: this.readers,
-      isLegacyPeer,
-      isConnected,
-      isStopping: (each) =>
-        each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
-      isCongested: () => this.saturation.isCongested,
-      isNewerThan03: (peer) => peers.isNewerThan03(peer),
-      hasOldPeer: () => peers.hasOldPeer,
-      lacks: (peer, capability) => peers.lacks(peer, capability),
-      isAtomicEnabled: () => identityStore.isAtomic,
+      peers,
       markUsed:
         identity.isNew === true
           ? identityStore.change.bind(identityStore, { isNew: false })
@@ -107,7 +98,7 @@ export class ActiveNode {
       ring: {
         settings: settings.ring,
         initial: ringOf(createTokenSpace(settings.ring, identity.founderZones), identity.founders),
-        zoneOf: (number) => (number === host.self ? identity : peers.get(number))?.zone,
+        zoneOf: (number) => (number === host.self ? identity : table.get(number))?.zone,
         reportsHealth: true,
       },
     });
@@ -118,12 +109,12 @@ export class ActiveNode {
     const { context, store, repairs } = this.store;
     this.drain = new Drain(context, {
       announce,
-      connectedPeers: () => peers.present.map(({ number }) => number).filter(isConnected),
+      connectedPeers: () =>
+        table.present.map(({ number }) => number).filter((peer) => table.isConnected(peer)),
       isBusy: () => this.isBusy,
     });
     this.scan = new ClusterScan(host, settings.store!, {
-      isConnected,
-      isLegacyPeer,
+      peers,
       ringVersion: () => node.ringVersion(),
       servesRing: (tag) => store.guard.servesRing(tag),
       syncRingWith: context.onRingMismatch.bind(context),
@@ -137,8 +128,7 @@ export class ActiveNode {
         readers: this.readers,
         submit: this.submit.bind(this),
         scan: this.scan,
-        isConnected,
-        contactOf: (number) => (number === host.self ? address : peers.get(number)),
+        contactOf: (number) => (number === host.self ? address : table.get(number)),
       },
     );
     this.ringMonitor = new RingMonitor(session, identityStore, {
@@ -289,6 +279,22 @@ export class ActiveNode {
     const progress = progressOf(this.node.status().ring!);
     if (progress === undefined) return;
     for (const { number } of this.identityStore.peers.present) this.host.send(number, progress);
+  }
+
+  private peersOf(self: Address): Peers {
+    const { identityStore, saturation } = this;
+    const table = identityStore.peers;
+    return {
+      isConnected: (peer) => table.isConnected(peer),
+      isStopping: (node) =>
+        node === self ? this.drain.hasBegun : table.conditionsOf(node).includes('stopping'),
+      isCongested: () => saturation.isCongested,
+      isAtomicEnabled: () => identityStore.isAtomic,
+      isLegacy: (peer) => table.isLegacy(peer),
+      isNewerThan03: (node) => node === self || table.isNewerThan03(node),
+      hasOldPeer: () => table.hasOldPeer,
+      lacks: (peer, capability) => table.lacks(peer, capability),
+    };
   }
 
   private hostFor({ host }: NodeSession): Host {

@@ -62,17 +62,34 @@ export class PeerTable {
     return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
   }
 
-  /** Whether a peer runs release 0.4 or a later one. */
+  /**
+   * See `Peers.isLegacy`. False while the peer is disconnected, because true relaxes the clock
+   * check, and the peer may have been upgraded since it was recorded.
+   */
+  isLegacy(number: Address): boolean {
+    return this.isConnected(number) && this.records.get(number)!.storageId === undefined;
+  }
+
+  /**
+   * See `Peers.isNewerThan03`. False before the peer's handshake, because every release can decode
+   * the messages of 0.3.
+   */
   isNewerThan03(number: Address): boolean {
     return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.procedures;
   }
 
-  /** See `StoreDependencies.lacks`. */
+  /**
+   * See `Peers.lacks`. False before the peer's handshake, because true relaxes the checks on copies
+   * of purged keys, and keeps tombstones for longer.
+   */
   lacks(number: Address, capability: keyof typeof REVISIONS): boolean {
     return (this.links.get(number)?.protocol ?? Infinity) < REVISIONS[capability];
   }
 
-  /** A peer that has been down since this node started does not count, because it may stay down. */
+  /**
+   * See `Peers.hasOldPeer`. A peer does not count before its handshake, because it may stay down,
+   * and would disable procedures for that long.
+   */
   get hasOldPeer(): boolean {
     for (const [number, { protocol }] of this.links)
       if (protocol < REVISIONS.procedures && this.records.get(number)?.hasLeft !== true)
@@ -80,7 +97,10 @@ export class PeerTable {
     return false;
   }
 
-  /** Whether a peer can decode `KeyCommand.storedBytesMax`. */
+  /**
+   * Whether a peer can decode `KeyCommand.storedBytesMax`. False before the peer's handshake,
+   * because every release can decode a command without that field.
+   */
   hasSizeLimits(number: Address): boolean {
     return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.sizeLimits;
   }

@@ -1,6 +1,7 @@
 import { nodeMessages } from '../../../src/node/node';
 import { findHealthProblem } from '../../../src/server/metrics/health';
 import { FullNodes } from '../../node/support/full-nodes';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 
 const HOUR = 3_600_000;
 
@@ -98,11 +99,8 @@ test('a write quorum that boots without a majority starts assigning timestamps',
 });
 
 test('a node whose peers predate the guard assigns timestamps and still detects a clock jump', () => {
-  const world = new FullNodes(
-    3,
-    (node) => ({ clockGuard: node === 1 }),
-    () => true,
-  );
+  const peers = { ...IDEAL_PEERS, isLegacy: () => true };
+  const world = new FullNodes(3, (node) => ({ clockGuard: node === 1 }), peers);
   expect(stamping(world)).toEqual([1, 2, 3]);
   expect(stamping(world.skew(HOUR, 1).run(50))).toEqual([2, 3]);
 });

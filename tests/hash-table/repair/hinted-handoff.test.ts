@@ -44,6 +44,7 @@ function setUp(
   const options = { windowTicks: WINDOW, countTowardW: false, ...more };
   const side = new SystemRecords(storage);
   const hints: HintedHandoff = new HintedHandoff(host, options, RETRY, side, {
+    isPostponed: () => false,
     isUp: (node) => up.has(node),
     isOwner: (node) => !retired.has(node),
   });

@@ -32,8 +32,10 @@ function scanOf(
           ringVersion: () => ring,
           servesRing: () => faults[i + 1] !== 'legacy',
           syncRingWith: () => undefined,
-          isLegacyPeer: (peer) => faults[peer] === 'legacy',
-          isConnected: (peer) => faults[peer] !== 'disconnected',
+          peers: {
+            isLegacy: (peer) => faults[peer] === 'legacy',
+            isConnected: (peer) => faults[peer] !== 'disconnected',
+          },
           status: () => ({
             keys: keys.length,
             isRecovered: true,

@@ -12,6 +12,7 @@ import type {
 import { fireTimer } from '../../../src/host/timer';
 import { FakeHost } from '../../host/support/fake-host';
 import { commandOf } from '../../support/production-cluster';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;
 
@@ -43,6 +44,7 @@ function submit(operation: OperationName, clock = { isTrusted: true, isChecking:
   const results: Result[] = [];
   const node = new ReplicatedStore(host, OPTIONS, {
     ring: () => RING,
+    peers: IDEAL_PEERS,
     clock: { now: () => 1, isKnown: () => true, isTrusted: () => clock.isTrusted },
     isCheckingClock: () => clock.isChecking,
   });

@@ -2,6 +2,7 @@ import { NO_VOTE } from '../../../src/hash-table/ring/consensus/paxos';
 import { firstState } from '../../../src/hash-table/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 import type { StoreDependencies } from '../../../src/hash-table/store/store-dependencies';
 import type { Operation } from '../../../src/hash-table/messages/store-messages';
 import { fireTimer } from '../../../src/host/timer';
@@ -21,7 +22,11 @@ const OPTIONS = {
 function alone(ground: Partial<StoreDependencies> = {}) {
   const host = new FakeHost(1);
   const ring = placedVersion(1, [{ address: 1, incarnation: 0, position: 0 }]);
-  const store = new ReplicatedStore(host, OPTIONS, { ...ground, ring: () => ring });
+  const store = new ReplicatedStore(host, OPTIONS, {
+    peers: IDEAL_PEERS,
+    ...ground,
+    ring: () => ring,
+  });
   const settle = () => {
     do {
       completeDisk(host, store);

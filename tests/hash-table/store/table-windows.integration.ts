@@ -10,6 +10,7 @@ import { operationOptions } from '../../../src/hash-table/messages/operation-opt
 import { tombstone } from '../../../src/hash-table/data/record';
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 import type { StoreDependencies } from '../../../src/hash-table/store/store-dependencies';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import { fireTimer } from '../../../src/host/timer';
@@ -49,6 +50,7 @@ class TestNode {
     const storage = { ...LOG_DEFAULTS, kind: 'lsm' } as const;
     const runtime = { ...all, reportsRecovered: false };
     this.store = new ReplicatedStore(this.host, runtime, {
+      peers: IDEAL_PEERS,
       ...this.dependencies,
       storage,
       ring: () => this.ring,

@@ -10,6 +10,7 @@ import {
   QuorumCalls,
 } from '../../../src/hash-table/requests/quorum-call';
 import { type Hint, WriteBack } from '../../../src/hash-table/requests/write-back';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 import type { CoordinatorOptions } from '../../../src/hash-table/store/store-options';
 import { VersionClock } from '../../../src/hash-table/clock/hybrid-clock';
 import { FastPath } from '../../../src/hash-table/requests/linearizable/fast-path';
@@ -37,7 +38,7 @@ export function coordinatorOn(
     ring,
     isUp,
     onRingMismatch,
-    isCongested: () => false,
+    peers: IDEAL_PEERS,
   });
   const writeBack = new WriteBack(host, options, conflictResolutionOf(options), hint);
   const context = { host, options, clock: versions, calls, writeBack };

@@ -10,6 +10,7 @@ import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import type { StorageOptions } from '../../../src/hash-table/storage/storage-options';
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import type { StoreCompletedEvent } from '../../../src/hash-table/messages/store-events';
 import type {
@@ -53,6 +54,7 @@ class ClientStore extends StoreNode {
       {
         ring: () => this.world.ringOf(host.self),
         isUp: (node) => !this.world.down.has(node),
+        peers: IDEAL_PEERS,
         storage,
         rules: { ...COURSE_RING, ...rules },
       },

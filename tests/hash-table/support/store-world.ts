@@ -8,6 +8,7 @@ import { type Owner, RingVersion } from '../../../src/hash-table/ring/ring-versi
 import { TokenRing } from '../../../src/hash-table/ring/placement/token-ring';
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
+import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import {
   type StabilizationMessage,
@@ -45,7 +46,7 @@ class StoreReactor extends StoreNode {
   constructor(host: Host, options: StoreOptions, space: TokenSpace) {
     super();
     this.ring = new RingVersion(0, TokenRing.empty(space));
-    this.store = new ReplicatedStore(host, options, { ring: () => this.ring });
+    this.store = new ReplicatedStore(host, options, { ring: () => this.ring, peers: IDEAL_PEERS });
   }
 
   onCommand(): void {

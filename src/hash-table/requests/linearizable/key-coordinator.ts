@@ -70,7 +70,7 @@ export class KeyCoordinator {
     const { context } = this;
     const { host, options, store, sweepTicks } = context;
     if (type !== 'put' || options.replicas > UNCONTENDED_REPLICAS_MAX) return false;
-    if (context.ring().next !== undefined || context.hasOldPeer()) return false;
+    if (context.ring().next !== undefined || context.peers.hasOldPeer()) return false;
     if (context.roundTime.ticks >= sweepTicks || this.queues.has(key)) return false;
     return (
       store.guard.replicasOf(key).includes(host.self) &&
@@ -153,7 +153,7 @@ export class KeyCoordinator {
     const { host, options, replica } = this.context;
     const { settling, queues, acceptor } = this;
     const now = host.monotonicNow();
-    if (this.context.isCongested()) this.congestedAt = now;
+    if (this.context.peers.isCongested()) this.congestedAt = now;
     // Rounds that time out in a queue leave their promises open, so they would sustain an overload.
     // After one, their number therefore grows by only one per sweep.
     const roundsMax = Math.min(

@@ -139,14 +139,15 @@ export class KeyQueue {
   private reportProgress(): void {
     const { context } = this;
     // A message for each key would only lengthen the queues.
-    if (context.isCongested()) return;
+    if (context.peers.isCongested()) return;
     const ticks = context.roundTime.boundedTicks;
     if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
     // The request covers all keys, so with a stalled disk, each new key would delay every failover.
     if (context.roundTime.ticks > context.options.operationTimeoutTicks) return;
     const { replicas } = this;
     for (const node of this.senders)
-      if (!replicas.includes(node) && context.isNewerThan03(node)) context.host.send(node, BUSY);
+      if (!replicas.includes(node) && context.peers.isNewerThan03(node))
+        context.host.send(node, BUSY);
   }
 
   /** Fails the matching commands, except those of a step that has already sent them to replicas. */
@@ -192,7 +193,7 @@ export class KeyQueue {
     if (!context.store.recovery.isIntact(key) || !replicas.includes(context.host.self))
       return false;
     // Release 0.3 discards its receipts on a plain put, which makes the commands in transit stale.
-    if (replicas.some((node) => !context.isNewerThan03(node) && context.isReachable(node)))
+    if (replicas.some((node) => !context.peers.isNewerThan03(node) && context.isReachable(node)))
       return false;
     // Once such a put had been sent, no evidence could show that it may get a new stamp.
     if (!covers(stamp, context.histories.purgedUpTo(key))) return false;

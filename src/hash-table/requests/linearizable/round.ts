@@ -105,7 +105,7 @@ export class Round {
       request.kind === 'keyAccept'
         ? valuesLength(request.record) > SMALL_BYTES
         : context.replica.sizeAbove(request.key, SMALL_BYTES) !== undefined;
-    return isLarge || context.isCongested() ? context.options.operationTimeoutTicks / 4 : 0;
+    return isLarge || context.peers.isCongested() ? context.options.operationTimeoutTicks / 4 : 0;
   }
 
   private get awaited(): Address[] {
@@ -144,7 +144,7 @@ export class Round {
     const { context, request } = this;
     this.sentAt = context.host.monotonicNow();
     for (const node of this.awaited)
-      context.host.send(node, context.isNewerThan03(node) ? request : forRelease03(request));
+      context.host.send(node, context.peers.isNewerThan03(node) ? request : forRelease03(request));
   }
 }
 

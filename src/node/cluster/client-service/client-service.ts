@@ -48,7 +48,6 @@ export interface ClientServiceView {
   readonly readers: ReaderTable;
   submit(command: Command, done: (result: Result) => void): Cancel | undefined;
   readonly scan: ClusterScan;
-  isConnected(peer: Address): boolean;
   /** The address of this node or of a peer, if it is known. */
   contactOf(node: Address): Contact | undefined;
 }
@@ -160,7 +159,7 @@ export class ClientService {
       const number = step.ttlTicks === PROCEDURE_MARK ? PROCEDURE_MARK : 0;
       const value = String(this.context.replica.sizeAbove(key, storedBytesMax) ?? '');
       // The client would send the commit to any replica.
-      if (number === PROCEDURE_MARK && this.context.hasOldPeer())
+      if (number === PROCEDURE_MARK && this.context.peers.hasOldPeer())
         done(stepResult('failed', 'upgrade pending'));
       else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
       else done(stepResult('ok', '', { version: stampFor(this.context, key), number, value }));
@@ -216,17 +215,14 @@ export class ClientService {
    * once, so that the client can try another node without waiting for a timeout.
    */
   private lacksQuorum(key: string, quorum: number): boolean {
-    const {
-      view,
-      context: { host, options },
-    } = this;
+    const { host, options, peers } = this.context;
     const ring = this.context.ring();
     // Other nodes may count toward a sloppy quorum, or toward any quorum during a ring change.
     if (options.quorum === 'sloppy' || ring.next !== undefined) return false;
     const replicas = ring.preferenceList(key, options.replicas);
     let connected = 0;
     for (const { address } of replicas) {
-      if (address === host.self || view.isConnected(address)) connected++;
+      if (address === host.self || peers.isConnected(address)) connected++;
     }
     return connected < Math.min(quorum, replicas.length);
   }
