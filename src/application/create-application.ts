@@ -2,17 +2,118 @@
 
 import type { RunRecord } from '../history/run';
 import type { EventSink } from '../host/base/events';
+import type { Catalog } from '../host/base/message';
+import { lanOf } from '../plugins/running/plugin-machines';
+import type { PluginSink } from '../plugins/running/property-monitor';
+import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
+import { serves } from '../scenario/model/cluster-plugins';
+import type { FaultStep } from '../scenario/model/fault-plan';
+import { workloadClientsOf } from '../scenario/model/machines';
 import type { Scenario } from '../scenario/model/scenario';
-import { Application, type ApplicationOptions } from './application';
-import { Extensions } from './extensions';
+import { type ClientsOptions, clientsOf } from '../scenario/parts/clients';
+import { isUntimed } from '../scenario/parts/schedule';
+import { zonesWithClients } from '../scenario/parts/zones';
+import { Kernel } from '../simulation/kernel';
+import { Application, type ApplicationOptions, type RunParts } from './application';
+import { Apps } from './apps/apps';
+import { FaultInjector } from './faults/injector';
+import { Interrupts } from './faults/interrupts';
+import { kernelOptionsOf } from './kernel-options';
+import { LastHandled } from './last-handled';
+import {
+  discardViewsOfDownNodes,
+  plainCluster,
+  resolveTimeline,
+  runScript,
+  startNodes,
+} from './plain-cluster';
+import { PluginMonitors } from './plugin-monitors';
+import { Deployment } from './production/deployment';
+import type { ScheduleRunner, ScheduleTarget } from './schedule/schedule-target';
+import { TimedRunner } from './schedule/timed-runner';
+import { UntimedRunner } from './schedule/untimed-runner';
+import { type LanContext, SimulatedLan } from './simulated-lan';
+import { ClientRunner } from './workload/client-runner';
+import { Preloader } from './workload/preloader';
 
+/**
+ * Each part subscribes to the kernel and schedules its first events when it is created, so the order
+ * of these steps decides the order of events within a tick. `createCourseApplication` has the same order.
+ */
 export function createApplication(
   scenario: Scenario,
   seed: string,
-  sinks: readonly EventSink[] = [],
+  sinks: readonly PluginSink[] = [],
   options: ApplicationOptions = {},
 ): Application {
-  return new Application(scenario, seed, sinks, options, Extensions);
+  const fresh = withFreshModules(scenario);
+  const plain = plainCluster(fresh, seed, options);
+  const kernelOptions = kernelOptionsOf(fresh, plain, (): RunParts => parts);
+  const { messages } = kernelOptions.reactor;
+  const kernel = new Kernel(kernelOptions);
+  separateZones(kernel, scenario);
+
+  const deployment = scenario.cluster.preset && new Deployment(kernel, scenario);
+  const userCode = trackPlugins(kernel, scenario, messages);
+  const monitors =
+    userCode && new PluginMonitors(kernel, fresh.cluster, userCode.handled, scenario.tickMicros);
+  if (plain.views) discardViewsOfDownNodes(kernel, plain.views);
+  for (const sink of sinks) {
+    kernel.subscribe(sink);
+    monitors?.showTo(sink);
+  }
+
+  startNodes(kernel, scenario);
+  const interrupts = new Interrupts(kernel, scenario, monitors?.judge.bind(monitors));
+  const apps = scenario.apps && new Apps(kernel, deployment, scenario, interrupts);
+
+  const timeline = resolveTimeline(kernel, scenario);
+  const actions = monitors?.of('protocol')?.actions;
+  const targets = {
+    ...plain.topology,
+    deployment,
+    apps,
+    interrupts,
+    actions,
+    assumptions: monitors,
+  };
+  const faults = new FaultInjector(kernel, targets, timeline.faults);
+  const addFault = (step: FaultStep) => {
+    faults.add(step, 'faults');
+  };
+  if (apps) apps.injected.schedule = addFault;
+  const script = runScript(kernel, scenario, timeline);
+  faults.clients = startClients(kernel, scenario, deployment, timeline.clients);
+
+  const schedule = runSchedule({
+    kernel,
+    scenario,
+    addFault,
+    addOperation: script.add.bind(script),
+    reportFault: (fault) => monitors?.faults.push({ ...fault, at: kernel.now }),
+  });
+  if (monitors) {
+    monitors.schedule = schedule;
+    const send = schedule?.send ?? kernel.send.bind(kernel);
+    connectPlugins(monitors, { kernel, scenario, interrupts, send });
+  }
+
+  const parts = {
+    kernel,
+    messages,
+    timeline,
+    faults,
+    script,
+    deployment,
+    userCode,
+    monitors,
+    apps,
+    schedule,
+  };
+  const application = new Application(scenario, seed, parts);
+  for (const { tracer } of sinks)
+    if (tracer) for (const lan of application.lans) lan.tracer = tracer;
+  return application;
 }
 
 export function runToEnd(
@@ -23,4 +124,58 @@ export function runToEnd(
   const application = createApplication(scenario, seed, sinks);
   application.advance();
   return application.run();
+}
+
+/** Gives the links between zones their latency. Later rules, such as those of faults, override it. */
+function separateZones(kernel: Kernel, scenario: Scenario): void {
+  const { cluster, network } = scenario;
+  if (network.zoneDelay === undefined) return;
+  const clients = workloadClientsOf(scenario);
+  const zones = Object.values(zonesWithClients(cluster.zones, cluster.coordinator, clients));
+  for (const [i, from] of zones.entries()) {
+    const to = zones.filter((other) => other !== from).flat();
+    kernel.net.addRule(`zone ${i}`, { from, to, delay: network.zoneDelay });
+  }
+}
+
+function trackPlugins(kernel: Kernel, scenario: Scenario, messages: Catalog): RunParts['userCode'] {
+  const origin = describePlugins(scenario);
+  if (origin === undefined) return undefined;
+  const handled = new LastHandled(messages);
+  kernel.subscribe(handled);
+  return { origin, handled };
+}
+
+function startClients(
+  kernel: Kernel,
+  scenario: Scenario,
+  deployment: Deployment | undefined,
+  clients: ClientsOptions | undefined,
+): ClientRunner | undefined {
+  const { cluster } = scenario;
+  const preloader =
+    clients?.keys.preload === true
+      ? new Preloader(kernel, scenario, deployment, clients.keys.count)
+      : undefined;
+  const runner = clients && new ClientRunner(kernel, clients, serves(cluster, 'create'), preloader);
+  for (const client of clientsOf(cluster.coordinator ?? 'node', clients)) {
+    kernel.at(0, 'application', () => {
+      // Skip a client that a fault step has already started.
+      if (!kernel.isUp(client)) kernel.start(client);
+    });
+  }
+  return runner;
+}
+
+function runSchedule(target: ScheduleTarget): ScheduleRunner | undefined {
+  const { schedule } = target.scenario;
+  return schedule && new (isUntimed(schedule) ? UntimedRunner : TimedRunner)(target, schedule);
+}
+
+/** Gives each async plug-in a network for its sockets. */
+function connectPlugins(monitors: PluginMonitors, context: LanContext): void {
+  const { cluster, network } = context.scenario;
+  const create = lanOf.bind(undefined, cluster.nodes, network);
+  for (const monitor of monitors.all.filter(({ plugin }) => plugin.isAsync))
+    monitor.lan = new SimulatedLan(context, monitor.plugin.messages.segmentKind, create).lan;
 }

@@ -4,7 +4,7 @@ import { Deadlines } from '../analysis/state/deadlines';
 import type { Address } from '../host/base/address';
 import { customStoreEvents, type RecordedPropertyChange } from '../node/custom-store-events';
 import type { ProposedFault } from '../plugins/running/plugin-api';
-import { PropertyMonitor } from '../plugins/running/property-monitor';
+import { type PluginSink, PropertyMonitor } from '../plugins/running/property-monitor';
 import type { PluginKind } from '../scenario/builder/plugins';
 import { optionsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
@@ -71,6 +71,10 @@ export class PluginMonitors {
 
   of(kind: PluginKind): PropertyMonitor | undefined {
     return this.all.find(({ plugin }) => plugin.kind === kind);
+  }
+
+  showTo(sink: PluginSink): void {
+    for (const monitor of this.all) sink.watch?.(monitor);
   }
 
   /** Records no event, because a replay omits the faults that were skipped. */

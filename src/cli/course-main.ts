@@ -5,7 +5,7 @@
  */
 
 import { DEFAULT_SEED } from '../io/default-seed';
-import { Application } from '../application/application';
+import { createCourseApplication } from '../application/create-course-application';
 import { CourseEvaluator } from '../run/course-evaluator';
 import type { CourseScenario } from '../scenario/model/scenario';
 import { runAndReport, type Runner } from './commands/run/run-and-report';
@@ -26,7 +26,7 @@ interface CourseFlags {
 
 const COURSE_RUNNER: Runner = {
   createEvaluator: (scenario, onEntry) => new CourseEvaluator(scenario as CourseScenario, onEntry),
-  start: (scenario, seed, sinks) => new Application(scenario, seed, sinks),
+  start: createCourseApplication,
   advance: (application, maxEvents) => application.advance(maxEvents),
 };
 

@@ -1,4 +1,5 @@
 import { runToEnd } from '../../src/application/create-application';
+import { createCourseApplication } from '../../src/application/create-course-application';
 import { courseScenario } from './support/cli-course';
 import { SCENARIOS } from '../support/cli-program';
 import { expectGolden } from '../support/golden';
@@ -11,6 +12,16 @@ test('the fingerprints of the seven scenarios with seed 1 never change', () => {
   );
   expectGoldenBecause(fingerprints);
 });
+
+test.each(['multifailure', 'update'] as const)(
+  'the course bundle builds the same run of %s',
+  (name) => {
+    const scenario = courseScenario(name);
+    const application = createCourseApplication(scenario, '1', []);
+    application.advance();
+    expect(application.run()).toEqual(runToEnd(scenario, '1'));
+  },
+);
 
 /** Like `expectGolden`, but appends instructions to the failure message. */
 function expectGoldenBecause(actual: Readonly<Record<string, unknown>>): void {

@@ -10,7 +10,7 @@ import { INJECTED } from '../../scenario/model/step-ids';
 import type { Kernel } from '../../simulation/kernel';
 
 export class InjectedSteps {
-  /** The application sets this. */
+  /** `createApplication` sets this. */
   schedule: (step: FaultStep) => void = () => undefined;
   readonly ids: string[] = [];
   /** The IDs that clients have given to partitions and link faults. */

@@ -13,9 +13,10 @@ import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { StoredRecord } from '../../host/stored-record';
 import type { Node } from '../../node/node';
-import { startingNodes, startTick } from '../../scenario/model/scenario';
+import { type Scenario, startingNodes, startTick } from '../../scenario/model/scenario';
 import { COORDINATOR } from '../../scenario/parts/clients';
-import type { Application } from '../application';
+import type { Kernel } from '../../simulation/kernel';
+import type { Deployment } from '../production/deployment';
 import { murmur3 } from '../../host/base/murmur3';
 
 /** No client writes this value, and it is valid for increments. */
@@ -51,10 +52,11 @@ export class Preloader {
   private readonly taken = new Set<string>();
 
   constructor(
-    private readonly application: Application,
+    private readonly kernel: Kernel,
+    private readonly scenario: Scenario,
+    private readonly deployment: Deployment | undefined,
     count: number,
   ) {
-    const { kernel, scenario } = application;
     this.batchesLeft = Math.ceil(count / BATCH_KEYS);
     this.order = loadOrder(count);
     const on = ({ kind, data }: EventView<'served' | 'promised' | 'hinted'>) => {
@@ -73,7 +75,7 @@ export class Preloader {
 
   /** Begins the batch that starts at an index of `order`. */
   private loadFrom(first: number): void {
-    const { kernel, scenario } = this.application;
+    const { kernel, scenario } = this;
     const ring = this.agreedRing();
     if (ring === undefined) {
       kernel.at(kernel.now + 1, 'application', this.loadFrom.bind(this, first));
@@ -103,7 +105,7 @@ export class Preloader {
 
   /** Acknowledges a batch once each replica has ended its writes or has gone down. */
   private finish(puts: readonly Put[], shares: Map<Address, Share>, quorum: number): void {
-    const { kernel } = this.application;
+    const { kernel } = this;
     const running = [...shares.values()].filter((each) => this.nodeAt(each.address) === each.node);
     if (running.some((share) => share.ended < share.puts.length)) {
       kernel.at(kernel.now + 1, 'application', this.finish.bind(this, puts, shares, quorum));
@@ -129,7 +131,7 @@ export class Preloader {
 
   /** Returns the ring if every running node is ready for writes and uses it, and no range moves. */
   private agreedRing(): RingVersion | undefined {
-    const { kernel } = this.application;
+    const { kernel } = this;
     let agreed: RingVersion | undefined;
     for (const address of kernel.upNodes()) {
       const node = this.nodeAt(address);
@@ -142,14 +144,14 @@ export class Preloader {
   }
 
   private nodeAt(address: Address): Node | undefined {
-    const { kernel, deployment } = this.application;
+    const { kernel, deployment } = this;
     const reactor = kernel.reactorOf(address);
     if (deployment === undefined) return reactor as Node | undefined;
     return reactor && deployment.server(address).reactor!.active?.node;
   }
 
   private record(event: StoreEvent): void {
-    this.application.kernel.record(COORDINATOR, event);
+    this.kernel.record(COORDINATOR, event);
   }
 }
 
