@@ -10,6 +10,7 @@ import { membershipMessages, Node, nodeMessages } from '../node/node';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import { ProtocolNode } from '../plugins/running/plugin-membership';
 import { linksOf, pluginsIn, usesTcp } from '../scenario/model/cluster-plugins';
+import { hasPlugins } from '../scenario/model/under-test';
 import { appMachines, workloadClientsOf } from '../scenario/model/machines';
 import {
   pluginMessagesOf,
@@ -46,7 +47,7 @@ export function kernelOptionsOf(
     cpu: cluster.cpu && { ...cluster.cpu, urgentKinds: urgentKindsOf(cluster) },
     socketReader: socketReader.bind(undefined, parts),
     // The built-in code never mutates a message.
-    checkMessages: pluginsIn(cluster).length > 0,
+    checkMessages: hasPlugins(cluster),
     ...((cluster.store ?? apps) && {
       clients: (workloadClientsOf(scenario)?.count ?? 0) + appMachines(scenario).length,
     }),

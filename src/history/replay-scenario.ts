@@ -3,7 +3,7 @@
 import type { RunRecord } from './run';
 import { isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { hasPrograms } from '../scenario/model/machines';
+import { hasPrograms } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isScheduled } from '../scenario/parts/schedule';

@@ -8,9 +8,8 @@ import { membershipEvents } from '../membership/core/membership-events';
 import { ringEvents } from '../hash-table/ring/consensus/ring-events';
 import { storageEvents } from '../hash-table/storage/storage-events';
 import { storeEvents } from '../hash-table/messages/store-events';
-import { hasPrograms } from '../scenario/model/machines';
+import { hasPrograms, runsOnlyPlugin } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
-import { ownerOf } from '../scenario/model/cluster-plugins';
 import type { Explored } from './order/explored';
 
 /** A kind of fault or event, and the number of runs in which it occurred. */
@@ -61,7 +60,9 @@ export class EventCoverage implements EventSink {
       ...(store?.clockGuard === true ? [clockEvents] : []),
       ...(preset === undefined ? [] : [clusterEvents]),
     ];
-    const kinds: EventName[] = ownerOf(cluster) ? ['started'] : catalogs.flatMap(eventNamesOf);
+    const kinds: EventName[] = runsOnlyPlugin(cluster)
+      ? ['started']
+      : catalogs.flatMap(eventNamesOf);
     // A scenario cannot change its storage engine, so it never migrates. No fault may aim at
     // `workPending`, which disappears when the shrinker drops its check.
     const ignored: EventName[] = ['migrating', 'workPending'];

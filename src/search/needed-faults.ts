@@ -6,7 +6,7 @@ import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { hasEffect } from '../scenario/model/fault-traits';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { hasPrograms } from '../scenario/model/machines';
+import { hasPrograms } from '../scenario/model/under-test';
 import { INJECTED } from '../scenario/model/step-ids';
 import type { Scenario } from '../scenario/model/scenario';
 import type { Schedule } from '../scenario/parts/schedule';

@@ -1,7 +1,8 @@
 /** The runs that a search performs for one seed, and the checks of each. */
 
 import { createApplication } from '../application/create-application';
-import { pluginsIn, usesTcp } from '../scenario/model/cluster-plugins';
+import { usesTcp } from '../scenario/model/cluster-plugins';
+import { hasPlugins } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
 import { repeatUserCode } from '../application/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
@@ -165,7 +166,7 @@ function* assertedRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun
   const scenario = { ...run.scenario, expect };
   const asserted = assert(scenario);
   const checks = asserted.checks.filter((each) => !needsLongerRun(each, seed));
-  const isUntested = main === undefined && pluginsIn(written.cluster).length > 0;
+  const isUntested = main === undefined && hasPlugins(written.cluster);
   const own: SeedResult = {
     ...seedResultOf({ unmet: checks.flatMap(({ unmet }) => unmet ?? []) }),
     failure: asserted.failure,

@@ -6,7 +6,8 @@
 import type { Application, ApplicationOptions } from '../application/application';
 import { RunEvaluator } from '../run/run-evaluator';
 import type { EventSink } from '../host/base/events';
-import { appMachines, hasClient } from '../scenario/model/machines';
+import { appMachines } from '../scenario/model/machines';
+import { hasClient } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';

@@ -38,7 +38,8 @@ import {
 } from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
 import { pluginRingAt } from './worker/plugin-ring';
-import { ownerOf, pluginsIn } from '../scenario/model/cluster-plugins';
+import { pluginsIn } from '../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../scenario/model/under-test';
 import { pluginStateOf } from '../analysis/explain/story/state-changes';
 import { NodeInspector } from './worker/node-inspector';
 import { type StateTable, tabulate } from './worker/state-table';
@@ -190,7 +191,7 @@ function runOnce(given: ViewerRun): void {
     ),
     hasPluginState: showsState(scenario.cluster),
     zones: nodeZonesOf(scenario.cluster.zones),
-    hasPartialViews: ownerOf(scenario.cluster) !== undefined,
+    hasPartialViews: runsOnlyPlugin(scenario.cluster),
     columns,
     fingerprints: Int32Array.from(prints),
   };

@@ -26,7 +26,8 @@ import {
   loggedBug,
   SIGTERM_EXIT_CODE,
 } from '../../scenario/model/app-events';
-import { appMachines, hasPrograms, hostNamesOf } from '../../scenario/model/machines';
+import { appMachines, hostNamesOf } from '../../scenario/model/machines';
+import { hasPrograms } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
 import { type ClientFailure, HalfOpenExcuse } from './apps/half-open-excuse';

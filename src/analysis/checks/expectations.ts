@@ -13,7 +13,7 @@ import {
   reportProblems,
   UNREACHED,
 } from '../../history/verdict';
-import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { hasUserCode } from '../../scenario/model/under-test';
 import { withoutRepetition } from '../../scenario/model/step-ids';
 import { describeUnfiredLines } from '../../scenario/builder/step-lines';
 
@@ -42,7 +42,7 @@ export class Expectations {
     const on = ({ data: { step } }: EventView<'appInterrupted'>): void => {
       this.fired.add(step).add(withoutRepetition(step));
     };
-    const hasCalls = scenario.apps !== undefined || pluginsIn(cluster).length > 0;
+    const hasCalls = hasUserCode(scenario);
     this.sinks = hasCalls ? [...registry.sinks, { kinds: ['appInterrupted'], on }] : registry.sinks;
   }
 

@@ -12,7 +12,7 @@ import {
 } from '../../history/verdict';
 import { SinkRegistry } from './sink-registry';
 import { type CheckEvaluator, createEvaluator } from './evaluators';
-import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../../scenario/model/under-test';
 
 const MEMBERSHIP_CHECKS: readonly Expectation[] = [
   { check: 'viewsAgree' },
@@ -31,7 +31,7 @@ export class RunChecks {
     const { store, nodes } = scenario.cluster;
     const membershipChecks = nodes > PAIRS_NODES_MAX ? [] : MEMBERSHIP_CHECKS;
     const all = store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
-    const checks = nodes > 0 && ownerOf(scenario.cluster) === undefined ? all : [];
+    const checks = nodes > 0 && !runsOnlyPlugin(scenario.cluster) ? all : [];
     const registry = new SinkRegistry(scenario.cluster);
     this.common = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
     this.own = new Expectations(scenario);

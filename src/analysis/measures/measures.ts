@@ -9,7 +9,7 @@ import { type BusiestNode, OverloadCollector, type Throughput } from './overload
 import { type SentCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 import type { KeyValueMeasures } from './key-value-measures';
-import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { CustomMeasureCollector, type Measurement } from './custom-measures';
 import { Distortions } from './distortions';
 import { workloadClientsOf } from '../../scenario/model/machines';
@@ -81,7 +81,7 @@ export class MeasureCollector {
     this.distortions = clients && new Distortions(scenario, clients);
     this.sinks = [
       // A partial view omits live nodes by design, so it does not show failure detection.
-      ...(ownerOf(scenario.cluster) === undefined ? [this.detection] : []),
+      ...(runsOnlyPlugin(scenario.cluster) ? [] : [this.detection]),
       this.overload,
       this.custom,
       ...(this.distortions ? [this.distortions] : []),

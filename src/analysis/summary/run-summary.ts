@@ -6,12 +6,12 @@ import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
 import { DROP_REASONS, type DropReason } from '../../host/base/events';
 import { describePrograms } from '../../scenario/model/machines';
+import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../membership/protocols';
 import { pluralize } from '../../common/pluralize';
-import { ownerOf } from '../../scenario/model/cluster-plugins';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle(scenario: Scenario): string {
@@ -23,7 +23,7 @@ export function formatTitle(scenario: Scenario): string {
       ? 'membership'
       : `custom protocol ${membership.protocol}`;
   const storeName = customStore === undefined ? 'store' : `custom store ${customStore.name}`;
-  const withStore = ownerOf(cluster) === undefined ? `${protocol} and ${storeName}` : storeName;
+  const withStore = runsOnlyPlugin(cluster) ? storeName : `${protocol} and ${storeName}`;
   const parts = store === undefined ? protocol : withStore;
   return `${name}: ${pluralize(cluster.nodes, 'node')}, ${parts}`;
 }

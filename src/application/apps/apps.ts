@@ -4,13 +4,8 @@ import { APPS_EPOCH_MS } from '../../runtime/process-types';
 import { type Address, allNodes } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { Host, Reactor } from '../../host/host';
-import {
-  appMachines,
-  clientMachines,
-  hasClient,
-  hasPrograms,
-  hostNamesOf,
-} from '../../scenario/model/machines';
+import { appMachines, clientMachines, hostNamesOf } from '../../scenario/model/machines';
+import { hasClient, hasPrograms } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type AppMachine, isServer, mustFinish } from '../../scenario/parts/apps';
 import type { UnsupportedError } from '../../simulation/execution-context';

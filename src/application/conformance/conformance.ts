@@ -14,7 +14,7 @@ import type { EventSink } from '../../host/base/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
 import { NewerIncarnations } from '../../analysis/checks/membership/newer-incarnations';
 import { checkRestartsKnown, checkSelfJoined, Unsuspected } from './incarnation-checks';
-import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { InputError } from '../../common/input-error';
 
 const NODES = 5;
@@ -56,7 +56,7 @@ export function scenarioOfCase(
   const membership = { protocol, ...(introducers === undefined ? {} : { introducers }) };
   const common = { ...cluster, membership, name: `${name} of ${protocol}` };
   const shortest = timedScenario({ duration: '1s', ...common }, seed, { protocols });
-  if (ownerOf(shortest.cluster) !== undefined)
+  if (runsOnlyPlugin(shortest.cluster))
     throw new InputError(
       protocol,
       'declares `ownsNode`, but the conformance suite needs a complete view; use search --faults',

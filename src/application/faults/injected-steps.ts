@@ -4,7 +4,7 @@ import { InputError, quoteInput } from '../../common/input-error';
 import type * as Reader from '../../scenario/formats/yaml/read-step';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { hasEffect, kindOf } from '../../scenario/model/fault-traits';
-import { hasClient } from '../../scenario/model/machines';
+import { hasClient } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { INJECTED } from '../../scenario/model/step-ids';
 import type { Kernel } from '../../simulation/kernel';

@@ -31,6 +31,7 @@ import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { PLUGIN_KINDS, type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
+import { hasPlugins } from '../../scenario/model/under-test';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../runs/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
@@ -193,8 +194,7 @@ async function loadScenarioRun(
   rejectUnshown(file, scenario);
   const run = await withException({ scenario, seed }).catch((error: unknown) => {
     // A run that the simulator refuses has no fingerprint, and its page shows the same refusal.
-    if (error instanceof InputError && pluginSourcesOf(scenario).length === 0)
-      return { scenario, seed };
+    if (error instanceof InputError && !hasPlugins(scenario.cluster)) return { scenario, seed };
     throw error;
   });
   const paths = Object.fromEntries(pluginSourcesOf(scenario).map(({ kind, path }) => [kind, path]));

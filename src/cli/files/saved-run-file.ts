@@ -7,6 +7,7 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
 import { unreadable } from '../../common/system-error';
 import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
+import { hasPlugins } from '../../scenario/model/under-test';
 import { changedVersions, mapApps, withPrograms } from '../../scenario/builder/programs';
 import { programLoader } from '../../io/app-programs';
 import { VERSION } from '../terminal/cli-name';
@@ -66,10 +67,9 @@ export function explainDivergence(kept: SavedRunFile): string {
     return 'Your code has changed since the run was saved, so the replay differs.';
   if (ringsim !== VERSION)
     return `This version of ringsim (${VERSION}) does not reproduce the saved run.`;
-  const cause =
-    describePlugins(scenario) === undefined
-      ? 'This is a bug in ringsim.'
-      : 'Check whether a package that your plug-in imports has changed, and whether the plug-in reads anything outside the simulation.';
+  const cause = hasPlugins(scenario.cluster)
+    ? 'Check whether a package that your plug-in imports has changed, and whether the plug-in reads anything outside the simulation.'
+    : 'This is a bug in ringsim.';
   return `The replay diverged from the saved run. ${cause}`;
 }
 

@@ -4,7 +4,7 @@ import type { Application, ApplicationOptions } from '../../application/applicat
 import { createApplication } from '../../application/create-application';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../host/base/events';
-import { pluginSourcesOf } from '../../scenario/builder/plugins';
+import { hasPlugins } from '../../scenario/model/under-test';
 
 /**
  * Creates the simulation for a scenario and a seed.
@@ -16,8 +16,7 @@ export async function startRun(
   sinks: readonly EventSink[] = [],
   options: ApplicationOptions = {},
 ): Promise<Application> {
-  if (pluginSourcesOf(scenario).length === 0)
-    return createApplication(scenario, seed, sinks, options);
+  if (!hasPlugins(scenario.cluster)) return createApplication(scenario, seed, sinks, options);
   const { reimportPlugins } = await import('../files/plugin-modules.js');
   return createApplication(await reimportPlugins(scenario), seed, sinks, options);
 }

@@ -5,7 +5,7 @@ import { formatSource } from '../../analysis/explain/story/format-source';
 import { storyOf } from '../../analysis/explain/story/story';
 import type { Failure } from '../../analysis/explain/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
-import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { hasPlugins } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { MembershipMistakes } from './membership-mistakes';
 import type { Mistake } from './mistake';
@@ -41,7 +41,7 @@ function* findMistakes(
   scenario: Scenario,
   tests: readonly string[],
 ): Passes<(Mistake | undefined)[]> {
-  if (pluginsIn(scenario.cluster).length === 0) return [];
+  if (!hasPlugins(scenario.cluster)) return [];
   const finder = scenario.cluster.customStore
     ? new StoreMistakes(scenario)
     : new MembershipMistakes(scenario);

@@ -37,7 +37,8 @@ import { requireSchedule } from '../validate/schedule';
 import { requireRing } from '../validate/ring';
 import { requireZones } from '../validate/zones';
 import { resolveZones, ZONE_COUNT_MAX } from '../parts/zones';
-import { appMachines, clientMachines, hasPrograms, workloadClientsOf } from '../model/machines';
+import { appMachines, clientMachines, workloadClientsOf } from '../model/machines';
+import { hasAsyncPlugin, hasPrograms } from '../model/under-test';
 import type { Scenario } from '../model/scenario';
 import { isProgram } from '../parts/apps';
 import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
@@ -51,7 +52,7 @@ import { referenceTo, type StoreReference } from '../../plugins/running/attached
 import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 import { TICKS_MAX } from '../../common/quantities';
-import { pluginsIn, propertiesOf } from '../model/cluster-plugins';
+import { propertiesOf } from '../model/cluster-plugins';
 import { requireKnownFailures } from '../model/known-failures';
 
 /** Options for `cluster`, with all times in whole ticks. */
@@ -168,7 +169,7 @@ export function cluster(
   // The default size limit is the course's, which real requests and sockets do not have.
   const exemptsRequests =
     options.network?.maxMessageBytes === undefined &&
-    (hasPrograms(options) || pluginsIn({ membership, customStore }).some(({ isAsync }) => isAsync));
+    (hasPrograms(options) || hasAsyncPlugin({ membership, customStore }));
   const written: Scenario = {
     name,
     tickMicros: options.tickMicros,

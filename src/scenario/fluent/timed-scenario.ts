@@ -17,7 +17,7 @@ import type { Path, Problem, Tree } from '../schema/core/tree';
 import { describeUnknownKey } from '../schema/core/zod-containers';
 import { treeOf } from '../formats/yaml/plain-tree';
 import { listsPrograms } from '../formats/yaml/programs';
-import { hasClient } from '../model/machines';
+import { hasClient } from '../model/under-test';
 import type { Scenario } from '../model/scenario';
 import { problemsOf } from '../schema/core/zod-problems';
 import { readTree, toInputErrors } from '../formats/yaml/read-tree';

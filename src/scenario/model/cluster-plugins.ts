@@ -3,14 +3,13 @@
 import type { AdaptedPlugin, FaultBounds } from '../../plugins/running/adapted-plugin';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import { type AnyProtocol, customProtocolOf, protocolOf } from '../../membership/protocols';
-import { hasPrograms } from './machines';
 import type { Scenario } from './scenario';
 import { allNodes } from '../../host/base/address';
 
 type Cluster = Scenario['cluster'];
 /** A plug-in's times may have units, so they depend on the length of a tick. */
 export type TimedCluster = Pick<Scenario, 'cluster' | 'tickMicros'>;
-type Selection = Pick<Cluster, 'membership'> & {
+export type Selection = Pick<Cluster, 'membership'> & {
   readonly customStore?: StoreReference | undefined;
 };
 
@@ -72,11 +71,6 @@ export function faultBoundsOf({ cluster, tickMicros }: TimedCluster): FaultBound
 
 export function usesTcp(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ messages }) => messages.hasSegments);
-}
-
-/** Whether the scenario has servers or a client, or a plug-in that may use sockets or files. */
-export function makesSystemCalls(scenario: Scenario): boolean {
-  return hasPrograms(scenario) || pluginsIn(scenario.cluster).some((each) => each.makesSystemCalls);
 }
 
 export function hasPluginDisk(cluster: Selection): boolean {

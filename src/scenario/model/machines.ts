@@ -2,7 +2,7 @@
 
 import { pluralize } from '../../common/pluralize';
 import { type Address, nodeName } from '../../host/base/address';
-import { type AppMachine, isProgram, isServer, placeApps } from '../parts/apps';
+import { type AppMachine, isServer, placeApps } from '../parts/apps';
 import { clientsOf, type ClientsOptions } from '../parts/clients';
 import type { Scenario } from './scenario';
 
@@ -16,16 +16,6 @@ export function workloadClientsOf({
 /** Returns the machines that run `apps`, in order of their addresses. */
 export function appMachines(scenario: Pick<Scenario, 'workload' | 'apps'>): AppMachine[] {
   return placeApps(scenario.apps ?? [], workloadClientsOf(scenario)?.count ?? 0);
-}
-
-/** Whether the scenario has servers (named apps) or a client. */
-export function hasPrograms({ apps = [] }: Pick<Scenario, 'apps'>): boolean {
-  return apps.some(isProgram);
-}
-
-/** Whether the scenario has an app with `client: true`, with which its runs end. */
-export function hasClient({ apps = [] }: Pick<Scenario, 'apps'>): boolean {
-  return apps.some(({ client }) => client === true);
 }
 
 /** Returns a function that names a machine as reports do: `orders` for a server, or else `n1`. */

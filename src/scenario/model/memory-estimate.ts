@@ -2,7 +2,7 @@
 
 import { protocolOf } from '../../membership/protocols';
 import { expectedOperationCount } from '../parts/clients';
-import { ownerOf } from './cluster-plugins';
+import { runsOnlyPlugin } from './under-test';
 import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
 import { needsStore } from './check-traits';
@@ -36,7 +36,7 @@ const CHECKED_KEY_BYTES = 1200;
 export function estimatedMemory(scenario: Scenario): MemoryEstimate {
   const { cluster, expect, expectFailure } = scenario;
   const { nodes, membership, store, start } = cluster;
-  const isOwned = ownerOf(cluster) !== undefined;
+  const isOwned = runsOnlyPlugin(cluster);
   const builtIn = isOwned
     ? undefined
     : protocolOf(membership).viewBytes?.(membership, nodes, start);

@@ -9,7 +9,8 @@ import { hasWal } from '../../hash-table/storage/storage-options';
 import type { PhiOptions } from '../../membership/phi/phi';
 import { customProtocolOf } from '../../membership/protocols';
 import type { SwimOptions } from '../../membership/swim/swim-options';
-import { pluginsIn, usesTcp } from '../model/cluster-plugins';
+import { usesTcp } from '../model/cluster-plugins';
+import { hasAsyncPlugin, hasUserCode } from '../model/under-test';
 import { workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
 import type { ClientsOptions } from '../parts/clients';
@@ -129,8 +130,7 @@ const SCENARIO_CONDITIONS: readonly Condition<Scenario>[] = [
   {
     keys: ['network.limitRequests', 'network.localhost', 'disk.fileSystem', 'disk.reorder'],
     when: 'to `apps` and async plug-ins',
-    holds: ({ apps, cluster }) =>
-      apps !== undefined || pluginsIn(cluster).some(({ isAsync }) => isAsync),
+    holds: ({ apps, cluster }) => apps !== undefined || hasAsyncPlugin(cluster),
   },
   {
     keys: ['network.splitReads'],
@@ -217,10 +217,6 @@ function unmet<S>(conditions: readonly Condition<S>[], subject: S, isSet: IsSet)
     const ignored = keys.filter((key) => isSet(key) && !holds(subject));
     return ignored.map((key) => ({ path: key.split('.'), isOfKey: true, isIgnored: true, text }));
   });
-}
-
-function hasUserCode({ apps, cluster }: Scenario): boolean {
-  return apps !== undefined || pluginsIn(cluster).length > 0;
 }
 
 function someOperationSets({ workload }: Scenario, field: 'quorum' | 'coordinator'): boolean {

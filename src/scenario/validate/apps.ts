@@ -4,10 +4,10 @@ import { fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import { CLIENTS_MAX } from '../../host/base/address';
-import { appMachines, hasClient, workloadClientsOf } from '../model/machines';
+import { appMachines, workloadClientsOf } from '../model/machines';
+import { hasClient, hasPlugins } from '../model/under-test';
 import type { Scenario } from '../model/scenario';
 import { APP_VARIABLES, expandVariables, isProgram, isServer } from '../parts/apps';
-import { pluginsIn } from '../model/cluster-plugins';
 import { requireInteger } from '../../common/validators';
 import { TICKS_MAX } from '../../common/quantities';
 import { requireInterrupt } from './interrupts';
@@ -59,7 +59,7 @@ export function requireApps(scenario: Scenario): void {
 
 function requireNoCluster({ tickMicros, cluster }: Scenario): void {
   if (tickMicros !== 1000) throw new InputError('apps', 'needs `tick: 1ms`');
-  if (pluginsIn(cluster).length > 0) throw new InputError('apps', 'a plug-in needs a `cluster`');
+  if (hasPlugins(cluster)) throw new InputError('apps', 'a plug-in needs a `cluster`');
 }
 
 function requirePrograms(scenario: Scenario): void {

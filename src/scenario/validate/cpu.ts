@@ -3,7 +3,7 @@ import { InputError } from '../../common/input-error';
 import { QUEUE_DEFAULT } from '../../simulation/cpu';
 import { cpu as fields } from '../generated/validators';
 import { linksOf } from '../model/cluster-plugins';
-import { hasPrograms } from '../model/machines';
+import { hasPrograms } from '../model/under-test';
 import type { Scenario } from '../model/scenario';
 import { SERVICE_TICKS_MAX } from '../parts/cluster-limits';
 import { requireBetween, requireFields } from './assertions';

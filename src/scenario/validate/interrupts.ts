@@ -3,7 +3,7 @@
 import { type ErrorLocation, itemAt, withDetail } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { nodeName } from '../../host/base/address';
-import { pluginsIn } from '../model/cluster-plugins';
+import { hasAsyncPlugin } from '../model/under-test';
 import type { Interrupt, StepName } from '../model/fault-plan';
 import { CALLS_OF_FAULT, callsOf, isBeforeCall, isDiskError } from '../model/interrupts';
 import { appMachines } from '../model/machines';
@@ -56,7 +56,7 @@ function requireIdle(place: ErrorLocation, step: Interrupt, { apps }: Scenario):
 
 function requireHosts(place: ErrorLocation, step: Interrupt, scenario: Scenario): void {
   const machines = appMachines(scenario).map(({ address }) => address);
-  const hasPlugin = pluginsIn(scenario.cluster).some(({ isAsync }) => isAsync);
+  const hasPlugin = hasAsyncPlugin(scenario.cluster);
   if (step.nodes !== undefined && !hasPlugin)
     throw new InputError(withDetail(place, 'nodes'), 'needs an async plug-in');
   const missing = step.nodes?.find((node) => node > scenario.cluster.nodes);

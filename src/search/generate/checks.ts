@@ -11,7 +11,7 @@ import { promisesAvailability, type RunShape } from './cluster/run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
 import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
-import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../../scenario/model/under-test';
 
 /**
  * Returns the scenario's checks that must hold under faults, with their options, plus the checks
@@ -94,7 +94,7 @@ export function isDecidedUnderFaults(
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */
 function clusterChecks(scenario: Scenario): Expectation[] {
   const { cluster } = scenario;
-  if (ownerOf(cluster) !== undefined) return [];
+  if (runsOnlyPlugin(cluster)) return [];
   const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
   const viewsConverge = cluster.nodes < PAIRS_NODES_MAX && !separatesNodes;
   const keepsVotes = !losesData(scenario);

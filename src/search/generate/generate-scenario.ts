@@ -10,7 +10,7 @@ import {
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import { hasPrograms } from '../../scenario/model/machines';
+import { hasPrograms, runsOnlyPlugin } from '../../scenario/model/under-test';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { QUEUE_DEFAULT } from '../../simulation/cpu';
 import { RandomRoot } from '../../simulation/random';
@@ -40,7 +40,7 @@ import {
   maxLostNodes,
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
-import { noticeTicksOf, ownerOf, pluginsIn } from '../../scenario/model/cluster-plugins';
+import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { generateProgramFaults, type ProgramFaults } from './programs/program-faults';
 
 export interface GenerateOptions {
@@ -309,7 +309,7 @@ function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario):
 function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunShape): Scenario {
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
   // Only the plug-in knows which of its timeouts and limits are safe to lower.
-  if (ownerOf(scenario.cluster) !== undefined) return loaded;
+  if (runsOnlyPlugin(scenario.cluster)) return loaded;
   // Shorter intervals would add background work for which the CPUs have no time.
   if (scenario.cluster.cpu !== undefined) return loaded;
   const served =

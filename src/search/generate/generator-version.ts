@@ -3,8 +3,8 @@
  * changes, so that saved searches never mix the seeds of two generators.
  */
 
-import { makesSystemCalls, pluginsIn } from '../../scenario/model/cluster-plugins';
-import { hasPrograms } from '../../scenario/model/machines';
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;

@@ -1,6 +1,7 @@
 /** Follows the timed run of a seed with schedules: many in the explorer, and a few in the simulator. */
 
-import { makesSystemCalls, pluginsIn } from '../../scenario/model/cluster-plugins';
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';

@@ -5,7 +5,7 @@
 
 import type { EventView } from '../../host/base/events';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { hasPrograms } from '../../scenario/model/machines';
+import { hasPrograms } from '../../scenario/model/under-test';
 import { runAndCheck, type ShrinkStep, type Trials } from './trials';
 import { isClient } from '../../host/base/address';
 import type { CallName } from '../../runtime/machine/system-calls';

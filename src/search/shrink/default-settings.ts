@@ -1,7 +1,7 @@
 /** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
 
 import { InputErrors } from '../../common/input-error';
-import { hasClient } from '../../scenario/model/machines';
+import { hasClient } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';

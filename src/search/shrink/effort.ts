@@ -1,7 +1,7 @@
 /** Measures the work of shrinking, in simulated events. Unlike a time limit, it is reproducible. */
 
 import { workMeter } from '../../runtime/work-meter';
-import { makesSystemCalls } from '../../scenario/model/cluster-plugins';
+import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 
 /** The effort that a search spends on shrinking. It takes about ten seconds of CPU time. */

@@ -5,7 +5,7 @@ import { InputError } from '../../common/input-error';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { type FaultStep, type Target, targetsOf } from '../../scenario/model/fault-plan';
-import { hasPrograms } from '../../scenario/model/machines';
+import { hasPrograms } from '../../scenario/model/under-test';
 import { runAndCheck, type ShrinkStep, type Trials } from './trials';
 
 export function* fewerServers(trials: Trials): ShrinkStep<void> {

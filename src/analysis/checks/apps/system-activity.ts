@@ -8,7 +8,8 @@ import type {
   AppListening,
   RecordedAppEvent,
 } from '../../../scenario/model/app-events';
-import { appMachines, hasClient } from '../../../scenario/model/machines';
+import { appMachines } from '../../../scenario/model/machines';
+import { hasClient } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { isGenerated } from '../../../scenario/model/step-ids';
 import { type AppMachine, isServer } from '../../../scenario/parts/apps';

@@ -6,8 +6,7 @@ import { nodeName } from '../../../host/base/address';
 import { formatSite } from '../../../runtime/process-types';
 import type { EventView } from '../../../host/base/events';
 import { traitsOfCheck } from '../../../scenario/model/check-traits';
-import { pluginsIn } from '../../../scenario/model/cluster-plugins';
-import { hasPrograms } from '../../../scenario/model/machines';
+import { hasPlugins, hasPrograms } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { consoleOutput } from '../../../simulation/leak-guard';
 import { contextOf } from '../explanation';
@@ -46,7 +45,7 @@ export function hasStory({ cluster, apps = [] }: Scenario, check: string): boole
   if (check === 'appsPass' && hasPrograms({ apps })) return true;
   const reads = traitsOfCheck(check)?.reads ?? 'counts';
   const isOfStore = reads !== 'counts' && reads !== 'views';
-  return isOfStore ? cluster.customStore !== undefined : pluginsIn(cluster).length > 0;
+  return isOfStore ? cluster.customStore !== undefined : hasPlugins(cluster);
 }
 
 export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {

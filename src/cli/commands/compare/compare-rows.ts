@@ -6,7 +6,7 @@ import { type Predictions, predictMetrics } from '../../../analysis/measures/pre
 import type { Latency } from '../../../analysis/measures/operation-counts';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ComparedRun } from './compared-run';
-import { ownerOf } from '../../../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../../../scenario/model/under-test';
 
 /** All runs of one combination of settings. The runs differ only in their seed. */
 export interface ComparedRuns {
@@ -48,7 +48,7 @@ interface Column {
 export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
   const known = compared.map((each) => ({
     ...each,
-    predictions: ownerOf(each.scenario.cluster) ? {} : predictMetrics(each.scenario),
+    predictions: runsOnlyPlugin(each.scenario.cluster) ? {} : predictMetrics(each.scenario),
   }));
   const rows = columnsOf(compared).flatMap((column) =>
     known.flatMap((each) => buildRow(column, each, each.predictions)),

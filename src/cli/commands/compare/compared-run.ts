@@ -10,7 +10,7 @@ import { advance } from '../../runs/advance';
 import { startRun } from '../../runs/start-run';
 import type { IdleStep } from '../../../application/faults/idle-steps';
 import { type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
-import { ownerOf } from '../../../scenario/model/cluster-plugins';
+import { runsOnlyPlugin } from '../../../scenario/model/under-test';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */
 export interface ComparedRun {
@@ -49,7 +49,7 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
   };
   const { expected = [], result, unmet } = evaluator.finish(run);
   const { ok, availability } = operations.finish(run);
-  const hasDetector = ownerOf(scenario.cluster) === undefined;
+  const hasDetector = !runsOnlyPlugin(scenario.cluster);
   return {
     figures: RUN_METRICS.map(({ of, unit }) =>
       FALSE_ALARM_UNITS.includes(unit) && !hasDetector ? undefined : of(measures),

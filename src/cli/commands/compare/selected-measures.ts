@@ -2,7 +2,7 @@
 
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
-import { describePlugins } from '../../../scenario/builder/plugins';
+import { hasPlugins } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { warn } from '../../terminal/terminal';
 import { BUILT_IN_MEASURES, type CompareRow, labelOf, TRAFFIC_OF_KIND } from './compare-rows';
@@ -20,7 +20,7 @@ export function parseMeasures(flags: readonly string[], scenarios: readonly Scen
   const isKnown = (name: string) =>
     BUILT_IN_MEASURES.includes(name) || TRAFFIC_OF_KIND.test(name) || name.endsWith('as expected');
   const unknown = names.find((name) => !isKnown(name));
-  if (unknown === undefined || scenarios.some(describePlugins)) return names;
+  if (unknown === undefined || scenarios.some(({ cluster }) => hasPlugins(cluster))) return names;
   const hint = suggestName(unknown, BUILT_IN_MEASURES);
   throw new InputError('--measures', `unknown measure ${JSON.stringify(unknown)}, ${hint}`);
 }

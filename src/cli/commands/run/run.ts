@@ -8,7 +8,7 @@ import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { advance } from '../../runs/advance';
 import { runPasses } from '../../runs/drive-run';
-import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import { hasPlugins } from '../../../scenario/model/under-test';
 import { startRun } from '../../runs/start-run';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
 import { RunEvaluator } from '../../../run/run-evaluator';
@@ -169,7 +169,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
     createSaver: (seeded, files) => new RunSaver(seeded, flags.saveOptions, files, flags.files),
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
     tell: async (seeded, check = 'crash', linesTaken = 0) => {
-      if (pluginsIn(seeded.scenario.cluster).length === 0) return [];
+      if (!hasPlugins(seeded.scenario.cluster)) return [];
       const { hasStory } = await import('../../../analysis/explain/story/story.js');
       if (!hasStory(seeded.scenario, check)) return [];
       const { causeOf } = await import('../../../search/cause.js');

@@ -2,7 +2,7 @@
 
 import { stringify } from 'yaml';
 import { digestOf } from '../../../history/canonical-json';
-import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
+import { makesSystemCalls } from '../../../scenario/model/under-test';
 import type { ParsedScenarioFile } from '../../../scenario/formats/yaml/read';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';

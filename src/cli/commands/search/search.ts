@@ -22,7 +22,8 @@ import {
 import { formatLcov, validateCoverage } from '../../../search/lcov';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
-import { makesSystemCalls, pluginsIn } from '../../../scenario/model/cluster-plugins';
+import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import { hasPlugins, makesSystemCalls } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
@@ -53,7 +54,7 @@ import { printLine, Progress } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
-import { describePlugins, PLUGIN_KINDS } from '../../../scenario/builder/plugins';
+import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
 
@@ -366,8 +367,7 @@ async function searchSeeds(
     pluginsIn(scenario.cluster).some(
       ({ makesSystemCalls, libraryBytes }) => makesSystemCalls && libraryBytes > 0,
     );
-  const triesFirst =
-    failFast && left > 0 && describePlugins(scenario) !== undefined && !isSlow && !timeout;
+  const triesFirst = failFast && left > 0 && hasPlugins(scenario.cluster) && !isSlow && !timeout;
   const signals = timeout ? [signal, timeout] : [signal];
   const batch = { left, threads, signals, triesFirst, stopAfter };
   const findings = await collectFindings(searched, begun.found, batch);

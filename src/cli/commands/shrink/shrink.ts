@@ -6,7 +6,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { expectedOperationCount } from '../../../scenario/parts/clients';
 import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
+import { hasUserCode, makesSystemCalls } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
 import type { FailureIdentity } from '../../../search/failure-identity';
@@ -26,7 +26,7 @@ import { print, printLine, printProse, Progress } from '../../terminal/terminal'
 import { handleSignals } from '../../runs/turns';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
-import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
+import { type Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
 import { withoutConsoleAsync } from '../../runs/without-console';
@@ -141,7 +141,7 @@ async function shrinkAndReport(
  */
 export async function findFailure(seeded: SeededScenario): Promise<FailureIdentity | undefined> {
   const { scenario, seed } = seeded;
-  if (describePlugins(scenario) !== undefined || scenario.apps !== undefined) {
+  if (hasUserCode(scenario)) {
     await driveRun(seeded, [], undefined, (error) => {
       if (isHang(error)) throw error;
     });

@@ -11,6 +11,7 @@ import { storeMessages } from '../../../hash-table/messages/store-messages';
 import { atomicMessages } from '../../../hash-table/requests/linearizable/messages';
 import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
 import { appMachines } from '../../../scenario/model/machines';
+import { hasPlugins } from '../../../scenario/model/under-test';
 import {
   expendableZones,
   ringPlan,
@@ -85,7 +86,7 @@ export function faultTargetsOf(
   const introducer = isProduction ? undefined : membership.introducers[0];
   const mayGrow = cluster.nodes < TARGETS_MAX && (mayChangeRing || !hasOperatorRing);
   const custom = storeBehind(cluster.customStore);
-  const isPlugin = pluginsIn(cluster).length > 0;
+  const isPlugin = hasPlugins(cluster);
   const ownsNode = custom?.ownsNode === true;
   const isMild = isPlugin && kinds?.includes('partition') === false;
   const noticeTicks = noticeTicksOf(scenario);

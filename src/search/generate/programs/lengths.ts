@@ -2,7 +2,7 @@
 
 import { PAUSE_MS } from '../../../common/retry-pauses';
 import { SHUTDOWN_TICKS } from '../../../scenario/model/app-events';
-import { hasClient } from '../../../scenario/model/machines';
+import { hasClient } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Stream } from '../../../simulation/random';
 import { logUniform, oneOf } from '../random-choice';

@@ -3,7 +3,7 @@
 import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
 import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
-import { hasClient } from '../../../scenario/model/machines';
+import { hasClient } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Stream } from '../../../simulation/random';
 import { oneOf } from '../random-choice';

@@ -6,7 +6,8 @@ import type { EventView } from '../../../host/base/events';
 import type { SystemCall } from '../../../runtime/machine/system-calls';
 import { programOf } from '../../../scenario/builder/programs';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
-import { appMachines, hasClient } from '../../../scenario/model/machines';
+import { appMachines } from '../../../scenario/model/machines';
+import { hasClient } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { restartDelayOf } from '../../../scenario/parts/apps';
 import {
