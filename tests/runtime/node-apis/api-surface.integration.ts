@@ -1,5 +1,5 @@
 /**
- * Walks the API of the Node.js that runs this suite, and looks for each part of it in the simulator.
+ * Walks the API of Node.js 20, and looks for each part of it in the simulator.
  * Under the release that `node-api.json` describes, it also fails if that file is out of date.
  */
 
@@ -8,6 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { PACKAGE_ROOT } from '../../../src/common/bundle';
+import { modeledNode } from '../node-releases';
 import { outputOf, run, writeFiles } from '../process/test-machine';
 import { FIND_DIFFERENCES, LIST_PROPERTIES, type Property } from './api-properties';
 import { compareWithNode } from './compare-with-node';
@@ -92,19 +93,21 @@ const LIST = `${COMMON}
       [...new Set(inherited(object))].filter((key) => ![undefined, null].includes(object[key])).map((key) => [name, key])));
     const options = [];
     for (const name in WITH_OPTIONS) options.push([name, (await optionsRead(name)).read]);
-    process.stdout.write(JSON.stringify({ classes, fields, options }), () => process.exit());
+    process.stdout.write(JSON.stringify({ version: process.version, classes, fields, options }), () => process.exit());
   })();`;
 
 interface Api {
+  version: string;
   classes: { path: string[] }[];
   fields: [instance: string, key: string][];
   options: [call: string, names: string[]][];
 }
 
 const cwd = writeFiles({ 'list.js': LIST, 'properties.js': LIST_PROPERTIES });
+const binary = modeledNode();
 const onNode = (file: string): unknown =>
   JSON.parse(
-    execFileSync(process.execPath, ['--no-warnings', file], {
+    execFileSync(binary, ['--no-warnings', file], {
       cwd,
       encoding: 'utf8',
       maxBuffer: 2 ** 24,
@@ -127,7 +130,7 @@ function linesOf(description: unknown, path = ''): string[] {
 function namesOfOtherRelease(): Set<string | undefined> {
   const text = readFileSync(join(PACKAGE_ROOT, 'src/runtime/process/node-api.json'), 'utf8');
   const recorded = JSON.parse(text) as { global: { version: string } };
-  if (recorded.global.version === process.version) return new Set();
+  if (recorded.global.version === real.version) return new Set();
   const known = new Set(linesOf(recorded));
   const present = linesOf(onNode(join(PACKAGE_ROOT, 'scripts/build/node-api.js')));
   return new Set(present.filter((line) => !known.has(line)).map((line) => line.split(' ').at(-1)));

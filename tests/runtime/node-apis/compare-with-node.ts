@@ -8,6 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { loadScenario, runScenario, type Scenario } from '../../../src';
+import { modeledNode } from '../node-releases';
 import { writeFiles } from '../process/test-machine';
 
 /** The body of an async function, by the name of the case. */
@@ -17,14 +18,6 @@ export type Cases = Readonly<Record<string, string>>;
 export function packagePath(name: string): string {
   // Jest's own resolver does not find a package that is only an ES module.
   return JSON.stringify(createRequire(join(__dirname, '../packages/package.json')).resolve(name));
-}
-
-/** Returns the path of Node.js 24 or later, for cases that Node.js 20 cannot run. */
-export function currentNode(): string {
-  const path = process.env['RINGSIM_NODE'];
-  if (path) return path;
-  if (parseInt(process.versions.node) >= 24) return process.execPath;
-  throw new Error('this suite compares with Node.js 24 or later; set RINGSIM_NODE to its path');
 }
 
 const REAL_CASE_MS_MAX = 60_000;
@@ -78,7 +71,7 @@ export function runCases(
   prelude: string,
   bodies: readonly string[],
   settings = '',
-  binary = process.execPath,
+  binary = modeledNode(),
 ): (index: number) => void {
   const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
   const directory = writeFiles({
@@ -129,7 +122,7 @@ export function runCases(
  * On Node.js, the cases run in one process, each in an empty working directory, so they must close
  * what they open, and listen only on loopback. In the simulator, each has its own runs.
  * @param prelude CommonJS code that precedes the cases, such as calls of `require`
- * @param binary the Node.js to compare with, if not the one that runs the simulator
+ * @param binary the Node.js to compare with, if not the release that the simulator models
  */
 export function compareWithNode(prelude: string, cases: Cases, binary?: string): void {
   const names = Object.keys(cases);

@@ -3,7 +3,8 @@
 import { symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFiles } from '../process/test-machine';
-import { type Cases, compareWithNode, currentNode } from './compare-with-node';
+import { currentNode } from '../node-releases';
+import { type Cases, compareWithNode } from './compare-with-node';
 
 // Sequelize needs its driver to be imported by name. The programs of one suite share this link.
 beforeAll(() => {

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/common/bundle';
 import { outputOf, run } from '../process/test-machine';
-import { compareWithNode, currentNode, packagePath } from './compare-with-node';
+import { currentNode } from '../node-releases';
+import { compareWithNode, packagePath } from './compare-with-node';
 
 compareWithNode(
   `const fs = require('fs'), http = require('http'), util = require('util'), stream = require('stream');

@@ -1,6 +1,7 @@
 /** The unmodified packages that services are made of, as the manual lists them. */
 
-import { type Cases, compareWithNode, currentNode, packagePath } from './compare-with-node';
+import { currentNode } from '../node-releases';
+import { type Cases, compareWithNode, packagePath } from './compare-with-node';
 
 const load = (name: string) => `require(${packagePath(name)})`;
 const loadModule = (name: string) => `(await import(${packagePath(name)}))`;

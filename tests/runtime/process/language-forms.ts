@@ -61,14 +61,11 @@ function generators(prefix: string, bodies: readonly string[]): string {
     ${keyword} declared(depth = 2) { if (depth > 0) yield* declared(depth - 1); yield depth; }`;
 }
 
-/** The runtime follows Node.js 20. Later versions differ if `yield*` passes `throw` to an array. */
-const WITHOUT_CHANGED = process.version.startsWith('v20.') ? '' : 'sequences.pop();';
-
 export const LANGUAGE_FORMS: Readonly<Record<string, string>> = {
   generators: `${generators('', BODIES)}
     await drive(function* () { yield* custom(Symbol.iterator, {}); }, function* () { yield* custom(Symbol.asyncIterator); });
     const [first, ...rest] = declared(); log(first, rest, Math.max(...declared()));`,
-  'async generators': WITHOUT_CHANGED + generators('async', [...BODIES, ...ASYNC_BODIES]),
+  'async generators': generators('async', [...BODIES, ...ASYNC_BODIES]),
   'for await': `
     const sources = [() => [[1], Promise.resolve([2])], () => 5, () => custom(Symbol.iterator, closing),
       () => custom(Symbol.asyncIterator, closing), () => custom(Symbol.asyncIterator, { return() { throw 'return'; } }),

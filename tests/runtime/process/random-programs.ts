@@ -50,9 +50,7 @@ const STATEMENTS = {
   A: [...PLAIN, ...ASYNC, ...ASYNC],
   G: [...PLAIN, ...ASYNC, ...YIELDING, ...YIELDING, ...YIELDING],
 };
-/** Node.js 24 differs from Node.js 20 if `return` receives a rejected promise during a `yield*`. */
-const RETURN = process.version.startsWith('v20.') ? 'return(E)' : 'return(sleep(#))';
-const REQUESTS = ['next(#)', 'next(#)', 'next(#)', RETURN, 'throw(#)'];
+const REQUESTS = ['next(#)', 'next(#)', 'next(#)', 'return(E)', 'throw(#)'];
 
 /**
  * Node.js orders timeouts of different lengths and immediates by real time, so each program uses
