@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { createApplication } from '../../src/application/create-application';
+import { drive } from '../../src/run/drive';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { GeneratedRun } from '../../src/search/generated-run';
 import { timed } from '../cpu-time';
@@ -18,7 +19,7 @@ export function search(): string {
     const run = new GeneratedRun(scenarioFor(seed), seed);
     const sinks = [...run.sinks, counter];
     const application = createApplication(run.scenario, seed, sinks, { hasFingerprint: false });
-    for (const tick of run.direct(application)) application.advanceTo(tick);
+    drive(run.direct(application));
   };
   for (let i = 0; i < WARM_UP_SEEDS; i++) runSeed(`warm-up ${i}`);
   operations = 0;

@@ -4,11 +4,12 @@ import { requireKnownOptions } from '../common/options';
 import type { Run } from '../application/run';
 import { runAsWritten, simulation } from '../application/create-simulation';
 import { noteUntriggeredSteps, type SimulationOptions } from '../application/simulation';
+import { drive } from '../run/drive';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/checks';
 import { faultModeOf, type FaultOptions } from '../search/options';
-import { runSeedSync } from '../search/seed-run';
+import { runSeed } from '../search/seed-run';
 
 /** Options for {@link runScenario}. */
 export interface RunOptions extends SimulationOptions, FaultOptions {}
@@ -26,7 +27,7 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   if (mode === 'none') return simulation(scenario, others).finish();
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   // The first run finds out when the cluster converges, which decides the length and the final reads.
-  const generated = runSeedSync({ scenario: written, seed }, mode).scenario;
+  const generated = drive(runSeed({ scenario: written, seed }, mode)).scenario;
   const run = runAsWritten(generated, { ...others, seed });
   noteUntriggeredSteps(written, run);
   const omitted = withOmittedChecks(written, generated);

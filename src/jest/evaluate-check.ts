@@ -1,15 +1,13 @@
 /** Evaluates a scenario check against a finished or unfinished run. */
 
-import { RunEvaluator } from '../run/run-evaluator';
 import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
-import { type CheckToExplain, replayPasses } from '../run/explain-run';
+import type { CheckToExplain } from '../run/explain-run';
 import { type Address, parseAddress } from '../host/base/address';
 import { type Expectation, samplesWork } from '../scenario/model/expectation';
-import type { Passes } from '../analysis/explain/passes';
 import { InputError } from '../common/input-error';
 import { object } from '../common/validators';
-import { type EventSink, mergeSinks } from '../host/base/events';
+import { mergeSinks } from '../host/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun } from './observation';
@@ -17,6 +15,14 @@ import { parsePercentage, parseRate } from '../common/quantities';
 import { ticksOf } from '../scenario/parts/ticks';
 import { requireOptions } from '../api/require-options';
 import { isInSearch } from '../api/search/watch-assertion';
+import { replayUntil } from '../history/replay-scenario';
+import type { RunRecord } from '../history/run';
+import { drive } from '../run/drive';
+import { runAndCheck } from '../run/run-and-check';
+import { recorded } from '../run/sources/recorded';
+import { simulated } from '../run/sources/simulated';
+import type { Source } from '../run/sources/source';
+import type { Scenario } from '../scenario/model/scenario';
 
 const FILE_KEYS: Readonly<Record<string, string>> = {
   firstTick: 'from',
@@ -83,23 +89,26 @@ function operationIdsOf(run: ObservedRun): Set<string> | undefined {
 
 export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdict & MatchedCheck {
   const scenario = { ...run.scenario, rubric: undefined, expect: [expectation], expectFailure: [] };
-  const evaluator = new RunEvaluator(scenario);
-  const { sinks } = evaluator;
-  const recorded = asRecorded(run);
-  const all = mergeSinks(sinks);
-  // Nodes report their pending work only if the scenario asks for it.
-  if (recorded === undefined && samplesWork(scenario) && !samplesWork(run.scenario))
-    replayPasses({ ...run.record(), scenario }, run.now, onePass(sinks));
-  else if (all.kinds.every((kind) => run.events.kinds.includes(kind))) run.events.replayInto(all);
-  // The check needs events that the history does not keep, so produce them again.
-  else if (recorded === undefined) replayPasses(run.record(), run.now, onePass(sinks));
-  else recorded.runPasses(onePass(sinks));
-  const { expected, unmet } = evaluator.finish(run.record(), run.now);
+  const checked = drive(runAndCheck(scenario, sourceFor(scenario, run)));
+  const { expected, unmet } = checked.evaluate(run.now);
   return { ...expected![0]!.verdict, expectation, unmet: unmet[0] };
 }
 
-function* onePass(sinks: readonly EventSink[]): Passes<void> {
-  yield { sinks, isEnough: () => false };
+/** Returns the cheapest source of the events that the checks of `scenario` need. */
+function sourceFor(scenario: Scenario, run: ObservedRun): Source {
+  const record = run.record();
+  const history = asRecorded(run)?.history;
+  const rerun = (of: RunRecord) => simulated({ scenario: replayUntil(of, run.now), seed: of.seed });
+  return function* (pass) {
+    const all = mergeSinks(pass.sinks);
+    // Nodes report their pending work only if the scenario asks for it.
+    if (history === undefined && samplesWork(scenario) && !samplesWork(run.scenario))
+      yield* rerun({ ...record, scenario })(pass);
+    else if (all.kinds.every((kind) => run.events.kinds.includes(kind))) run.events.replayInto(all);
+    // The check needs events that the run does not keep, so produce them again.
+    else yield* (history === undefined ? rerun(record) : recorded(history))(pass);
+    return { run: record };
+  };
 }
 
 /**

@@ -4,9 +4,7 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { createApplication } from '../application/create-application';
 import { ReactorError } from '../simulation/execution-context';
-import type { Scenario } from '../scenario/model/scenario';
 import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
 import { type CheckToExplain, explainRun, explanationOf, runPasses } from '../run/explain-run';
 import { describeMistakes } from '../course/mistakes/describe-mistakes';
@@ -19,6 +17,11 @@ import { asRecorded, type ObservedRun } from './observation';
 import { MESSAGE_LINES_MAX } from '../api/search/seeds';
 import { type RunningTest, testCommand } from '../api/search/test-command';
 import { formatExplanation } from '../analysis/explain/format-explanation';
+import { drive } from '../run/drive';
+import { recorded } from '../run/sources/recorded';
+import { simulated } from '../run/sources/simulated';
+import { analyze, WHOLE_RUN } from '../run/sources/source';
+import type { SeededScenario } from '../scenario/model/seeding';
 import { seedVariable } from './test-seeds';
 
 /**
@@ -47,9 +50,10 @@ export function explanationLines(
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
   const explained = id ?? what;
   if (explained === undefined) return [];
-  const explanation =
-    asRecorded(run)?.runPasses(explanationOf(run.scenario, explained)) ??
-    explainRun(run.record(), run.now, explained);
+  const history = asRecorded(run)?.history;
+  const explanation = history
+    ? drive(analyze(recorded(history), explanationOf(run.scenario, explained)))
+    : explainRun(run.record(), run.now, explained);
   return formatExplanation(explanation, run.scenario, VARIABLE);
 }
 
@@ -68,7 +72,9 @@ function storyLines(run: ObservedRun, what: number | CheckToExplain | undefined)
 /** Returns, for each test of the course that lost points, what the student's code did and where. */
 export function mistakeLines(run: ObservedRun, tests: readonly string[]): string[][] {
   const scenario = replayScenario(run.record());
-  return withoutConsole(() => runPasses(run.seed, scenario, describeMistakes(scenario, tests)));
+  return withoutConsole(() =>
+    runPasses({ scenario, seed: run.seed }, describeMistakes(scenario, tests)),
+  );
 }
 
 function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {
@@ -89,10 +95,10 @@ function writePage(file: string, run: ObservedRun): string {
   // Show an unfinished run only up to its current time.
   const scenario = replayUntil(run.record(), Math.max(1, run.now));
   try {
-    const recorded = asRecorded(run);
-    if (recorded === undefined) writeFileSync(file, renderRerun(scenario, run.seed));
+    const real = asRecorded(run);
+    if (real === undefined) writeFileSync(file, renderRerun({ scenario, seed: run.seed }));
     else {
-      const html = renderViewerHtml(recordedViewerRun(recorded.window(), recorded.gaps));
+      const html = renderViewerHtml(recordedViewerRun(real.window(), real.gaps));
       writeFileSync(file, html, { mode: 0o600 });
     }
   } catch (error) {
@@ -103,12 +109,7 @@ function writePage(file: string, run: ObservedRun): string {
 }
 
 /** The page runs a scenario that has the test's steps and ends now, so that gives the fingerprint. */
-function renderRerun(scenario: Scenario, seed: string): string {
-  const application = createApplication(scenario, seed);
-  try {
-    application.advance();
-  } catch (error) {
-    if (!(error instanceof ReactorError)) throw error;
-  }
-  return renderViewerHtml(expecting({ scenario, seed }, application.run()));
+function renderRerun(seeded: SeededScenario): string {
+  const source = simulated(seeded, { survives: (error) => error instanceof ReactorError });
+  return renderViewerHtml(expecting(seeded, drive(source(WHOLE_RUN)).run));
 }

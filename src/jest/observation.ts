@@ -35,7 +35,7 @@ export function requireRun(received: unknown, matcher: string): ObservedRun {
   return run as ObservedRun;
 }
 
-type RecordedSource = Pick<RecordedRun, 'gaps' | 'runPasses' | 'window'>;
+type RecordedSource = Pick<RecordedRun, 'gaps' | 'history' | 'window'>;
 
 /** Returns the run if it comes from recordings instead of a simulation. */
 export function asRecorded(run: ObservedRun): RecordedSource | undefined {

@@ -1,6 +1,5 @@
 /** Explains a finished or unfinished run by replaying it. */
 
-import { createApplication } from '../application/create-application';
 import type { RunRecord } from '../history/run';
 import type { Address } from '../host/base/address';
 import type { Expectation } from '../scenario/model/expectation';
@@ -9,6 +8,10 @@ import { explainEvent } from '../analysis/explain/explain-event';
 import type { Passes } from '../analysis/explain/passes';
 import { replayUntil } from '../history/replay-scenario';
 import type { Explanation } from '../analysis/explain/types';
+import type { SeededScenario } from '../scenario/model/seeding';
+import { drive } from './drive';
+import { simulated } from './sources/simulated';
+import { analyze } from './sources/source';
 
 export interface CheckToExplain {
   readonly expectation: Expectation;
@@ -33,12 +36,8 @@ export function explainRun(
   what: number | CheckToExplain,
 ): Explanation {
   const replayed = replayUntil(run, now);
-  return runPasses(run.seed, withCheck(replayed, what), explanationOf(replayed, what));
-}
-
-/** Replays a run up to tick `now`, once for each pass of an analysis. */
-export function replayPasses<T>(run: RunRecord, now: number, passes: Passes<T>): T {
-  return runPasses(run.seed, replayUntil(run, now), passes);
+  const seeded = { scenario: withCheck(replayed, what), seed: run.seed };
+  return runPasses(seeded, explanationOf(replayed, what));
 }
 
 /** The passes that produce the explanation of one event or of the verdict of one check. */
@@ -61,30 +60,11 @@ function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplai
 }
 
 /**
- * Replays the scenario each time that the `passes` generator yields a set of event listeners, and
- * returns the generator's final result.
+ * Simulates a scenario once for each pass of an analysis.
  * @param throws whether the run is known to end with an exception
  */
-export function runPasses<T>(
-  seed: string,
-  scenario: RunRecord['scenario'],
-  passes: Passes<T>,
-  throws = false,
-): T {
-  let pass = passes.next();
-  while (pass.done !== true) {
-    const { sinks, isEnough, variant } = pass.value;
-    const application = createApplication(
-      variant?.scenario ?? scenario,
-      variant?.seed ?? seed,
-      sinks,
-    );
-    try {
-      while (!application.advance(SLICE_EVENTS) && !isEnough());
-    } catch (error) {
-      if (!throws && variant === undefined) throw error;
-    }
-    pass = passes.next(application.run());
-  }
-  return pass.value;
+export function runPasses<T>(seeded: SeededScenario, passes: Passes<T>, throws = false): T {
+  return drive(
+    analyze(simulated(seeded, { sliceEvents: SLICE_EVENTS, survives: () => throws }), passes),
+  );
 }

@@ -1,17 +1,16 @@
 /** The merged history of a real cluster, as `loadRecording` returns it. */
 
-import type { Passes } from '../analysis/explain/passes';
 import { type EventList, eventListOf } from '../history/event-list';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import type { RunRecord } from '../history/run';
 import type { ClusterHistory } from '../recording/merge/cluster-history';
-import { Playback } from '../recording/merge/playback';
 import { cutWindow, type HistoryWindow } from '../recording/merge/window';
 import type { Scenario } from '../scenario/model/scenario';
 import type { Observation } from '../application/run';
-
-const SLICE_STEPS = 10_000;
+import { drive } from './drive';
+import { recorded } from './sources/recorded';
+import { analyze } from './sources/source';
 
 /** The history of a real cluster. The matchers accept it like a simulated run. */
 export class RecordedRun implements Observation {
@@ -36,16 +35,15 @@ export class RecordedRun implements Observation {
 
   /** @internal */
   constructor(
-    private readonly history: ClusterHistory,
+    /** @internal */
+    readonly history: ClusterHistory,
     level: EventLevel,
     /** The first difference in each recording that the current code does not reproduce. */
     readonly differences: readonly string[],
   ) {
     const packed = new History(level, undefined, history.scenario);
     this.events = eventListOf(packed);
-    const playback = new Playback(history, [packed]);
-    playback.advance(Infinity);
-    this.plain = playback.record();
+    this.plain = drive(recorded(history)({ sinks: [packed], isEnough: () => false })).run;
     this.scenario = this.plain.scenario;
     this.now = this.scenario.durationTicks;
     this.gaps = history.gaps;
@@ -56,19 +54,8 @@ export class RecordedRun implements Observation {
     return this.plain;
   }
 
-  /** @internal Reads the recordings again for each pass of an analysis. */
-  runPasses<T>(passes: Passes<T>): T {
-    let pass = passes.next();
-    while (pass.done !== true) {
-      const playback = new Playback(this.history, pass.value.sinks);
-      while (!playback.advance(SLICE_STEPS) && !pass.value.isEnough());
-      pass = passes.next(playback.record());
-    }
-    return pass.value;
-  }
-
   /** @internal Returns as much of the run as the viewer can show. */
   window(): HistoryWindow {
-    return this.runPasses(cutWindow(0, Infinity));
+    return drive(analyze(recorded(this.history), cutWindow(0, Infinity)));
   }
 }

@@ -6,9 +6,12 @@ import { formatStory, formatStoryInFull } from '../analysis/explain/story/format
 import { crashOf, hasStory, storyOf } from '../analysis/explain/story/story';
 import { storyOfCheck } from '../analysis/explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';
-import { createApplication } from '../application/create-application';
+import type { Application } from '../application/application';
 import { runPasses } from '../run/explain-run';
 import { escapeControlCharacters } from '../common/input-error';
+import { drive } from '../run/drive';
+import { simulated } from '../run/sources/simulated';
+import { WHOLE_RUN } from '../run/sources/source';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { CRASH } from './failure-identity';
@@ -33,7 +36,7 @@ export function causeOf(
     if (check === CRASH) return exceptionOf(seeded, linesMax);
     const { scenario, seed } = seeded;
     if (!hasStory(scenario, check)) return explanationOf(seeded, check);
-    const story = runPasses(seed, scenario, storyOfCheck(scenario, check));
+    const story = runPasses({ scenario, seed }, storyOfCheck(scenario, check));
     return story === undefined ? [] : formatStory(story, scenario, linesMax);
   });
 }
@@ -43,7 +46,7 @@ function failedCheckOf({ scenario }: SeededScenario): string {
 }
 
 function explanationOf({ scenario, seed }: SeededScenario, check: string): string[] {
-  const found = runPasses(seed, scenario, explainCheck(scenario, check));
+  const found = runPasses({ scenario, seed }, explainCheck(scenario, check));
   const explanation = 'names' in found ? [] : found[0]!.explanation;
   // The viewer shows these better.
   const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
@@ -62,21 +65,18 @@ function explanationOf({ scenario, seed }: SeededScenario, check: string): strin
   return [...steps, ...cause].slice(1);
 }
 
-function exceptionOf({ scenario, seed }: SeededScenario, linesMax: number): readonly string[] {
-  const application = createApplication(scenario, seed);
-  const handled = application.trackHandlers();
-  try {
-    application.advance();
-    return [];
-  } catch (error) {
-    const { message, cause: thrown } = error as Error;
-    if (hasStory(scenario, CRASH)) {
-      const passes = storyOf(scenario, crashOf(error as Error, handled.event));
-      return formatStory(runPasses(seed, scenario, passes, true), scenario, linesMax);
-    }
-    const frames = (thrown as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];
-    // Jest would take a line that starts with "at" for the end of the message.
-    const calls = frames.slice(0, FRAMES_MAX).map((frame) => `  in ${frame}`);
-    return [...wrapLine(`The run crashed: ${message}`), ...calls].map(escapeControlCharacters);
+function exceptionOf(seeded: SeededScenario, linesMax: number): readonly string[] {
+  const { scenario } = seeded;
+  const onStart = (application: Application) => application.trackHandlers();
+  const played = drive(simulated(seeded, { onStart, survives: () => true })(WHOLE_RUN));
+  if (!('error' in played)) return [];
+  const error = played.error as Error;
+  if (hasStory(scenario, CRASH)) {
+    const passes = storyOf(scenario, crashOf(error, played.application.trackHandlers().event));
+    return formatStory(runPasses(seeded, passes, true), scenario, linesMax);
   }
+  const frames = (error.cause as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];
+  // Jest would take a line that starts with "at" for the end of the message.
+  const calls = frames.slice(0, FRAMES_MAX).map((frame) => `  in ${frame}`);
+  return [...wrapLine(`The run crashed: ${error.message}`), ...calls].map(escapeControlCharacters);
 }

@@ -32,6 +32,7 @@ import {
   serves,
 } from '../scenario/model/cluster-plugins';
 import { isPreload } from '../hash-table/messages/request-numbers';
+import { advanceTo, type Task } from '../run/task';
 
 /**
  * Number of re-replication retry intervals to wait, in addition to the tombstone grace period, for
@@ -47,8 +48,8 @@ const PROBE_TICKS = 100;
 /** How often, within their time limit, a run checks whether its final requests have ended. */
 const RESPONSE_POLLS = 50;
 
-/** A part of a run. It yields ticks as `direct` does, and returns the tick at which it ended. */
-type Phase = Generator<number, number, void>;
+/** A part of a run. It returns the tick at which it ended. */
+type Phase = Task<number>;
 
 export type SearchEvaluation = Pick<RunEvaluation, 'unmet' | 'expected'>;
 
@@ -110,11 +111,8 @@ export class GeneratedRun {
     ];
   }
 
-  /**
-   * Directs the run and returns its evaluation. After each yielded tick, the caller must process all
-   * events before that tick.
-   */
-  *direct(application: Application): Generator<number, SearchEvaluation, void> {
+  /** Advances the simulation, adds to it what the run needs, and returns its evaluation. */
+  *direct(application: Application): Task<SearchEvaluation> {
     yield* this.addDeferredFaults(application);
     const { durationTicks, cluster } = this.scenario;
     const purgeTicks =
@@ -131,7 +129,7 @@ export class GeneratedRun {
         : 0;
     let tick = this.workTicks + quietTicks + pollTicks;
     while (tick < durationTicks) {
-      yield tick;
+      yield* advanceTo(application, tick);
       const run = application.run();
       const isSettled = this.evaluator.isSettled(run, tick);
       if (
@@ -146,7 +144,7 @@ export class GeneratedRun {
       else for (const phase of phases.splice(0)) tick = yield* phase(application, tick);
     }
     const end = Math.min(tick, durationTicks);
-    yield end;
+    yield* advanceTo(application, end);
     return this.finish(this.evaluator.finish(application.run(), end), end);
   }
 
@@ -175,9 +173,9 @@ export class GeneratedRun {
     };
   }
 
-  private *addDeferredFaults(application: Application): Generator<number, void, void> {
+  private *addDeferredFaults(application: Application): Task<void> {
     for (const { at, steps } of this.deferred) {
-      yield at;
+      yield* advanceTo(application, at);
       const added = steps({
         messages: application.sentByKind().flatMap(({ kind, sent }) => (sent > 0 ? kind : [])),
         events: this.events.counts().flatMap(({ kind, runs }) => (runs > 0 ? kind : [])),
@@ -215,6 +213,7 @@ export class GeneratedRun {
     const operations = [...workload.operations, ...reads];
     this.scenario = { ...this.scenario, workload: { ...workload, operations } };
     return yield* this.awaitResponses(
+      application,
       reads.length,
       at,
       2 * cluster.store!.operationTimeoutTicks + 1,
@@ -246,6 +245,7 @@ export class GeneratedRun {
     this.addFaults(application, [step]);
     if (scan) this.finalScanAt = at;
     return yield* this.awaitResponses(
+      application,
       2 * keys.length + Number(scan),
       at,
       PROBE_TICKS + CALL_TIMEOUT_TICKS + 1,
@@ -253,13 +253,18 @@ export class GeneratedRun {
   }
 
   /** Runs until a number of final requests have ended, or for at most `limitTicks`. */
-  private *awaitResponses(count: number, from: number, limitTicks: number): Phase {
+  private *awaitResponses(
+    application: Application,
+    count: number,
+    from: number,
+    limitTicks: number,
+  ): Phase {
     const awaited = this.responses + count;
     const end = Math.min(from + limitTicks, this.scenario.durationTicks);
     let tick = from;
     while (tick < end && (this.responses < awaited || this.finalScanAt < Infinity)) {
       tick = Math.min(end, tick + Math.ceil(limitTicks / RESPONSE_POLLS));
-      yield tick;
+      yield* advanceTo(application, tick);
     }
     return tick;
   }

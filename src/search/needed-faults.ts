@@ -4,6 +4,7 @@ import type { Passes } from '../analysis/explain/passes';
 import { runPasses } from '../run/explain-run';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
+import { drive } from '../run/drive';
 import { hasEffect } from '../scenario/model/fault-traits';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hasPrograms } from '../scenario/model/under-test';
@@ -13,7 +14,7 @@ import type { Schedule } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from './failure-identity';
-import { runSeedSync } from './seed-run';
+import { runSeed } from './seed-run';
 import { usesTcp } from '../scenario/model/cluster-plugins';
 
 export interface ShrunkFailure extends SeededScenario {
@@ -104,7 +105,7 @@ function injectedSteps(scenario: Scenario, seed: string): FaultStep[] {
     const { plan } = yield { sinks: [], isEnough: () => false };
     return plan.faults.filter(({ id }) => id.startsWith(INJECTED));
   }
-  return withoutConsole(() => runPasses(seed, scenario, watch(), true));
+  return withoutConsole(() => runPasses({ scenario, seed }, watch(), true));
 }
 
 /** Whether messages still wait when a schedule ends, and are lost then. */
@@ -117,7 +118,7 @@ function losesAtEnd(scenario: Scenario, seed: string): boolean {
     yield { sinks: [{ kinds: ['dropped'], on }], isEnough: () => isLost };
     return isLost;
   }
-  return withoutConsole(() => runPasses(seed, scenario, watch(), true));
+  return withoutConsole(() => runPasses({ scenario, seed }, watch(), true));
 }
 
 /** Shrinking keeps a schedule's `pause` even if it is not needed, because it fixes the timers' order. */
@@ -135,7 +136,7 @@ function withWholeReads(scenario: Scenario): Scenario | undefined {
 
 function hasOtherOutcome(scenario: Scenario, other: Scenario, seed: string): boolean {
   const outcomeOf = (each: Scenario) => {
-    const { failure, undecided } = runSeedSync({ scenario: each, seed }, 'none').result;
+    const { failure, undecided } = drive(runSeed({ scenario: each, seed }, 'none')).result;
     const unmet = failure ?? undecided;
     return unmet && identityKey(unmet);
   };

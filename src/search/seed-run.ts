@@ -1,10 +1,7 @@
 /** The runs that a search performs for one seed, and the checks of each. */
 
-import { createApplication } from '../application/create-application';
 import { usesTcp } from '../scenario/model/cluster-plugins';
-import { hasPlugins } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
-import { repeatUserCode } from '../application/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';
@@ -25,11 +22,12 @@ import { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
 import { combineResults, countDecided, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
-import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
+import { plainDirector, runConfirmed, type Seed, type SeedRun } from './single-run';
 import { hasNothingToCheck, type Requirements } from '../run/result-rules';
-import type { EventSink } from '../host/base/events';
+import type { Task } from '../run/task';
+import { hasPlugins } from '../scenario/model/under-test';
 
-export interface SeedOptions {
+export interface SeedOptions extends Pick<Seed, 'isHang' | 'observe'> {
   /** Runs a scenario, and evaluates the test's assertion on it. */
   readonly assert?: ((scenario: Scenario) => AssertionResult) | undefined;
   /** Whether to add what a replay omits: the run without generated faults, and property coverage. */
@@ -40,7 +38,7 @@ export interface SeedOptions {
 
 type SearchSeed = Seed & SeedOptions;
 /** Returns undefined if the seed does not need the run. */
-type OptionalRun = Steps<SeedRun | undefined>;
+type OptionalRun = Task<SeedRun | undefined>;
 
 /** The seeds that get `localRun`. They make a search 2.5% longer. */
 const LOCAL_SEEDS = { first: 10, every: 40 };
@@ -55,7 +53,12 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
 ];
 
 /** Returns the seed's result, with the run that explains it. Stops at the first failure. */
-export function* seedSteps(given: SearchSeed): Steps {
+export function* runSeed(
+  seeded: SeededScenario,
+  mode: FaultMode,
+  options?: SeedOptions,
+): Task<SeedRun> {
+  const given = { ...seeded, mode, ...options };
   const properties = given.checksAll === true ? PropertyCoverage.of(given.scenario) : undefined;
   const hasCode = given.checksAll === true && given.scenario.apps !== undefined;
   const code = hasCode ? new CodeRecorder(given.measuresCode === true) : undefined;
@@ -188,7 +191,11 @@ function needsLongerRun({ unmet }: MatchedCheck, { mode }: Seed): boolean {
   return mode !== 'none' && unmet !== undefined && !hasNothingToCheck(unmet);
 }
 
-function* runForChecks(seed: Seed, checks: Scenario['expect'], requires?: Requirements): Steps {
+function* runForChecks(
+  seed: Seed,
+  checks: Scenario['expect'],
+  requires?: Requirements,
+): Task<SeedRun> {
   return withOnlyChecks(yield* runWithFaults(seed, { isFixed: true, checks }, requires));
 }
 
@@ -197,36 +204,13 @@ function withOnlyChecks(run: SeedRun): SeedRun {
   return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
 }
 
-function runWithFaults(seed: Seed, options: GenerateOptions, requires?: Requirements): Steps {
+function runWithFaults(
+  seed: Seed,
+  options: GenerateOptions,
+  requires?: Requirements,
+): Task<SeedRun> {
   const { scenario, mode } = seed;
   const faults = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
   const create = () => new GeneratedRun(scenario, seed.seed, { ...faults, ...options }, requires);
   return runConfirmed(seed, create, requires);
-}
-
-/**
- * Runs a seed with the library's time limit.
- * @param observe returns a further sink for each of the seed's runs
- */
-export function runSeedSync(
-  seeded: SeededScenario,
-  mode: FaultMode,
-  options?: SeedOptions,
-  observe?: (scenario: Scenario) => EventSink,
-): SeedRun {
-  const steps = seedSteps({ ...seeded, mode, ...options });
-  let next = steps.next();
-  while (next.done !== true) {
-    const step = next.value;
-    try {
-      if ('tick' in step) step.application.advanceTo(step.tick);
-      if ('repeat' in step) repeatUserCode(step.repeat);
-      const application = 'start' in step ? createApplication(...step.start) : undefined;
-      if (observe) application?.subscribe(observe(application.scenario));
-      next = steps.next(application);
-    } catch (error) {
-      next = steps.throw(error);
-    }
-  }
-  return next.value;
 }

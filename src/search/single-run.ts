@@ -1,9 +1,6 @@
-/**
- * Executes one run of a search. A run is a generator of steps, because the library executes them
- * synchronously, and the CLI asynchronously.
- */
+/** Executes one run of a search. */
 
-import type { Application, ApplicationOptions } from '../application/application';
+import type { Application } from '../application/application';
 import { RunEvaluator } from '../run/run-evaluator';
 import type { EventSink } from '../host/base/events';
 import { appMachines } from '../scenario/model/machines';
@@ -18,6 +15,7 @@ import { caveatsOf, networkCaveats } from './caveats';
 import type { CodeRecorder } from './code-coverage';
 import { crashOf, NONDETERMINISM } from './failure-identity';
 import type { Requirements } from '../run/result-rules';
+import { advanceTo, start, type Task } from '../run/task';
 import type { GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
@@ -34,6 +32,8 @@ export interface Seed extends SeededScenario {
   readonly code?: CodeRecorder | undefined;
   /** Recognizes the error of the caller's own time limit. */
   readonly isHang?: (error: unknown) => boolean;
+  /** Returns a further sink for each run. */
+  readonly observe?: (scenario: Scenario) => EventSink;
 }
 
 export interface SeedRun {
@@ -52,15 +52,6 @@ export interface SeedRun {
   readonly asserted?: AssertionResult;
 }
 
-/** Creates a simulation, processes its events before a tick, or repeats a call until it returns true. */
-type Step =
-  | { readonly start: readonly [Scenario, string, readonly EventSink[], ApplicationOptions] }
-  | { readonly application: Application; readonly tick: number }
-  | { readonly repeat: () => boolean };
-
-/** The caller passes back the simulation of each step, or throws its error into the generator. */
-export type Steps<Result = SeedRun> = Generator<Step, Result, Application | undefined>;
-
 /** Has a run's scenario and checks, and decides when it ends. */
 export type Director = Pick<GeneratedRun, 'scenario' | 'sinks' | 'direct'> &
   Partial<Pick<GeneratedRun, 'dropped' | 'coverage'>>;
@@ -72,14 +63,18 @@ export function plainDirector(scenario: Scenario): Director {
     scenario,
     sinks: evaluator.sinks,
     *direct(application) {
-      yield scenario.durationTicks;
+      yield* advanceTo(application, scenario.durationTicks);
       return evaluator.finish(application.run());
     },
   };
 }
 
 /** A failure of apps is run twice, because their code may not be deterministic. */
-export function* runConfirmed(seed: Seed, create: () => Director, requires?: Requirements): Steps {
+export function* runConfirmed(
+  seed: Seed,
+  create: () => Director,
+  requires?: Requirements,
+): Task<SeedRun> {
   const first = yield* runTraced(seed, create, requires);
   if (first.fingerprint === undefined || first.result.failure === undefined) return first;
   if ((yield* runOnce(seed, create(), requires)).fingerprint === first.fingerprint) return first;
@@ -90,7 +85,7 @@ export function* runConfirmed(seed: Seed, create: () => Director, requires?: Req
 }
 
 /** Tracing disturbs a property that keeps state in its module, so a failure must recur without it. */
-function* runTraced(seed: Seed, create: () => Director, requires?: Requirements): Steps {
+function* runTraced(seed: Seed, create: () => Director, requires?: Requirements): Task<SeedRun> {
   const before = seed.properties?.traces;
   const run = yield* runOnce(seed, create(), requires, true);
   const { check = '', crash } = run.result.failure ?? {};
@@ -101,25 +96,24 @@ function* runTraced(seed: Seed, create: () => Director, requires?: Requirements)
 
 /** An exception becomes the run's failure. */
 export function* runOnce(
-  { scenario, seed, mode, isHang, properties, code }: Seed,
+  { scenario, seed, mode, isHang, observe, properties, code }: Seed,
   run: Director,
   requires?: Requirements,
   tracesReads = false,
-): Steps {
+): Task<SeedRun> {
   const hasFingerprint = scenario.apps !== undefined;
   let application: Application | undefined;
   try {
-    application = (yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] })!;
+    application = yield* start({ scenario: run.scenario, seed }, run.sinks, { hasFingerprint });
+    if (observe) application.subscribe(observe(application.scenario));
     application.trackHandlers();
     if (code !== undefined) application.apps?.recordHits(code.hitsOf);
     for (const monitor of application.monitors?.all ?? []) {
       properties?.countReached(monitor);
       if (tracesReads) properties?.trace(monitor);
     }
-    const ticks = run.direct(application);
-    let next = ticks.next();
-    for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };
-    const result = seedResultOf(next.value, requires);
+    const evaluation = yield* run.direct(application);
+    const result = seedResultOf(evaluation, requires);
     const steps = [
       ...scenario.faults.map(({ id }) => id),
       ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),
@@ -157,7 +151,7 @@ export function* runOnce(
     const bounds = { ...NO_BOUNDS, ...kernel.largestFaults(), oversized };
     return {
       scenario: run.scenario,
-      evaluation: next.value,
+      evaluation,
       events: kernel.log.count,
       result: { ...result, caveats, bounds, coverage: run.coverage?.(application) },
       ...(hasFingerprint && { fingerprint: record.fingerprint }),

@@ -12,7 +12,6 @@ import type { Story } from '../analysis/explain/story/types';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
-import { RunEvaluator } from '../run/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';
@@ -34,7 +33,6 @@ import {
   listChecks,
   type ListedCheck,
   listException,
-  replayPasses,
 } from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
 import { pluginRingAt } from './worker/plugin-ring';
@@ -57,11 +55,20 @@ import { asyncDefinition } from '../plugins/loading/async-module';
 import { evaluateModule } from '../plugins/loading/compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
 import { formatExplanation } from '../analysis/explain/format-explanation';
+import type { EventSink } from '../host/base/events';
+import { drive } from '../run/drive';
+import { runAndCheck } from '../run/run-and-check';
+import { simulated } from '../run/sources/simulated';
+import { analyze, type Source } from '../run/sources/source';
+import { stored } from '../run/sources/stored';
+import type { SeededScenario } from '../scenario/model/seeding';
 
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
 /** Number of events processed between progress reports. */
 const SLICE_EVENTS = 20_000;
+/** The number of events after which a pass of an explanation can stop its rerun. */
+const PASS_SLICE_EVENTS = 1000;
 /**
  * Maximum number of causes traced back from an event. Chains can be very long, because each firing
  * of a periodic timer is caused by the previous one.
@@ -81,6 +88,8 @@ const history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
 let states: NodeInspector | undefined;
+/** Simulates the run again. Undefined for a recording. */
+let live: Source | undefined;
 let checks: readonly ListedCheck[] = [];
 
 /** The worker's global scope, typed for the messages that it exchanges with the page. */
@@ -136,29 +145,25 @@ function runOnce(given: ViewerRun): void {
   const { seed } = given;
   const scenario = withCode(given);
   const durationTicks = given.limitTicks ?? scenario.durationTicks;
-  states = new NodeInspector(({ sinks, variant }) =>
-    variant === undefined
-      ? createApplication(scenario, seed, sinks)
-      : createApplication({ ...variant.scenario, durationTicks }, variant.seed, sinks),
-  );
-  const evaluator = new RunEvaluator(scenario);
+  states = new NodeInspector((sinks) => createApplication(scenario, seed, sinks));
+  const options = { sliceEvents: PASS_SLICE_EVENTS, survives: isNodeError };
+  const rerun = simulated({ scenario, seed }, options);
+  live = ({ variant, ...pass }) =>
+    rerun({
+      ...pass,
+      ...(variant && { variant: { ...variant, scenario: { ...variant.scenario, durationTicks } } }),
+    });
   const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
     expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
   );
   const recorders = linearizable.map(({ recorder }) => recorder);
   const lifecycles = new Lifecycles();
-  const sinks = [...evaluator.sinks, ...recorders, lifecycles, history];
-  const application = createApplication(scenario, seed, sinks);
-  const { fingerprint } = application.kernel.log;
   const prints: number[] = [];
-  const on = () => {
-    if (prints.length < HISTORY_EVENTS_MAX) prints.push(fingerprint.low32);
-  };
-  application.kernel.subscribe({ kinds: history.kinds, on });
-  const error = advanceToEnd(application);
-  run = application.run();
-  // Checks would misjudge a run that an exception cut short.
-  const evaluation = error === undefined ? evaluator.finish(run) : undefined;
+  const sinks = [...recorders, lifecycles, history];
+  const { application, evaluate, ...played } = runWithProgress({ scenario, seed }, sinks, prints);
+  const error = played.error as ReactorError | undefined;
+  run = played.run;
+  const evaluation = error === undefined ? evaluate() : undefined;
   const message =
     given.exception?.message ?? escapeControlCharacters((error?.message ?? '') + siteSuffix(error));
   checks = evaluation
@@ -198,15 +203,27 @@ function runOnce(given: ViewerRun): void {
   sendOutcome(outcome);
 }
 
-/** Runs the simulation to its end. Returns the exception of a node that ended it early. */
-function advanceToEnd(application: Application): ReactorError | undefined {
-  try {
-    while (!application.advance(SLICE_EVENTS)) page.postMessage({ doneTicks: application.now });
-    return undefined;
-  } catch (error) {
-    if (error instanceof ReactorError) return error;
-    throw error;
-  }
+const isNodeError = (error: unknown) => error instanceof ReactorError;
+
+/**
+ * Runs the simulation to its end, or until a node throws.
+ * @param prints receives the fingerprint after each event of the history
+ */
+function runWithProgress(seeded: SeededScenario, sinks: readonly EventSink[], prints: number[]) {
+  let running: Application;
+  const onStart = (application: Application) => {
+    running = application;
+    const { fingerprint } = application.kernel.log;
+    const on = () => {
+      if (prints.length < HISTORY_EVENTS_MAX) prints.push(fingerprint.low32);
+    };
+    application.kernel.subscribe({ kinds: history.kinds, on });
+  };
+  const update = () => {
+    page.postMessage({ doneTicks: running.now });
+  };
+  const source = simulated(seeded, { sliceEvents: SLICE_EVENTS, survives: isNodeError, onStart });
+  return drive(runAndCheck(seeded.scenario, source, sinks), { update, stop: () => undefined });
 }
 
 /** Returns the ID of the last event for which a handler was called. */
@@ -290,12 +307,12 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
 }
 
 function explain(index: number): void {
-  const explanation = replayPasses(explainOneEvent(run!, index + 1), history, run!, states);
+  const explanation = drive(analyze(stored(history, run!, live), explainOneEvent(run!, index + 1)));
   page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
 }
 
 function explainCheck(check: number): void {
-  const explanation = explainFailure(checks[check]!, history, run!, states);
+  const explanation = explainFailure(checks[check]!, history, run!, live);
   const { cause, story, key } = explanation;
   const hasStates =
     cause !== undefined && story?.programs === undefined && showsState(run!.scenario.cluster);

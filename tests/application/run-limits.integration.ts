@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { createApplication } from '../../src/application/create-application';
 import { withRunLimits } from '../../src/application/run-limits';
 import { cluster, loadScenario, runScenario, searchScenario, simulation } from '../../src/index';
-import { runSeedSync } from '../../src/search/seed-run';
-import { shrink } from '../../src/search/shrink/shrink';
+import { runSeedSync } from '../support/run-seed';
 import { withLeakGuard } from '../../src/simulation/leak-guard';
 import { timeLimit, type withTimeLimit } from '../../src/simulation/time-limit';
 import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../support/cli-program';
+import { shrinkSync } from '../support/shrink-helpers';
 
 const a = tempDirectoryPerTest();
 const LOOP = 'for (;;);';
@@ -48,7 +48,7 @@ test('the library stops a handler that hangs, names it, and does not shrink it',
   const run = withRunLimits(1000, Infinity, () => runSeedSync({ scenario, seed: '1' }, 'none'));
   const failure = run.result.failure!;
   expect(failure.reason).toMatch(/timed out after 1 s, in event \d+: n1 ran its timer period/);
-  expect([...shrink(scenario, '1', failure)]).toEqual([]);
+  expect(shrinkSync(scenario, '1', failure)).toBeUndefined();
   expect(() => Date.now()).not.toThrow();
 });
 
@@ -102,8 +102,8 @@ test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'
   (hang) => {
     const scenario = scenarioWith(`if (peers === 1) { ${hang} }`);
     const { failure } = runSeedSync({ scenario, seed: '1' }, 'none').result;
-    const shrunk = [...shrink(scenario, '1', failure!)].at(-1)!;
-    expect([shrunk.scenario.cluster.nodes, shrunk.timeouts > 0]).toEqual([3, hang === LOOP]);
+    const shrunk = shrinkSync(scenario, '1', failure!)!;
+    expect([shrunk.scenario.cluster.nodes, shrunk.timeouts! > 0]).toEqual([3, hang === LOOP]);
   },
 );
 

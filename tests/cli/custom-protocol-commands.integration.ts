@@ -1,8 +1,9 @@
 import { runCli, runCliCommand } from '../support/run-cli';
 import { createApplication } from '../../src/application/create-application';
 import { limitHandlerTime } from '../../src/io/handler-time-limit';
-import { advance } from '../../src/cli/runs/advance';
 import { loadPlugins } from '../../src/cli/files/plugin-modules';
+import { driveCommand } from '../../src/cli/runs/drive-command';
+import { advance } from '../../src/run/task';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {
@@ -353,7 +354,9 @@ describe('a module that violates the protocol contract', () => {
     const scenario = readYaml('x.yaml', text, [], plugins).scenarioFor('1');
     const application = createApplication(scenario, '1');
     limitHandlerTime(500);
-    await expect(advance(application).finally(limitHandlerTime)).rejects.toThrow(
+    await expect(
+      driveCommand(advance(application, Infinity)).finally(limitHandlerTime),
+    ).rejects.toThrow(
       /mine\.js: timed out after 0\.5 s, in event \d+: n4 started, boot 1, tick 0$/,
     );
     expect(typeof Date.now()).toBe('number');

@@ -5,7 +5,7 @@ import type { FaultKindName } from '../../src/common/fault-kinds';
 import { generate } from '../../src/search/generate/generate-scenario';
 import { programLines } from '../../src/search/program-coverage';
 import { ResultAccumulator } from '../../src/search/results';
-import { runSeedSync } from '../../src/search/seed-run';
+import { runSeedSync } from '../support/run-seed';
 import { type FaultStep, targetsOf } from '../../src/scenario/model/fault-plan';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { client, server } from '../support/programs';

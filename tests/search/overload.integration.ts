@@ -1,9 +1,9 @@
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import { generate, generateScenario } from '../../src/search/generate/generate-scenario';
-import { runSeedSync } from '../../src/search/seed-run';
-import { shrink } from '../../src/search/shrink/shrink';
+import { runSeedSync } from '../support/run-seed';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { shrinkSync } from '../support/shrink-helpers';
 import { trialSeeds } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 
@@ -23,7 +23,7 @@ const search = (text: string, ...flags: string[]) =>
 test('a search finds a retry storm, and shrinking keeps its cluster and a trigger that ends', () => {
   const { result, scenario } = runSeed(STORM + EXPECT, STORM_SEED);
   expect(result.failure).toMatchObject({ check: 'recovers' });
-  const shrunk = [...shrink(scenario, STORM_SEED, result.failure!)].at(-1)!.scenario;
+  const shrunk = shrinkSync(scenario, STORM_SEED, result.failure!)!.scenario;
   expect(shrunk.cluster).toEqual(scenario.cluster);
   expect(shrunk.faults).toHaveLength(1);
   expect(shrunk.faults[0]).toHaveProperty('for');

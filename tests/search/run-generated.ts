@@ -1,4 +1,5 @@
 import { createApplication } from '../../src/application/create-application';
+import { drive } from '../../src/run/drive';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import type { GenerateOptions } from '../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../src/search/generated-run';
@@ -7,11 +8,9 @@ import { GeneratedRun } from '../../src/search/generated-run';
 export function runGenerated(written: Scenario, seed: string, options?: GenerateOptions) {
   const run = new GeneratedRun(written, seed, options);
   const application = createApplication(run.scenario, seed, run.sinks, { hasFingerprint: false });
-  const ticks = run.direct(application);
-  let next = ticks.next();
-  for (; next.done !== true; next = ticks.next()) application.advanceTo(next.value);
+  const evaluation = drive(run.direct(application));
   return {
-    ...next.value,
+    ...evaluation,
     scenario: run.scenario,
     coverage: run.coverage(application),
     application,

@@ -2,6 +2,7 @@
 
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { allNodes } from '../../src/host/base/address';
+import { drive } from '../../src/run/drive';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
 import type { FailureIdentity } from '../../src/search/failure-identity';
 import { shrink } from '../../src/search/shrink/shrink';
@@ -20,13 +21,32 @@ export function withGeneratedFaults(scenario: Scenario, seed: string): Scenario 
   return scenario;
 }
 
+export function shrinkSync(
+  scenario: Scenario,
+  seed: string,
+  failure: FailureIdentity,
+  effortMax = Infinity,
+) {
+  return drive(shrink({ scenario, seed }, failure, { effortMax }));
+}
+
+/** Returns the result of a shrinking that a signal stops after a number of candidates. */
+export function shrinkUpTo(candidates: number, scenario: Scenario, seed: string) {
+  const interrupt = new AbortController();
+  // The first report of progress is for the original scenario.
+  let reports = 0;
+  const update = () => {
+    if (reports++ === candidates) interrupt.abort();
+  };
+  const task = shrink({ scenario, seed }, failureIn(scenario, seed)!, { signal: interrupt.signal });
+  return drive(task, { update, stop: () => undefined })!;
+}
+
 /** Shrinks a failing scenario and returns the result with the failure. */
 export function shrinkFailure(scenario: Scenario, seed: string) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
-  let smallest: Scenario | undefined;
-  for (const smaller of shrink(scenario, seed, failure)) smallest = smaller.scenario;
-  return { failure, smallest: smallest! };
+  return { failure, smallest: shrinkSync(scenario, seed, failure)!.scenario };
 }
 
 /** Lists the fault steps, operations and nodes that can be removed without changing the failure. */
@@ -56,9 +76,6 @@ export function removableParts(
   return [...without].filter(([, make]) => isTaken(make)).map(([what]) => what);
 
   function isTaken(make: () => Scenario): boolean {
-    const taking = new Trials(whole, seed, failure).attempt(make);
-    let next = taking.next();
-    while (next.done !== true) next = taking.next();
-    return next.value;
+    return drive(new Trials(whole, seed, failure).attempt(make));
   }
 }

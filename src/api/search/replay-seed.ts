@@ -1,21 +1,28 @@
 /** Runs the seed that `RINGSIM_SEED` names, and prints the console output of its programs. */
 
 import { consoleSink } from '../../analysis/summary/console-output';
+import type { Task } from '../../run/task';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { FaultMode } from '../../search/saved-search';
-import { runSeedSync, type SeedOptions } from '../../search/seed-run';
+import { runSeed, type SeedOptions } from '../../search/seed-run';
 import type { SeedRun } from '../../search/single-run';
 
 /** A seed can have several runs. The first has its faults, and a failure or an error ends the last. */
-export function replaySeed(seeded: SeededScenario, mode: FaultMode, options: SeedOptions): SeedRun {
+export function* replaySeed(
+  seeded: SeededScenario,
+  mode: FaultMode,
+  options: SeedOptions,
+): Task<SeedRun> {
   const outputs: string[][] = [];
   let hasPassed = false;
   try {
-    const run = runSeedSync(seeded, mode, options, (scenario) => {
+    const observe = (scenario: Scenario) => {
       const lines: string[] = [];
       outputs.push(lines);
       return consoleSink(scenario, (line) => lines.push(line));
-    });
+    };
+    const run = yield* runSeed(seeded, mode, { ...options, observe });
     hasPassed = run.result.failure === undefined;
     return run;
   } finally {

@@ -14,6 +14,8 @@ import type { Run } from '../../application/run';
 import { loadPlugin } from '../../plugins/loading/load-plugin';
 import { createReproducer, reproducerLines } from '../../io/reproducer';
 import { PACKAGE_RUNNER } from '../../io/package-runner';
+import { drive } from '../../run/drive';
+import type { ProgressBar } from '../../run/task';
 import {
   attachPlugins,
   NO_PLUGINS,
@@ -27,9 +29,9 @@ import type { AssertionFailure } from '../../search/assertion';
 import { causeOf } from '../../search/cause';
 import { changeLines } from '../../search/changes';
 import type { FailureIdentity } from '../../search/failure-identity';
-import { describeNeeded, type ShrunkFailure } from '../../search/needed-faults';
+import { describeNeeded } from '../../search/needed-faults';
 import { SEARCH_EFFORT } from '../../search/shrink/effort';
-import { shrink, type Shrunk } from '../../search/shrink/shrink';
+import { shrink } from '../../search/shrink/shrink';
 import { type AssertedRun, shrinkAssertion } from '../../search/shrink/shrink-assertion';
 import { MESSAGE_LINES_MAX } from './seeds';
 
@@ -51,7 +53,7 @@ export function shrinkFailure(
   failure: FailureIdentity,
   testPath: string | undefined,
 ): Report {
-  const shrunk = finish(shrink(scenario, seed, failure, SEARCH_EFFORT), seed);
+  const shrunk = drive(shrink({ scenario, seed }, failure, { effortMax: SEARCH_EFFORT }), BAR);
   if (shrunk === undefined) return { lines: [] };
   const changes = changeLines(written, scenario, shrunk.scenario);
   return report(
@@ -127,20 +129,14 @@ function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): st
   return ['Events that the assertion last selected:', ...lines, ''];
 }
 
-function finish(trials: Generator<Shrunk, boolean>, seed: string): ShrunkFailure | undefined {
-  let shrunk: Shrunk | undefined;
-  try {
-    for (let next = trials.next(); ; next = trials.next()) {
-      if (next.done === true) return shrunk && { ...shrunk, seed, isMinimal: next.value };
-      shrunk = next.value;
-      showProgress(
-        `Shrinking the failure: ${Math.min(100, Math.floor(100 * shrunk.effortShare))}%`,
-      );
-    }
-  } finally {
+const BAR: ProgressBar = {
+  update(percent) {
+    showProgress(`Shrinking the failure: ${percent}%`);
+  },
+  stop() {
     showProgress('');
-  }
-}
+  },
+};
 
 /** Replaces the terminal's last line. A test runner would hold back `process.stderr` until the end. */
 function showProgress(text: string): void {

@@ -7,6 +7,7 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { UNEXPECTED_PASS } from '../../run/run-evaluator';
 import { runAsWritten } from '../../application/create-simulation';
 import type { SimulationOptions } from '../../application/simulation';
+import { drive } from '../../run/drive';
 import type { EmptyAssertion } from '../../run/result-rules';
 import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -20,7 +21,7 @@ import { programLines } from '../../search/program-coverage';
 import { exploredLines } from '../../search/order/explored';
 import type { SearchResults, SeedResult } from '../../search/outcomes';
 import { ResultAccumulator } from '../../search/results';
-import { runSeedSync } from '../../search/seed-run';
+import { runSeed } from '../../search/seed-run';
 import type { SeedRun } from '../../search/single-run';
 import { describeSubject } from '../../search/subject';
 import { summarizeSearch } from '../../search/summary';
@@ -139,7 +140,7 @@ export function prepareSearch(
   let repeatPass: (() => AssertionResult) | undefined;
   let report: Report | undefined;
   let hasFailed = false;
-  const runSeed = ({ seed }: SeedContext): SeedResult => {
+  const runOne = ({ seed }: SeedContext): SeedResult => {
     const written = scenarioFor({ seed });
     const runOf = (scenario: Scenario) => runAsWritten(scenario, { seed, events });
     const assert = (scenario: Scenario): AssertionResult => {
@@ -152,10 +153,8 @@ export function prepareSearch(
       checksAll: true,
       measuresCode: lcov !== undefined,
     };
-    const run = (isReplay() ? replaySeed : runSeedSync)(
-      { scenario: written, seed },
-      mode,
-      seedOptions,
+    const run = drive(
+      (isReplay() ? replaySeed : runSeed)({ scenario: written, seed }, mode, seedOptions),
     );
     lcov?.add(run.result);
     if (run.result.failure === undefined) return run.result;
@@ -191,7 +190,7 @@ export function prepareSearch(
     const release = engineGaps().keep();
     try {
       for (const [index, seed] of list.entries()) {
-        const run = () => withReplay(runSeed, seed, running, () => report?.needed) as SeedResult;
+        const run = () => withReplay(runOne, seed, running, () => report?.needed) as SeedResult;
         results.add(index, isReplay() ? run() : withoutConsole(run));
         if (process.uptime() >= deadline) break;
       }

@@ -8,8 +8,6 @@ import type { CaseResult } from '../../application/conformance/conformance';
 import { PROTOCOLS, type Protocols } from '../../membership/protocols';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
-import { advance } from '../runs/advance';
-import { startRun } from '../runs/start-run';
 import { command, collectPositionals } from '../flags/command';
 import { formatJson } from '../terminal/json';
 import { exitCodeOf } from '../../run/result-rules';
@@ -23,7 +21,10 @@ import { loadPlugins } from '../files/plugin-modules';
 import type { Plugins } from '../../scenario/builder/plugins';
 import { pluralize } from '../../common/pluralize';
 import { yieldToEventLoop } from '../../os/event-loop';
+import { simulated } from '../../run/sources/simulated';
+import { WHOLE_RUN } from '../../run/sources/source';
 import { switchFlag, textFlag } from '../flags/flag-types';
+import { driveCommand } from '../runs/drive-command';
 
 export const conformance = command({
   name: 'conformance',
@@ -165,16 +166,17 @@ async function runCase(
     await import('../../application/conformance/conformance.js');
   const scenario = scenarioOfCase(each, name, protocols, seed);
   const evaluator = new CaseChecker(each, scenario);
-  const application = await startRun(scenario, seed, evaluator.sinks);
-  try {
-    await advance(application);
-  } catch (error) {
-    if (!(error instanceof InputError) || protocols === PROTOCOLS) throw error;
-    const reason = error.message;
-    const broken = { check: 'contract', verdict: 'fail', reason, evidence: [] } as const;
-    return { result: 'fail', unmet: [broken] };
-  }
-  return evaluator.finish(application.run());
+  const survives = (error: unknown) => error instanceof InputError && protocols !== PROTOCOLS;
+  const source = simulated({ scenario, seed }, { survives });
+  const { run, error } = await driveCommand(source({ ...WHOLE_RUN, sinks: evaluator.sinks }));
+  if (!(error instanceof InputError)) return evaluator.finish(run);
+  const broken = {
+    check: 'contract',
+    verdict: 'fail',
+    reason: error.message,
+    evidence: [],
+  } as const;
+  return { result: 'fail', unmet: [broken] };
 }
 
 function summarizeCase(

@@ -17,7 +17,7 @@ import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
 import { command, requirePositionals, collectPositionals } from '../flags/command';
-import { driveRun, type SeededScenario } from '../runs/drive-run';
+import { driveCommand, driveRun, withProgress } from '../runs/drive-command';
 import { CLI_NAME } from '../terminal/cli-name';
 import { readSavedRunFile } from '../files/saved-run-file';
 import { formatCommand, formatPluginFlags } from '../files/scenario-file';
@@ -26,6 +26,7 @@ import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths } from '../../scenario/builder/plugins';
 import { formatLine } from '../../analysis/explain/format-explanation';
+import type { SeededScenario } from '../../scenario/model/seeding';
 
 export const diff = command({
   name: 'diff',
@@ -108,11 +109,11 @@ async function findFirstDifference(
   const upTo = differs?.events ?? Math.max(runs.a.counts.events, runs.b.counts.events);
   const follow = async (seeded: SeededScenario): Promise<FingerprintTrail> => {
     let trail: FingerprintTrail | undefined;
-    await driveRun(
-      seeded,
-      ({ kernel }) => [(trail = new FingerprintTrail(kernel.log.fingerprint, after, upTo))],
-      () => (trail?.count ?? 0) >= upTo,
-    );
+    const source = withProgress(seeded, undefined, (application) => {
+      trail = new FingerprintTrail(application.kernel.log.fingerprint, after, upTo);
+      application.subscribe(trail);
+    });
+    await driveCommand(source({ sinks: [], isEnough: () => (trail?.count ?? 0) >= upTo }));
     return trail!;
   };
   return (await follow(scenarios.a)).firstDifference(await follow(scenarios.b));

@@ -19,7 +19,7 @@ import { formatTime } from '../../common/time-format';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import type { FingerprintCheckpoint } from '../../host/base/fingerprint';
 import { command, requirePositionals, collectPositionals } from '../flags/command';
-import { driveRun } from '../runs/drive-run';
+import { driveRun } from '../runs/drive-command';
 import { CLI_NAME, VERSION } from '../terminal/cli-name';
 import {
   explainDivergence,

@@ -3,11 +3,11 @@
 import type { IdleStep } from '../../application/faults/idle-steps';
 import type { Part } from '../../scenario/formats/conf/read';
 import type { Scenario } from '../../scenario/model/scenario';
-import { advance } from './advance';
 import { UserCodeError } from '../../run/async/user-code-error';
-import { startRun } from './start-run';
-import { RunEvaluator, type RunEvaluation, type UnmetExpectation } from '../../run/run-evaluator';
+import type { RunEvaluation, UnmetExpectation } from '../../run/run-evaluator';
 import { yieldToEventLoop } from '../../os/event-loop';
+import { runAndCheck } from '../../run/run-and-check';
+import { simulated } from '../../run/sources/simulated';
 import { NO_LOGS } from '../files/run-directory';
 import {
   explainCommand,
@@ -18,6 +18,7 @@ import {
 } from '../files/scenario-file';
 import { Progress } from '../terminal/terminal';
 import { pluginPathsOf } from '../../scenario/builder/plugins';
+import { driveCommand } from './drive-command';
 
 export interface CheckedRun {
   readonly file: string;
@@ -80,21 +81,13 @@ async function runAndCheckSeed(
   seed: string,
   survivesCrashes: boolean,
 ): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps' | 'crash'>> {
-  const evaluator = new RunEvaluator(scenario);
-  const application = await startRun(scenario, seed, evaluator.sinks);
-  const ending = await advance(application).then(
-    () => ({}),
-    (error: unknown) => {
-      if (survivesCrashes && error instanceof UserCodeError) return { crash: error };
-      throw error;
-    },
-  );
-  const run = application.run();
-  const { fingerprint } = run;
+  const survives = (error: unknown) => survivesCrashes && error instanceof UserCodeError;
+  const source = simulated({ scenario, seed }, { survives });
+  const { run, application, error, evaluate } = await driveCommand(runAndCheck(scenario, source));
   return {
-    fingerprint,
-    evaluation: evaluator.finish(run),
+    fingerprint: run.fingerprint,
+    evaluation: evaluate(),
     idleSteps: application.idleSteps(),
-    ...ending,
+    ...(error instanceof UserCodeError && { crash: error }),
   };
 }

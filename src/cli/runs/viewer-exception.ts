@@ -9,9 +9,10 @@ import type { SourceSite } from '../../runtime/process-types';
 import type { ViewerRun } from '../../viewer/worker/protocol';
 import { endingAt } from '../../search/times';
 import { printProse } from '../terminal/terminal';
-import { isHang } from './advance';
-import { driveRun, type SeededScenario } from './drive-run';
+import { isHang } from '../../run/async/guarded-advance';
+import { driveRun } from './drive-command';
 import { UserCodeError } from '../../run/async/user-code-error';
+import type { SeededScenario } from '../../scenario/model/seeding';
 
 /** Runs the scenario here, to find the fingerprint that the page must reproduce. */
 export async function withFingerprint(seeded: SeededScenario): Promise<ViewerRun> {

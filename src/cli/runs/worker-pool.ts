@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from '../../common/bundle';
 import { yieldToEventLoop } from '../../os/event-loop';
-import { unlessAborted } from './turns';
+import { unlessAborted } from '../../run/async/turns';
 
 /**
  * Number of tasks at which it pays to start a worker thread even without parallelism. A worker runs

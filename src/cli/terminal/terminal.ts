@@ -148,6 +148,9 @@ function writeAboveBar(stream: NodeJS.WriteStream, text: string): void {
   if (isBarShown && text !== '') process.stderr.write(SAVE_CURSOR);
 }
 
+/** The events that a command simulates between updates of its output: tens of milliseconds of work. */
+export const SLICE_EVENTS = 100_000;
+
 const PROGRESS_AFTER_SECONDS = 1;
 const BAR_COLUMNS = 30;
 /** Number of terminal columns reserved for the text next to the progress bar. */

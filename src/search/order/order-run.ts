@@ -5,6 +5,7 @@ import type { Application } from '../../application/application';
 import { RunEvaluator } from '../../run/run-evaluator';
 import type { UntimedRunner } from '../../application/schedule/untimed-runner';
 import type { EventSink } from '../../host/base/events';
+import { advanceTo, type Task } from '../../run/task';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SearchEvaluation } from '../generated-run';
@@ -41,7 +42,7 @@ export class OrderRun {
   }
 
   /** Directs the run like `GeneratedRun.direct`. */
-  *direct(application: Application): Generator<number, SearchEvaluation, void> {
+  *direct(application: Application): Task<SearchEvaluation> {
     const { evaluator, source } = this;
     const { durationTicks, expect: checks } = this.planned;
     const schedule = this.planned.schedule!;
@@ -58,15 +59,16 @@ export class OrderRun {
       },
     };
     let tick = schedule.from;
-    const after = (ticks: number) => (tick = Math.min(durationTicks, tick + Math.ceil(ticks)));
+    const advanceBy = (ticks: number) =>
+      advanceTo(application, (tick = Math.min(durationTicks, tick + Math.ceil(ticks))));
     // Each slice has a fixed cost, so they double.
     while ((!stepper.isDone || tick <= (until ?? 0)) && tick < durationTicks)
-      yield after(tick + source.limits.timeoutTicks + 1);
+      yield* advanceBy(tick + source.limits.timeoutTicks + 1);
     source.end(stepper);
     const run = () => ({ ...application.run(), scenario: this.planned });
     const isOpen = () => !this.isViolated && !evaluator.isSettled(run(), tick);
     while (until !== undefined && tick < durationTicks && isOpen())
-      yield after(settleTicksOf(this.planned) / SETTLE_CHECKS);
+      yield* advanceBy(settleTicksOf(this.planned) / SETTLE_CHECKS);
     // Liveness can fail only after the cluster has had all the time to converge.
     const unmet = evaluator
       .finish(run(), tick)

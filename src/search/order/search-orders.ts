@@ -10,14 +10,7 @@ import { caveatsOf } from '../caveats';
 import { CRASH } from '../failure-identity';
 import type { Requirements } from '../../run/result-rules';
 import { endingAt } from '../times';
-import {
-  type Director,
-  plainDirector,
-  runOnce,
-  type Seed,
-  type SeedRun,
-  type Steps,
-} from '../single-run';
+import { type Director, plainDirector, runOnce, type Seed, type SeedRun } from '../single-run';
 import type { BareCluster } from './bare-cluster';
 import { canRunBare } from './bare-setup';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './explored';
@@ -25,6 +18,7 @@ import { Explorer } from './explorer';
 import { OrderRun } from './order-run';
 import { type ScheduleSource, scheduleSourceOf, withSteps } from './schedule-source';
 import { isSegmentKind } from '../../host/base/segment';
+import { repeat, type Task } from '../../run/task';
 
 /** Starting and checking a run in the simulator costs about as much as this many events. */
 const SETUP_EVENTS = 1000;
@@ -47,7 +41,7 @@ const EXPLORED_CHECKS = ['invariants', 'linearizable', CRASH];
  * If a schedule and the timed run fail the same check, returns the schedule's run, which shrinks to
  * a short list of steps.
  */
-export function* searchOrders(seed: Seed, timed: SeedRun, requires?: Requirements): Steps {
+export function* searchOrders(seed: Seed, timed: SeedRun, requires?: Requirements): Task<SeedRun> {
   const { result, events } = timed;
   const source = scheduleSourceOf(seed, seed.mode);
   if (source === undefined) {
@@ -91,7 +85,7 @@ class OrderSearch {
   ) {}
 
   /** Returns the simulator's run of the schedule that the explorer proposes, if that fails too. */
-  *explore(events: number): Steps<SeedRun | undefined> {
+  *explore(events: number): Task<SeedRun | undefined> {
     const { seed, source, known } = this;
     const { scenario } = source;
     if (!canRunBare(scenario) || !EXPLORED_CHECKS.includes(known ?? CRASH)) return undefined;
@@ -122,7 +116,7 @@ class OrderSearch {
   }
 
   /** Even if the explorer has covered the checks, one run looks for misuse, such as a mutated message. */
-  *sample(events: number): Steps<SeedRun | undefined> {
+  *sample(events: number): Task<SeedRun | undefined> {
     for (let left = this.isCovered ? 1 : events; left > 0;) {
       const order = new OrderRun(this.source);
       const run = yield* this.run(order);
@@ -135,7 +129,7 @@ class OrderSearch {
   }
 
   /** A `sometimes` property counts as reached only in the simulator. Returns a run that fails there. */
-  private *confirm(witnesses: Iterable<BareCluster>): Steps<SeedRun | undefined> {
+  private *confirm(witnesses: Iterable<BareCluster>): Task<SeedRun | undefined> {
     for (const witness of new Set(witnesses)) {
       const run = yield* this.simulate({ ...this.source.scenario, expect: [] }, witness);
       if (this.isWanted(run)) return run;
@@ -143,7 +137,10 @@ class OrderSearch {
     return undefined;
   }
 
-  private simulate(scenario: Scenario, { stepper: { schedule, steps, now } }: BareCluster): Steps {
+  private simulate(
+    scenario: Scenario,
+    { stepper: { schedule, steps, now } }: BareCluster,
+  ): Task<SeedRun> {
     const proposed = endingAt(
       withSteps(scenario, schedule, steps),
       Math.max(now, schedule.from) + 1,
@@ -151,7 +148,7 @@ class OrderSearch {
     return this.run(plainDirector(proposed));
   }
 
-  private *run(director: Director): Steps {
+  private *run(director: Director): Task<SeedRun> {
     const run = yield* runOnce(this.seed, director, this.requires);
     this.bounds = mergeBounds(this.bounds, run.result.bounds);
     return run;
@@ -170,16 +167,16 @@ class OrderSearch {
 }
 
 /** Returns whether the explorer's latest schedule has failed or hung. */
-function* exploreUpTo(budget: () => number, explorer: Explorer): Steps<boolean> {
+function* exploreUpTo(budget: () => number, explorer: Explorer): Task<boolean> {
   let hasFailed = false;
-  const repeat = () => {
+  const slice = () => {
     silenceConsole();
     const end = Math.min(budget(), explorer.work + SLICE_WORK);
     while (!hasFailed && explorer.work < end) hasFailed = explorer.explore();
     return hasFailed || explorer.work >= budget();
   };
   try {
-    yield { repeat };
+    yield* repeat(slice);
     return hasFailed;
   } catch (error) {
     if (error instanceof HangError) return true;

@@ -6,12 +6,13 @@
 import type { EventView } from '../../host/base/events';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { hasPrograms } from '../../scenario/model/under-test';
-import { runAndCheck, type ShrinkStep, type Trials } from './trials';
+import { runTrial, type Trials } from './trials';
 import { isClient } from '../../host/base/address';
+import type { Task } from '../../run/task';
 import type { CallName } from '../../runtime/machine/system-calls';
 
 /** Removes the audit programs at the end of `apps`, if the failure does not need them. */
-export function* withoutAudits(trials: Trials): ShrinkStep<void> {
+export function* withoutAudits(trials: Trials): Task<void> {
   for (;;) {
     const { smallest } = trials;
     const { apps = [] } = smallest;
@@ -21,7 +22,7 @@ export function* withoutAudits(trials: Trials): ShrinkStep<void> {
 }
 
 /** Rewrites each `interrupt` step to name the call that it hits, instead of counting calls. */
-export function* namedCalls(trials: Trials): ShrinkStep<void> {
+export function* namedCalls(trials: Trials): Task<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
     if (!('interrupt' in step && 'at' in step) || trials.isExhausted) continue;
     const whole = trials.smallest;
@@ -50,7 +51,7 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
         for (const narrower of [{}, host, { ...host, ...(key !== '' && { key }) }])
           candidates.push({ ...plain, at, ...named, ...narrower });
     };
-    runAndCheck(whole, trials.seed, [{ kinds: ['appInterrupted'], on }]);
+    runTrial(whole, trials.seed, [{ kinds: ['appInterrupted'], on }]);
     for (const candidate of candidates) {
       const faults = whole.faults.with(index, candidate);
       if (yield* trials.attempt(() => ({ ...whole, faults }))) break;
@@ -63,7 +64,7 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
  * them outlasts a TTL by enough, so removing them one at a time makes no progress.
  * @param durationTicks the original duration, which leaves room for a longer pause
  */
-export function* oneLongPause(trials: Trials, durationTicks: number): ShrinkStep<void> {
+export function* oneLongPause(trials: Trials, durationTicks: number): Task<void> {
   const whole = trials.smallest;
   const pauses = whole.faults.flatMap((step) =>
     'interrupt' in step && step.interrupt === 'pause' ? step : [],

@@ -4,11 +4,12 @@ import { minimize } from '../../common/delta-debugging';
 import { InputError } from '../../common/input-error';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
+import type { Task } from '../../run/task';
 import { type FaultStep, type Target, targetsOf } from '../../scenario/model/fault-plan';
 import { hasPrograms } from '../../scenario/model/under-test';
-import { runAndCheck, type ShrinkStep, type Trials } from './trials';
+import { runTrial, type Trials } from './trials';
 
-export function* fewerServers(trials: Trials): ShrinkStep<void> {
+export function* fewerServers(trials: Trials): Task<void> {
   if (!hasPrograms(trials.smallest)) return;
   yield* namedServers(trials);
   for (const [index, step] of trials.smallest.faults.entries()) {
@@ -27,7 +28,7 @@ export function* fewerServers(trials: Trials): ShrinkStep<void> {
 }
 
 /** Limits an `interrupt` step to one of the servers that it hit. */
-function* struckServers(trials: Trials, index: number): ShrinkStep<void> {
+function* struckServers(trials: Trials, index: number): Task<void> {
   const { smallest, result, isExhausted } = trials;
   const step = smallest.faults[index]!;
   if (!('interrupt' in step && 'at' in step) || (step.apps ?? []).length < 2 || isExhausted) return;
@@ -36,7 +37,7 @@ function* struckServers(trials: Trials, index: number): ShrinkStep<void> {
   const on = ({ node, time, data }: EventView<'appInterrupted'>) => {
     if (data.step === step.id && !hits.has(node)) hits.set(node, time);
   };
-  runAndCheck(smallest, trials.seed, [{ kinds: ['appInterrupted'], on }]);
+  runTrial(smallest, trials.seed, [{ kinds: ['appInterrupted'], on }]);
   for (const [server, time] of hits) {
     // `skip` also counted the calls of the other servers, so a time may have to replace it.
     for (const aim of [{}, { at: step.at + Math.max(0, time - 1 - armedAt), skip: 0 }]) {
@@ -47,7 +48,7 @@ function* struckServers(trials: Trials, index: number): ShrinkStep<void> {
 }
 
 /** Replaces selectors such as `busiest` with the servers that they chose, in steps that run once. */
-function* namedServers(trials: Trials): ShrinkStep<void> {
+function* namedServers(trials: Trials): Task<void> {
   const { smallest, result } = trials;
   const faults = smallest.faults.map((step) => {
     const executed = result.run?.plan.faults.find(({ id }) => id === step.id);

@@ -2,6 +2,7 @@
 
 import { bisect } from '../../common/delta-debugging';
 import { repeatUserCode } from '../../application/run-limits';
+import type { Task } from '../../run/task';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { isUntimed, type ScheduleStep, stepId } from '../../scenario/parts/schedule';
 import { HangError } from '../../simulation/hang-error';
@@ -9,7 +10,7 @@ import { silenceConsole } from '../../simulation/leak-guard';
 import { canRunBare } from '../order/bare-setup';
 import { BareShrinker } from '../order/bare-shrinker';
 import { endingAt } from '../times';
-import { HANDLER_MS, type ShrinkStep, type Trials } from './trials';
+import { HANDLER_MS, type Trials } from './trials';
 
 /** A message and its reply, or a stall and its sync, can often go only together. */
 const GROUP_SIZES = [2, 3];
@@ -21,7 +22,7 @@ const EXPLORER_SHARE = 0.9;
 const SLICE_EFFORT = 50_000;
 
 /** Returns whether the explorer has shrunk the schedule, and the simulator has confirmed the result. */
-export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
+export function* inExplorer(trials: Trials): Task<boolean> {
   const { smallest: whole, seed, failure, effort } = trials;
   if (!isUntimed(whole.schedule!) || whole.faults.length > 0 || !canRunBare(whole)) return false;
   const shrinker = new BareShrinker(whole, seed, failure, () => effort.share < EXPLORER_SHARE);
@@ -34,11 +35,11 @@ export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
         isDone = candidates.next().done === true;
         return isDone || effort.spent > end;
       }, HANDLER_MS.plugins);
-      yield whole;
+      yield* trials.checkpoint();
     }
   } catch (error) {
     if (!(error instanceof HangError)) throw error;
-    yield whole;
+    yield* trials.checkpoint();
   }
   const { smallest } = shrinker;
   // If the explorer was stopped, the simulator goes on until the effort is spent.
@@ -46,7 +47,7 @@ export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
   return smallest !== undefined && (yield* trials.attempt(() => smallest)) && isFinished;
 }
 
-export function* withSpareTime(trials: Trials): ShrinkStep<void> {
+export function* withSpareTime(trials: Trials): Task<void> {
   const { smallest } = trials;
   const schedule = smallest.schedule!;
   if (!isUntimed(schedule) || schedule.wakeOnly === true || schedule.until !== undefined) return;
@@ -55,7 +56,7 @@ export function* withSpareTime(trials: Trials): ShrinkStep<void> {
 }
 
 /** Ends the run at its failure. A liveness check keeps all its time to converge. */
-export function* shorterSchedule(trials: Trials): ShrinkStep<void> {
+export function* shorterSchedule(trials: Trials): Task<void> {
   const whole = trials.smallest;
   if (whole.expect.some(({ check }) => isConvergenceCheck(check))) return;
   const { tick } = trials.result;
@@ -70,7 +71,7 @@ export function* shorterSchedule(trials: Trials): ShrinkStep<void> {
  * Without its step, a message waits for the end of the schedule. The end must therefore come as
  * early as it can before steps are removed, or a short delay would turn into a long blackout.
  */
-export function* earlierEnd(trials: Trials): ShrinkStep<void> {
+export function* earlierEnd(trials: Trials): Task<void> {
   const whole = trials.smallest;
   const { from, until, steps } = whole.schedule!;
   const endAt = (tick: number) => {
@@ -83,7 +84,7 @@ export function* earlierEnd(trials: Trials): ShrinkStep<void> {
   yield* withoutIdleSteps(trials);
 }
 
-export function* fewerScheduleSteps(trials: Trials): ShrinkStep<void> {
+export function* fewerScheduleSteps(trials: Trials): Task<void> {
   for (let size = stepsOf(trials).length >> 1; size > 1; size >>= 1)
     yield* withoutGroups(trials, size, size);
   yield* withoutGroups(trials, 1, 1);
@@ -100,12 +101,12 @@ export function* fewerScheduleSteps(trials: Trials): ShrinkStep<void> {
 }
 
 /** Works backward, because a step can go only after those that depend on it. */
-function* withoutGroups(trials: Trials, size: number, stride: number): ShrinkStep<void> {
+function* withoutGroups(trials: Trials, size: number, stride: number): Task<void> {
   for (let i = stepsOf(trials).length - size; i >= 0; i -= stride)
     if (yield* attempt(trials, stepsOf(trials).toSpliced(i, size))) yield* withoutIdleSteps(trials);
 }
 
-function* withoutIdleSteps(trials: Trials): ShrinkStep<void> {
+function* withoutIdleSteps(trials: Trials): Task<void> {
   const { idle } = trials.result;
   const kept = stepsOf(trials).filter((_, index) => !idle?.has(stepId(index)));
   if (idle?.size) yield* attempt(trials, kept);
@@ -115,7 +116,7 @@ function stepsOf({ smallest }: Trials): readonly ScheduleStep[] {
   return smallest.schedule!.steps;
 }
 
-function attempt(trials: Trials, steps: readonly ScheduleStep[]): ShrinkStep<boolean> {
+function attempt(trials: Trials, steps: readonly ScheduleStep[]): Task<boolean> {
   const { smallest } = trials;
   return trials.attempt(() => ({ ...smallest, schedule: { ...smallest.schedule!, steps } }));
 }

@@ -5,6 +5,8 @@
 
 import { minimize } from '../../common/delta-debugging';
 import type { Run } from '../../application/run';
+import { drive } from '../../run/drive';
+import type { Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import {
@@ -16,8 +18,8 @@ import {
 import { crashOf, identityKey } from '../failure-identity';
 import { SEARCH_EFFORT } from './effort';
 import { watchSelection } from './selection';
-import { fewerOperations, fewerSteps, rounderTimes } from './shrink';
-import { type ShrinkStep, type Trial, Trials } from './trials';
+import { fewerOperations, fewerSteps, rounderTimes } from './passes';
+import { type Trial, Trials } from './trials';
 
 export interface AssertedRun {
   readonly written: Scenario;
@@ -57,7 +59,7 @@ export function shrinkAssertion(
   if (!isSame(second) || second.message !== third?.message || repeatPass?.().failure)
     return differs;
   let dependsOnRun = repeatPass !== undefined || original.events !== undefined;
-  const steps = reduce(asserted, original, (candidate) => {
+  const reducing = reduce(asserted, original, (candidate) => {
     try {
       const { run, failure } = assert(candidate);
       dependsOnRun ||= !isSame(failure);
@@ -69,9 +71,8 @@ export function shrinkAssertion(
       return { events: 0, failures: [crashOf(error)] };
     }
   });
-  let next = steps.next();
-  while (next.done !== true) next = steps.next();
-  const { run, failure } = assert(next.value.smallest);
+  const trials = drive(reducing);
+  const { run, failure } = assert(trials.smallest);
   if (!isSame(failure)) return differs;
   const events = failure.events ?? selectedEvents(asserted, run.scenario, failure);
   // A flag that stays set fails every later run, like a bug that needs no fault. But its assertion
@@ -83,7 +84,7 @@ export function shrinkAssertion(
     (!asserted.takesRun || selectedEvents(asserted, scenario, second).length > 0)
   )
     return 'the assertion has failed in every run since, even without the generated faults';
-  const { isExhausted, neededSteps, timeouts } = next.value;
+  const { isExhausted, neededSteps, timeouts } = trials;
   const isMinimal = !isExhausted && timeouts === 0;
   return { run, failure: { ...failure, events }, isMinimal, neededSteps, timeouts };
 }
@@ -99,7 +100,7 @@ function* reduce(
   { written, scenario: whole, seed }: AssertedRun,
   failure: AssertionFailure,
   evaluate: (candidate: Scenario) => Trial,
-): ShrinkStep<Trials> {
+): Task<Trials> {
   const isOwn = ({ id }: { readonly id: string }) => written.faults.some((step) => step.id === id);
   const partsOf = ({ faults, workload }: Scenario) =>
     faults.filter(isOwn).length + ('operations' in workload ? workload.operations.length : 0);
@@ -113,7 +114,10 @@ function* reduce(
     const failures = control.failures.length === 0 ? trial.failures : [];
     return { ...trial, events: trial.events + control.events, failures };
   };
-  const trials = new Trials(whole, seed, failure, SEARCH_EFFORT, true, evaluateWithControl);
+  const trials = new Trials(whole, seed, failure, {
+    effortMax: SEARCH_EFFORT,
+    evaluate: evaluateWithControl,
+  });
   yield* trials.search(minimize(whole.faults.filter((step) => !isOwn(step))), (kept) => {
     return { ...whole, faults: [...written.faults, ...kept] };
   });

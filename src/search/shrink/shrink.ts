@@ -1,107 +1,93 @@
-/**
- * Shrinks a failing scenario: fewer steps, operations and nodes, a shorter run and rounder times.
- */
+/** Shrinks a failing scenario, within a limit on the effort. */
 
-import type { ClientsOptions } from '../../scenario/parts/clients';
-import { allNodes, isClient } from '../../host/base/address';
-import { InputError } from '../../common/input-error';
-import { mustFinish } from '../../scenario/parts/apps';
-import { workloadClientsOf } from '../../scenario/model/machines';
-import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
+import { pause, showProgress, type Task } from '../../run/task';
+import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
-import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
-import type { Faults } from '../../scenario/generated/validators';
-import type { Script } from '../../scenario/parts/workload';
-import { ClientRequestRecorder, materialize } from './materialize';
+import type { SeededScenario } from '../../scenario/model/seeding';
 import { type FailureIdentity, HANG } from '../failure-identity';
-import { minimize, bisect } from '../../common/delta-debugging';
-import { settingsOf, withDefaultMembership } from './default-settings';
-import {
-  endingAt,
-  roundingUnitsOf,
-  type TimeField,
-  unevenTimes,
-  withoutLateEnds,
-  withRoundTimes,
-} from '../times';
-import { runAndCheck, Trials, type ShrinkStep } from './trials';
-import { namedCalls, oneLongPause, withoutAudits } from './apps';
-import {
-  earlierEnd,
-  fewerScheduleSteps,
-  inExplorer,
-  shorterSchedule,
-  withSpareTime,
-} from './schedule';
-import { milderFaults, simplestFaults } from './simplest-faults';
-import { fewerServers } from './fewer-servers';
-import { withNodes } from './remove-nodes';
+import type { ShrunkFailure } from '../needed-faults';
+import { allPasses } from './passes';
+import { sizeOf } from './size';
+import { type TrialOptions, Trials } from './trials';
 
-/** The number of keys with scripted writes from which a run is shrunk like an episode run. */
-const MANY_KEYS = 20;
-/** A slow run is at first cut only to a multiple of this fraction, to leave effort for its steps. */
-const COARSE_PARTS = 8;
-
-/** The result of shrinking so far. */
-export interface Shrunk {
-  /** The smallest failing scenario. It lists only the failing check, under `expectFailure`. */
-  readonly scenario: Scenario;
-  /** The fault steps of the scenario that have been shown to be needed. */
-  readonly neededSteps: readonly FaultStep[];
-  /** The part of the effort limit that has been spent, which is 0 if there is no limit. */
-  readonly effortShare: number;
-  /** The number of candidates that the time limit for a handler has stopped. */
-  readonly timeouts: number;
+export interface ShrinkOptions {
+  /** The `Effort` after which to stop. Default: no limit. */
+  readonly effortMax?: number;
+  /** Stops the shrinking after the current candidate. */
+  readonly signal?: AbortSignal | undefined;
 }
 
+/** Unwinds the passes after a signal. */
+class StoppedError extends Error {}
+
 /**
- * Shrinks a scenario that fails with the given seed. After each trial run, yields the smallest
- * failing scenario found so far. In the final one, no single step, operation or node can be
- * removed. Yields nothing if the original scenario does not reproduce the failure.
- * @param effortMax the `Effort` after which to stop
- * @returns false if a limit stopped it early, or a candidate timed out
+ * Returns the smallest scenario found that fails in the same way, or undefined if the original does
+ * not reproduce the failure. The result lists only the failing check, under `expectFailure`. Unless
+ * shrinking stopped early, no single step, operation or node can be removed from it.
  */
 export function* shrink(
-  scenario: Scenario,
+  { scenario, seed }: SeededScenario,
+  failure: FailureIdentity,
+  { effortMax = Infinity, signal }: ShrinkOptions = {},
+): Task<ShrunkFailure | undefined> {
+  // Every attempt to reproduce it would run up to the limit.
+  if (failure.code === HANG) return undefined;
+  const isLimited = effortMax < Infinity;
+  const size = sizeOf(scenario);
+  const bar = yield* isLimited
+    ? showProgress(100, 'percent of shrinking')
+    : showProgress(size, 'steps, operations and nodes removed');
+  let best = undefined as ShrunkFailure | undefined;
+  let first: Trials | undefined;
+  let smallest = scenario;
+
+  function* checkpoint(trials: Trials): Task<void> {
+    // A candidate may have other problems too. But every command explains the first problem of a
+    // scenario, so only a candidate that starts with this failure can be the result.
+    if (trials.isFirst) smallest = trials.smallest;
+    best = {
+      scenario: expectingFailure(smallest, failure),
+      seed,
+      neededSteps: trials.isFirst ? trials.neededSteps : best!.neededSteps,
+      timeouts: first!.timeouts,
+      isMinimal: false,
+    };
+    const percent = Math.min(100, Math.floor(100 * trials.effort.share));
+    yield* pause(bar, isLimited ? percent : Math.max(0, size - sizeOf(smallest)));
+    if (signal?.aborted === true) throw new StoppedError();
+  }
+
+  try {
+    // Strict trials never have to start again, which would double the effort.
+    const options = { effortMax, checkpoint, isStrict: makesSystemCalls(scenario) };
+    first = firstFailing(isolateFailingCheck(scenario, failure), seed, failure, options);
+    if (first === undefined) return undefined;
+    yield* allPasses(first);
+    const strict = { ...options, isStrict: true };
+    const last = first.isFirst ? first : firstFailing([smallest], seed, failure, strict);
+    // A plug-in that keeps state between runs may not fail again.
+    if (last === undefined) return best;
+    if (last !== first) yield* allPasses(last);
+    return { ...best!, isMinimal: !last.isExhausted && first.timeouts === 0 };
+  } catch (error) {
+    if (!(error instanceof StoppedError)) throw error;
+    return { ...best!, isUrgent: makesSystemCalls(scenario) };
+  } finally {
+    bar.stop();
+  }
+}
+
+function firstFailing(
+  scenarios: readonly Scenario[],
   seed: string,
   failure: FailureIdentity,
-  effortMax = Infinity,
-): Generator<Shrunk, boolean> {
-  // Every attempt to reproduce it would run up to the limit.
-  if (failure.code === HANG) return true;
-  // Strict trials never have to start again, which would double the effort.
-  const isStrict = makesSystemCalls(scenario);
-  let trials: Trials | undefined;
-  for (const alone of isolateFailingCheck(scenario, failure)) {
-    const candidate = new Trials(alone, seed, failure, effortMax, isStrict);
-    if (!candidate.isFirst) continue;
-    trials = candidate;
-    break;
+  options: TrialOptions,
+): Trials | undefined {
+  for (const scenario of scenarios) {
+    const trials = new Trials(scenario, seed, failure, options);
+    if (trials.isFirst) return trials;
   }
-  if (trials === undefined) return true;
-  // A candidate may have other problems too. But every command explains the first problem of a
-  // scenario, so only a candidate that starts with this failure can be the result.
-  let [best, neededSteps] = [trials.smallest, trials.neededSteps];
-  const first = trials;
-  for (;;) {
-    for (const smaller of runPasses(trials)) {
-      if (trials.isFirst) [best, neededSteps] = [smaller, trials.neededSteps];
-      // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
-      const expectFailure = best.expect.filter(({ check }) => check === failure.check);
-      const effortShare = trials.effort.share;
-      const { timeouts } = first;
-      yield {
-        scenario: { ...best, expect: [], expectFailure },
-        neededSteps,
-        effortShare,
-        timeouts,
-      };
-    }
-    if (trials.isFirst) return !trials.isExhausted && first.timeouts === 0;
-    trials = new Trials(best, seed, failure, effortMax, true);
-    // A plug-in that keeps state between runs may not fail again.
-    if (!trials.isFirst) return false;
-  }
+  return undefined;
 }
 
 /** Returns a scenario for each check that may be the failing one, without the other checks. */
@@ -118,275 +104,8 @@ function isolateFailingCheck(scenario: Scenario, { check }: FailureIdentity): Sc
   }));
 }
 
-function* runPasses(trials: Trials): ShrinkStep<void> {
-  yield trials.smallest;
-  const isCostly = makesSystemCalls(trials.smallest);
-  if (isCostly) yield* simplestFaults(trials);
-  const { durationTicks, schedule } = trials.smallest;
-  if (schedule !== undefined) {
-    if (!(yield* inExplorer(trials))) yield* repeat(SCHEDULE_PASSES, trials);
-    yield* withSpareTime(trials);
-    return;
-  }
-  if (trials.smallest.expect.some(({ check }) => check === 'recovers')) {
-    // Other nodes, clients or settings would change the capacity, and show a different outage.
-    yield* repeat([shorter, fewerSteps, rounderTimes], trials);
-    return;
-  }
-  yield* withoutAudits(trials);
-  yield* oneEpisode(trials);
-  yield* shorter(trials, isCostly ? COARSE_PARTS : Infinity);
-  const { run } = trials.result;
-  if (run !== undefined && !hasPrograms(run.scenario))
-    yield* trials.attempt(() => materialize(run));
-  yield* cheaperRuns(trials);
-  yield* fewerSteps(trials);
-  yield* fewerServers(trials);
-  if (isCostly) yield* milderFaults(trials);
-  yield* namedCalls(trials);
-  yield* oneLongPause(trials, durationTicks);
-  yield* asOperations(trials);
-  yield* repeat(PASSES, trials);
-}
-
-/** Repeats until no pass makes progress. Skips a pass if nothing has changed since it last ran. */
-function* repeat(passes: typeof PASSES, trials: Trials): ShrinkStep<void> {
-  const left = new Map<(typeof passes)[number], Scenario>();
-  while (passes.some((pass) => left.get(pass) !== trials.smallest)) {
-    for (const pass of passes) {
-      if (trials.isExhausted) return;
-      if (left.get(pass) !== trials.smallest) yield* pass(trials);
-      left.set(pass, trials.smallest);
-    }
-  }
-}
-
-/**
- * The shrinking strategies, in the order tried. Those that make later trial runs faster come first.
- */
-const PASSES = [
-  fewerSteps,
-  fewerServers,
-  fewerClients,
-  smallerBursts,
-  fewerOperations,
-  fewerMessageKinds,
-  fewerNodes,
-  fewerSettings,
-  rounderTimes,
-  shorter,
-];
-/** The other passes would move the times and rename the nodes that a schedule's steps refer to. */
-const SCHEDULE_PASSES = [
-  shorterSchedule,
-  earlierEnd,
-  fewerScheduleSteps,
-  fewerSteps,
-  fewerOperations,
-];
-
-/**
- * An episode run has hundreds of keys and steps, which are too many to try one by one. A failure
- * usually needs only a key that its check names, and the steps that affect that key.
- */
-function* oneEpisode(trials: Trials): ShrinkStep<void> {
-  const whole = trials.smallest;
-  const { workload } = whole;
-  if ('course' in workload) return;
-  const writes = workload.operations.filter(({ operation }) => operation !== 'read');
-  const keys = [...new Set(writes.map(({ key }) => key))];
-  if (keys.length < MANY_KEYS) return;
-  const withKeys = (kept: readonly string[]) => {
-    const operations = workload.operations.filter(({ key }) => kept.includes(key));
-    return { ...whole, workload: { ...workload, operations } };
-  };
-  const named = keys.filter((key) => trials.result.keys?.includes(key));
-  const isEnough = yield* trials.attempt(() => withKeys(named));
-  if (isEnough) yield* trials.search(minimize(named), withKeys);
-  yield* shorter(trials);
-  const { clients: _clients, ...script } = trials.smallest.workload as Script;
-  yield* trials.attempt(() => ({ ...trials.smallest, workload: script }));
-  if (!isEnough) yield* fewerOperations(trials);
-  const faults = trials.smallest.faults.filter(({ id }) => trials.result.idle?.has(id) !== true);
-  yield* trials.attempt(() => ({ ...trials.smallest, faults }));
-  yield* trials.attempt(() => withDefaultMembership(trials.smallest));
-}
-
-/**
- * Shortens the run in whole seconds, or in tens of ticks for course scenarios.
- * @param parts the number of lengths to choose from, unless the time of the violation is known
- */
-function* shorter(trials: Trials, parts = Infinity): ShrinkStep<void> {
-  const whole = trials.smallest;
-  const { durationTicks, tickMicros, apps = [] } = whole;
-  // In a shorter run, such a program could fail for lack of time alone.
-  if (apps.some(mustFinish)) return;
-  const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
-  const cutAt = (grains: number) => endingAt(whole, Math.min(grains * grain, durationTicks));
-  let [tooShort, enough] = [0, Math.ceil(durationTicks / grain)];
-  // The run can usually end at the violation, which two trials confirm.
-  const likely = Math.floor((trials.result.tick ?? Infinity) / grain) + 1;
-  for (const grains of [likely, likely - 1]) {
-    if (grains <= tooShort || grains >= enough) continue;
-    if (yield* trials.attempt(() => cutAt(grains))) enough = grains;
-    else tooShort = grains;
-  }
-  const stride = Math.max(1, Math.ceil((enough - tooShort) / parts));
-  const strides = bisect(0, Math.ceil((enough - tooShort) / stride));
-  yield* trials.search(strides, (count) => cutAt(tooShort + count * stride));
-  yield* trials.attempt(() => withoutLateEnds(trials.smallest));
-}
-
-/** Runs with the preset are slow, so whole groups go before single steps are tried. */
-function* cheaperRuns(trials: Trials): ShrinkStep<void> {
-  const { smallest } = trials;
-  if (smallest.cluster.preset === undefined || workloadClientsOf(smallest) === undefined) return;
-  for (const pass of [fewerActions, fewerClients, shorter]) {
-    yield* trials.attempt(() => withDefaultMembership(trials.smallest));
-    yield* pass(trials);
-  }
-}
-
-/** Tries to drop all steps of one kind at a time, because a bug usually needs few kinds. */
-function* fewerActions(trials: Trials): ShrinkStep<void> {
-  const kindOf = (step: FaultStep) => Object.keys(actionOf(step))[0];
-  for (const kind of new Set(trials.smallest.faults.map(kindOf))) {
-    const faults = trials.smallest.faults.filter((step) => kindOf(step) !== kind);
-    yield* trials.attempt(() => ({ ...trials.smallest, faults }));
-  }
-}
-
-export function* fewerSteps(trials: Trials): ShrinkStep<void> {
-  const whole = trials.smallest;
-  yield* trials.search(minimize(whole.faults), (faults) => ({ ...whole, faults }));
-}
-
-/**
- * Tries to replace the workload clients with an explicit list of the operations that they sent. If
- * that does not reproduce the failure, tries the operations on one key at a time.
- */
-function* asOperations(trials: Trials): ShrinkStep<void> {
-  const whole = trials.smallest;
-  const { workload } = whole;
-  if ('course' in workload || workload.clients === undefined) return;
-  const asked = new ClientRequestRecorder();
-  runAndCheck(whole, trials.seed, [asked]);
-  const all = [...workload.operations, ...asked.operations];
-  const { announcements } = workload;
-  const hasOtherClients = whole.apps !== undefined || whole.cluster.coordinator === 'client';
-  const faults = hasOtherClients ? whole.faults : whole.faults.flatMap(withoutClients);
-  for (const wanted of [undefined, ...new Set(all.map(({ key }) => key))]) {
-    const operations = all.filter(({ key }) => key === (wanted ?? key));
-    const make = () => ({ ...whole, faults, workload: { announcements, operations } });
-    if (yield* trials.attempt(make)) return;
-  }
-}
-
-/** Removes the clients from a partition, which would be invalid without them. */
-function withoutClients(step: FaultStep): FaultStep[] {
-  if (!('partition' in step)) return [step];
-  const partition = step.partition
-    .map((group) =>
-      'nodes' in group ? { nodes: group.nodes.filter((node) => !isClient(node)) } : group,
-    )
-    .filter((group) => !('nodes' in group) || group.nodes.length > 0);
-  return partition.length < 2 ? [] : [{ ...step, partition }];
-}
-
-/**
- * Reduces the number of clients, the number of keys and the request rate. This shrinks the workload
- * when it cannot be replaced by a list of operations, such as when the failure needs client
- * retries.
- */
-function* fewerClients(trials: Trials): ShrinkStep<void> {
-  const whole = trials.smallest;
-  const { workload } = whole;
-  if ('course' in workload || workload.clients === undefined) return;
-  const withClients = (change: (clients: ClientsOptions) => Partial<ClientsOptions>) => {
-    const { smallest } = trials;
-    const { clients, ...others } = smallest.workload as Script;
-    return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
-  };
-  yield* trials.search(bisect(0, workload.clients.count), (count) =>
-    withClients(({ libraryCount = 0, grpcCount = 0 }) => ({
-      count,
-      ...(libraryCount > count && { libraryCount: count }),
-      ...(grpcCount > 0 && { grpcCount: Math.min(grpcCount, Math.max(0, count - libraryCount)) }),
-    })),
-  );
-  yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
-    withClients(({ keys }) => ({ keys: { ...keys, count } })),
-  );
-  const slower = () =>
-    withClients(({ intervalTicks }) => {
-      if (intervalTicks > whole.durationTicks)
-        throw new InputError('clients', 'would send no requests');
-      return { intervalTicks: 2 * Math.ceil(intervalTicks) };
-    });
-  while (yield* trials.attempt(slower));
-}
-
-/** Reduces the keys and the requests of each `burst` step. */
-function* smallerBursts(trials: Trials): ShrinkStep<void> {
-  for (const [i, step] of trials.smallest.faults.entries()) {
-    if (!('burst' in step)) continue;
-    const changed = (change: Partial<Faults['burst']>) => {
-      const { faults } = trials.smallest;
-      return { ...trials.smallest, faults: faults.with(i, { ...faults[i]!, ...change }) };
-    };
-    if (step.keys !== undefined)
-      yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
-    if (step.count !== undefined)
-      yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
-  }
-}
-
-function* fewerMessageKinds(trials: Trials): ShrinkStep<void> {
-  for (const [i, step] of trials.smallest.faults.entries()) {
-    if (!('link' in step) || step.messages === undefined) continue;
-    const whole = trials.smallest;
-    yield* trials.search(minimize(step.messages), (messages) => {
-      return { ...whole, faults: whole.faults.with(i, { ...step, messages }) };
-    });
-  }
-}
-
-export function* fewerOperations(trials: Trials): ShrinkStep<void> {
-  const whole = trials.smallest;
-  const { workload } = whole;
-  if (!('operations' in workload)) return;
-  const keys = [...new Set(workload.operations.map(({ key }) => key))];
-  yield* trials.search(minimize(keys), (kept) => {
-    const operations = workload.operations.filter(({ key }) => kept.includes(key));
-    return { ...whole, workload: { ...workload, operations } };
-  });
-  const { smallest } = trials;
-  const left = (smallest.workload as typeof workload).operations;
-  yield* trials.search(minimize(left), (operations) => {
-    return { ...smallest, workload: { ...workload, announcements: [], operations } };
-  });
-}
-
-function* fewerNodes(trials: Trials): ShrinkStep<void> {
-  const whole = trials.smallest;
-  yield* trials.search(minimize(allNodes(whole.cluster.nodes)), (kept) => withNodes(whole, kept));
-}
-
-function* fewerSettings(trials: Trials): ShrinkStep<void> {
-  const { explicit, without } = settingsOf(trials.smallest);
-  yield* trials.search(minimize(explicit), without);
-}
-
-export function* rounderTimes(
-  trials: Trials,
-  mayRound: (time: TimeField) => boolean = () => true,
-): ShrinkStep<void> {
-  for (const grain of roundingUnitsOf(trials.smallest)) {
-    const whole = trials.smallest;
-    const uneven = unevenTimes(whole, grain).filter(mayRound);
-    yield* trials.search(minimize(uneven), (kept) => {
-      const rounded = uneven.filter((place) => !kept.includes(place));
-      return withRoundTimes(whole, rounded, grain);
-    });
-  }
+function expectingFailure(scenario: Scenario, failure: FailureIdentity): Scenario {
+  // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
+  const expectFailure = scenario.expect.filter(({ check }) => check === failure.check);
+  return { ...scenario, expect: [], expectFailure };
 }

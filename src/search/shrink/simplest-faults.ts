@@ -1,15 +1,16 @@
 /** The first passes for code with sockets or files, whose runs are too slow to try many. */
 
+import type { Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isScheduled } from '../../scenario/parts/schedule';
 import { kindsIn } from '../needed-faults';
-import type { ShrinkStep, Trials } from './trials';
+import type { Trials } from './trials';
 
 /** Single faults get only this part of the effort, because the failure may need several. */
 const SINGLE_FAULTS_SHARE = 0.4;
 
 /** Tries no faults, and then each fault alone. Other steps, such as a plug-in's actions, stay. */
-export function* simplestFaults(trials: Trials): ShrinkStep<void> {
+export function* simplestFaults(trials: Trials): Task<void> {
   yield* withoutSchedule(trials);
   const whole = trials.smallest;
   const faults = whole.faults.filter((step) => kindsIn(whole, [step]).length > 0);
@@ -31,7 +32,7 @@ export function* simplestFaults(trials: Trials): ShrinkStep<void> {
 }
 
 /** Tries a crash in place of each power failure, and a disk that keeps the order of calls. */
-export function* milderFaults(trials: Trials): ShrinkStep<void> {
+export function* milderFaults(trials: Trials): Task<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
     if (!('unsynced' in step)) continue;
     const { halfOpen, ...closing } = { halfOpen: undefined, ...step };
@@ -47,7 +48,7 @@ export function* milderFaults(trials: Trials): ShrinkStep<void> {
 }
 
 /** A schedule delays every message, so only its actions remain. */
-function* withoutSchedule(trials: Trials): ShrinkStep<void> {
+function* withoutSchedule(trials: Trials): Task<void> {
   const { schedule, ...timed } = trials.smallest;
   if (schedule === undefined) return;
   // Only a run knows the times of untimed steps.

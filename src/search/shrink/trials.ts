@@ -1,8 +1,6 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
-import { RunEvaluator } from '../../run/run-evaluator';
 import type { Application } from '../../application/application';
-import { createApplication } from '../../application/create-application';
 import { runLimits, withRunLimits } from '../../application/run-limits';
 import { digestOf } from '../../history/canonical-json';
 import type { EventSink } from '../../host/base/events';
@@ -10,6 +8,10 @@ import type { RunRecord } from '../../history/run';
 import { PROBLEMS_MAX } from '../../history/verdict';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';
+import { drive } from '../../run/drive';
+import { runAndCheck } from '../../run/run-and-check';
+import { simulated } from '../../run/sources/simulated';
+import type { Task } from '../../run/task';
 import { requireStepReferences } from '../../scenario/validate/faults';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -36,9 +38,6 @@ const eventsMax = (ofOriginal: number) => 100_000 + 10 * ofOriginal;
 /** Shrinking ends once this many candidates have exceeded a limit. */
 const HANGS_MAX = 10;
 
-/** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
-export type ShrinkStep<T> = Generator<Scenario, T, void>;
-
 export interface Trial {
   /** Undefined if the run threw an exception. */
   readonly run?: RunRecord;
@@ -51,6 +50,16 @@ export interface Trial {
   readonly keys?: readonly (string | undefined)[];
   /** The IDs of the fault steps that had no effect. */
   readonly idle?: ReadonlySet<string>;
+}
+
+export interface TrialOptions {
+  /** The `Effort` after which no more candidates run. */
+  readonly effortMax?: number;
+  /** Whether to reject a candidate in which another problem precedes the failure. Default: true. */
+  readonly isStrict?: boolean;
+  readonly evaluate?: (candidate: Scenario) => Trial;
+  /** Runs after each candidate, and may stop the shrinking by throwing. */
+  readonly checkpoint?: (trials: Trials) => Task<void>;
 }
 
 export class Trials {
@@ -66,19 +75,18 @@ export class Trials {
   private readonly needed = new Set<number>();
   /** Whether each rejected candidate ended in time, by its digest. A timeout shows nothing. */
   private readonly rejected = new Map<string, boolean>();
+  private readonly evaluate: (candidate: Scenario) => Trial;
 
-  /** @param isStrict whether to reject a candidate in which another problem precedes the failure */
   constructor(
     scenario: Scenario,
     readonly seed: string,
     readonly failure: FailureIdentity,
-    effortMax = Infinity,
-    private readonly isStrict = true,
-    private readonly evaluate = (candidate: Scenario) => runAndCheck(candidate, seed),
+    private readonly options: TrialOptions = {},
   ) {
-    this.effort = new Effort(scenario, effortMax);
+    this.evaluate = options.evaluate ?? ((candidate) => runTrial(candidate, seed));
+    this.effort = new Effort(scenario, options.effortMax ?? Infinity);
     this.smallest = scenario;
-    this.result = evaluate(scenario);
+    this.result = this.evaluate(scenario);
     this.eventsMax = eventsMax(this.result.events);
   }
 
@@ -106,7 +114,7 @@ export class Trials {
    * Runs the candidate scenario that `make` builds. If it is valid and reproduces the failure, it
    * becomes the new smallest scenario and the result is true.
    */
-  *attempt(make: () => Scenario): ShrinkStep<boolean> {
+  *attempt(make: () => Scenario): Task<boolean> {
     if (this.isExhausted) return false;
     const scenario = validated(make);
     if (scenario === undefined || guaranteesLess(scenario, this.smallest)) return false;
@@ -126,7 +134,7 @@ export class Trials {
     this.effort.addRun(scenario, trial.events);
     const index = this.indexIn(trial);
     const reproduces =
-      (this.isStrict ? index === 0 : index >= 0) &&
+      (this.options.isStrict === false ? index >= 0 : index === 0) &&
       this.trivialCauses(trial) <= this.trivialCauses(this.result);
     if (reproduces) {
       if (scenario.faults.length !== this.smallest.faults.length) this.needed.clear();
@@ -135,15 +143,20 @@ export class Trials {
       this.rejected.set(digest, timeLimit.timeouts === timeouts);
       if (this.rejected.get(digest)) this.noteRejected(scenario);
     }
-    yield this.smallest;
+    yield* this.checkpoint();
     return reproduces;
+  }
+
+  /** Lets the caller report progress or stop. */
+  *checkpoint(): Task<void> {
+    if (this.options.checkpoint) yield* this.options.checkpoint(this);
   }
 
   /**
    * Runs a search such as `minimize` or `bisect`: builds a scenario from each value that it yields,
    * and passes back whether that scenario reproduces the failure.
    */
-  *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): ShrinkStep<void> {
+  *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): Task<void> {
     let asked = search.next();
     while (asked.done !== true && !this.isExhausted) {
       const { value } = asked;
@@ -170,27 +183,28 @@ export class Trials {
   }
 }
 
-/** Runs and checks a scenario. An exception counts as a failure. */
-export function runAndCheck(
+/**
+ * Runs and checks a scenario. An exception counts as a failure. Even a command runs a candidate
+ * synchronously, because the limits that `attempt` sets are global.
+ */
+export function runTrial(
   scenario: Scenario,
   seed: string,
   sinks: readonly EventSink[] = [],
 ): Trial {
-  const evaluator = new RunEvaluator(scenario);
   const times = new Map<number, number>();
   const ends: EventSink = {
     kinds: ['completed', 'answered', 'invariantViolated'],
     on: ({ id, time }) => times.set(id, time),
   };
-  let application: Application | undefined;
+  let application = undefined as Application | undefined;
   try {
-    const options = { hasFingerprint: false };
-    application = createApplication(scenario, seed, [...evaluator.sinks, ends, ...sinks], options);
-    application.advance();
-    const run = application.run();
-    const evaluation = evaluator.finish(run);
+    const onStart = (started: Application) => (application = started);
+    const source = simulated({ scenario, seed }, { hasFingerprint: false, onStart });
+    const { run, evaluate } = drive(runAndCheck(scenario, source, [ends, ...sinks]));
+    const evaluation = evaluate();
     const tick = times.get(Math.max(...(evaluation.expected?.[0]?.verdict.evidence ?? [])));
-    const idle = new Set(application.idleSteps().map(({ id }) => id));
+    const idle = new Set(application!.idleSteps().map(({ id }) => id));
     const failed = evaluation.unmet.find(({ isUndecided }) => !isUndecided);
     const failures = failed?.problems.map((problem) => failureOf(failed, problem)) ?? [];
     const keys = failed?.problems.slice(0, PROBLEMS_MAX).map(({ key }) => key) ?? [];
@@ -209,7 +223,7 @@ export function runAndCheck(
 export function failureIn(scenario: Scenario, seed: string): Failure | undefined {
   const { expect, expectFailure } = scenario;
   const all = [...expect, ...expectFailure];
-  return runAndCheck({ ...scenario, rubric: undefined, expect: all, expectFailure: [] }, seed)
+  return runTrial({ ...scenario, rubric: undefined, expect: all, expectFailure: [] }, seed)
     .failures[0];
 }
 

@@ -2,7 +2,7 @@
 
 import { explainVerdict } from '../../analysis/explain/explain-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
-import type { Passes, PassResult } from '../../analysis/explain/passes';
+import type { Passes } from '../../analysis/explain/passes';
 import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
 import { crashOf, hasStory, storyOf } from '../../analysis/explain/story/story';
 import { formatRead } from '../../analysis/explain/story/format-story';
@@ -14,8 +14,6 @@ import { failureOfTest } from '../../course/mistakes/describe-mistakes';
 import type { RunEvaluation } from '../../run/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
-import { mergeSinks } from '../../host/base/events';
-import type { NodeInspector } from './node-inspector';
 import type {
   FailureCause,
   ViewerCheck,
@@ -25,9 +23,10 @@ import type {
 } from './protocol';
 import { sequenceOf } from './sequence';
 import { formatExplanation, formatLine } from '../../analysis/explain/format-explanation';
+import { drive } from '../../run/drive';
+import { analyze, type Source } from '../../run/sources/source';
+import { stored } from '../../run/sources/stored';
 
-/** Number of events replayed before checking whether a pass has seen enough. */
-const SLICE_EVENTS = 20_000;
 const ORDER = ['fail', 'unknown', 'pass'];
 
 /** A row of the list of checks, and how to explain it if it failed. */
@@ -84,41 +83,19 @@ export function* explainOneEvent(run: RunRecord, id: number): Passes<Explanation
   return 'events' in found ? [] : found;
 }
 
-/** Runs an explanation on the stored events. Only a pass that inspects nodes needs a rerun. */
-export function replayPasses<T>(
-  passes: Passes<T>,
-  history: History,
-  run: PassResult,
-  states?: NodeInspector,
-): T {
-  let pass = passes.next();
-  while (pass.done !== true) {
-    const { sinks, isEnough } = pass.value;
-    const all = mergeSinks(sinks);
-    let record: RunRecord | undefined;
-    if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink))
-      record = states?.rerun(pass.value);
-    else
-      for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
-        history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
-    pass = passes.next((pass.value.variant && record) ?? run);
-  }
-  return pass.value;
-}
-
 export function explainFailure(
   { check, explain, failure: failed }: ListedCheck,
   history: History,
   run: RunRecord,
-  states?: NodeInspector,
+  live?: Source,
 ): ViewerExplanation {
   if (history.leftOut > 0) {
     const reason = 'The run is too long to explain here. Use the explain command.';
     return { reason, sections: [], report: [] };
   }
   const { scenario } = run;
-  const replay = <T>(passes: Passes<T>) =>
-    replayPasses(passes, history, { ...run, omitsIds: true }, states);
+  const source = stored(history, { ...run, omitsIds: true }, live);
+  const replay = <T>(passes: Passes<T>) => drive(analyze(source, passes));
   const explanation = replay(explain!());
   const report = formatExplanation(explanation, scenario);
   const { text: reason = '' } = sectionOf(explanation, 'headline') ?? {};

@@ -1,12 +1,9 @@
 /** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
 
-import type { Pass } from '../../analysis/explain/passes';
 import type { Application } from '../../application/application';
-import type { RunRecord } from '../../history/run';
 import type { Address } from '../../host/base/address';
+import type { EventSink } from '../../host/base/events';
 import { ReactorError } from '../../simulation/execution-context';
-
-const SLICE_EVENTS = 1000;
 
 export class NodeInspector {
   private application: Application | undefined;
@@ -17,19 +14,7 @@ export class NodeInspector {
   readonly reactors = new Map<Address, { inspect(): unknown }>();
 
   /** @param restart creates the simulation at its first tick */
-  constructor(private readonly restart: (pass: Pick<Pass, 'sinks' | 'variant'>) => Application) {}
-
-  /** Runs a pass of an explanation that needs the state of the nodes. */
-  rerun(pass: Pass): RunRecord {
-    const { isEnough, variant } = pass;
-    const application = this.restart(pass);
-    try {
-      while (!application.advance(SLICE_EVENTS) && !isEnough());
-    } catch (error) {
-      if (!(error instanceof ReactorError) && variant === undefined) throw error;
-    }
-    return application.run();
-  }
+  constructor(private readonly restart: (sinks: readonly EventSink[]) => Application) {}
 
   /**
    * Runs the simulation until it has logged at least `eventCount` events, and returns a node's
@@ -43,15 +28,13 @@ export class NodeInspector {
     // A simulation cannot run backward, so restart it to reach an earlier event.
     if (this.application === undefined || eventCount < this.eventCount) {
       this.reactors.clear();
-      this.application = this.restart({
-        sinks: [
-          {
-            kinds: [],
-            on: () => undefined,
-            afterHandler: (_, host, reactor) => this.reactors.set(host, reactor),
-          },
-        ],
-      });
+      this.application = this.restart([
+        {
+          kinds: [],
+          on: () => undefined,
+          afterHandler: (_, host, reactor) => this.reactors.set(host, reactor),
+        },
+      ]);
     }
     this.eventCount = eventCount;
     const { kernel } = this.application;

@@ -1,5 +1,6 @@
 import { Simulation } from '../../../src/application/simulation';
-import { runSeedSync } from '../../../src/search/seed-run';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import { runSeedSync } from '../../support/run-seed';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 import { problemsIn, scenarioOf } from '../../support/yaml-files';
@@ -66,10 +67,11 @@ describe('selfMessages', () => {
   ])('a search of the production preset with { %s } tries %j', (network, expected) => {
     const scenario = scenarioOf(file('nodes: 3, preset: production', network, PUTS));
     const tried = new Set<unknown>();
-    runSeedSync({ scenario, seed: '10' }, 'survivable', {}, (each) => {
+    const observe = (each: Scenario) => {
       tried.add(each.network.selfMessages);
       return { kinds: [], on: () => undefined };
-    });
+    };
+    runSeedSync({ scenario, seed: '10' }, 'survivable', { observe });
     expect([...tried]).toEqual(expected);
   });
 });

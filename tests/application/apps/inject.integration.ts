@@ -7,7 +7,7 @@ import { runAsWritten } from '../../../src/application/create-simulation';
 import { inject } from '../../../src/api/check';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { ResultAccumulator } from '../../../src/search/results';
-import { runSeedSync } from '../../../src/search/seed-run';
+import { runSeedSync } from '../../support/run-seed';
 import { type SearchSummary, summarizeSearch } from '../../../src/search/summary';
 import { outputOf, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server, STORE } from '../../support/programs';

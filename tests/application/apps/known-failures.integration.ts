@@ -2,7 +2,7 @@
 
 import { type AppSpec, cluster } from '../../../src';
 import { ResultAccumulator } from '../../../src/search/results';
-import { runSeedSync } from '../../../src/search/seed-run';
+import { runSeedSync } from '../../support/run-seed';
 import { summarizeSearch } from '../../../src/search/summary';
 import { verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server } from '../../support/programs';

@@ -1,6 +1,6 @@
 import { Simulation } from '../../../src/application/simulation';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
-import { runSeedSync } from '../../../src/search/seed-run';
+import { runSeedSync } from '../../support/run-seed';
 import { shrinkFailure } from '../../support/shrink-helpers';
 import { trialSeeds } from '../../support/trials';
 import { scenarioOf, unmetOf } from '../../support/yaml-files';

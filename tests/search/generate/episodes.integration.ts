@@ -8,7 +8,7 @@ import type { Script } from '../../../src/scenario/parts/workload';
 import { seedResultOf } from '../../../src/search/results';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { SEARCH_EFFORT } from '../../../src/search/shrink/effort';
-import { shrink } from '../../../src/search/shrink/shrink';
+import { shrinkSync } from '../../support/shrink-helpers';
 import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 
@@ -101,8 +101,11 @@ test('a custom store with one client gets no concurrent operations', () => {
 
 test("a custom store's failure shrinks to one episode and one of its own messages", () => {
   const run = runGenerated(withStore(2), '6');
-  const smallest = [...shrink(run.scenario, '6', seedResultOf(run).failure!, SEARCH_EFFORT)].at(
-    -1,
+  const smallest = shrinkSync(
+    run.scenario,
+    '6',
+    seedResultOf(run).failure!,
+    SEARCH_EFFORT,
   )!.scenario;
   expect(operationsOf(smallest).map(({ operation }) => operation)).toEqual(['put', 'read']);
   expect(messagesOf(smallest)).toEqual(['spread']);

@@ -1,5 +1,6 @@
 import { createApplication, runToEnd } from '../../../src/application/create-application';
 import type { EventView } from '../../../src/host/base/events';
+import { drive } from '../../../src/run/drive';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../../src/search/generated-run';
@@ -33,10 +34,8 @@ test('purges and compactions overlap ring changes, and the resulting scenario re
     if (isMoving) duringChange.add(data.kind);
   };
   const application = createApplication(run.scenario, SEED, [...run.sinks, { kinds, on }]);
-  const ticks = run.direct(application);
-  let next = ticks.next();
-  for (; next.done !== true; next = ticks.next()) application.advanceTo(next.value);
-  expect(next.value.unmet).toEqual([]);
+  const evaluation = drive(run.direct(application));
+  expect(evaluation.unmet).toEqual([]);
   expect(duringChange).toEqual(new Set(kinds));
   const { plan, fingerprint } = application.run();
   expect(plan.faults.filter(({ id }) => id.includes('observed messages'))).not.toEqual([]);
@@ -51,7 +50,7 @@ cluster: { nodes: 4, preset: production }
 network: { latency: 2ms }`);
   const run = new GeneratedRun(written, seed);
   const application = createApplication(run.scenario, seed, run.sinks);
-  for (const tick of run.direct(application)) application.advanceTo(tick);
+  drive(run.direct(application));
   const { plan, fingerprint } = application.run();
   const ends = plan.faults.filter(({ id }) => /(heal|restart)$/.test(id)).map(({ at }) => at);
   const deferred = plan.faults.filter((step) => 'link' in step && step.id.includes('observed'));

@@ -2,7 +2,7 @@ import { cluster, loadScenario } from '../../../src';
 import { runAsWritten } from '../../../src/application/create-simulation';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { generate } from '../../../src/search/generate/generate-scenario';
-import { runSeedSync } from '../../../src/search/seed-run';
+import { runSeedSync } from '../../support/run-seed';
 import { client, server, STORE } from '../../support/programs';
 
 const SYSTEM = loadScenario('examples/upgrade/system.yaml');

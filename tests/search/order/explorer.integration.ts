@@ -9,11 +9,11 @@ import { coverageLines } from '../../../src/search/coverage-report';
 import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
-import { runSeedSync } from '../../../src/search/seed-run';
-import { shrink } from '../../../src/search/shrink/shrink';
+import { runSeedSync } from '../../support/run-seed';
 import { failureIn } from '../../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { TUNED, writeCase } from '../../../bench/search/protocols/cases';
+import { shrinkSync } from '../../support/shrink-helpers';
 import { leaseStore } from './lease-store';
 
 // As in every search. Otherwise, each step would add and remove the newer built-ins.
@@ -41,8 +41,7 @@ function reproducerOf(scenario: Scenario, work = 2_000_000, seed = '1'): Scenari
   while (!explorer.explore()) if (explorer.work > work) return undefined;
   const { stepper, failure } = explorer.cluster!;
   const proposed = withSteps(explorer.setup.scenario, stepper.schedule, stepper.steps);
-  return [...shrink({ ...proposed, durationTicks: stepper.now + 1 }, '1', failure!)].at(-1)
-    ?.scenario;
+  return shrinkSync({ ...proposed, durationTicks: stepper.now + 1 }, '1', failure!)?.scenario;
 }
 
 test.each([
@@ -177,7 +176,7 @@ describe('a plug-in that sends itself six numbers', () => {
     (steps) => {
       const more = `schedule: { from: 1500ms, ${steps} }`;
       const whole = scenarioOf('', { start: 'host.setTimer(38, () => (ok = false));', more });
-      const { scenario } = [...shrink(whole, '1', failureIn(whole, '1')!)].at(-1)!;
+      const { scenario } = shrinkSync(whole, '1', failureIn(whole, '1')!)!;
       a.here.write('saved.yaml', reproducerYaml({ scenario, seed: '1' }, a.here.at('.')));
       expect(failureIn(loadScenario(a.here.at('saved.yaml')), '1')).toMatchObject({ site: 'ok' });
     },

@@ -13,10 +13,11 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import { OrderRun } from '../../../src/search/order/order-run';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { caveatLines } from '../../../src/search/caveats';
-import { runSeedSync } from '../../../src/search/seed-run';
+import { runSeedSync } from '../../support/run-seed';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 import { CORRECT, RAFT_BUGS, raftWith } from '../../../bench/search/protocols/raft-bugs';
+import { drive } from '../../../src/run/drive';
 
 const a = tempDirectoryPerTest();
 const FILE = 'examples/raft.yaml';
@@ -28,10 +29,8 @@ function runsOf(written: Scenario, count: number) {
   for (;;) {
     const run = new OrderRun(source);
     const application = createApplication(run.scenario, '1', run.sinks);
-    const ticks = run.direct(application);
-    let next = ticks.next();
-    for (; next.done !== true; next = ticks.next()) application.advanceTo(next.value);
-    const failed = next.value.unmet.map(({ name }) => name);
+    const evaluation = drive(run.direct(application));
+    const failed = evaluation.unmet.map(({ name }) => name);
     const { fingerprint } = application.run();
     if (runs.push({ scenario: run.scenario, fingerprint, failed }) === count || failed.length > 0)
       break;

@@ -1,12 +1,15 @@
 import { loadScenario } from '../../../src';
 import { shrinkFailure } from '../../../src/cli/commands/search/reproduce-failure';
+import { drive } from '../../../src/run/drive';
 import { workMeter } from '../../../src/runtime/work-meter';
 import { toFileObject } from '../../../src/scenario/formats/yaml/write';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { describeNeeded, neededFaults } from '../../../src/search/needed-faults';
+import { Effort } from '../../../src/search/shrink/effort';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../../support/cli-program';
+import { shrinkUpTo } from '../../support/shrink-helpers';
 
 const a = tempDirectoryPerTest();
 
@@ -37,25 +40,26 @@ faults:
   );
 }
 
-function shrunk(scenario: Scenario, effortMax?: number) {
-  const trials = shrink(scenario, '1', failureIn(scenario, '1')!, effortMax);
-  const steps = [];
-  let next = trials.next();
-  for (; next.done !== true; next = trials.next()) steps.push(next.value);
-  const result = { ...steps.at(-1)!, seed: '1', isMinimal: next.value };
-  return { ...result, steps, needed: describeNeeded(neededFaults(result)) };
+function shrunk(scenario: Scenario, effortMax = Infinity) {
+  const percents: number[] = [];
+  const bar = { update: (done: number) => percents.push(done), stop: () => undefined };
+  const task = shrink({ scenario, seed: '1' }, failureIn(scenario, '1')!, { effortMax });
+  const result = drive(task, bar)!;
+  return { ...result, percents, needed: describeNeeded(neededFaults(result)) };
 }
 
 test('the first candidate has no faults', () => {
-  const { steps, needed } = shrunk(counter(7));
-  expect([steps[1]!.scenario.faults, needed]).toEqual([[], 'Faults needed: none.']);
+  const scenario = counter(7);
+  expect(shrinkUpTo(1, scenario, '1').scenario.faults).toEqual([]);
+  expect(shrunk(scenario).needed).toBe('Faults needed: none.');
 });
 
 test('single faults come next, and a crash replaces a power failure that is not needed', () => {
   // The pause holds nothing back, so it is not tried alone.
-  const { steps, needed } = shrunk(counter(2));
-  expect(steps.slice(0, 3).map(({ scenario }) => scenario.faults.length)).toEqual([3, 3, 1]);
-  expect(needed).toBe('Faults needed: restart.');
+  const scenario = counter(2);
+  const faultsAfter = (candidates: number) => shrinkUpTo(candidates, scenario, '1').scenario.faults;
+  expect([0, 1, 2].map((candidates) => faultsAfter(candidates).length)).toEqual([3, 3, 1]);
+  expect(shrunk(scenario).needed).toBe('Faults needed: restart.');
 });
 
 test.each([
@@ -108,15 +112,13 @@ test("the program's own work counts toward the limit, equally in every attempt",
   const busy = counter(2, 'for (let i = 0; i < 5e6; i++);');
   const [first, second] = [shrunk(busy, effortMax), shrunk(busy, effortMax)];
   expect(first.isMinimal).toBe(false);
-  expect(first.steps.map((step) => step.effortShare)).toEqual(
-    second.steps.map((step) => step.effortShare),
-  );
+  expect(first.percents).toEqual(second.percents);
 });
 
 test('a partly shrunk scenario needs only the faults without which a run has passed', () => {
-  const { steps } = shrunk(counter(2));
-  const sentences = steps.map((step) =>
-    describeNeeded(neededFaults({ ...step, seed: '1', isMinimal: false })),
+  const scenario = counter(2);
+  const sentences = [0, 1, 2, 3, 4, 5].map((candidates) =>
+    describeNeeded(neededFaults(shrinkUpTo(candidates, scenario, '1'))),
   );
   expect([...new Set(sentences)]).toEqual([
     'Faults not yet ruled out: pause, power-failure, clock.',
@@ -173,9 +175,11 @@ describe('a plug-in with files', () => {
     const scenario = scheduled(true, `${SAVES.repeat(8)}{ deliver: b, from: n1, to: n2 }`);
     const whole = shrunk(scenario);
     expect([whole.scenario.schedule!.steps.length, whole.isMinimal]).toEqual([1, true]);
-    const { steps, isMinimal } = shrunk(scenario, 1_000_000);
+    const effortMax = 1_000_000;
+    const effort = new Effort(scenario, effortMax);
+    const { percents, isMinimal } = shrunk(scenario, effortMax);
     expect(isMinimal).toBe(false);
-    expect(steps.length).toBeGreaterThan(4);
-    expect(steps.at(-1)!.effortShare).toBeLessThan(1.4);
+    expect(percents.length).toBeGreaterThan(4);
+    expect(effort.share).toBeLessThan(1.4);
   });
 });

@@ -2,6 +2,7 @@ import { loadScenario } from '../../../src/io/load-scenario';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';
 import { cluster, membershipProtocol } from '../../../src/index';
+import { drive } from '../../../src/run/drive';
 import { ANOMALIES } from '../../support/anomalies';
 import { shrinkFailure, removableParts, withGeneratedFaults } from '../../support/shrink-helpers';
 import { scenarioOf } from '../../support/yaml-files';
@@ -56,7 +57,9 @@ test('shrinks a run in which a node throws', () => {
 
 test('shrinking stops at its effort limit, and says that it did not finish', () => {
   const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml');
-  const trials = shrink(scenario, '1', failureIn(scenario, '1')!, 1);
-  expect([trials.next().done, trials.next().done]).toEqual([false, false]);
-  expect(trials.next()).toEqual({ done: true, value: false });
+  const update = jest.fn();
+  const task = shrink({ scenario, seed: '1' }, failureIn(scenario, '1')!, { effortMax: 1 });
+  expect(drive(task, { update, stop: () => undefined })!.isMinimal).toBe(false);
+  // Progress is reported for the original, and for one candidate.
+  expect(update.mock.calls).toEqual([[0], [100]]);
 });

@@ -6,11 +6,12 @@ import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-met
 import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { advance } from '../../runs/advance';
-import { startRun } from '../../runs/start-run';
 import type { IdleStep } from '../../../application/faults/idle-steps';
-import { type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
+import { runAndCheck } from '../../../run/run-and-check';
+import type { RunEvaluation } from '../../../run/run-evaluator';
+import { simulated } from '../../../run/sources/simulated';
 import { runsOnlyPlugin } from '../../../scenario/model/under-test';
+import { driveCommand } from '../../runs/drive-command';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */
 export interface ComparedRun {
@@ -35,19 +36,17 @@ const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
 
 export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
   const measuring = new MeasureCollector(scenario);
-  const evaluator = new RunEvaluator(scenario);
   const operations = new OperationCounter();
   const keyValue = KeyValueCollector.of(scenario);
-  const sinks = [...measuring.sinks, ...(keyValue?.sinks ?? []), ...evaluator.sinks, operations];
-  const application = await startRun(scenario, seed, sinks);
-  await advance(application);
-  const run = application.run();
+  const sinks = [...measuring.sinks, ...(keyValue?.sinks ?? []), operations];
+  const task = runAndCheck(scenario, simulated({ scenario, seed }), sinks);
+  const { run, application, evaluate } = await driveCommand(task);
   const sent = application.sentByKind();
   const measures = {
     ...measuring.finish(sent),
     keyValue: keyValue?.finish(run, sent, application.sentByNode()),
   };
-  const { expected = [], result, unmet } = evaluator.finish(run);
+  const { expected = [], result, unmet } = evaluate();
   const { ok, availability } = operations.finish(run);
   const hasDetector = !runsOnlyPlugin(scenario.cluster);
   return {

@@ -2,15 +2,22 @@
 
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { openRecordings } from '../../../io/recording-files';
+import { recorded } from '../../../run/sources/recorded';
 import { formatCommand } from '../../files/scenario-file';
 import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { printProse } from '../../terminal/terminal';
-import { loadHistory, printHistory, runHistoryPasses } from '../recordings/load-history';
+import { loadHistory, printHistory } from '../recordings/load-history';
 import { parseMoment } from '../recordings/moments';
 import { selectReply } from '../recordings/select-reply';
-import { type ExplainRequest, parseEventId, printCheck, printEvent } from './print-explanation';
+import {
+  type ExplainRequest,
+  parseEventId,
+  printCheck,
+  printEvent,
+  runPasses,
+} from './print-explanation';
 
 type Selection = Readonly<Record<'event' | 'check' | 'key' | 'at', string | undefined>>;
 
@@ -35,7 +42,7 @@ export async function explainRecordings(
   const request: ExplainRequest = {
     scenario: { ...scenario, expect: [{ check: 'linearizable' }] },
     about: scenario.name,
-    runPasses: (passes) => runHistoryPasses(history, passes),
+    source: () => recorded(history),
     printTitle: (what) => {
       printProse(escapeControlCharacters(`Explaining ${what} of ${scenario.name}`));
       printHistory(history);
@@ -46,7 +53,7 @@ export async function explainRecordings(
   try {
     if (check !== undefined) await printCheck(request, check);
     else
-      await printEvent(request, id ?? (await request.runPasses(selectReply(history, key, tick))));
+      await printEvent(request, id ?? (await runPasses(request, selectReply(history, key, tick))));
   } finally {
     picture?.discard();
   }

@@ -14,7 +14,7 @@ import { seededReplay } from '../../../history/replay-scenario';
 import { EVENTS_FILE, detectEdits, type SavedRun } from '../../../history/saved-run';
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
-import { driveRun } from '../../runs/drive-run';
+import { driveRun } from '../../runs/drive-command';
 import { VERSION } from '../../terminal/cli-name';
 import { type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';

@@ -6,7 +6,7 @@ import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { runPasses, type SeededScenario } from '../../runs/drive-run';
+import { withProgress } from '../../runs/drive-command';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
@@ -24,6 +24,7 @@ import { printLine, printProse } from '../../terminal/terminal';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
+import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
 import {
@@ -115,7 +116,7 @@ export const explain = command({
     const request: ExplainRequest = {
       scenario: seeded.scenario,
       about: describeRun(seeded),
-      runPasses: (passes, onCrash) => runPasses(seeded, passes, onCrash),
+      source: (onCrash) => withProgress(seeded, onCrash),
       printTitle: (what) => {
         printTitle(what, file!, seeded);
       },

@@ -13,7 +13,7 @@ import { explainTest } from '../../../course/explain-test';
 import { describeMistakes, failureOfTest } from '../../../course/mistakes/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';
-import { pickCheckToExplain, type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
+import { pickCheckToExplain, type RunEvaluation } from '../../../run/run-evaluator';
 import type { EventSink, EventView } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
@@ -22,15 +22,18 @@ import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
-import { withoutConsoleAsync } from '../../runs/without-console';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
+import { runAndCheck } from '../../../run/run-and-check';
+import { analyze, type Source } from '../../../run/sources/source';
+import { muted } from '../../../run/task';
+import { driveCommand, type OnCrash } from '../../runs/drive-command';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;
   /** The caption of the diagram. */
   readonly about: string;
-  readonly runPasses: <T>(passes: Passes<T>, onCrash?: (error: Error) => void) => Promise<T>;
+  readonly source: (onCrash?: OnCrash) => Source;
   readonly printTitle: (what: string) => void;
   /** The command line that repeats this `explain` invocation, without `--event` or `--check`. */
   readonly again: string;
@@ -38,17 +41,26 @@ export interface ExplainRequest {
   readonly picture: SingleOutputFile | undefined;
 }
 
+export function runPasses<T>(
+  { source }: ExplainRequest,
+  passes: Passes<T>,
+  onCrash?: OnCrash,
+): Promise<T> {
+  return driveCommand(analyze(source(onCrash), passes));
+}
+
 /** @param failure an exception or a student's mistake, whose steps replace the explanation's */
 async function writeDiagram(
-  { picture, about, scenario, runPasses }: ExplainRequest,
+  request: ExplainRequest,
   explanations: readonly Explanation[],
   what: string,
   failure?: Failure,
 ): Promise<void> {
+  const { picture, about, scenario } = request;
   if (picture === undefined) return;
   const isTold = failure !== undefined && hasStory(scenario, failure.check);
   // The run may end with an exception, which has been reported already.
-  const replay = <T>(passes: Passes<T>) => runPasses(passes, () => undefined);
+  const replay = <T>(passes: Passes<T>) => runPasses(request, passes, () => undefined);
   let svg = isTold
     ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about)
     : undefined;
@@ -70,10 +82,10 @@ export async function printEvent(
   id: number,
   isLast = false,
 ): Promise<void> {
-  const { scenario, runPasses, printTitle, again } = request;
+  const { scenario, printTitle, again } = request;
   // The events before a crash can still be explained.
   let crash: Error | undefined;
-  const found = await runPasses(explainEvent(scenario, id), (error) => (crash = error));
+  const found = await runPasses(request, explainEvent(scenario, id), (error) => (crash = error));
   if ('events' in found) {
     throw (
       crash ??
@@ -94,10 +106,10 @@ export async function printEvent(
 }
 
 export async function printCheck(request: ExplainRequest, name: string): Promise<void> {
-  const { scenario, runPasses, printTitle, again } = request;
-  const found = await runPasses(explainCheck(scenario, name));
+  const { scenario, printTitle, again } = request;
+  const found = await runPasses(request, explainCheck(scenario, name));
   if ('names' in found) {
-    const rows = scenario.rubric ? (await runPasses(evaluate(scenario))).grade!.rows : [];
+    const rows = scenario.rubric ? (await evaluate(request)).grade!.rows : [];
     const row = rows.find(({ test }) => test === name);
     if (row !== undefined) return printTest(request, row);
     const hint = suggestName(name, [...found.names, ...rows.map(({ test }) => test)]);
@@ -127,19 +139,19 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
 }
 
 async function printTest(request: ExplainRequest, row: RubricRow): Promise<void> {
-  const { scenario, runPasses, printTitle, again } = request;
+  const { scenario, printTitle, again } = request;
   const { test, purpose, points, of, expected, found } = row;
-  const explanation = points < of ? await runPasses(explainTest(scenario, test)) : [];
+  const explanation = points < of ? await runPasses(request, explainTest(scenario, test)) : [];
   const [cause = []] =
     points < of
-      ? await withoutConsoleAsync(() => runPasses(describeMistakes(scenario, [test])))
+      ? await driveCommand(muted(analyze(request.source(), describeMistakes(scenario, [test]))))
       : [];
   printTitle(test);
   printProse(`This test verifies that ${purpose}.`);
   for (const line of cause) printProse(line);
   print(explanation, scenario);
   const isDrawn = points < of && request.picture !== undefined;
-  const failure = isDrawn ? await runPasses(failureOfTest(scenario, test)) : undefined;
+  const failure = isDrawn ? await runPasses(request, failureOfTest(scenario, test)) : undefined;
   await writeDiagram(request, [explanation], test, failure);
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}. Rerun:`;
   printProse(result, `${again} ${formatFlag('check', test)}`);
@@ -150,18 +162,22 @@ async function printTest(request: ExplainRequest, row: RubricRow): Promise<void>
  * its unanswered operations. Returns false if there is nothing of the kind.
  */
 export async function printFirstProblem(request: ExplainRequest): Promise<boolean> {
-  const { scenario, runPasses, printTitle, again } = request;
+  const { scenario, printTitle, again } = request;
   const last = { handled: 0, hasCrashed: false };
   const on = ({ id }: EventView) => (last.handled = id);
-  const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }]);
-  const { hasUnanswered, ...evaluation } = await runPasses(passes, () => (last.hasCrashed = true));
+  const sinks = [{ kinds: HANDLER_KINDS, on }];
+  const { hasUnanswered, ...evaluation } = await evaluate(
+    request,
+    sinks,
+    () => (last.hasCrashed = true),
+  );
   // A shrunk scenario lists its failure under `expectFailure`.
   const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
   const failure = pickCheckToExplain(evaluation)?.name ?? expected?.verdict.check;
   if (last.hasCrashed) await printEvent(request, last.handled, true);
   else if (failure !== undefined) await printCheck(request, failure);
   else {
-    const siblings = await runPasses(explainSiblings(scenario));
+    const siblings = await runPasses(request, explainSiblings(scenario));
     if (siblings === undefined) {
       const gone = evaluation.expected?.find(({ isToFail }) => isToFail);
       if (gone === undefined) {
@@ -179,15 +195,17 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   return true;
 }
 
-function* evaluate(
-  scenario: Scenario,
+async function evaluate(
+  { scenario, source }: ExplainRequest,
   sinks: readonly EventSink[] = [],
-): Passes<RunEvaluation & { readonly hasUnanswered: boolean }> {
-  const evaluator = new RunEvaluator(scenario);
+  onCrash?: OnCrash,
+): Promise<RunEvaluation & { readonly hasUnanswered: boolean }> {
   const operations = new OperationCounter();
-  const run = yield { sinks: [...evaluator.sinks, ...sinks, operations], isEnough: () => false };
-  const { answered, ended } = operations.finish(run).availability;
-  return { ...evaluator.finish(run), hasUnanswered: answered < ended };
+  const checked = await driveCommand(
+    runAndCheck(scenario, source(onCrash), [...sinks, operations]),
+  );
+  const { answered, ended } = operations.finish(checked.run).availability;
+  return { ...checked.evaluate(), hasUnanswered: answered < ended };
 }
 
 function print(explanation: Explanation, scenario: Scenario): void {

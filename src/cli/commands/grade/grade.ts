@@ -25,8 +25,7 @@ import {
 } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../runs/checked-runs';
-import { runPasses } from '../../runs/drive-run';
-import { withoutConsoleAsync } from '../../runs/without-console';
+import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
@@ -36,6 +35,7 @@ import { loadPlugins } from '../../files/plugin-modules';
 import { PLUGIN_KINDS, type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
+import { muted } from '../../../run/task';
 
 export const grade = command({
   name: 'grade',
@@ -342,8 +342,8 @@ async function printFirstFailures(
       continue;
     }
     const names = ofSeed.map(({ test }) => test);
-    const causes = await withoutConsoleAsync(() =>
-      runPasses({ scenario, seed }, describeMistakes(scenario, names)),
+    const causes = await driveCommand(
+      muted(analyzeRun({ scenario, seed }, describeMistakes(scenario, names))),
     );
     for (const [i, first] of ofSeed.entries()) {
       printLine('');

@@ -10,8 +10,10 @@ import { Playback } from '../../../recording/merge/playback';
 import { formatCommand } from '../../files/scenario-file';
 import { formatJson } from '../../terminal/json';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
-import { loadHistory, play, printHistory } from './load-history';
+import { loadHistory, printHistory } from './load-history';
 import { pluralize } from '../../../common/pluralize';
+import { play } from '../../../run/sources/recorded';
+import { driveCommand } from '../../runs/drive-command';
 
 const JSON_VERSION = 1;
 
@@ -25,7 +27,7 @@ export async function checkRecordings(
   const history = await loadHistory(openRecordings(paths), paths);
   const { scenario, survey, gaps } = history;
   const check = new LinearizableCheck(scenario, budget === undefined ? {} : { budget });
-  await play(new Playback(history, [check.recorder]));
+  await driveCommand(play(new Playback(history, [check.recorder])));
   const { verdict, reason, evidence } = finalizeVerdict(check.verdict(), scenario.tickMicros);
   const operations = survey.operations.count;
   const unrecordedWrites = survey.unrecordedWrites.length;

@@ -10,9 +10,10 @@ import { type Difference, Replayer } from '../../../recording/replayer';
 import { formatCommand } from '../../files/scenario-file';
 import { VERSION } from '../../terminal/cli-name';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
-import { readWithProgress } from './load-history';
 import { findEventAt } from './replay-until';
 import { pluralize } from '../../../common/pluralize';
+import { readRecordings } from '../../../run/sources/recorded';
+import { driveCommand } from '../../runs/drive-command';
 
 /** Returns whether all recordings match. */
 export async function replayRecordings(paths: readonly string[]): Promise<boolean> {
@@ -57,7 +58,9 @@ async function replayRecording(
   coverage: Coverage | undefined,
 ): Promise<boolean> {
   const replayer = new Replayer(recording, coverage?.onStep.bind(coverage));
-  await readWithProgress([recording], replayer.reader, (steps) => replayer.advance(steps));
+  await driveCommand(
+    readRecordings([recording], replayer.reader, (steps) => replayer.advance(steps)),
+  );
   const { difference, counts, reader, step } = replayer;
   if (difference !== undefined) {
     await printDifference(recording, difference);

@@ -10,9 +10,11 @@ import { describeDifference } from '../../../recording/describe-difference';
 import { type Origin, Playback } from '../../../recording/merge/playback';
 import type { Recording } from '../../../recording/recording';
 import { type Position, Replayer } from '../../../recording/replayer';
+import { play, readRecordings } from '../../../run/sources/recorded';
+import { driveCommand } from '../../runs/drive-command';
 import { formatJson } from '../../terminal/json';
 import { print, printProse, warn } from '../../terminal/terminal';
-import { loadHistory, play, readWithProgress } from './load-history';
+import { loadHistory } from './load-history';
 
 /** Returns the ID of the last event at or before a position, in the history of one recording. */
 export async function findEventAt(recording: Recording, { step, call }: Position): Promise<number> {
@@ -27,7 +29,7 @@ export async function findEventAt(recording: Recording, { step, call }: Position
   };
   const history = await loadHistory({ recordings, unreadable: [] }, []);
   const playback: Playback = new Playback(history, [{ kinds: EVENT_LEVELS.messages, on }]);
-  await play(playback, () => isPast);
+  await driveCommand(play(playback, () => isPast));
   return found;
 }
 
@@ -36,10 +38,12 @@ export async function replayUntil(paths: readonly string[], id: number): Promise
   const { event, origin } = await findEvent(paths, id);
   const { recording } = origin.boot;
   const replayer = new Replayer(recording);
-  await readWithProgress([recording], replayer.reader, (steps) => {
-    const left = origin.step - replayer.counts.inputs;
-    return replayer.advance(Math.min(steps, left)) || left <= steps;
-  });
+  await driveCommand(
+    readRecordings([recording], replayer.reader, (steps) => {
+      const left = origin.step - replayer.counts.inputs;
+      return replayer.advance(Math.min(steps, left)) || left <= steps;
+    }),
+  );
   const inspector = await import('node:inspector');
   const what = describeEventWithTime(event, { faults: [], tickMicros: 1000 });
   const isReached = replayer.visitNextStep(origin.call, () => {
@@ -69,7 +73,7 @@ async function findEvent(paths: readonly string[], id: number) {
   };
   const history = await loadHistory(openRecordings(paths), paths);
   const playback: Playback = new Playback(history, [{ kinds: EVENT_LEVELS.messages, on }]);
-  await play(playback, () => found.event !== undefined);
+  await driveCommand(play(playback, () => found.event !== undefined));
   const { event, origin } = found;
   if (event !== undefined && origin !== undefined) return { event, origin };
   throw new InputError(

@@ -5,7 +5,10 @@ import { formatTime } from '../../../common/time-format';
 import { openRecordings } from '../../../io/recording-files';
 import { recordedViewerRun } from '../../../io/viewer-html';
 import { cutWindow } from '../../../recording/merge/window';
-import { loadHistory, runHistoryPasses } from './load-history';
+import { recorded } from '../../../run/sources/recorded';
+import { analyze } from '../../../run/sources/source';
+import { driveCommand } from '../../runs/drive-command';
+import { loadHistory } from './load-history';
 import { formatWallTime, parseMoment } from './moments';
 
 export async function loadRecordedWindow(
@@ -17,7 +20,7 @@ export async function loadRecordedWindow(
   const from = flags.from === undefined ? 0 : parseMoment('--from', flags.from, history);
   const to = flags.to === undefined ? Infinity : parseMoment('--to', flags.to, history);
   if (to <= from) throw new InputError('--to', 'must be later than the start of the window');
-  const window = await runHistoryPasses(history, cutWindow(from, to));
+  const window = await driveCommand(analyze(recorded(history), cutWindow(from, to)));
   const end = from + window.scenario.durationTicks - 1;
   const span = `${formatWallTime(history, from)} to ${formatWallTime(history, end)}`;
   const notes = [

@@ -18,8 +18,7 @@ import { InputError, escapeControlCharacters } from '../../../common/input-error
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Application } from '../../../application/application';
 import type { EventSink } from '../../../host/base/events';
-import type { SeededScenario } from '../../runs/drive-run';
-import { RunProgress, SLICE_EVENTS } from '../../runs/run-progress';
+import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatJson } from '../../terminal/json';
 import { type RunEvaluation, pickCheckToExplain } from '../../../run/run-evaluation';
 import { exitCodeOf } from '../../../run/result-rules';
@@ -36,12 +35,21 @@ import {
   viewCommand,
   formatPluginFlags,
 } from '../../files/scenario-file';
-import { loadColors, wrapToTerminal, print, printLine, printProse } from '../../terminal/terminal';
+import {
+  loadColors,
+  print,
+  printLine,
+  printProse,
+  Progress,
+  SLICE_EVENTS,
+  wrapToTerminal,
+} from '../../terminal/terminal';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import type { FaultMode } from '../../../search/saved-search';
 import { consoleSink } from '../../../analysis/summary/console-output';
 import { yieldToEventLoop } from '../../../os/event-loop';
+import { progressScaleOf } from '../../../run/progress-scale';
 
 /** A story takes several replays, so a longer run leaves it to `explain`. */
 const TOLD_EVENTS_MAX = 1_000_000;
@@ -233,7 +241,8 @@ async function record(
   if (isShown && scenario.apps)
     sinks.push(consoleSink(scenario, (line) => (printed += `${line}\n`)));
   const application = await runner.start(scenario, seed, sinks);
-  const progress = new RunProgress(scenario, isShown);
+  const { total, unit, doneAt } = progressScaleOf(scenario);
+  const progress = new Progress(total, unit, isShown);
   try {
     for (let isDone = false; !isDone;) {
       isDone = await runner.advance(application, SLICE_EVENTS);
@@ -242,7 +251,7 @@ async function record(
       saver?.flush();
       if (isShown) print(printed);
       written = statistics = printed = '';
-      await progress.update(application.now);
+      await progress.update(doneAt(application.now));
       if (!isDone) await yieldToEventLoop();
     }
   } finally {

@@ -8,7 +8,7 @@ import { EVENTS_FILE, RUN_FILE, RUN_BYTES_MAX, createSavedRun } from '../../../h
 import type { EventLevel } from '../../../history/history';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { EventSink } from '../../../host/base/events';
-import type { SeededScenario } from '../../runs/drive-run';
+import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';

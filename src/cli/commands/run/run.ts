@@ -6,23 +6,21 @@ import { MAX_LOG } from '../../../history/event-log';
 import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
-import { advance } from '../../runs/advance';
-import { runPasses } from '../../runs/drive-run';
-import { hasPlugins } from '../../../scenario/model/under-test';
-import { startRun } from '../../runs/start-run';
+import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
 import { RunEvaluator } from '../../../run/run-evaluator';
 import { type ReportFlags, runAndReport } from './run-and-report';
 import { type SaveOptions, RunSaver } from './run-saver';
 import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
+import { advance, muted, start } from '../../../run/task';
 import { parseSeed, parseSeeds } from '../../flags/seeds';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import type { Plugins } from '../../../scenario/builder/plugins';
+import { hasPlugins } from '../../../scenario/model/under-test';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { warn } from '../../terminal/terminal';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
-import { withoutConsoleAsync } from '../../runs/without-console';
 import type { FaultMode } from '../../../search/saved-search';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 
@@ -175,11 +173,11 @@ async function runCommand(flags: RunFlags): Promise<number> {
       const { causeOf } = await import('../../../search/cause.js');
       return causeOf(seeded, { check, linesTaken });
     },
-    start: startRun,
-    advance,
+    start: (scenario, seed, sinks) => driveCommand(start({ scenario, seed }, sinks)),
+    advance: (application, maxEvents) => driveCommand(advance(application, maxEvents)),
     describeMistakes: async (seeded, tests) => {
       const { describeMistakes } = await import('../../../course/mistakes/describe-mistakes.js');
-      return withoutConsoleAsync(() => runPasses(seeded, describeMistakes(seeded.scenario, tests)));
+      return driveCommand(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))));
     },
   });
 }

@@ -3,15 +3,17 @@
 import { InputError } from '../../../common/input-error';
 import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
 import type { Scenario } from '../../../scenario/model/scenario';
+import type { SeededScenario } from '../../../scenario/model/seeding';
 import { causeOf } from '../../../search/cause';
 import { changeLines } from '../../../search/changes';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { UNCLASSIFIED } from '../../../search/saved-search';
 import { SEARCH_EFFORT } from '../../../search/shrink/effort';
+import { shrink } from '../../../search/shrink/shrink';
 import { formatCommand } from '../../files/scenario-file';
 import { warn } from '../../terminal/terminal';
-import type { SeededScenario } from '../../runs/drive-run';
-import { findFailure, findSmallest } from '../shrink/shrink';
+import { driveCommand } from '../../runs/drive-command';
+import { findFailure } from '../shrink/shrink';
 import { ShrinkDirectory } from '../shrink/shrink-directory';
 
 /**
@@ -31,7 +33,7 @@ export async function shrinkFailure(
     const failure = found.code === UNCLASSIFIED ? await findFailure(seeded) : found;
     if (failure?.check !== found.check) return undefined;
     const effortMax = out === undefined ? SEARCH_EFFORT : Infinity;
-    const smallest = await findSmallest(seeded, failure, signal, effortMax);
+    const smallest = await driveCommand(shrink(seeded, failure, { effortMax, signal }));
     if (smallest === undefined) return undefined;
     const changes = changeLines(written, seeded.scenario, smallest.scenario);
     const cause = smallest.isUrgent === true ? [] : causeOf(smallest, { linesTaken });

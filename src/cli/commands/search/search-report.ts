@@ -18,7 +18,6 @@ import {
 } from '../../../search/saved-search';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
-import { withoutConsoleAsync } from '../../runs/without-console';
 import { skippedChecks } from '../../../search/generate/checks';
 import { programLines } from '../../../search/program-coverage';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
@@ -37,6 +36,8 @@ import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
+import { muted, wait } from '../../../run/task';
+import { driveCommand } from '../../runs/drive-command';
 import type { FailedRun } from './search-runs';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
@@ -289,5 +290,7 @@ async function reproduce(
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
   const groups = found.failures.length + found.undecided.length;
   const others = Math.min(groups - 1, PRINTED_WITH_STORY_MAX) * GROUP_LINES;
-  return withoutConsoleAsync(() => shrinkFailure(written, seeded, failure, signal, out, others));
+  return driveCommand(
+    muted(wait(() => shrinkFailure(written, seeded, failure, signal, out, others))),
+  );
 }

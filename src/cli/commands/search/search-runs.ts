@@ -11,12 +11,14 @@ import type { FaultMode } from '../../../search/saved-search';
 import { stoppedRuns } from '../../../search/stopped-run';
 import type { RunRecord } from '../../../history/run';
 import { toFileObject } from '../../../scenario/formats/yaml/write';
-import { runSeed } from '../../runs/seed-run';
-import { withoutConsoleAsync } from '../../runs/without-console';
+import { runSeed } from '../../../search/seed-run';
 import { parseYamlFile } from '../../../io/load-scenario';
+import { isHang } from '../../../run/async/guarded-advance';
+import { muted } from '../../../run/task';
 import type { WorkerJob } from '../../runs/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
+import { driveCommand } from '../../runs/drive-command';
 
 /** Describes a search as plain data, so that it can be sent to worker threads. */
 export interface SearchJobData extends PluginPaths {
@@ -41,15 +43,13 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   handlesInterrupts: true,
   begin: async (searched) => {
     const { scenarioFor } = await parseSearchedFile(searched);
+    const options = { checksAll: true, measuresCode: searched.measuresCode, isHang };
     return async (piece) => {
       const seed = String(searched.firstSeed + piece);
       try {
         const seeded = { scenario: scenarioFor(seed), seed };
-        const { result, scenario } = await withoutConsoleAsync(() =>
-          runSeed(seeded, searched.faults, {
-            checksAll: true,
-            measuresCode: searched.measuresCode,
-          }),
+        const { result, scenario } = await driveCommand(
+          muted(runSeed(seeded, searched.faults, options)),
         );
         const { cluster, apps, ...failedRun } = scenario;
         const isOrderRun = scenario.schedule !== undefined && !seeded.scenario.schedule;

@@ -9,7 +9,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import type { ShrunkFailure } from '../../../search/needed-faults';
-import { runPasses, type SeededScenario } from '../../runs/drive-run';
+import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { withFingerprint } from '../../runs/viewer-exception';
 import { OutputFiles } from '../../files/output-files';
 import { renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
@@ -19,6 +19,7 @@ import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { warn } from '../../terminal/terminal';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
+import type { SeededScenario } from '../../../scenario/model/seeding';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';
@@ -91,7 +92,7 @@ async function explainFailure(
     const { causeOf } = await import('../../../search/cause.js');
     return [[EXPLANATION, wrapText([title, '', ...causeOf(seeded)])]];
   }
-  const found = await runPasses(seeded, explainCheck(seeded.scenario, check));
+  const found = await driveCommand(analyzeRun(seeded, explainCheck(seeded.scenario, check)));
   if ('names' in found) return [];
   const paragraphs = found.flatMap(({ verdict, explanation }) => {
     const lines = formatExplanation(explanation, seeded.scenario);
@@ -100,9 +101,8 @@ async function explainFailure(
   });
   let svg: string | undefined;
   for (const { explanation, verdict } of found)
-    svg ??= await runPasses(
-      seeded,
-      renderExplanationSvg(explanation, seeded.scenario, title, verdict.reason),
+    svg ??= await driveCommand(
+      analyzeRun(seeded, renderExplanationSvg(explanation, seeded.scenario, title, verdict.reason)),
     );
   return [
     [EXPLANATION, wrapText([title, ...paragraphs])],

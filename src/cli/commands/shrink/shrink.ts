@@ -3,16 +3,13 @@
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import { expectedOperationCount } from '../../../scenario/parts/clients';
 import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { hasUserCode, makesSystemCalls } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { Script } from '../../../scenario/parts/workload';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { isHang } from '../../runs/advance';
-import { driveRun, type SeededScenario } from '../../runs/drive-run';
+import { isHang } from '../../../run/async/guarded-advance';
+import { driveCommand, driveRun } from '../../runs/drive-command';
 import { interceptNextSignal } from '../../../os/exit-hooks';
 import { isYaml } from '../../../io/load-scenario';
 import { CLI_NAME } from '../../terminal/cli-name';
@@ -22,17 +19,19 @@ import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { ShrinkDirectory } from './shrink-directory';
-import { print, printLine, printProse, Progress } from '../../terminal/terminal';
-import { handleSignals } from '../../runs/turns';
+import { print, printLine, printProse } from '../../terminal/terminal';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
-import { type Plugins } from '../../../scenario/builder/plugins';
+import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
-import { withoutConsoleAsync } from '../../runs/without-console';
 import { hasStory } from '../../../analysis/explain/story/story';
 import { describeNeeded, neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
+import { muted, wait } from '../../../run/task';
+import type { SeededScenario } from '../../../scenario/model/seeding';
+import { hasUserCode } from '../../../scenario/model/under-test';
+import { countsOf } from '../../../search/shrink/size';
 import { textFlag } from '../../flags/flag-types';
 
 const DEFAULT_OUT = 'shrunk';
@@ -71,7 +70,7 @@ export const shrink = command({
     const { seeded, inputs } = given(file!, seed, plugins);
     const directory = new ShrinkDirectory(out, inputs);
     const generated = await withGeneratedFaults(seeded, faults);
-    return withoutConsoleAsync(() => shrinkAndReport(generated, file!, directory));
+    return driveCommand(muted(wait(() => shrinkAndReport(generated, file!, directory))));
   },
 });
 
@@ -118,7 +117,8 @@ async function shrinkAndReport(
   const signal = interceptNextSignal();
   const { describeTimeouts, reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
   const unshrunk: ShrunkFailure = { ...seeded, isMinimal: false, neededSteps: [] };
-  const shrunk = (await findSmallest(seeded, failure, signal)) ?? unshrunk;
+  const shrinker = await import('../../../search/shrink/shrink.js');
+  const shrunk = (await driveCommand(shrinker.shrink(seeded, failure, { signal }))) ?? unshrunk;
   const text = reproducerYaml(shrunk, directory.path);
   const { again } = await directory.write(shrunk, failure, text);
   const isOfPlugin = hasStory(scenario, failure.check);
@@ -148,60 +148,6 @@ export async function findFailure(seeded: SeededScenario): Promise<FailureIdenti
   }
   const { failureIn } = await import('../../../search/shrink/trials.js');
   return failureIn(scenario, seed);
-}
-
-/**
- * Returns the smallest failing scenario found before shrinking ends or `signal` aborts, or undefined
- * if the failure cannot be reproduced.
- */
-export async function findSmallest(
-  { scenario, seed }: SeededScenario,
-  failure: FailureIdentity,
-  signal: AbortSignal,
-  effortMax = Infinity,
-): Promise<ShrunkFailure | undefined> {
-  const search = await import('../../../search/shrink/shrink.js');
-  const size = sizeOf(scenario);
-  const isLimited = effortMax < Infinity;
-  const progress = isLimited
-    ? new Progress(100, 'percent of shrinking', true)
-    : new Progress(size, 'steps, operations and nodes removed', true);
-  let smallest: ShrunkFailure | undefined;
-  try {
-    const smaller = search.shrink(scenario, seed, failure, effortMax);
-    for (;;) {
-      const next = smaller.next();
-      if (next.done === true) return smallest && { ...smallest, isMinimal: next.value };
-      smallest = { ...next.value, seed, isMinimal: false };
-      const percent = Math.min(100, Math.floor(100 * next.value.effortShare));
-      await progress.update(isLimited ? percent : Math.max(0, size - sizeOf(smallest.scenario)));
-      await handleSignals();
-      if (signal.aborted) return { ...smallest, isUrgent: makesSystemCalls(scenario) };
-    }
-  } finally {
-    progress.stop();
-  }
-}
-
-interface Counts {
-  readonly steps: number;
-  readonly operations: number;
-  readonly nodes: number;
-}
-
-function countsOf({ faults, schedule, workload, cluster }: Scenario): Counts {
-  const { operations = [], clients }: Partial<Script> = 'course' in workload ? {} : workload;
-  const asked = clients === undefined ? 0 : Math.round(expectedOperationCount(clients));
-  return {
-    steps: faults.length + (schedule?.steps.length ?? 0),
-    operations: operations.length + asked,
-    nodes: cluster.nodes,
-  };
-}
-
-function sizeOf(scenario: Scenario): number {
-  const { steps, operations, nodes } = countsOf(scenario);
-  return steps + operations + nodes;
 }
 
 /** Formats a size such as `3 steps, about 8250 operations and 5 nodes`. */

@@ -39,7 +39,7 @@ function load(source: string, yaml: string, nodes = 2) {
 
 function report(source: string, yaml: string, nodes?: number) {
   const scenario = load(source, yaml, nodes);
-  const story = runPasses('1', scenario, storyOfCheck(scenario, 'eventually'))!;
+  const story = runPasses({ scenario, seed: '1' }, storyOfCheck(scenario, 'eventually'))!;
   const lines = formatStory(story, scenario, 35);
   return { story, lines, text: unwrap(lines) };
 }
@@ -113,7 +113,7 @@ test('many nodes and many messages take few lines', () => {
 test('the explanation follows the nodes beyond the point at which the property was first false', () => {
   const scenario = load(joinOnce('1000'), PARTITION);
   const passes = explanationOf(scenario, { expectation: { check: 'eventually' } });
-  const text = unwrap(formatExplanation(runPasses('1', scenario, passes), scenario));
+  const text = unwrap(formatExplanation(runPasses({ scenario, seed: '1' }, passes), scenario));
   expect(text).toMatch(/n2 .* state: "joining" → "gave up"/);
   expect(text).toContain('No later one arrived.');
 });
@@ -138,7 +138,7 @@ test.each([
 
 test('in a short report, the other nodes make room for the steps of the first', () => {
   const scenario = load(joinOnce('1000'), 'network: { maxMessageSize: 100B }', 4);
-  const story = runPasses('1', scenario, storyOfCheck(scenario, 'eventually'))!;
+  const story = runPasses({ scenario, seed: '1' }, storyOfCheck(scenario, 'eventually'))!;
   const lines = formatStory(story, scenario, 16);
   expect(lines.length).toBeLessThanOrEqual(16);
   expect(unwrap(lines)).toMatch(/n2 +join to n1 timed out.*and 3 other nodes/s);

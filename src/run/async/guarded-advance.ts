@@ -13,8 +13,7 @@ import { HangError } from '../../simulation/hang-error';
 import { ReactorError } from '../../simulation/execution-context';
 import { isGuarded } from '../../simulation/leak-guard';
 import { noteProgress, TimeLimitError } from '../../simulation/time-limit';
-import { formatThrown, UserCodeError } from '../../run/async/user-code-error';
-import { printWarnings } from '../terminal/plugin-warnings';
+import { formatThrown, UserCodeError } from './user-code-error';
 import { handleSignals, takeTurn } from './turns';
 
 /** A turn can end only between two batches. */
@@ -22,7 +21,10 @@ const BATCH_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
 
-/** Whether an error from `advance` reports an infinite loop. */
+/** Reports warnings about the plug-in in the module `origin`. */
+export type Warn = (origin: string, warnings: readonly Error[]) => void;
+
+/** Whether an error from `guardedAdvance` reports an infinite loop. */
 export function isHang(error: unknown): boolean {
   return error instanceof HangError || (error instanceof UserCodeError && error.isTimeout);
 }
@@ -32,10 +34,11 @@ export function isHang(error: unknown): boolean {
  * @throws InputError if a plug-in throws, hangs, or is asynchronous or nondeterministic.
  * The message names the event that the plug-in was handling.
  */
-export async function advance(
+export async function guardedAdvance(
   application: Application,
-  maxEvents = Infinity,
-  endTick?: number,
+  maxEvents: number,
+  endTick: number,
+  warn: Warn,
 ): Promise<boolean> {
   const { userCode } = application;
   if (userCode === undefined && !watchesBuiltInCode(application))
@@ -54,21 +57,12 @@ export async function advance(
     await handleSignals();
     try {
       isOver = userCode === undefined ? turn() : forbidPromises(handled, turn);
-      if (userCode !== undefined) printWarnings(userCode.origin, application.takeWarnings());
+      if (userCode !== undefined) warn(userCode.origin, application.takeWarnings());
     } catch (error) {
       throw withCulprit(error, application);
     }
   }
   return isDone;
-}
-
-/**
- * Calls `slice` until it returns true, with the guards of a run.
- * @throws HangError if a handler exceeds the time limit
- */
-export async function repeat(slice: () => boolean): Promise<void> {
-  do await handleSignals();
-  while (!takeTurn(slice));
 }
 
 /** Returns an error that names the plug-in or the program, and its handler. */

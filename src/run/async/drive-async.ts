@@ -1,0 +1,57 @@
+/** The asynchronous driver, for commands. It handles signals between short turns of a simulation. */
+
+import { createApplication } from '../../application/create-application';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { ProgressBar, Step, Task } from '../task';
+import { guardedAdvance, type Warn } from './guarded-advance';
+import { AbandonedError, handleSignals, takeTurn } from './turns';
+
+/** What the driver needs from the command line. */
+export interface Front {
+  /** Returns the scenario with new instances of the plug-ins that only `import()` can load. */
+  readonly reload: (scenario: Scenario) => Promise<Scenario>;
+  readonly showProgress: (total: number, unit: string) => ProgressBar;
+  readonly warn: Warn;
+}
+
+export async function driveAsync<T>(task: Task<T>, front: Front): Promise<T> {
+  let next = task.next();
+  while (next.done !== true) {
+    let result: unknown;
+    try {
+      result = await perform(next.value, front);
+    } catch (error) {
+      // A task could mistake this error for the failure of its run, so it only gets to clean up.
+      if (error instanceof AbandonedError) {
+        task.return(undefined as T);
+        throw error;
+      }
+      next = task.throw(error);
+      continue;
+    }
+    next = task.next(result);
+  }
+  return next.value;
+}
+
+async function perform(step: Step, front: Front): Promise<unknown> {
+  switch (step.kind) {
+    case 'start': {
+      const { scenario, seed } = step.seeded;
+      return createApplication(await front.reload(scenario), seed, step.sinks, step.options);
+    }
+    case 'advance':
+      return guardedAdvance(step.application, step.maxEvents, step.endTick, front.warn);
+    case 'repeat':
+      do await handleSignals();
+      while (!takeTurn(step.slice));
+      return undefined;
+    case 'showProgress':
+      return front.showProgress(step.total, step.unit);
+    case 'pause':
+      await step.bar.update(step.done);
+      return handleSignals();
+    case 'wait':
+      return step.work();
+  }
+}

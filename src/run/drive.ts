@@ -1,0 +1,41 @@
+/** The synchronous driver, for the library, the viewer and the candidates of the shrinker. */
+
+import { createApplication } from '../application/create-application';
+import { repeatUserCode } from '../application/run-limits';
+import type { ProgressBar, Step, Task } from './task';
+
+const NO_BAR: ProgressBar = { update: () => undefined, stop: () => undefined };
+
+/** @param bar shows the progress that the task reports */
+export function drive<T>(task: Task<T>, bar = NO_BAR): T {
+  let next = task.next();
+  while (next.done !== true) {
+    let result: unknown;
+    try {
+      result = perform(next.value, bar);
+    } catch (error) {
+      next = task.throw(error);
+      continue;
+    }
+    next = task.next(result);
+  }
+  return next.value;
+}
+
+function perform(step: Step, bar: ProgressBar): unknown {
+  switch (step.kind) {
+    case 'start':
+      return createApplication(step.seeded.scenario, step.seeded.seed, step.sinks, step.options);
+    case 'advance':
+      return step.application.advance(step.maxEvents, step.endTick);
+    case 'repeat':
+      repeatUserCode(step.slice);
+      return undefined;
+    case 'showProgress':
+      return bar;
+    case 'pause':
+      return step.bar.update(step.done);
+    case 'wait':
+      throw new Error('a task that waits needs the asynchronous driver');
+  }
+}

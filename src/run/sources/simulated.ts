@@ -1,0 +1,58 @@
+/** The source that simulates a scenario. */
+
+import type { Application, ApplicationOptions } from '../../application/application';
+import type { SeededScenario } from '../../scenario/model/seeding';
+import { progressScaleOf } from '../progress-scale';
+import { advance, pause, showProgress, start, type Task } from '../task';
+import type { Played, Source } from './source';
+
+export interface SimulatedOptions extends ApplicationOptions {
+  /**
+   * The number of events after which the run reports its progress, and a pass can stop it. By
+   * default, it runs to its end in one piece.
+   */
+  readonly sliceEvents?: number;
+  /** Called before the first event. */
+  readonly onStart?: ((application: Application) => void) | undefined;
+  /** Whether an error only ends the run early. By default, every error is thrown. */
+  readonly survives?: ((error: unknown) => boolean) | undefined;
+}
+
+export interface Simulated extends Played {
+  readonly application: Application;
+  /** The error that ended the run early, if one did. */
+  readonly error?: unknown;
+}
+
+export function simulated(
+  seeded: SeededScenario,
+  { sliceEvents, onStart, survives, ...options }: SimulatedOptions = {},
+): Source<Simulated> {
+  return function* ({ sinks, isEnough, variant }) {
+    const application = yield* start(variant ?? seeded, sinks, options);
+    onStart?.(application);
+    try {
+      if (sliceEvents === undefined) yield* advance(application, Infinity);
+      else yield* advanceInSlices(application, sliceEvents, isEnough);
+    } catch (error) {
+      if (variant === undefined && survives?.(error) !== true) throw error;
+      return { application, run: application.run(), error };
+    }
+    return { application, run: application.run() };
+  };
+}
+
+function* advanceInSlices(
+  application: Application,
+  sliceEvents: number,
+  isEnough: () => boolean,
+): Task<void> {
+  const { total, unit, doneAt } = progressScaleOf(application.scenario);
+  const bar = yield* showProgress(total, unit);
+  try {
+    while (!(yield* advance(application, sliceEvents)) && !isEnough())
+      yield* pause(bar, doneAt(application.now));
+  } finally {
+    bar.stop();
+  }
+}

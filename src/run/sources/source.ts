@@ -1,0 +1,21 @@
+/** A source emits the events of one run, as often as an analysis needs them. */
+
+import type { Pass, Passes, PassResult } from '../../analysis/explain/passes';
+import type { Task } from '../task';
+
+export interface Played {
+  readonly run: PassResult;
+}
+
+/** Plays a run from its start to the sinks of a pass. */
+export type Source<Result extends Played = Played> = (pass: Pass) => Task<Result>;
+
+/** A pass that only needs the result of the source. */
+export const WHOLE_RUN: Pass = { sinks: [], isEnough: () => false };
+
+/** Plays the source once for each pass of an analysis, and returns the result of the analysis. */
+export function* analyze<T>(source: Source, passes: Passes<T>): Task<T> {
+  let pass = passes.next();
+  while (pass.done !== true) pass = passes.next((yield* source(pass.value)).run);
+  return pass.value;
+}

@@ -1,0 +1,24 @@
+/** The source that replays the events that a finished run has kept in memory. */
+
+import type { PassResult } from '../../analysis/explain/passes';
+import type { History } from '../../history/history';
+import { mergeSinks } from '../../host/base/events';
+import type { Source } from './source';
+
+/** The number of events after which a pass can stop. */
+const SLICE_EVENTS = 20_000;
+
+/** @param live simulates the run again, for a pass that needs states or system calls, and not only events */
+export function stored(history: History, run: PassResult, live?: Source): Source {
+  return function* (pass) {
+    const { sinks, isEnough, variant } = pass;
+    if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink)) {
+      const played = live && (yield* live(pass));
+      return (variant && played) ?? { run };
+    }
+    const all = mergeSinks(sinks);
+    for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
+      history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
+    return { run };
+  };
+}

@@ -1,0 +1,316 @@
+/**
+ * The passes that make a failing scenario smaller: fewer steps, operations and nodes, a shorter run and rounder times.
+ */
+
+import type { ClientsOptions } from '../../scenario/parts/clients';
+import { allNodes, isClient } from '../../host/base/address';
+import { InputError } from '../../common/input-error';
+import { mustFinish } from '../../scenario/parts/apps';
+import { workloadClientsOf } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
+import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
+import type { Faults } from '../../scenario/generated/validators';
+import type { Script } from '../../scenario/parts/workload';
+import { ClientRequestRecorder, materialize } from './materialize';
+import { minimize, bisect } from '../../common/delta-debugging';
+import type { Task } from '../../run/task';
+import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
+import { settingsOf, withDefaultMembership } from './default-settings';
+import {
+  endingAt,
+  roundingUnitsOf,
+  type TimeField,
+  unevenTimes,
+  withoutLateEnds,
+  withRoundTimes,
+} from '../times';
+import { runTrial, Trials } from './trials';
+import { namedCalls, oneLongPause, withoutAudits } from './apps';
+import {
+  earlierEnd,
+  fewerScheduleSteps,
+  inExplorer,
+  shorterSchedule,
+  withSpareTime,
+} from './schedule';
+import { milderFaults, simplestFaults } from './simplest-faults';
+import { fewerServers } from './fewer-servers';
+import { withNodes } from './remove-nodes';
+
+/** The number of keys with scripted writes from which a run is shrunk like an episode run. */
+const MANY_KEYS = 20;
+/** A slow run is at first cut only to a multiple of this fraction, to leave effort for its steps. */
+const COARSE_PARTS = 8;
+
+export function* allPasses(trials: Trials): Task<void> {
+  yield* trials.checkpoint();
+  const isCostly = makesSystemCalls(trials.smallest);
+  if (isCostly) yield* simplestFaults(trials);
+  const { durationTicks, schedule } = trials.smallest;
+  if (schedule !== undefined) {
+    if (!(yield* inExplorer(trials))) yield* repeat(SCHEDULE_PASSES, trials);
+    yield* withSpareTime(trials);
+    return;
+  }
+  if (trials.smallest.expect.some(({ check }) => check === 'recovers')) {
+    // Other nodes, clients or settings would change the capacity, and show a different outage.
+    yield* repeat([shorter, fewerSteps, rounderTimes], trials);
+    return;
+  }
+  yield* withoutAudits(trials);
+  yield* oneEpisode(trials);
+  yield* shorter(trials, isCostly ? COARSE_PARTS : Infinity);
+  const { run } = trials.result;
+  if (run !== undefined && !hasPrograms(run.scenario))
+    yield* trials.attempt(() => materialize(run));
+  yield* cheaperRuns(trials);
+  yield* fewerSteps(trials);
+  yield* fewerServers(trials);
+  if (isCostly) yield* milderFaults(trials);
+  yield* namedCalls(trials);
+  yield* oneLongPause(trials, durationTicks);
+  yield* asOperations(trials);
+  yield* repeat(PASSES, trials);
+}
+
+/** Repeats until no pass makes progress. Skips a pass if nothing has changed since it last ran. */
+function* repeat(passes: typeof PASSES, trials: Trials): Task<void> {
+  const left = new Map<(typeof passes)[number], Scenario>();
+  while (passes.some((pass) => left.get(pass) !== trials.smallest)) {
+    for (const pass of passes) {
+      if (trials.isExhausted) return;
+      if (left.get(pass) !== trials.smallest) yield* pass(trials);
+      left.set(pass, trials.smallest);
+    }
+  }
+}
+
+/**
+ * The shrinking strategies, in the order tried. Those that make later trial runs faster come first.
+ */
+const PASSES = [
+  fewerSteps,
+  fewerServers,
+  fewerClients,
+  smallerBursts,
+  fewerOperations,
+  fewerMessageKinds,
+  fewerNodes,
+  fewerSettings,
+  rounderTimes,
+  shorter,
+];
+/** The other passes would move the times and rename the nodes that a schedule's steps refer to. */
+const SCHEDULE_PASSES = [
+  shorterSchedule,
+  earlierEnd,
+  fewerScheduleSteps,
+  fewerSteps,
+  fewerOperations,
+];
+
+/**
+ * An episode run has hundreds of keys and steps, which are too many to try one by one. A failure
+ * usually needs only a key that its check names, and the steps that affect that key.
+ */
+function* oneEpisode(trials: Trials): Task<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if ('course' in workload) return;
+  const writes = workload.operations.filter(({ operation }) => operation !== 'read');
+  const keys = [...new Set(writes.map(({ key }) => key))];
+  if (keys.length < MANY_KEYS) return;
+  const withKeys = (kept: readonly string[]) => {
+    const operations = workload.operations.filter(({ key }) => kept.includes(key));
+    return { ...whole, workload: { ...workload, operations } };
+  };
+  const named = keys.filter((key) => trials.result.keys?.includes(key));
+  const isEnough = yield* trials.attempt(() => withKeys(named));
+  if (isEnough) yield* trials.search(minimize(named), withKeys);
+  yield* shorter(trials);
+  const { clients: _clients, ...script } = trials.smallest.workload as Script;
+  yield* trials.attempt(() => ({ ...trials.smallest, workload: script }));
+  if (!isEnough) yield* fewerOperations(trials);
+  const faults = trials.smallest.faults.filter(({ id }) => trials.result.idle?.has(id) !== true);
+  yield* trials.attempt(() => ({ ...trials.smallest, faults }));
+  yield* trials.attempt(() => withDefaultMembership(trials.smallest));
+}
+
+/**
+ * Shortens the run in whole seconds, or in tens of ticks for course scenarios.
+ * @param parts the number of lengths to choose from, unless the time of the violation is known
+ */
+function* shorter(trials: Trials, parts = Infinity): Task<void> {
+  const whole = trials.smallest;
+  const { durationTicks, tickMicros, apps = [] } = whole;
+  // In a shorter run, such a program could fail for lack of time alone.
+  if (apps.some(mustFinish)) return;
+  const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
+  const cutAt = (grains: number) => endingAt(whole, Math.min(grains * grain, durationTicks));
+  let [tooShort, enough] = [0, Math.ceil(durationTicks / grain)];
+  // The run can usually end at the violation, which two trials confirm.
+  const likely = Math.floor((trials.result.tick ?? Infinity) / grain) + 1;
+  for (const grains of [likely, likely - 1]) {
+    if (grains <= tooShort || grains >= enough) continue;
+    if (yield* trials.attempt(() => cutAt(grains))) enough = grains;
+    else tooShort = grains;
+  }
+  const stride = Math.max(1, Math.ceil((enough - tooShort) / parts));
+  const strides = bisect(0, Math.ceil((enough - tooShort) / stride));
+  yield* trials.search(strides, (count) => cutAt(tooShort + count * stride));
+  yield* trials.attempt(() => withoutLateEnds(trials.smallest));
+}
+
+/** Runs with the preset are slow, so whole groups go before single steps are tried. */
+function* cheaperRuns(trials: Trials): Task<void> {
+  const { smallest } = trials;
+  if (smallest.cluster.preset === undefined || workloadClientsOf(smallest) === undefined) return;
+  for (const pass of [fewerActions, fewerClients, shorter]) {
+    yield* trials.attempt(() => withDefaultMembership(trials.smallest));
+    yield* pass(trials);
+  }
+}
+
+/** Tries to drop all steps of one kind at a time, because a bug usually needs few kinds. */
+function* fewerActions(trials: Trials): Task<void> {
+  const kindOf = (step: FaultStep) => Object.keys(actionOf(step))[0];
+  for (const kind of new Set(trials.smallest.faults.map(kindOf))) {
+    const faults = trials.smallest.faults.filter((step) => kindOf(step) !== kind);
+    yield* trials.attempt(() => ({ ...trials.smallest, faults }));
+  }
+}
+
+export function* fewerSteps(trials: Trials): Task<void> {
+  const whole = trials.smallest;
+  yield* trials.search(minimize(whole.faults), (faults) => ({ ...whole, faults }));
+}
+
+/**
+ * Tries to replace the workload clients with an explicit list of the operations that they sent. If
+ * that does not reproduce the failure, tries the operations on one key at a time.
+ */
+function* asOperations(trials: Trials): Task<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if ('course' in workload || workload.clients === undefined) return;
+  const asked = new ClientRequestRecorder();
+  runTrial(whole, trials.seed, [asked]);
+  const all = [...workload.operations, ...asked.operations];
+  const { announcements } = workload;
+  const hasOtherClients = whole.apps !== undefined || whole.cluster.coordinator === 'client';
+  const faults = hasOtherClients ? whole.faults : whole.faults.flatMap(withoutClients);
+  for (const wanted of [undefined, ...new Set(all.map(({ key }) => key))]) {
+    const operations = all.filter(({ key }) => key === (wanted ?? key));
+    const make = () => ({ ...whole, faults, workload: { announcements, operations } });
+    if (yield* trials.attempt(make)) return;
+  }
+}
+
+/** Removes the clients from a partition, which would be invalid without them. */
+function withoutClients(step: FaultStep): FaultStep[] {
+  if (!('partition' in step)) return [step];
+  const partition = step.partition
+    .map((group) =>
+      'nodes' in group ? { nodes: group.nodes.filter((node) => !isClient(node)) } : group,
+    )
+    .filter((group) => !('nodes' in group) || group.nodes.length > 0);
+  return partition.length < 2 ? [] : [{ ...step, partition }];
+}
+
+/**
+ * Reduces the number of clients, the number of keys and the request rate. This shrinks the workload
+ * when it cannot be replaced by a list of operations, such as when the failure needs client
+ * retries.
+ */
+function* fewerClients(trials: Trials): Task<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if ('course' in workload || workload.clients === undefined) return;
+  const withClients = (change: (clients: ClientsOptions) => Partial<ClientsOptions>) => {
+    const { smallest } = trials;
+    const { clients, ...others } = smallest.workload as Script;
+    return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
+  };
+  yield* trials.search(bisect(0, workload.clients.count), (count) =>
+    withClients(({ libraryCount = 0, grpcCount = 0 }) => ({
+      count,
+      ...(libraryCount > count && { libraryCount: count }),
+      ...(grpcCount > 0 && { grpcCount: Math.min(grpcCount, Math.max(0, count - libraryCount)) }),
+    })),
+  );
+  yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
+    withClients(({ keys }) => ({ keys: { ...keys, count } })),
+  );
+  const slower = () =>
+    withClients(({ intervalTicks }) => {
+      if (intervalTicks > whole.durationTicks)
+        throw new InputError('clients', 'would send no requests');
+      return { intervalTicks: 2 * Math.ceil(intervalTicks) };
+    });
+  while (yield* trials.attempt(slower));
+}
+
+/** Reduces the keys and the requests of each `burst` step. */
+function* smallerBursts(trials: Trials): Task<void> {
+  for (const [i, step] of trials.smallest.faults.entries()) {
+    if (!('burst' in step)) continue;
+    const changed = (change: Partial<Faults['burst']>) => {
+      const { faults } = trials.smallest;
+      return { ...trials.smallest, faults: faults.with(i, { ...faults[i]!, ...change }) };
+    };
+    if (step.keys !== undefined)
+      yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
+    if (step.count !== undefined)
+      yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
+  }
+}
+
+function* fewerMessageKinds(trials: Trials): Task<void> {
+  for (const [i, step] of trials.smallest.faults.entries()) {
+    if (!('link' in step) || step.messages === undefined) continue;
+    const whole = trials.smallest;
+    yield* trials.search(minimize(step.messages), (messages) => {
+      return { ...whole, faults: whole.faults.with(i, { ...step, messages }) };
+    });
+  }
+}
+
+export function* fewerOperations(trials: Trials): Task<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if (!('operations' in workload)) return;
+  const keys = [...new Set(workload.operations.map(({ key }) => key))];
+  yield* trials.search(minimize(keys), (kept) => {
+    const operations = workload.operations.filter(({ key }) => kept.includes(key));
+    return { ...whole, workload: { ...workload, operations } };
+  });
+  const { smallest } = trials;
+  const left = (smallest.workload as typeof workload).operations;
+  yield* trials.search(minimize(left), (operations) => {
+    return { ...smallest, workload: { ...workload, announcements: [], operations } };
+  });
+}
+
+function* fewerNodes(trials: Trials): Task<void> {
+  const whole = trials.smallest;
+  yield* trials.search(minimize(allNodes(whole.cluster.nodes)), (kept) => withNodes(whole, kept));
+}
+
+function* fewerSettings(trials: Trials): Task<void> {
+  const { explicit, without } = settingsOf(trials.smallest);
+  yield* trials.search(minimize(explicit), without);
+}
+
+export function* rounderTimes(
+  trials: Trials,
+  mayRound: (time: TimeField) => boolean = () => true,
+): Task<void> {
+  for (const grain of roundingUnitsOf(trials.smallest)) {
+    const whole = trials.smallest;
+    const uneven = unevenTimes(whole, grain).filter(mayRound);
+    yield* trials.search(minimize(uneven), (kept) => {
+      const rounded = uneven.filter((place) => !kept.includes(place));
+      return withRoundTimes(whole, rounded, grain);
+    });
+  }
+}
