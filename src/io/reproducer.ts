@@ -1,9 +1,8 @@
-/** Writes a shrunk failure as one scenario file, and formats the report with which a search ends. */
+/** Writes a shrunk failure as one scenario file. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import { hasStory } from '../analysis/explain/story/story';
-import { escapeControlCharacters } from '../common/input-error';
 import { pluralize } from '../common/pluralize';
 import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';
@@ -15,10 +14,9 @@ import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from '../common/system-error';
 import { withAnchors } from '../scenario/builder/step-lines';
+import type { ExplainedFailure } from '../search/shrink/explain-shrunk';
 
 const DIRECTORY = 'shrunk';
-/** A scenario with more lines than this is not printed. */
-export const SHOWN_MAX = 60;
 /** Stands for an unknown module. Without any path, the file would silently run built-in code. */
 const UNKNOWN_MODULE = 'MODULE';
 
@@ -54,7 +52,7 @@ export function reproducerYaml({ scenario, seed }: SeededScenario, directory: st
  * @param saved the scenario file, if the caller has already written it
  */
 export function createReproducer(
-  shrunk: ShrunkFailure & Pick<Reproducer, 'cause' | 'changes'> & { readonly check: string },
+  shrunk: ExplainedFailure,
   commandFor: (name: string, file: string) => string,
   saved: SavedScenario = save(shrunk, shrunk.check),
 ): Reproducer {
@@ -99,30 +97,4 @@ function save(shrunk: SeededScenario, check: string): SavedScenario {
     // A read-only directory must not hide the failure.
     return { text, problem: `Cannot write ${file}: ${describeSystemError(error)}` };
   }
-}
-
-export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}): string[] {
-  const { file, scenario, isMinimal, changes, cause, view, notes, faults } = reproducer;
-  const yaml = scenario.trimEnd().split('\n');
-  const isShown = yaml.length <= SHOWN_MAX || file === undefined;
-  const title = isMinimal ? 'Minimal' : isShrunk ? 'Partly shrunk' : 'Original';
-  const end = [...notes, ...(view === undefined ? [] : [`View: ${view}`])];
-  // A plug-in's story has the steps of the scenario.
-  if (faults !== undefined && file !== undefined)
-    return [
-      ...(isShrunk && cause.length > 0 ? ['After shrinking:'] : []),
-      ...cause,
-      '',
-      `${title} scenario, saved as ${file}`,
-      ...end,
-    ].map(escapeControlCharacters);
-  return [
-    ...(changes.length === 0 ? [] : [...changes, '']),
-    `${title} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
-    ...(isShown ? yaml : [`(${yaml.length} lines)`]).map((line) => `  ${line}`),
-    '',
-    ...cause,
-    '',
-    ...end,
-  ].map(escapeControlCharacters);
 }

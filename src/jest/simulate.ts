@@ -65,12 +65,12 @@ export function simulatingTest(
       try {
         const given = { ...(isFailing && { shrink: false }), ...options };
         prepared = prepareSearch(site, running, ...searchOf(name, given, running().testPath!));
-        prepared.search();
+        prepared.run();
       } catch (error) {
         // The test runner shows the source at the top of the stack, which must be the user's call.
         if (error instanceof InputError)
           error.stack = site.stack.replace(/.*/, () => String(error));
-        if (!isFailing || prepared?.hasFailed() === true) throw error;
+        if (!isFailing || prepared?.hasFailed === true) throw error;
         logMissingFailure(name, error);
       }
     };

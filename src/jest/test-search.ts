@@ -31,12 +31,13 @@ export function searchingTest(
   isFailing = false,
 ): SearchingTest['search'] {
   return function addSearch(...args) {
-    const { name, search, hasFailed } = prepareSearch(callSiteOf(addSearch), running, ...args);
+    const search = prepareSearch(callSiteOf(addSearch), running, ...args);
+    const { name } = search.plan.first;
     const run = () => {
       try {
-        search();
+        search.run();
       } catch (error) {
-        if (!isFailing || hasFailed()) throw error;
+        if (!isFailing || search.hasFailed) throw error;
         logMissingFailure(name, error);
       }
     };

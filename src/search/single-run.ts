@@ -31,7 +31,7 @@ export interface Seed extends SeededScenario {
   readonly properties?: PropertyCoverage | undefined;
   readonly code?: CodeRecorder | undefined;
   /** Recognizes the error of the caller's own time limit. */
-  readonly isHang?: (error: unknown) => boolean;
+  readonly isHang?: ((error: unknown) => boolean) | undefined;
   /** Returns a further sink for each run. */
   readonly observe?: (scenario: Scenario) => EventSink;
 }

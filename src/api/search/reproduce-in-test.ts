@@ -1,4 +1,4 @@
-/** Shrinks the failure that `test.search` found, and reports it as the CLI does. */
+/** Shrinks the failure that the search of a test found, and saves it. */
 
 import { writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
@@ -12,10 +12,9 @@ import { InputError } from '../../common/input-error';
 import { runToEnd } from '../../application/create-application';
 import type { Run } from '../../application/run';
 import { loadPlugin } from '../../plugins/loading/load-plugin';
-import { createReproducer, reproducerLines } from '../../io/reproducer';
+import { createReproducer, type Reproducer } from '../../io/reproducer';
 import { PACKAGE_RUNNER } from '../../io/package-runner';
-import { drive } from '../../run/drive';
-import type { ProgressBar } from '../../run/task';
+import type { ProgressBar, Task } from '../../run/task';
 import {
   attachPlugins,
   NO_PLUGINS,
@@ -24,14 +23,12 @@ import {
 } from '../../scenario/builder/plugins';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { SeededScenario } from '../../scenario/model/seeding';
 import type { AssertionFailure } from '../../search/assertion';
 import { causeOf } from '../../search/cause';
 import { changeLines } from '../../search/changes';
-import type { FailureIdentity } from '../../search/failure-identity';
-import { describeNeeded } from '../../search/needed-faults';
+import type { FailedRun } from '../../search/search-report';
 import { SEARCH_EFFORT } from '../../search/shrink/effort';
-import { shrink } from '../../search/shrink/shrink';
+import { type ExplainedFailure, shrinkAndExplain } from '../../search/shrink/explain-shrunk';
 import { type AssertedRun, shrinkAssertion } from '../../search/shrink/shrink-assertion';
 import { MESSAGE_LINES_MAX } from './seeds';
 
@@ -40,45 +37,31 @@ const MESSAGE_MAX = 300;
 /** The lines that a test runner adds to a report, such as an excerpt of the source. */
 const RUNNER_LINES = 4;
 
-export interface Report {
-  readonly lines: readonly string[];
-  /** For a failure of user code, the sentence that names the faults that it needs. */
-  readonly needed?: string | undefined;
+export interface TestReproducer extends Reproducer {
+  /** False if the scenario is the original one. */
+  readonly isShrunk: boolean;
+  /** How the test's assertion fails in this scenario, if the failure is the assertion's. */
+  readonly assertionFailure?: AssertionFailure;
 }
 
-/** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
-export function shrinkFailure(
-  written: Scenario,
-  { scenario, seed }: SeededScenario,
-  failure: FailureIdentity,
+/** Returns undefined if the failure cannot be shrunk. */
+export function* reproduceFailure(
+  failed: FailedRun,
   testPath: string | undefined,
-): Report {
-  const shrunk = drive(shrink({ scenario, seed }, failure, { effortMax: SEARCH_EFFORT }), BAR);
-  if (shrunk === undefined) return { lines: [] };
-  const changes = changeLines(written, scenario, shrunk.scenario);
-  return report(
-    {
-      ...shrunk,
-      check: failure.check,
-      changes,
-      cause: causeOf(shrunk, { linesTaken: RUNNER_LINES }),
-    },
-    testPath,
-  );
+): Task<TestReproducer | undefined> {
+  const shrunk = yield* shrinkAndExplain(failed, RUNNER_LINES, { effortMax: SEARCH_EFFORT });
+  return shrunk && { ...save(shrunk, testPath), isShrunk: true };
 }
 
-/**
- * Returns the failure of the minimal scenario, and the report.
- * @param callStack the stack of the call that defined the search
- */
-export function shrinkFailedAssertion(
+/** @param callStack the stack of the call that defined the search */
+export function* reproduceAssertion(
   asserted: AssertedRun,
   original: AssertionFailure,
   testPath: string | undefined,
   callStack: string,
-): Report & { readonly failure: AssertionFailure } {
+): Task<TestReproducer> {
   const { written, scenario: whole, seed } = asserted;
-  const result = shrinkAssertion(asserted, original);
+  const result = yield* shrinkAssertion(asserted, original);
   const isShrunk = typeof result !== 'string';
   const { run, failure, ...progress } = isShrunk
     ? result
@@ -109,7 +92,7 @@ export function shrinkFailedAssertion(
     ...causeOf({ scenario, seed }, { linesTaken }),
   ];
   const found = { scenario, seed, ...progress, check, changes, cause };
-  return { failure, ...report(found, testPath, { isShrunk }) };
+  return { ...save(found, testPath), isShrunk, assertionFailure: failure };
 }
 
 /** Returns the start of a failure's message as one line. Long lines are dumps of the values. */
@@ -129,7 +112,7 @@ function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): st
   return ['Events that the assertion last selected:', ...lines, ''];
 }
 
-const BAR: ProgressBar = {
+export const BAR: ProgressBar = {
   update(percent) {
     showProgress(`Shrinking the failure: ${percent}%`);
   },
@@ -143,16 +126,10 @@ function showProgress(text: string): void {
   if (isatty(STDERR)) writeSync(STDERR, `\r\x1b[K${text}`);
 }
 
-function report(
-  shrunk: Parameters<typeof createReproducer>[0],
-  testPath: string | undefined,
-  options?: Parameters<typeof reproducerLines>[1],
-): Report {
+function save(shrunk: ExplainedFailure, testPath: string | undefined): Reproducer {
   const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
   const commandFor = (name: string, file: string) => `${PACKAGE_RUNNER} ringsim ${name} ${file}`;
-  const reproducer = createReproducer({ ...shrunk, scenario }, commandFor);
-  const needed = reproducer.faults && describeNeeded(reproducer);
-  return { lines: ['', ...reproducerLines(reproducer, options)], needed };
+  return createReproducer({ ...shrunk, scenario }, commandFor);
 }
 
 /**

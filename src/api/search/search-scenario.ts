@@ -1,48 +1,21 @@
-/** The search of a test: runs a scenario with many seeds and shrinks the first failure. */
+/** `searchScenario`, and the options of the search of a test. */
 
-import { stripVTControlCharacters, types } from 'node:util';
-import { hasStory } from '../../analysis/explain/story/story';
-import { wrapLine } from '../../analysis/wrap-line';
-import { escapeControlCharacters, InputError } from '../../common/input-error';
-import { UNEXPECTED_PASS } from '../../run/run-evaluator';
-import { runAsWritten } from '../../application/create-simulation';
+import { types } from 'node:util';
+import { InputError } from '../../common/input-error';
 import type { SimulationOptions } from '../../application/simulation';
-import { drive } from '../../run/drive';
-import type { EmptyAssertion } from '../../run/result-rules';
-import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
 import { resolveSeed } from '../../scenario/model/seeding';
 import type { Duration } from '../../scenario/parts/value-input-types';
-import { type Assertion, type AssertionResult, evaluateAssertion } from '../../search/assertion';
-import { boundsLines } from '../../search/bounds';
-import { ASSERTION, CRASH } from '../../search/failure-identity';
+import type { Assertion } from '../../search/assertion';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../../search/options';
-import { programLines } from '../../search/program-coverage';
-import { exploredLines } from '../../search/order/explored';
-import type { SearchResults, SeedResult } from '../../search/outcomes';
-import { ResultAccumulator } from '../../search/results';
-import { runSeed } from '../../search/seed-run';
-import type { SeedRun } from '../../search/single-run';
-import { describeSubject } from '../../search/subject';
-import { summarizeSearch } from '../../search/summary';
-import { withoutConsole } from '../../simulation/leak-guard';
 import { CoverageFile } from './coverage-file';
 import { requireOptions } from '../require-options';
-import {
-  appendToError,
-  isReplay,
-  listOf,
-  replayCommand,
-  type SeedContext,
-  seedsOf,
-  shortenError,
-  withReplay,
-} from './seeds';
-import type { Report } from './reproduce-in-test';
+import { listOf, seedsOf } from './seeds';
 import { runningScript, type RunningTest } from './test-command';
 import { watchAssertion } from './watch-assertion';
-import { replaySeed } from './replay-seed';
 import { requireKnownFailures } from '../../scenario/model/known-failures';
+import type { CallSite } from './format-search';
+import { SearchInTest } from './search-in-test';
 
 /** Options for `test.search` and {@link searchScenario}. */
 export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'events'> {
@@ -72,11 +45,11 @@ export function searchScenario(
   options: SearchOptions,
   assertion?: Assertion,
 ): void {
-  prepareSearch(callSiteOf(searchScenario), runningScript, scenario, options, assertion).search();
+  prepareSearch(callSiteOf(searchScenario), runningScript, scenario, options, assertion).run();
 }
 
 /** Returns the stack of the user's call of a function. */
-export function callSiteOf(called: (...args: never[]) => void): { readonly stack: string } {
+export function callSiteOf(called: (...args: never[]) => void): CallSite {
   const site = { stack: '' };
   Error.captureStackTrace(site, called);
   return site;
@@ -84,10 +57,10 @@ export function callSiteOf(called: (...args: never[]) => void): { readonly stack
 
 /** Validates the arguments that the user passed at `site`. */
 export function prepareSearch(
-  site: { readonly stack: string },
+  site: CallSite,
   running: () => RunningTest,
   ...[given, options, third]: Parameters<typeof searchScenario>
-) {
+): SearchInTest {
   requireOptions(options, [
     'seeds',
     'faults',
@@ -109,16 +82,13 @@ export function prepareSearch(
     throw new InputError('assertion', 'must not be a generator, whose code would never run');
   const watched = assertion && watchAssertion(assertion, running);
   const maxMs = parseMaxTime('maxTime', options.maxTime);
-  const list = seedsOf(options.seeds);
-  const scenarioFor = (context: SeedContext): Scenario => {
-    const { scenario } = resolveSeed(
-      typeof given === 'function' ? given(context) : given,
-      context.seed,
-    );
+  const seeds = seedsOf(options.seeds);
+  const scenarioFor = (seed: string): Scenario => {
+    const { scenario } = resolveSeed(typeof given === 'function' ? given({ seed }) : given, seed);
     return knownFailures === undefined ? scenario : { ...scenario, knownFailures };
   };
   // A replay selects the test by its name, which must therefore not depend on the replayed seed.
-  const first = scenarioFor({ seed: listOf(options.seeds)[0]! });
+  const first = scenarioFor(listOf(options.seeds)[0]!);
   requireKnownFailures(first);
   const { name, expect, expectFailure } = first;
   const mode = faultModeOf(options, first);
@@ -131,137 +101,6 @@ export function prepareSearch(
   }
   const lcov =
     options.coverage === undefined ? undefined : new CoverageFile(options.coverage, first);
-  // The test runner shows the source at the top of the stack, which must be the user's call.
-  const errorOf = (lines: readonly string[]) => {
-    const error = new Error(lines.join('\n'));
-    error.stack = site.stack.replace(/.*/, () => String(error));
-    return error;
-  };
-  let repeatPass: (() => AssertionResult) | undefined;
-  let report: Report | undefined;
-  let hasFailed = false;
-  const runOne = ({ seed }: SeedContext): SeedResult => {
-    const written = scenarioFor({ seed });
-    const runOf = (scenario: Scenario) => runAsWritten(scenario, { seed, events });
-    const assert = (scenario: Scenario): AssertionResult => {
-      const found = evaluateAssertion(watched!.assertion, runOf(scenario));
-      if (found.failure === undefined) repeatPass = () => assert(scenario);
-      return found;
-    };
-    const seedOptions = {
-      assert: watched && assert,
-      checksAll: true,
-      measuresCode: lcov !== undefined,
-    };
-    const run = drive(
-      (isReplay() ? replaySeed : runSeed)({ scenario: written, seed }, mode, seedOptions),
-    );
-    lcov?.add(run.result);
-    if (run.result.failure === undefined) return run.result;
-    hasFailed = true;
-    lcov?.write();
-    const original = run.asserted?.failure;
-    if (original === undefined) {
-      report = withoutConsole(() => reportFailure(written, run, seed, shrink, running()));
-      throw errorOf(report.lines);
-    }
-    const asserted = { ...watched!, written, scenario: run.scenario, seed, run: runOf, repeatPass };
-    const found = shrink
-      ? withoutConsole(() =>
-          loadShrinker().shrinkFailedAssertion(asserted, original, running().testPath, site.stack),
-        )
-      : { failure: original, lines: [] };
-    report = found;
-    const { check, reason, thrown } = found.failure;
-    const verdict = check === ASSERTION ? 'the assertion failed' : `${check}: failed: ${reason}`;
-    const title = prose(`${written.name}, seed ${seed}: ${verdict}`);
-    // With the assertion's own error, the test runner shows its diff and source line.
-    const error = typeof thrown === 'string' ? errorOf([thrown]) : thrown;
-    const isShortened = shrink && !isReplay() && hasStory(written, check);
-    throw appendToError(
-      isShortened ? shortenError(error) : error,
-      [...title, ...found.lines].join('\n'),
-    );
-  };
-  const search = () => {
-    const results = new ResultAccumulator();
-    // Unlike the other clocks, `uptime` keeps running under fake timers.
-    const deadline = process.uptime() + maxMs / 1000;
-    const release = engineGaps().keep();
-    try {
-      for (const [index, seed] of list.entries()) {
-        const run = () => withReplay(runOne, seed, running, () => report?.needed) as SeedResult;
-        results.add(index, isReplay() ? run() : withoutConsole(run));
-        if (process.uptime() >= deadline) break;
-      }
-    } finally {
-      release();
-    }
-    lcov?.write();
-    const empty = watched?.whyVacuous();
-    const { result, lines } = summarize(first, results.results(), list, running(), empty);
-    hasFailed = result === 'fail';
-    if (result !== 'pass') throw errorOf(lines);
-    // A pass without notes needs the title most: it may have run without its plug-in.
-    const title = prose(`${name}: ${describeSubject(first)}`);
-    console.info([...title, ...lines].join('\n'));
-  };
-  return { name, search, hasFailed: () => hasFailed };
-}
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
-const loadShrinker = () => require('./reproduce-in-test') as typeof import('./reproduce-in-test');
-
-function prose(text: string): string[] {
-  return wrapLine(escapeControlCharacters(text));
-}
-
-function reportFailure(
-  written: Scenario,
-  { scenario, result }: SeedRun,
-  seed: string,
-  shrinks: boolean,
-  { testPath }: RunningTest,
-): Report {
-  const failure = result.failure!;
-  const { check, code, reason, isAsWritten } = failure;
-  const verdict = code === UNEXPECTED_PASS ? 'passed (expected to fail)' : 'failed';
-  const where = isAsWritten === true ? ' without generated faults' : '';
-  const report = shrinks
-    ? loadShrinker().shrinkFailure(written, { scenario, seed }, failure, testPath)
-    : { lines: [] };
-  const title = `${scenario.name}, seed ${seed}${where}: ${check}: ${verdict}: ${reason}`;
-  // The test runner's `expect` throws several colored lines.
-  const lines = check === CRASH ? stripVTControlCharacters(title).split('\n') : [title];
-  return { ...report, lines: [...lines.flatMap(prose), ...report.lines] };
-}
-
-/** @param found the results of runs of which none failed, with indexes in place of the seeds */
-function summarize(
-  { name, tickMicros }: Scenario,
-  found: SearchResults,
-  seeds: readonly string[],
-  running: RunningTest,
-  emptyAssertion: EmptyAssertion | undefined,
-) {
-  const extent = isReplay() ? 'part' : found.runs < seeds.length ? 'outOfTime' : 'all';
-  const verdict = summarizeSearch(found, extent, (index) => seeds[index]!, emptyAssertion);
-  const { result, goalLines, problems, faults } = verdict;
-  const notes = [
-    ...verdict.knownLines,
-    ...verdict.notes,
-    ...(isReplay() ? [] : programLines(found)),
-    ...exploredLines(found.coverage.explored),
-    ...boundsLines(found.bounds, tickMicros),
-  ];
-  if (found.runs < seeds.length)
-    notes.push(`Stopped at maxTime: only ${found.runs} of ${seeds.length} seeds ran.`);
-  notes.push(...verdict.warnings.map((warning) => `Warning: ${warning}`));
-  if (result === 'pass') return { result, lines: notes.flatMap(prose) };
-  const undecided = verdict.undecided.flatMap(({ check, reason, seed }) => [
-    ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),
-    `Replay: ${replayCommand(seeds[seed]!, running)}`,
-  ]);
-  const others = [...goalLines, ...notes, [...problems, ...faults].join(' ')];
-  return { result, lines: [...undecided, ...others.flatMap(prose)] };
+  const plan = { seeds, first, scenarioFor, mode, events, watched, shrinks: shrink, maxMs, lcov };
+  return new SearchInTest(plan, site, running);
 }

@@ -4,6 +4,7 @@ import { sep } from 'node:path';
 import { inspect, types } from 'node:util';
 import { OWN_DIRECTORY } from '../../common/bundle';
 import { detectShell } from '../../io/detect-shell';
+import type { Task } from '../../run/task';
 import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
@@ -38,21 +39,16 @@ export function listOf(seeds: number | readonly string[]): readonly string[] {
   );
 }
 
-/**
- * Calls `body` with a seed. If it throws or rejects, appends the replay command to the error.
- * @param lastLine returns a line to follow the command, if any
- */
+/** Calls `body` with a seed. If it throws or rejects, appends the replay command to the error. */
 export function withReplay(
   body: (context: SeedContext) => unknown,
   seed: string,
   running: () => RunningTest,
-  lastLine?: () => string | undefined,
 ): unknown {
   // By the time a concurrent test fails, another may have started.
   const test = { ...running() };
   const fail = (error: unknown): never => {
-    const lines = [`Replay: ${replayCommand(seed, test)}`, lastLine?.() ?? []];
-    throw appendToError(error, lines.flat().join('\n'));
+    throw appendReplay(error, seed, test);
   };
   executing = test;
   try {
@@ -63,6 +59,31 @@ export function withReplay(
   } finally {
     executing = undefined;
   }
+}
+
+/** Like `withReplay`, for a part of a search. */
+export function* replayable<T>(task: Task<T>, seed: string, running: () => RunningTest): Task<T> {
+  const test = (executing = { ...running() });
+  try {
+    return yield* task;
+  } catch (error) {
+    throw appendReplay(error, seed, test);
+  } finally {
+    executing = undefined;
+  }
+}
+
+/** @param lastLine a line to follow the command */
+export function appendReplay(
+  error: unknown,
+  seed: string,
+  test: RunningTest,
+  lastLine?: string,
+): unknown {
+  return appendToError(
+    error,
+    [`Replay: ${replayCommand(seed, test)}`, lastLine ?? []].flat().join('\n'),
+  );
 }
 
 let executing: RunningTest | undefined;

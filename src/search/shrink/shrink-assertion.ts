@@ -5,7 +5,6 @@
 
 import { minimize } from '../../common/delta-debugging';
 import type { Run } from '../../application/run';
-import { drive } from '../../run/drive';
 import type { Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -43,10 +42,10 @@ export interface ShrunkAssertion {
 }
 
 /** Returns the smallest run, or the reason to believe that the assertion keeps state. */
-export function shrinkAssertion(
+export function* shrinkAssertion(
   asserted: AssertedRun,
   original: AssertionFailure,
-): ShrunkAssertion | string {
+): Task<ShrunkAssertion | string> {
   const { scenario, assertion, repeatPass } = asserted;
   const assert = (candidate: Scenario) => {
     const run = asserted.run(candidate);
@@ -59,7 +58,7 @@ export function shrinkAssertion(
   if (!isSame(second) || second.message !== third?.message || repeatPass?.().failure)
     return differs;
   let dependsOnRun = repeatPass !== undefined || original.events !== undefined;
-  const reducing = reduce(asserted, original, (candidate) => {
+  const trials = yield* reduce(asserted, original, (candidate) => {
     try {
       const { run, failure } = assert(candidate);
       dependsOnRun ||= !isSame(failure);
@@ -71,7 +70,6 @@ export function shrinkAssertion(
       return { events: 0, failures: [crashOf(error)] };
     }
   });
-  const trials = drive(reducing);
   const { run, failure } = assert(trials.smallest);
   if (!isSame(failure)) return differs;
   const events = failure.events ?? selectedEvents(asserted, run.scenario, failure);

@@ -1,5 +1,5 @@
 import { loadScenario } from '../../../src';
-import { shrinkFailure } from '../../../src/cli/commands/search/reproduce-failure';
+import { reproduceFailure } from '../../../src/cli/commands/search/reproduce-failure';
 import { drive } from '../../../src/run/drive';
 import { workMeter } from '../../../src/runtime/work-meter';
 import { toFileObject } from '../../../src/scenario/formats/yaml/write';
@@ -133,8 +133,8 @@ test('a signal ends the shrinking of a search with the scenario so far, after on
   const [before, directory] = [workMeter.bootBytes, a.here.at('out')];
   failureIn(scenario, '1');
   const ofRun = workMeter.bootBytes - before;
-  const seeded = { scenario, seed: '1' };
-  const result = await shrinkFailure(scenario, seeded, failure, AbortSignal.abort(), directory, 0);
+  const failed = { scenario, seed: '1', written: scenario, failure };
+  const result = await reproduceFailure(failed, AbortSignal.abort(), directory, 0);
   expect(workMeter.bootBytes - before).toBe(2 * ofRun);
   expect(result).toMatchObject({
     isMinimal: false,

@@ -1,15 +1,11 @@
-/** Shrinks a failure that `search` found. */
+/** Shrinks a failure that `search` found, and saves it. */
 
 import { InputError } from '../../../common/input-error';
 import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
-import type { Scenario } from '../../../scenario/model/scenario';
-import type { SeededScenario } from '../../../scenario/model/seeding';
-import { causeOf } from '../../../search/cause';
-import { changeLines } from '../../../search/changes';
-import type { FailureIdentity } from '../../../search/failure-identity';
 import { UNCLASSIFIED } from '../../../search/saved-search';
+import type { FailedRun } from '../../../search/search-report';
 import { SEARCH_EFFORT } from '../../../search/shrink/effort';
-import { shrink } from '../../../search/shrink/shrink';
+import { shrinkAndExplain } from '../../../search/shrink/explain-shrunk';
 import { formatCommand } from '../../files/scenario-file';
 import { warn } from '../../terminal/terminal';
 import { driveCommand } from '../../runs/drive-command';
@@ -21,23 +17,21 @@ import { ShrinkDirectory } from '../shrink/shrink-directory';
  * @param out a directory for all the files of `shrink`, which also lifts the limit on the effort
  * @param linesTaken the lines of the report that other failures need
  */
-export async function shrinkFailure(
-  written: Scenario,
-  seeded: SeededScenario,
-  found: FailureIdentity,
+export async function reproduceFailure(
+  failed: FailedRun,
   signal: AbortSignal,
   out: string | undefined,
   linesTaken: number,
 ): Promise<Reproducer | undefined> {
   try {
-    const failure = found.code === UNCLASSIFIED ? await findFailure(seeded) : found;
-    if (failure?.check !== found.check) return undefined;
-    const effortMax = out === undefined ? SEARCH_EFFORT : Infinity;
-    const smallest = await driveCommand(shrink(seeded, failure, { effortMax, signal }));
-    if (smallest === undefined) return undefined;
-    const changes = changeLines(written, seeded.scenario, smallest.scenario);
-    const cause = smallest.isUrgent === true ? [] : causeOf(smallest, { linesTaken });
-    const shrunk = { ...smallest, check: found.check, changes, cause };
+    const failure =
+      failed.failure.code === UNCLASSIFIED ? await findFailure(failed) : failed.failure;
+    if (failure?.check !== failed.failure.check) return undefined;
+    const options = { effortMax: out === undefined ? SEARCH_EFFORT : Infinity, signal };
+    const shrunk = await driveCommand(
+      shrinkAndExplain({ ...failed, failure }, linesTaken, options),
+    );
+    if (shrunk === undefined) return undefined;
     if (out === undefined) return createReproducer(shrunk, formatCommand);
     const text = reproducerYaml(shrunk, out);
     const { file } = await new ShrinkDirectory(out, []).write(shrunk, failure, text);

@@ -31,11 +31,11 @@ export interface SearchJobData extends PluginPaths {
 }
 
 /** A failed run. It omits the written cluster and apps, whose code cannot be sent between threads. */
-export type FailedRun = Omit<Scenario, 'cluster' | 'apps'>;
+export type SentScenario = Omit<Scenario, 'cluster' | 'apps'>;
 
 /** A worker's result: the outcome of a seed, or the input error that prevented or stopped its run. */
-type SeedResponse =
-  | (SeedResult & { readonly failedRun?: FailedRun })
+export type SeedResponse =
+  | (SeedResult & { readonly failedRun?: SentScenario })
   | { readonly problem: string; readonly faults?: string[] | undefined };
 
 export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {

@@ -28,6 +28,7 @@ import { withGeneratedFaults } from '../../runs/with-generated-faults';
 import { hasStory } from '../../../analysis/explain/story/story';
 import { describeNeeded, neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
+import { SHOWN_MAX } from '../../../io/reproducer-text';
 import { muted, wait } from '../../../run/task';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { hasUserCode } from '../../../scenario/model/under-test';
@@ -115,7 +116,7 @@ async function shrinkAndReport(
     );
   }
   const signal = interceptNextSignal();
-  const { describeTimeouts, reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
+  const { describeTimeouts, reproducerYaml } = await import('../../../io/reproducer.js');
   const unshrunk: ShrunkFailure = { ...seeded, isMinimal: false, neededSteps: [] };
   const shrinker = await import('../../../search/shrink/shrink.js');
   const shrunk = (await driveCommand(shrinker.shrink(seeded, failure, { signal }))) ?? unshrunk;

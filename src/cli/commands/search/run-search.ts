@@ -1,0 +1,211 @@
+/** Runs the seeds of `search` on worker threads, or merges its shards, and saves the results. */
+
+import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
+import type { SearchResults } from '../../../search/outcomes';
+import {
+  countOf,
+  type Search,
+  mergeShards,
+  type SavedSearch,
+  searchFile,
+} from '../../../search/saved-search';
+import { formatLcov, validateCoverage } from '../../../search/lcov';
+import { describeSubject } from '../../../search/subject';
+import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import { hasPlugins, makesSystemCalls } from '../../../scenario/model/under-test';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
+import { requirePositionals } from '../../flags/command';
+import { interceptNextSignal } from '../../../os/exit-hooks';
+import { maxConcurrentRuns } from '../../process/memory-check';
+import { formatJson } from '../../terminal/json';
+import { SingleOutputFile } from '../../files/single-output-file';
+import { CLI_NAME } from '../../terminal/cli-name';
+import { formatCommand, formatFlag, printWarnings } from '../../files/scenario-file';
+import { readSearchFile, readUnchangedScenario, withCodeDigest } from './search-file';
+import { formatSeedRange } from './print-search';
+import {
+  parseSearchedFile,
+  searchJob,
+  type SearchJobData,
+  type SeedResponse,
+  type SentScenario,
+} from './search-runs';
+import { printLine } from '../../terminal/terminal';
+import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
+import { wait } from '../../../run/task';
+import { type FinishedSeed, runSeeds } from '../../../search/run-seeds';
+import { driveCommand } from '../../runs/drive-command';
+import { formatSearchCommand, type Searched } from './search-commands';
+import { shrinkAndPrint } from './shrink-and-print';
+
+/** A timer of Node.js cannot wait longer. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+const STOPS = {
+  hang: 'Stopped after an infinite loop,',
+  failure: 'Stopped at the first failure,',
+  signal: 'Interrupted',
+};
+
+interface SearchRunOptions {
+  readonly jobs: number;
+  readonly isJson: boolean;
+  readonly shrinks: boolean;
+  readonly failFast: boolean;
+  readonly maxMs: number;
+  /** The result file. */
+  readonly kept: SingleOutputFile | undefined;
+  /** The file of `--coverage`. */
+  readonly lcov: SingleOutputFile | undefined;
+  /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
+  readonly directory: string | undefined;
+}
+
+export async function searchSeeds(
+  begun: SavedSearch,
+  { jobs, isJson, kept, lcov, directory, shrinks, failFast, maxMs }: SearchRunOptions,
+): Promise<number> {
+  const { search, part } = begun;
+  const firstSeed = part.first + begun.found.runs;
+  const measuresCode = lcov !== undefined || begun.found.code !== undefined;
+  const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed, measuresCode };
+  const { scenarioFor, warnings } = await parseSearchedFile(searched);
+  printWarnings(warnings);
+  const scenario = scenarioFor(String(firstSeed));
+  if (lcov !== undefined) requireMeasured(lcov, scenario, begun.found);
+  const saved =
+    kept === undefined ? search : withGenerator(begun, withCodeDigest(search, scenario), scenario);
+  const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
+  if (!isJson) printTitle(scenario, formatSeedRange(part) + shard);
+  const left = countOf(part) - begun.found.runs;
+  const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
+  const signal = interceptNextSignal();
+  const timeout = maxMs <= TIMER_MS_MAX ? AbortSignal.timeout(Math.ceil(maxMs)) : undefined;
+  // The first seed of a server with libraries would be abandoned, and then run again in a worker.
+  const isSlow =
+    threads > 1 &&
+    pluginsIn(scenario.cluster).some(
+      ({ makesSystemCalls, libraryBytes }) => makesSystemCalls && libraryBytes > 0,
+    );
+  const triesFirst = failFast && left > 0 && hasPlugins(scenario.cluster) && !isSlow && !timeout;
+  const signals = timeout ? [signal, timeout] : [signal];
+  const answers = runTasks(searchJob, searched, left, threads, signals, triesFirst);
+  const resultOf = () => wait(() => nextResult(answers, searched, scenarioFor));
+  const plan = { firstSeed, count: left, before: begun.found, failsFast: failFast, resultOf };
+  const findings = await driveCommand(runSeeds(plan)).finally(() => answers.return(undefined));
+  const found = findings.resumable ?? findings.found;
+  kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
+  lcov?.write(formatLcov(found.code?.counts ?? []));
+  const seedsLeft = countOf(part) - found.runs;
+  const isOutOfTime = seedsLeft > 0 && findings.stoppedBy === undefined && !signal.aborted;
+  const unfinishedSeed = isOutOfTime ? part.first + found.runs : undefined;
+  const cause = isOutOfTime
+    ? `Seed ${unfinishedSeed!} did not finish. Stopped at the time limit,`
+    : STOPS[findings.stoppedBy ?? 'signal'];
+  const next = seedsLeft > 0 ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
+  const context = {
+    search,
+    missing: [],
+    scenarioFor,
+    directory: shrinks ? directory : undefined,
+    unfinishedSeed,
+    seedsLeft,
+  };
+  return shrinkAndPrint(context, findings, { isJson, shrinks, signal, next });
+}
+
+/** Waits for the next answer of a worker. */
+async function nextResult(
+  answers: AsyncIterator<[task: number, SeedResponse], unknown>,
+  searched: Search & SearchJobData,
+  scenarioFor: Searched['scenarioFor'],
+): Promise<FinishedSeed | undefined> {
+  const next = await answers.next();
+  if (next.done === true) return undefined;
+  const [task, result] = next.value;
+  const seed = searched.firstSeed + task;
+  if ('problem' in result) {
+    const where = result.faults ? describeStop(searched, seed, result.faults) : [];
+    throw new InputErrors([...result.problem.split('\n'), ...where]);
+  }
+  const withCode = (sent: SentScenario) => {
+    const { cluster, apps } = scenarioFor(String(seed));
+    return { ...sent, cluster, ...(apps && { apps }) };
+  };
+  const { failedRun } = result;
+  return { seed, result, failedRun: failedRun && (() => withCode(failedRun)) };
+}
+
+function describeStop(search: Search, seed: number, faults: readonly string[]): string[] {
+  const when = faults.length > 0 ? 'after these faults:' : 'before any fault step.';
+  const replay = formatSearchCommand(search, { first: seed, last: seed });
+  return [`The search stopped at seed ${seed}, ${when}`, ...faults, `Replay: ${replay}`];
+}
+
+function formatResumeHint(
+  { search, part }: SavedSearch,
+  found: SearchResults,
+  kept: SingleOutputFile | undefined,
+): string {
+  const first = part.first + found.runs;
+  const next =
+    kept === undefined
+      ? formatSearchCommand(search, { first, last: part.last })
+      : `${formatCommand('search')} ${formatFlag('resume', kept.path)}`;
+  return `with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
+}
+
+/** @throws InputError if seeds have already run with other faults, or another budget for the explorer */
+function withGenerator({ found }: SavedSearch, search: Search, scenario: Scenario): Search {
+  const generator = generatorVersionOf(scenario);
+  if (search.faults === 'none' || generator === GENERATOR_VERSION) return search;
+  if (found.runs === 0 || search.generator === generator) return { ...search, generator };
+  throw new InputError(
+    '--resume',
+    `cannot resume this search, because the seeds of programs, and of a plug-in with libraries, sockets or files, have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
+  );
+}
+
+export async function mergeCommand(
+  files: readonly string[],
+  isJson: boolean,
+  shrinks: boolean,
+  lcov: SingleOutputFile | undefined,
+): Promise<number> {
+  const example = `${CLI_NAME} search --merge 1.json 2.json`;
+  const given = requirePositionals(files, 'search result file', example);
+  const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
+  const { seeds } = whole.search;
+  const bytes = readUnchangedScenario(whole.search);
+  const { scenarioFor } = await parseSearchedFile({ ...whole.search, bytes });
+  const scenario = scenarioFor(String(seeds.first));
+  if (lcov !== undefined) requireMeasured(lcov, scenario, whole.found);
+  lcov?.write(formatLcov(whole.found.code?.counts ?? []));
+  if (!isJson) printTitle(scenario, formatSeedRange(seeds));
+  // A generator that still serves other scenarios may have been replaced for this one.
+  const isReplaced =
+    makesSystemCalls(scenario) && whole.search.generator !== generatorVersionOf(scenario);
+  const search = isReplaced ? { ...whole.search, generator: undefined } : whole.search;
+  const { found, missing } = whole;
+  const context = { search, missing, scenarioFor, seedsLeft: countOf(seeds) - found.runs };
+  return shrinkAndPrint(context, { found }, { isJson, shrinks, signal: interceptNextSignal() });
+}
+
+/** @throws InputError unless coverage can include all the seeds that have run */
+function requireMeasured(
+  { path }: SingleOutputFile,
+  scenario: Scenario,
+  { runs, code }: SearchResults,
+): void {
+  validateCoverage('--coverage', path, scenario);
+  if ((code?.runs ?? 0) === runs) return;
+  throw new InputError(
+    '--coverage',
+    'some of the saved seeds ran without it; start the search, or each shard, with --coverage',
+  );
+}
+
+function printTitle(scenario: Scenario, seeds: string): void {
+  printLine(escapeControlCharacters(`${scenario.name}: ${seeds}; ${describeSubject(scenario)}`));
+}
