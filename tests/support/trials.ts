@@ -14,3 +14,8 @@ export function scaledTrials(count: number): number {
 export function trialSeeds(count: number): string[] {
   return Array.from({ length: scaledTrials(count) }, (_, i) => String(i + 1));
 }
+
+/** Returns the pinned cases of a sweep. `make test-slow` adds the others. */
+export function sweep<Case>(pinned: readonly Case[], others: readonly Case[]): readonly Case[] {
+  return trials.share < 1 ? pinned : [...pinned, ...others];
+}
