@@ -2,7 +2,7 @@
 
 import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
 import { compareJob } from './commands/compare/comparison-runs';
-import { searchJob } from './commands/search/search-runs';
+import { searchJob } from './commands/search/search-job';
 import { serveTasks } from './runs/worker-pool';
 
 export function runWorker(): void {

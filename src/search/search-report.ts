@@ -9,7 +9,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { type FailureIdentity, NONDETERMINISM } from './failure-identity';
 import type { FailureGroup, SearchResults } from './outcomes';
-import type { Findings } from './run-seeds';
+import type { Findings } from './seed-loop';
 import type { FaultMode } from './saved-search';
 import { runSeed, type SeedOptions } from './seed-run';
 import { type SearchSummary, summarizeSearch } from './summary';

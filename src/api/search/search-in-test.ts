@@ -8,7 +8,7 @@ import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type AssertionResult, evaluateAssertion } from '../../search/assertion';
 import { describeNeeded } from '../../search/needed-faults';
-import { type FinishedSeed, runSeeds } from '../../search/run-seeds';
+import { type FinishedSeed, runSeeds } from '../../search/seed-loop';
 import type { FaultMode } from '../../search/saved-search';
 import {
   type FailedRun,

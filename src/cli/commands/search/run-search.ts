@@ -30,11 +30,11 @@ import {
   type SearchJobData,
   type SeedResponse,
   type SentScenario,
-} from './search-runs';
+} from './search-job';
 import { printLine } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
 import { wait } from '../../../run/task';
-import { type FinishedSeed, runSeeds } from '../../../search/run-seeds';
+import { type FinishedSeed, runSeeds } from '../../../search/seed-loop';
 import { driveCommand } from '../../runs/drive-command';
 import { formatSearchCommand, type Searched } from './search-commands';
 import { shrinkAndPrint } from './shrink-and-print';

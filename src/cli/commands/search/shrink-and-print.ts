@@ -6,7 +6,7 @@ import { isHang } from '../../../run/async/guarded-advance';
 import { exitCodeOf, type Extent } from '../../../run/result-rules';
 import { wait } from '../../../run/task';
 import type { SearchResults } from '../../../search/outcomes';
-import type { Findings } from '../../../search/run-seeds';
+import type { Findings } from '../../../search/seed-loop';
 import { countOf, hasOtherGenerator } from '../../../search/saved-search';
 import { reportSearch, type Reproducing } from '../../../search/search-report';
 import { driveCommand } from '../../runs/drive-command';
