@@ -50,10 +50,12 @@ search-planted: $(GENERATED) ## Times the search for each bug planted in the sto
 	$(BUNDLE) bench/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
 	node .build/search-planted.js
 
+# Accepts BUG, RANGES, LIMIT, JOBS and CORRECT=1.
 search-protocols: dist/ringsim.js ## Times the search for each protocol bug
 	$(BUNDLE) bench/search/protocols/main.ts --outfile=.build/search-protocols.js
 	node .build/search-protocols.js
 
+# Accepts BUG, SEEDS and CORRECT=1.
 search-programs: bundles ## Searches two clusters of programs for their bugs
 	$(BUNDLE) bench/search/programs/main.ts --outfile=.build/search-programs.js
 	node .build/search-programs.js
