@@ -25,7 +25,7 @@ import type { RingVersion } from '../hash-table/ring/ring-version';
 import { storageEvents } from '../hash-table/storage/storage-events';
 import type { StorageOptions } from '../hash-table/storage/storage-options';
 import type { StoreStatus } from '../hash-table/store/store';
-import { IDEAL_PEERS, type Peers } from '../hash-table/store/peers';
+import { IDEAL_PEERS, type Peers } from '../hash-table/ring/peers';
 import type { StoreDependencies } from '../hash-table/store/store-dependencies';
 import type { StoreOptions } from '../hash-table/store/store-options';
 import type { StoredRecord, Version } from '../host/stored-record';

@@ -16,7 +16,7 @@ import { RespClient } from '../../src/server/client/resp-client';
 import { ClusterSecret } from '../../src/server/net/cluster-secret';
 import type { Dialer } from '../../src/server/net/dialer';
 import { MAGIC_BYTES } from '../../src/server/net/handshake';
-import { Peers } from '../../src/server/net/peers';
+import { PeerTransport } from '../../src/server/net/peer-transport';
 import { RespServer } from '../../src/server/resp/resp-server';
 import { SocketStream } from '../../src/server/resp/socket-stream';
 import { InMemoryStore } from '../support/in-memory-store';
@@ -90,7 +90,7 @@ function peerOn(socket: Socket, hasSecret: boolean) {
   requests.greet = ({ sentAt }, done) => {
     done({ sender, sentAt, founders: [], peers: [] });
   };
-  const peers = new Peers(
+  const peers = new PeerTransport(
     { authentication: hasSecret ? new ClusterSecret('the secret of this test') : undefined },
     { connect: () => socket } as unknown as Dialer,
     { requests, deliver: (input) => inputs.push(input), isAdmitted: () => true },

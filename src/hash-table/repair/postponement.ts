@@ -4,7 +4,7 @@
  */
 
 import type { Host } from '../../host/host';
-import type { Peers } from '../store/peers';
+import type { Peers } from '../ring/peers';
 
 /** A lasting overload must not stop repairs altogether. */
 const POSTPONEMENT_TICKS_MAX = 30_000;

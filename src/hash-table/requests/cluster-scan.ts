@@ -20,7 +20,7 @@ import { splitRanges, type TokenRing } from '../ring/placement/token-ring';
 import type { RingVersion } from '../ring/ring-version';
 import { covers, KEY_BYTES_MAX, versionField } from '../data/record';
 import type { ScannedKey, LocalKeyPage, Store, StoreStatus } from '../store/store';
-import type { Peers } from '../store/peers';
+import type { Peers } from '../ring/peers';
 
 interface ScanRequest {
   readonly kind: 'scanRequest';

@@ -23,7 +23,7 @@ import type {
 } from '../messages/store-messages';
 import { allowance } from '../replica/memory-budget';
 import type { RingVersion } from '../ring/ring-version';
-import type { Peers } from '../store/peers';
+import type { Peers } from '../ring/peers';
 import type { CoordinatorOptions } from '../store/store-options';
 import { FullReplicas } from './full-replicas';
 import {

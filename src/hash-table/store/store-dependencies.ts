@@ -7,7 +7,7 @@ import type { PersistedRing } from '../ring/consensus/persisted-ring';
 import type { RingSettings } from '../ring/placement/ring-settings';
 import type { RingVersion } from '../ring/ring-version';
 import type { StorageOptions } from '../storage/storage-options';
-import type { Peers } from './peers';
+import type { Peers } from '../ring/peers';
 
 /**
  * The store's dependencies on the rest of the node. If the optional ones are omitted, the store

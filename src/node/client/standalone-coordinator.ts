@@ -12,7 +12,7 @@ import type { Message } from '../../host/base/message';
 import { type OperatorOptions, OperatorRing } from '../../hash-table/ring/operator-ring';
 import type { RingOptions } from '../../hash-table/ring/ring-policy';
 import { Coordinator } from '../../hash-table/requests/eventual/coordinator';
-import { IDEAL_PEERS } from '../../hash-table/store/peers';
+import { IDEAL_PEERS } from '../../hash-table/ring/peers';
 import type { StoreOptions } from '../../hash-table/store/store-options';
 import type {
   OperationResponse,

@@ -31,7 +31,7 @@ import type { KeyCommand } from '../../hash-table/requests/linearizable/messages
 import { Drain } from './drain';
 import { recordEvent } from '../../host/base/events';
 import { hasWal } from '../../hash-table/storage/storage-options';
-import type { Peers } from '../../hash-table/store/peers';
+import type { Peers } from '../../hash-table/ring/peers';
 
 /**
  * How long a node waits after startup before it checks which peers left the cluster while it was

@@ -19,7 +19,7 @@ import { FileDisk, isCausedByFullDisk } from './file-disk';
 import { IdentityWriter } from './identity-writer';
 import { Dialer } from '../net/dialer';
 import type { Credentials } from '../net/outbound-connection';
-import { Peers } from '../net/peers';
+import { PeerTransport } from '../net/peer-transport';
 
 /** The longest delay that `setTimeout` supports; a longer one would fire immediately. */
 const TIMER_DELAY_MAX_MS = 0x7fff_ffff;
@@ -60,7 +60,7 @@ export interface MachineHostOptions {
 export class MachineHost implements ClusterHost {
   readonly maxMessageBytes = 65_536;
   readonly disk: FileDisk;
-  readonly peers: Peers;
+  readonly peers: PeerTransport;
   readonly requests = new NodeRequests((input) => {
     this.deliver(input);
   });
@@ -82,7 +82,7 @@ export class MachineHost implements ClusterHost {
 
   constructor(private readonly options: MachineHostOptions) {
     this.dialer = new Dialer(options.credentials.certificates, options.lookup);
-    this.peers = new Peers(options.credentials, this.dialer, {
+    this.peers = new PeerTransport(options.credentials, this.dialer, {
       deliver: this.deliver,
       requests: this.requests,
       isAdmitted: (peer, session) => this.node?.queries?.isAdmitted(peer, session) === true,

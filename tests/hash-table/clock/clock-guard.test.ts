@@ -1,7 +1,7 @@
 import { nodeMessages } from '../../../src/node/node';
 import { findHealthProblem } from '../../../src/server/metrics/health';
 import { FullNodes } from '../../node/support/full-nodes';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 
 const HOUR = 3_600_000;
 

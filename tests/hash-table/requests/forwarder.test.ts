@@ -12,7 +12,7 @@ import type {
 import { fireTimer } from '../../../src/host/timer';
 import { FakeHost } from '../../host/support/fake-host';
 import { commandOf } from '../../support/production-cluster';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;
 

@@ -2,7 +2,7 @@ import { NO_VOTE } from '../../../src/hash-table/ring/consensus/paxos';
 import { firstState } from '../../../src/hash-table/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 import type { StoreDependencies } from '../../../src/hash-table/store/store-dependencies';
 import type { Operation } from '../../../src/hash-table/messages/store-messages';
 import { fireTimer } from '../../../src/host/timer';

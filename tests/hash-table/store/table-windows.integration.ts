@@ -10,7 +10,7 @@ import { operationOptions } from '../../../src/hash-table/messages/operation-opt
 import { tombstone } from '../../../src/hash-table/data/record';
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 import type { StoreDependencies } from '../../../src/hash-table/store/store-dependencies';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import { fireTimer } from '../../../src/host/timer';

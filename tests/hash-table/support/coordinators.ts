@@ -10,7 +10,7 @@ import {
   QuorumCalls,
 } from '../../../src/hash-table/requests/quorum-call';
 import { type Hint, WriteBack } from '../../../src/hash-table/requests/write-back';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 import type { CoordinatorOptions } from '../../../src/hash-table/store/store-options';
 import { VersionClock } from '../../../src/hash-table/clock/hybrid-clock';
 import { FastPath } from '../../../src/hash-table/requests/linearizable/fast-path';

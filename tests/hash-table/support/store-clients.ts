@@ -10,7 +10,7 @@ import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import type { StorageOptions } from '../../../src/hash-table/storage/storage-options';
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import type { StoreCompletedEvent } from '../../../src/hash-table/messages/store-events';
 import type {

@@ -8,7 +8,7 @@ import { type Owner, RingVersion } from '../../../src/hash-table/ring/ring-versi
 import { TokenRing } from '../../../src/hash-table/ring/placement/token-ring';
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
-import { IDEAL_PEERS } from '../../../src/hash-table/store/peers';
+import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import {
   type StabilizationMessage,

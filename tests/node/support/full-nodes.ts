@@ -8,7 +8,7 @@ import { Node, nodeMessages } from '../../../src/node/node';
 import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
 import type { Version } from '../../../src/host/stored-record';
-import type { Peers } from '../../../src/hash-table/store/peers';
+import type { Peers } from '../../../src/hash-table/ring/peers';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import type { OperationResponse, Operation } from '../../../src/hash-table/messages/store-messages';
 import { cluster } from '../../../src/scenario/builder/cluster';

@@ -36,7 +36,7 @@ export interface LocalNode extends Pick<NodeQueries, 'isAdmitted'> {
   deliver(input: NodeInput): void;
 }
 
-export class Peers {
+export class PeerTransport {
   readonly traffic = new TrafficCounter();
   private readonly outbound = new Map<string, OutboundConnection>();
   private readonly inbound = new Set<Socket>();
