@@ -8,11 +8,11 @@ import type { Source } from './source';
 /** The number of events after which a pass can stop. */
 const SLICE_EVENTS = 20_000;
 
-/** @param live simulates the run again, for a pass that needs states or system calls, and not only events */
+/** @param live simulates the run again, for a pass that needs a variant, states or system calls */
 export function stored(history: History, run: PassResult, live?: Source): Source {
   return function* (pass) {
     const { sinks, isEnough, variant } = pass;
-    if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink)) {
+    if (variant !== undefined || sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink)) {
       const played = live && (yield* live(pass));
       return (variant && played) ?? { run };
     }
