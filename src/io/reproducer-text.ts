@@ -1,6 +1,7 @@
 /** Formats the reproducer with which the report of a search ends. */
 
 import { escapeControlCharacters } from '../common/input-error';
+import type { NeededFaults } from '../search/needed-faults';
 import type { Reproducer } from './reproducer';
 
 /** A scenario with more lines than this is not printed. */
@@ -30,4 +31,11 @@ export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}
     '',
     ...end,
   ].map(escapeControlCharacters);
+}
+
+export function describeNeeded({ faults = [], untestedFaults = [] }: Partial<NeededFaults>) {
+  const needed = `Faults needed: ${faults.join(', ') || 'none'}.`;
+  if (untestedFaults.length === 0) return needed;
+  const untested = `Faults not yet ruled out: ${untestedFaults.join(', ')}.`;
+  return faults.length === 0 ? untested : `${needed} ${untested}`;
 }

@@ -20,7 +20,7 @@ import { formatExplanation } from '../analysis/explain/format-explanation';
 import { drive } from '../run/drive';
 import { recorded } from '../run/sources/recorded';
 import { simulated } from '../run/sources/simulated';
-import { analyze, WHOLE_RUN } from '../run/sources/source';
+import { analyze, wholeRun } from '../run/sources/source';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { seedVariable } from './test-seeds';
 
@@ -111,5 +111,5 @@ function writePage(file: string, run: ObservedRun): string {
 /** The page runs a scenario that has the test's steps and ends now, so that gives the fingerprint. */
 function renderRerun(seeded: SeededScenario): string {
   const source = simulated(seeded, { survives: (error) => error instanceof ReactorError });
-  return renderViewerHtml(expecting(seeded, drive(source(WHOLE_RUN)).run));
+  return renderViewerHtml(expecting(seeded, drive(source(wholeRun())).run));
 }

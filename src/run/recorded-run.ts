@@ -10,7 +10,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { Observation } from '../application/run';
 import { drive } from './drive';
 import { recorded } from './sources/recorded';
-import { analyze } from './sources/source';
+import { analyze, wholeRun } from './sources/source';
 
 /** The history of a real cluster. The matchers accept it like a simulated run. */
 export class RecordedRun implements Observation {
@@ -43,7 +43,7 @@ export class RecordedRun implements Observation {
   ) {
     const packed = new History(level, undefined, history.scenario);
     this.events = eventListOf(packed);
-    this.plain = drive(recorded(history)({ sinks: [packed], isEnough: () => false })).run;
+    this.plain = drive(recorded(history)(wholeRun([packed]))).run;
     this.scenario = this.plain.scenario;
     this.now = this.scenario.durationTicks;
     this.gaps = history.gaps;

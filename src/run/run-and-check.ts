@@ -1,7 +1,7 @@
 import type { EventSink } from '../host/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import { type RunEvaluation, RunEvaluator } from './run-evaluator';
-import type { Played, Source } from './sources/source';
+import { type Played, type Source, wholeRun } from './sources/source';
 import type { Task } from './task';
 
 interface Checked {
@@ -20,6 +20,6 @@ export function* runAndCheck<Result extends Played>(
   sinks: readonly EventSink[] = [],
 ): Task<Result & Checked> {
   const evaluator = new RunEvaluator(scenario);
-  const played = yield* source({ sinks: [...evaluator.sinks, ...sinks], isEnough: () => false });
+  const played = yield* source(wholeRun([...evaluator.sinks, ...sinks]));
   return { ...played, evaluate: (now) => evaluator.finish(played.run, now) };
 }

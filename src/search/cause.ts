@@ -11,7 +11,7 @@ import { runPasses } from '../run/explain-run';
 import { escapeControlCharacters } from '../common/input-error';
 import { drive } from '../run/drive';
 import { simulated } from '../run/sources/simulated';
-import { WHOLE_RUN } from '../run/sources/source';
+import { wholeRun } from '../run/sources/source';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { CRASH } from './failure-identity';
@@ -34,9 +34,9 @@ export function causeOf(
   const linesMax = Math.max(STORY_LINES.min, room - linesTaken);
   return withoutConsole(() => {
     if (check === CRASH) return exceptionOf(seeded, linesMax);
-    const { scenario, seed } = seeded;
+    const { scenario } = seeded;
     if (!hasStory(scenario, check)) return explanationOf(seeded, check);
-    const story = runPasses({ scenario, seed }, storyOfCheck(scenario, check));
+    const story = runPasses(seeded, storyOfCheck(scenario, check));
     return story === undefined ? [] : formatStory(story, scenario, linesMax);
   });
 }
@@ -45,8 +45,9 @@ function failedCheckOf({ scenario }: SeededScenario): string {
   return scenario.expectFailure[0]?.check ?? CRASH;
 }
 
-function explanationOf({ scenario, seed }: SeededScenario, check: string): string[] {
-  const found = runPasses({ scenario, seed }, explainCheck(scenario, check));
+function explanationOf(seeded: SeededScenario, check: string): string[] {
+  const { scenario } = seeded;
+  const found = runPasses(seeded, explainCheck(scenario, check));
   const explanation = 'names' in found ? [] : found[0]!.explanation;
   // The viewer shows these better.
   const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
@@ -68,7 +69,7 @@ function explanationOf({ scenario, seed }: SeededScenario, check: string): strin
 function exceptionOf(seeded: SeededScenario, linesMax: number): readonly string[] {
   const { scenario } = seeded;
   const onStart = (application: Application) => application.trackHandlers();
-  const played = drive(simulated(seeded, { onStart, survives: () => true })(WHOLE_RUN));
+  const played = drive(simulated(seeded, { onStart, survives: () => true })(wholeRun()));
   if (!('error' in played)) return [];
   const error = played.error as Error;
   if (hasStory(scenario, CRASH)) {

@@ -142,10 +142,3 @@ function hasOtherOutcome(scenario: Scenario, other: Scenario, seed: string): boo
   };
   return withoutConsole(() => outcomeOf(scenario) !== outcomeOf(other));
 }
-
-export function describeNeeded({ faults = [], untestedFaults = [] }: Partial<NeededFaults>) {
-  const needed = `Faults needed: ${faults.join(', ') || 'none'}.`;
-  if (untestedFaults.length === 0) return needed;
-  const untested = `Faults not yet ruled out: ${untestedFaults.join(', ')}.`;
-  return faults.length === 0 ? untested : `${needed} ${untested}`;
-}

@@ -36,7 +36,7 @@ export interface Reproducing<Reproducer> extends Pick<SeedOptions, 'isHang'> {
   readonly mode: FaultMode;
   /** Returns the scenario of a seed as the user wrote it. */
   readonly scenarioFor: (seed: string) => Scenario;
-  /** Shrinks a run and saves the result. The front supplies it, so that the shrinker loads on demand. */
+  /** Shrinks a run and saves the result. The caller supplies it, so that the shrinker loads on demand. */
   readonly reproduce: (failed: FailedRun, index: number) => Task<Reproducer | undefined>;
   /** Receives the report so far before each failure is reproduced, which can take long. */
   readonly onStart?: ((report: SearchReport<Reproducer>, index: number) => void) | undefined;

@@ -7,7 +7,7 @@ import { muted, type Task } from '../../run/task';
 import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type AssertionResult, evaluateAssertion } from '../../search/assertion';
-import { describeNeeded } from '../../search/needed-faults';
+import { describeNeeded } from '../../io/reproducer-text';
 import { type FinishedSeed, runSeeds } from '../../search/seed-loop';
 import type { FaultMode } from '../../search/saved-search';
 import {
@@ -82,8 +82,7 @@ export class SearchInTest {
       const findings = drive(
         runSeeds({ firstSeed: 0, count: seeds.length, failsFast: true, resultOf }),
       );
-      this.hasFailed = findings.found.failures.length > 0;
-      lcov?.write();
+      if (!this.hasFailed) lcov?.write();
       const shrinker = this.hasFailed && shrinks ? loadShrinker() : undefined;
       const reporting = reportSearch(findings, {
         extent: isReplay() ? 'part' : findings.found.runs < seeds.length ? 'outOfTime' : 'all',
@@ -101,16 +100,16 @@ export class SearchInTest {
   private *resultOf(index: number, deadline: number): Task<FinishedSeed | undefined> {
     if (index > 0 && process.uptime() >= deadline) return undefined;
     const seed = this.plan.seeds[index]!;
-    const running = this.runSeed(seed);
+    const task = this.runOne(seed);
     const { result, scenario } = yield* replayable(
-      isReplay() ? running : muted(running),
+      isReplay() ? task : muted(task),
       seed,
       this.running,
     );
     return { seed: index, result, failedRun: result.failure && (() => scenario) };
   }
 
-  private *runSeed(seed: string): Task<SeedRun> {
+  private *runOne(seed: string): Task<SeedRun> {
     const { scenarioFor, mode, events, watched, lcov } = this.plan;
     const written = scenarioFor(seed);
     const assert = (scenario: Scenario): AssertionResult => {
@@ -130,6 +129,8 @@ export class SearchInTest {
     );
     lcov?.add(run.result);
     this.last = { written, run };
+    this.hasFailed = run.result.failure !== undefined;
+    if (this.hasFailed) lcov?.write();
     return run;
   }
 

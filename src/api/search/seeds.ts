@@ -135,8 +135,9 @@ export function appendToError(thrown: unknown, line: string): unknown {
 
 /** Removes the frames that called the user's code. Jest hides them only under `node_modules`. */
 function withoutOwnCallers(stack: string): string {
+  // The frames that enter the time limit or resume a task have no file.
   const isOwn = (frame: string) =>
-    frame.includes(OWN_DIRECTORY + sep) || frame.includes('evalmachine');
+    frame.includes(OWN_DIRECTORY + sep) || /evalmachine|\.next \(<anonymous>\)/.test(frame);
   const frames = stack.split('\n');
   const first = frames.findIndex((frame) => /\.\w+:\d+/.test(frame) && !isOwn(frame));
   return frames.filter((frame, i) => first < 0 || i < first || !isOwn(frame)).join('\n');

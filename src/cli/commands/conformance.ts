@@ -22,7 +22,7 @@ import type { Plugins } from '../../scenario/builder/plugins';
 import { pluralize } from '../../common/pluralize';
 import { yieldToEventLoop } from '../../os/event-loop';
 import { simulated } from '../../run/sources/simulated';
-import { WHOLE_RUN } from '../../run/sources/source';
+import { wholeRun } from '../../run/sources/source';
 import { switchFlag, textFlag } from '../flags/flag-types';
 import { driveCommand } from '../runs/drive-command';
 
@@ -168,7 +168,7 @@ async function runCase(
   const evaluator = new CaseChecker(each, scenario);
   const survives = (error: unknown) => error instanceof InputError && protocols !== PROTOCOLS;
   const source = simulated({ scenario, seed }, { survives });
-  const { run, error } = await driveCommand(source({ ...WHOLE_RUN, sinks: evaluator.sinks }));
+  const { run, error } = await driveCommand(source(wholeRun(evaluator.sinks)));
   if (!(error instanceof InputError)) return evaluator.finish(run);
   const broken = {
     check: 'contract',

@@ -3,7 +3,7 @@
 import type { Passes } from '../../analysis/explain/passes';
 import type { RunRecord } from '../../history/run';
 import type { EventSink } from '../../host/base/events';
-import { driveAsync, type Front } from '../../run/async/drive-async';
+import { driveAsync, type CommandServices } from '../../run/async/drive-async';
 import { isHang } from '../../run/async/guarded-advance';
 import { UserCodeError } from '../../run/async/user-code-error';
 import { type Simulated, simulated, type SimulatedOptions } from '../../run/sources/simulated';
@@ -15,7 +15,7 @@ import { ReactorError } from '../../simulation/execution-context';
 import { printWarnings } from '../terminal/plugin-warnings';
 import { Progress, SLICE_EVENTS } from '../terminal/terminal';
 
-const TERMINAL: Front = {
+const TERMINAL: CommandServices = {
   reload: async (scenario) => {
     if (!hasPlugins(scenario.cluster)) return scenario;
     const { reimportPlugins } = await import('../files/plugin-modules.js');

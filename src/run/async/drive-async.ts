@@ -7,19 +7,19 @@ import { guardedAdvance, type Warn } from './guarded-advance';
 import { AbandonedError, handleSignals, takeTurn } from './turns';
 
 /** What the driver needs from the command line. */
-export interface Front {
+export interface CommandServices {
   /** Returns the scenario with new instances of the plug-ins that only `import()` can load. */
   readonly reload: (scenario: Scenario) => Promise<Scenario>;
   readonly showProgress: (total: number, unit: string) => ProgressBar;
   readonly warn: Warn;
 }
 
-export async function driveAsync<T>(task: Task<T>, front: Front): Promise<T> {
+export async function driveAsync<T>(task: Task<T>, command: CommandServices): Promise<T> {
   let next = task.next();
   while (next.done !== true) {
     let result: unknown;
     try {
-      result = await perform(next.value, front);
+      result = await perform(next.value, command);
     } catch (error) {
       // A task could mistake this error for the failure of its run, so it only gets to clean up.
       if (error instanceof AbandonedError) {
@@ -34,20 +34,20 @@ export async function driveAsync<T>(task: Task<T>, front: Front): Promise<T> {
   return next.value;
 }
 
-async function perform(step: Step, front: Front): Promise<unknown> {
+async function perform(step: Step, command: CommandServices): Promise<unknown> {
   switch (step.kind) {
     case 'start': {
       const { scenario, seed } = step.seeded;
-      return createApplication(await front.reload(scenario), seed, step.sinks, step.options);
+      return createApplication(await command.reload(scenario), seed, step.sinks, step.options);
     }
     case 'advance':
-      return guardedAdvance(step.application, step.maxEvents, step.endTick, front.warn);
+      return guardedAdvance(step.application, step.maxEvents, step.endTick, command.warn);
     case 'repeat':
       do await handleSignals();
       while (!takeTurn(step.slice));
       return undefined;
     case 'showProgress':
-      return front.showProgress(step.total, step.unit);
+      return command.showProgress(step.total, step.unit);
     case 'pause':
       await step.bar.update(step.done);
       return handleSignals();

@@ -10,8 +10,10 @@ export interface Played {
 /** Plays a run from its start to the sinks of a pass. */
 export type Source<Result extends Played = Played> = (pass: Pass) => Task<Result>;
 
-/** A pass that only needs the result of the source. */
-export const WHOLE_RUN: Pass = { sinks: [], isEnough: () => false };
+/** Returns a pass that plays a run to its end. */
+export function wholeRun(sinks: Pass['sinks'] = []): Pass {
+  return { sinks, isEnough: () => false };
+}
 
 /** Plays the source once for each pass of an analysis, and returns the result of the analysis. */
 export function* analyze<T>(source: Source, passes: Passes<T>): Task<T> {

@@ -1,6 +1,4 @@
-/**
- * The passes that make a failing scenario smaller: fewer steps, operations and nodes, a shorter run and rounder times.
- */
+/** The passes that remove steps, operations and nodes from a scenario, shorten it and round its times. */
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import { allNodes, isClient } from '../../host/base/address';
@@ -48,13 +46,13 @@ export function* allPasses(trials: Trials): Task<void> {
   if (isCostly) yield* simplestFaults(trials);
   const { durationTicks, schedule } = trials.smallest;
   if (schedule !== undefined) {
-    if (!(yield* inExplorer(trials))) yield* repeat(SCHEDULE_PASSES, trials);
+    if (!(yield* inExplorer(trials))) yield* untilStable(SCHEDULE_PASSES, trials);
     yield* withSpareTime(trials);
     return;
   }
   if (trials.smallest.expect.some(({ check }) => check === 'recovers')) {
     // Other nodes, clients or settings would change the capacity, and show a different outage.
-    yield* repeat([shorter, fewerSteps, rounderTimes], trials);
+    yield* untilStable([shorter, fewerSteps, rounderTimes], trials);
     return;
   }
   yield* withoutAudits(trials);
@@ -70,11 +68,11 @@ export function* allPasses(trials: Trials): Task<void> {
   yield* namedCalls(trials);
   yield* oneLongPause(trials, durationTicks);
   yield* asOperations(trials);
-  yield* repeat(PASSES, trials);
+  yield* untilStable(PASSES, trials);
 }
 
 /** Repeats until no pass makes progress. Skips a pass if nothing has changed since it last ran. */
-function* repeat(passes: typeof PASSES, trials: Trials): Task<void> {
+function* untilStable(passes: typeof PASSES, trials: Trials): Task<void> {
   const left = new Map<(typeof passes)[number], Scenario>();
   while (passes.some((pass) => left.get(pass) !== trials.smallest)) {
     for (const pass of passes) {

@@ -15,14 +15,13 @@ import {
 import { skippedChecks } from '../../../search/generate/checks';
 import { programLines } from '../../../search/program-coverage';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
-import { describeNeeded } from '../../../search/needed-faults';
 import { distinctStatesOf, exploredLines } from '../../../search/order/explored';
 import { formatJson } from '../../terminal/json';
 import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
-import { reproducerLines } from '../../../io/reproducer-text';
+import { describeNeeded, reproducerLines } from '../../../io/reproducer-text';
 import type { SearchReport } from '../../../search/search-report';
 import { buildCommands, type Commands, replayOnly, type Searched } from './search-commands';
 

@@ -26,9 +26,9 @@ import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
 import { hasStory } from '../../../analysis/explain/story/story';
-import { describeNeeded, neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
+import { neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
-import { SHOWN_MAX } from '../../../io/reproducer-text';
+import { describeNeeded, SHOWN_MAX } from '../../../io/reproducer-text';
 import { muted, wait } from '../../../run/task';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { hasUserCode } from '../../../scenario/model/under-test';
@@ -71,7 +71,9 @@ export const shrink = command({
     const { seeded, inputs } = given(file!, seed, plugins);
     const directory = new ShrinkDirectory(out, inputs);
     const generated = await withGeneratedFaults(seeded, faults);
-    return driveCommand(muted(wait(() => shrinkAndReport(generated, file!, directory))));
+    const work = () => shrinkAndReport(generated, file!, directory);
+    // The user sees none of the runs, including those that write the files.
+    return driveCommand(muted(wait(work)));
   },
 });
 
