@@ -14,6 +14,9 @@ import { writeFiles } from '../process/test-machine';
 /** The body of an async function, by the name of the case. */
 export type Cases = Readonly<Record<string, string>>;
 
+/** How the simulator runs a case. */
+type Form = 'plug-in' | 'program';
+
 /** Returns a string literal for a package that `make test-integration` has installed. */
 export function packagePath(name: string): string {
   // Jest's own resolver does not find a package that is only an ES module.
@@ -72,6 +75,7 @@ export function runCases(
   bodies: readonly string[],
   settings = '',
   binary = modeledNode(),
+  forms: readonly Form[] = ['plug-in', 'program'],
 ): (index: number) => void {
   const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
   const directory = writeFiles({
@@ -93,24 +97,35 @@ export function runCases(
     writeFileSync(file, `${keys}\nduration: 60s\n${settings}`);
     return loadScenario(file);
   };
-  // Loading a scenario bundles all cases, which takes longer than running one.
-  const plugin = load('protocol: ./plugin.js\ncluster: { nodes: 2 }');
-  const program = load('apps: [{ name: cases, run: ./program.js }]');
   const eventsOf = (scenario: Scenario) => runScenario(scenario, { seed: 1 }).events;
+  const loadPlugin = () => {
+    const plugin = load('protocol: ./plugin.js\ncluster: { nodes: 2 }');
+    return (index: number) => {
+      const membership = { ...plugin.cluster.membership, index: `case${index}` };
+      return eventsOf({ ...plugin, cluster: { ...plugin.cluster, membership } })
+        .where({ kind: 'storeEvent' })
+        .map(({ fields }) => fields['line']);
+    };
+  };
+  const loadProgram = () => {
+    const program = load('apps: [{ name: cases, run: ./program.js }]');
+    return (index: number) => {
+      const apps = program.apps!.map((app) => ({ ...app, args: [String(index)] }));
+      const parts = eventsOf({ ...program, apps })
+        .where({ kind: 'appLogged' })
+        .map(({ text }) => /^case (\w+)/.exec(text)?.[1] ?? '');
+      return Buffer.from(parts.join(''), 'hex').toString().split('\n').slice(0, -1);
+    };
+  };
+  // Loading a scenario bundles all cases, which takes longer than running one.
+  const loaded = forms.map((form) => ({
+    form,
+    linesOf: form === 'plug-in' ? loadPlugin() : loadProgram(),
+  }));
 
   return (index) => {
-    const membership = { ...plugin.cluster.membership, index: `case${index}` };
-    const asPlugin = eventsOf({ ...plugin, cluster: { ...plugin.cluster, membership } })
-      .where({ kind: 'storeEvent' })
-      .map(({ fields }) => fields['line']);
-    expect({ asPlugin }).toEqual({ asPlugin: real[index] });
-
-    const apps = program.apps!.map((app) => ({ ...app, args: [String(index)] }));
-    const parts = eventsOf({ ...program, apps })
-      .where({ kind: 'appLogged' })
-      .map(({ text }) => /^case (\w+)/.exec(text)?.[1] ?? '');
-    const asProgram = Buffer.from(parts.join(''), 'hex').toString().split('\n').slice(0, -1);
-    expect({ asProgram }).toEqual({ asProgram: real[index] });
+    for (const { form, linesOf } of loaded)
+      expect({ [form]: linesOf(index) }).toEqual({ [form]: real[index] });
   };
 }
 
@@ -124,12 +139,17 @@ export function runCases(
  * @param prelude CommonJS code that precedes the cases, such as calls of `require`
  * @param binary the Node.js to compare with, if not the release that the simulator models
  */
-export function compareWithNode(prelude: string, cases: Cases, binary?: string): void {
+export function compareWithNode(
+  prelude: string,
+  cases: Cases,
+  binary?: string,
+  forms?: readonly Form[],
+): void {
   const names = Object.keys(cases);
   let expectMatch: (index: number) => void;
 
   beforeAll(() => {
-    expectMatch = runCases(prelude, Object.values(cases), '', binary);
+    expectMatch = runCases(prelude, Object.values(cases), '', binary, forms);
   });
 
   test.each(names)('%s', (name) => {

@@ -3,8 +3,7 @@
 import { symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFiles } from '../process/test-machine';
-import { currentNode } from '../node-releases';
-import { type Cases, compareWithNode } from './compare-with-node';
+import { comparePackages } from './compare-packages';
 
 // Sequelize needs its driver to be imported by name. The programs of one suite share this link.
 beforeAll(() => {
@@ -46,11 +45,7 @@ const POSTGRES = `${SERVER}
     send('C', 'SELECT 1\\0'), send('Z', 'I');
   }).then((port) => 'postgres://user:secret@' + host + ':' + port + '/test');`;
 
-function compare(prelude: string, cases: Cases): void {
-  compareWithNode(prelude, cases, currentNode());
-}
-
-compare(SERVER, {
+comparePackages(SERVER, {
   mongodb: `
     const { BSON, MongoClient } = require('mongodb'), stored = [];
     const port = await serve((bytes) => bytes.readInt32LE(0), (message, socket) => {
@@ -69,7 +64,7 @@ compare(SERVER, {
     await client.close();`,
 });
 
-compare(POSTGRES, {
+comparePackages(POSTGRES, {
   TypeORM: `
     const { DataSource, EntitySchema } = require('typeorm');
     const url = await postgres((sql) => (log(sql), { version: 'PostgreSQL 16.1', id: 1, user_id: 1, user_name: 'a' }));
@@ -78,9 +73,6 @@ compare(POSTGRES, {
     log(await source.manager.save(User, { name: 'a' }), await source.manager.findBy(User, { name: 'a' }));
     await source.transaction((manager) => manager.query('select * from absent')).catch(({ name, code }) => log(name, code));
     await source.destroy();`,
-});
-
-compare(POSTGRES, {
   'graphile-worker': `
     const { Logger, runOnce } = require('graphile-worker'), jobs = [1, 2];
     const connectionString = await postgres((sql) => {
@@ -92,9 +84,6 @@ compare(POSTGRES, {
     await runOnce({ connectionString, maxPoolSize: 1, noPreparedStatements: true, logger: new Logger(() => () => {}), taskList: { greet } });
     require('node:assert').equal(outcomes.length, 2);
     return outcomes;`,
-});
-
-compare(POSTGRES, {
   Sequelize: `
     require('pg');
     const { DataTypes, Sequelize } = require('sequelize');

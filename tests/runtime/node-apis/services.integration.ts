@@ -1,7 +1,7 @@
 /** The unmodified packages that services are made of, as the manual lists them. */
 
-import { currentNode } from '../node-releases';
-import { type Cases, compareWithNode, packagePath } from './compare-with-node';
+import { comparePackages } from './compare-packages';
+import { packagePath } from './compare-with-node';
 
 const load = (name: string) => `require(${packagePath(name)})`;
 const loadModule = (name: string) => `(await import(${packagePath(name)}))`;
@@ -21,14 +21,8 @@ const PRELUDE = `const { once } = require('node:events'), fs = require('node:fs'
     return [response.status, response.headers.get('content-type'), response.headers.getSetCookie(), await response.text()];
   }`;
 
-/** Every run bundles its program, so each case is a program of its own. */
-function compareEach(cases: Cases): void {
-  for (const [name, body] of Object.entries(cases))
-    compareWithNode(PRELUDE, { [name]: body }, currentNode());
-}
-
 describe('servers', () => {
-  compareEach({
+  comparePackages(PRELUDE, {
     fastify: `
       const app = ${load('fastify')}(), body = { type: 'object', required: ['a'] };
       app.post('/', { schema: { body } }, async ({ body }) => ({ b: body.a + 1 }));
@@ -90,7 +84,7 @@ describe('servers', () => {
 });
 
 describe('clients', () => {
-  compareEach({
+  comparePackages(PRELUDE, {
     got: `return serving(echo, async (url) => ${loadModule('got')}.default.post(url, { json: { a: 1 } }).json());`,
     ky: `return serving(echo, async (url) => ${loadModule('ky')}.default.put(url, { json: { a: 1 }, searchParams: { b: 2 } }).json());`,
     'node-fetch': `
@@ -118,7 +112,7 @@ describe('clients', () => {
 });
 
 describe('storage and logging', () => {
-  compareEach({
+  comparePackages(PRELUDE, {
     jose: `
       const { SignJWT, jwtVerify } = ${loadModule('jose')}, secret = Buffer.alloc(32, 'a');
       const token = await new SignJWT({ a: 1 }).setProtectedHeader({ alg: 'HS256' }).sign(secret);
