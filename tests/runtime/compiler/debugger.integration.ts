@@ -14,7 +14,8 @@ afterAll(() => {
 });
 mkdirSync(here.at('node_modules'));
 symlinkSync(ROOT, here.at('node_modules', 'ringsim'));
-here.write('package.json', '{}');
+// The link leads out of node_modules, so Jest would transform ringsim's bundles with Babel.
+here.write('package.json', JSON.stringify({ jest: { transformIgnorePatterns: [ROOT] } }));
 here.write(
   'server.ts',
   `import { createServer } from 'node:http';
