@@ -12,21 +12,23 @@ export interface Tab {
   readonly requests: readonly string[];
 }
 
-/** Opens a new page for each test of a suite, in one shared browser. */
+const VIEWPORT = { width: 1280, height: 720 };
+
+/** Gives each test of a suite a blank page. They share a tab, which is slow to open. */
 export function tabPerTest(): Tab {
   let browser: Browser;
   let page: Page;
-  let requests: string[];
+  let requests: string[] = [];
   beforeAll(async () => {
     browser = await startBrowser();
-  });
-  beforeEach(async () => {
     page = await openPage(browser);
-    requests = [];
     page.on('request', (request) => requests.push(request.url()));
   });
-  afterEach(async () => {
-    await page.close();
+  beforeEach(async () => {
+    await page.goto('about:blank');
+    await page.setViewportSize(VIEWPORT);
+    await page.mouse.move(0, 0);
+    requests = [];
   });
   afterAll(async () => {
     await browser.close();
