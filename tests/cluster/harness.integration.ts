@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RandomRoot } from '../../src/simulation/random';
 import { APPLICATION } from '../support/cli-program';
+import { sweep } from '../support/trials';
 import type { FaultStep } from './faults';
 import { ClusterHarness } from './harness';
 
@@ -20,21 +21,27 @@ const STEPS: readonly FaultStep[] = [
   { fault: 'all nodes restarted on new ports', node: 1, operations: 0 },
 ];
 
-test('a cluster of real processes stays linearizable and available under faults, and its recordings replay', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'ringsim-trial-'));
-  const harness = new ClusterHarness({
-    application: APPLICATION,
-    directory,
-    recordings: join(directory, 'recordings'),
-    random: new RandomRoot('1'),
-  });
-  try {
-    await harness.start();
-    for (const step of STEPS) await harness.injectFault(step);
-    await harness.readAll();
-    expect(await harness.verifyRecordings()).toContain('The replay matches all');
-  } finally {
-    await harness.stop();
-    rmSync(directory, { recursive: true });
-  }
-}, 600_000);
+const PINNED = STEPS.filter(({ fault }) => fault === 'paused' || fault === 'first node wiped');
+
+test.each(sweep<{ steps: readonly FaultStep[] }>([{ steps: PINNED }], [{ steps: STEPS }]))(
+  'a cluster of real processes stays linearizable and available under $steps.length faults, and its recordings replay',
+  async ({ steps }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'ringsim-trial-'));
+    const harness = new ClusterHarness({
+      application: APPLICATION,
+      directory,
+      recordings: join(directory, 'recordings'),
+      random: new RandomRoot('1'),
+    });
+    try {
+      await harness.start();
+      for (const step of steps) await harness.injectFault(step);
+      await harness.readAll();
+      expect(await harness.verifyRecordings()).toContain('The replay matches all');
+    } finally {
+      await harness.stop();
+      rmSync(directory, { recursive: true });
+    }
+  },
+  600_000,
+);

@@ -20,16 +20,8 @@ let port: number;
 let cluster: ReturnType<typeof startCluster>;
 let client: Client;
 
-async function start(): Promise<void> {
-  cluster = startCluster(
-    here,
-    3,
-    port,
-    '--grpc',
-    '--proxy',
-    '--config',
-    here.write('c.yaml', CONFIG),
-  );
+async function start(...flags: string[]): Promise<void> {
+  cluster = startCluster(here, 3, port, ...flags, '--config', here.write('c.yaml', CONFIG));
   await cluster.printed(/^To connect: /);
   client = await connect(`${LOOPBACK}:${port}`);
 }
@@ -72,7 +64,7 @@ function grpc(service: string, method: string, request: object): Promise<{ conte
 
 beforeAll(async () => {
   port = 1 + (await freePorts(4, 100));
-  await start();
+  await start('--grpc', '--proxy');
 });
 
 afterAll(async () => {

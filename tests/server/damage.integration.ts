@@ -1,5 +1,10 @@
+import { sweep } from '../support/trials';
 import { describeDamage } from './support/damage-matrix';
 
-describe.each([1, 3])('log storage in a cluster of %i', (size) => {
-  describeDamage('log', size);
+describe('log storage in a cluster of 1', () => {
+  describeDamage('log', 1);
+});
+
+describe('log storage in a cluster of 3', () => {
+  describeDamage('log', 3, sweep);
 });

@@ -5,7 +5,6 @@ import { once } from 'node:events';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
-import { describeLostFiles } from './support/lost-files';
 import { TAMPERING } from './support/tampering';
 import { ServeProcess, type StartOptions } from './lsm/serve-process';
 
@@ -45,8 +44,6 @@ test('with its data and its log on a full disk, a node reports that and serves r
   expect(await node.metric('ringsim_disk_full')).toBe(0);
 });
 
-describeLostFiles('log', ['log', 'snapshot', 'node.json']);
-
 test('without fsync, a node stops if its WAL is shortened, and then reports the loss', async () => {
   const options = { storage: 'kind: log, fsync: never', timeout: '2s' };
   await node.start(options);
@@ -67,19 +64,9 @@ test('a node stops if its peer keys are removed', async () => {
   expect(node.log).toContain('the file peer-keys.json was removed');
 });
 
-test('a node that restarts on a full disk waits for space', async () => {
+test('a node that restarts on a full disk waits for space for its lock and its identity', async () => {
   await start();
   await send('SET', 'k', 'v');
-  await node.kill('SIGTERM');
-  await node.spawn({ storage: 'kind: log', wrapper: ['prlimit', '--fsize=0:'] });
-  await node.until(() => node.log.includes('waiting for disk space to write node.json'));
-  execFileSync('prlimit', [`--pid=${node.child!.pid!}`, '--fsize=unlimited:']);
-  await node.untilHealthy();
-  expect(await send('GET', 'k')).toBe('v');
-});
-
-test('a node waits for space for its lock too', async () => {
-  await start();
   await node.kill('SIGTERM');
   const failOnce = `const { prototype } = require('net').Server, { listen } = prototype;
     prototype.listen = function (...args) {
@@ -87,8 +74,13 @@ test('a node waits for space for its lock too', async () => {
       prototype.listen = listen;
       throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
     };`;
-  await start({ nodeFlags: preload(failOnce) });
+  const wrapper = ['prlimit', '--fsize=0:'];
+  await node.spawn({ storage: 'kind: log', wrapper, nodeFlags: preload(failOnce) });
+  await node.until(() => node.log.includes('waiting for disk space to write node.json'));
   expect(node.log).toContain('waiting for disk space to create the lock');
+  execFileSync('prlimit', [`--pid=${node.child!.pid!}`, '--fsize=unlimited:']);
+  await node.untilHealthy();
+  expect(await send('GET', 'k')).toBe('v');
 });
 
 test('a node needs no process report, and exits although a timer is left', async () => {

@@ -8,7 +8,7 @@ import { COMMANDS } from '../../../src/node/redis/command-table';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';
 import { exchange, request, splitReplies } from '../../support/resp-servers';
-import { scaledTrials } from '../../support/trials';
+import { scaledTrials, sweep } from '../../support/trials';
 
 type Word = string | Buffer;
 
@@ -63,6 +63,13 @@ function pick<Item>(items: readonly Item[], random: Stream): Item {
   return items[random.below(items.length)]!;
 }
 
+/** Returns a random eighth of the words. `make test-slow` gets all of them. */
+function sample(words: readonly Word[], random: Stream): Word[] {
+  const left = [...words];
+  while (left.length > scaledTrials(words.length)) left.splice(random.below(left.length), 1);
+  return left;
+}
+
 /** An example with up to three arguments inserted, replaced or removed. */
 function randomRequest(random: Stream): Word[] {
   const command = pick(FUZZED, random);
@@ -105,27 +112,33 @@ afterEach(async () => {
 
 afterAll(() => cluster.end());
 
-test.each(FUZZED)('$name with every boundary in every position', async (command) => {
+test.each(FUZZED)('$name with boundaries in every position', async (command) => {
+  const random = new RandomRoot(command.name).stream('positions');
   for (const example of examplesOf(command)) {
     const words: Word[] = [command.name, ...example];
     await expectOneReplyEach([words, [...words, '']]);
     for (let position = 1; position < words.length; position++) {
       await expectOneReplyEach(
-        [...BOUNDARIES, ...LARGEST].map((word) => words.with(position, word)),
+        sample([...BOUNDARIES, ...LARGEST], random).map((word) => words.with(position, word)),
       );
     }
   }
 });
 
-test.each(FUZZED)('$name with every boundary inside a transaction', async (command) => {
+test.each(FUZZED)('$name with boundaries inside a transaction', async (command) => {
+  const random = new RandomRoot(command.name).stream('transactions');
   for (const example of examplesOf(command)) {
     const words: Word[] = [command.name, ...example];
-    const variants = example.flatMap((_, i) => BOUNDARIES.map((word) => words.with(i + 1, word)));
+    const variants = example.flatMap((_, i) =>
+      sample(BOUNDARIES, random).map((word) => words.with(i + 1, word)),
+    );
     await expectOneReplyEach([words, ...variants].flatMap((each) => [['multi'], each, ['exec']]));
   }
 });
 
-describe.each(Array.from({ length: scaledTrials(64) }, (_, seed) => seed))('seed %i', (seed) => {
+const SEEDS = [...Array(64).keys()];
+
+describe.each(sweep(SEEDS.slice(0, 2), SEEDS.slice(2)))('seed %i', (seed) => {
   test('concurrent random pipelines', async () => {
     const random = new RandomRoot(String(seed)).stream('pipelines');
     for (let round = 0; round < scaledTrials(16); round++) {

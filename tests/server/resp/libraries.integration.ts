@@ -11,6 +11,7 @@ import { stopClusters, startCluster } from '../../support/cluster-command';
 import { freePorts } from '../../support/free-port';
 import { call } from '../../support/node-client';
 import { LOOPBACK } from '../../support/real-nodes';
+import { scaledTrials } from '../../support/trials';
 
 interface RedlockLock {
   extend(ttlMs: number): Promise<RedlockLock>;
@@ -25,7 +26,7 @@ const Redlock = jest.requireActual<RedlockClass>('redlock');
 
 /** Longer than the test, so that only a release frees a lock and no window ends. */
 const TTL_MS = 3_600_000;
-const ROUNDS = 8;
+const ROUNDS = scaledTrials(16);
 /** With more keys than nodes, the killed node almost certainly coordinates some. */
 const KEYS = 4;
 
@@ -159,7 +160,8 @@ test('all libraries count exactly while a node is killed', async () => {
   const pid = Number(/process_id:(\d+)/.exec(info)![1]);
   let counted = 0;
   const onProgress = () => {
-    if (++counted === 100) process.kill(pid, 'SIGKILL');
+    // A quarter of all counts.
+    if (++counted === 3 * KEYS * ROUNDS) process.kill(pid, 'SIGKILL');
   };
   const through = [ports.proxy, ports.node2, ports.node3];
   await Promise.all(

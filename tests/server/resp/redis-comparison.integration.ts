@@ -16,7 +16,7 @@ import {
   request,
   splitReplies,
 } from '../../support/resp-servers';
-import { scaledTrials } from '../../support/trials';
+import { sweep } from '../../support/trials';
 
 const COMMANDS_PER_SEED = 400;
 const TRANSACTIONS_PER_SEED = 60;
@@ -78,7 +78,12 @@ async function transcript(port: number, protocol: number, commands: string[][]):
   return commands.map((words, i) => JSON.stringify([...words, normalize(words, replies[i]!)]));
 }
 
-const SEEDS = Array.from({ length: scaledTrials(60) }, (_, seed) => seed);
+/** The proxy with RESP2, and a node with RESP3. */
+const PINNED_SEEDS = [0, 3];
+const SEEDS = sweep(
+  PINNED_SEEDS,
+  [...Array(60).keys()].filter((seed) => !PINNED_SEEDS.includes(seed)),
+);
 
 test.each(SEEDS)('commands, seed %i', async (seed) => {
   const random = new RandomCommands(new RandomRoot(String(seed)).stream('commands'));
