@@ -141,19 +141,24 @@ function pairsOf(key: string): [Settings, Settings][] {
 }
 
 test.each([...KEYS])('%s changes a run, or gets a warning', (key) => {
-  const contexts = Object.entries(CONTEXTS);
-  const outcomes = pairsOf(key).flatMap((pair, i) => {
-    // Equal runs take longest to compare, so only `make test-slow` does that in every context.
-    let toVerify = scaledTrials(contexts.length);
-    return contexts.map(([name, context]) => {
-      const files = pair.map((settings) => fileOf(context, settings));
-      const outcome = compare(key, files, toVerify <= 0);
-      if (outcome.startsWith(key)) toVerify--;
-      return `${outcome} (${name}, settings ${i})`;
-    });
-  });
-  expect(outcomes.filter((outcome) => outcome.startsWith('WRONG'))).toEqual([]);
   const wanted = CONDITIONS.filter(({ keys }) => keys.includes(key)).map(({ when }) => when);
   if (![...FOR_USER_CODE, ...ALWAYS_REJECTED].includes(key)) wanted.push('changes the run');
+  const contexts = Object.entries(CONTEXTS);
+  const required = scaledTrials(contexts.length);
+  const outcomes: string[] = [];
+  const missing = () => wanted.filter((text) => !outcomes.some((each) => each.includes(text)));
+  const pairs = pairsOf(key);
+  // Equal runs take longest to compare, so only `make test-slow` does that in every context.
+  const toVerify = pairs.map(() => required);
+  for (const [tried, [name, context]] of contexts.entries()) {
+    if (tried >= required && missing().length === 0) break;
+    for (const [i, pair] of pairs.entries()) {
+      const files = pair.map((settings) => fileOf(context, settings));
+      const outcome = compare(key, files, toVerify[i]! <= 0);
+      if (outcome.startsWith(key)) toVerify[i]!--;
+      outcomes.push(`${outcome} (${name}, settings ${i})`);
+    }
+  }
+  expect(outcomes.filter((outcome) => outcome.startsWith('WRONG'))).toEqual([]);
   for (const text of wanted) expect(outcomes).toContainEqual(expect.stringContaining(text));
 });

@@ -24,6 +24,7 @@ import { cluster, type ClusterOptions } from '../../../src/scenario/builder/clus
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 import { patchMethod } from '../../support/patch-method';
+import { sweep } from '../../support/trials';
 import { BlockingRepairs } from '../../../src/hash-table/requests/eventual/blocking-repair';
 
 const INVARIANTS = [
@@ -168,6 +169,8 @@ interface Bend {
   readonly changes?: Changes;
   /** Other invariants that the bug necessarily violates. */
   readonly also?: readonly Invariant[];
+  /** A seed with which the bug violates all of these invariants; by default, 1. */
+  readonly seed?: string;
 }
 
 function skipStreaming(): void {
@@ -226,6 +229,7 @@ const BENDS: readonly Bend[] = [
   {
     breaks: 'readsAreMonotone',
     where: 'a read does not wait for read repair',
+    seed: '5',
     changes: {
       ...SLOW,
       workload: clients({ count: 8, keys: ONE_KEY, mix: { ...MOSTLY_READ, put: 0.2 } }),
@@ -243,6 +247,7 @@ const BENDS: readonly Bend[] = [
   {
     breaks: 'deletesStayDeleted',
     where: 'tombstones are purged immediately',
+    seed: '4',
     changes: {
       store: { forgetUnheard: true },
       workload: clients({ mix: { ...MOSTLY_READ, put: 0.15, delete: 0.05 } }),
@@ -279,6 +284,7 @@ const BENDS: readonly Bend[] = [
   {
     breaks: 'quorumsMeet',
     where: 'a coordinator completes a read after one reply instead of R',
+    seed: '2',
     changes: { ...SLOW, workload: clients({ mix: { ...MOSTLY_READ, put: 0.2 } }) },
     bend: () => {
       const original = quorum.quorumOf;
@@ -339,14 +345,22 @@ const BENDS: readonly Bend[] = [
 
 const SEEDS = ['1', '2', '3', '4', '5', '6'];
 
-describe.each(BENDS)('$breaks: $where', ({ breaks, bend: bent, changes, also = [] }) => {
-  test('all invariants hold without the bug', () => {
-    expect(SEEDS.map((seed) => broken(changes, seed))).toEqual(SEEDS.map(() => []));
-  });
+describe.each(BENDS)(
+  '$breaks: $where',
+  ({ breaks, bend: bent, changes, also = [], seed: pinned = '1' }) => {
+    const seeds = sweep(
+      [pinned],
+      SEEDS.filter((seed) => seed !== pinned),
+    );
 
-  test('the bug violates only the expected invariants', () => {
-    bent();
-    const found = SEEDS.map((seed) => broken(changes, seed));
-    expect(new Set(found.flat())).toEqual(new Set([breaks, ...also]));
-  });
-});
+    test('all invariants hold without the bug', () => {
+      expect(seeds.map((seed) => broken(changes, seed))).toEqual(seeds.map(() => []));
+    });
+
+    test('the bug violates only the expected invariants', () => {
+      bent();
+      const found = seeds.map((seed) => broken(changes, seed));
+      expect(new Set(found.flat())).toEqual(new Set([breaks, ...also]));
+    });
+  },
+);

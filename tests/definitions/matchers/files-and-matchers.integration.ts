@@ -7,6 +7,7 @@ import { simulation } from '../../../src/index';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { CHECK_TRAITS } from '../../../src/scenario/model/check-traits';
 import { type Document, isValid } from '../../support/random-scenarios';
+import { scaledTrials } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
 import { Choices } from '../choices';
 import { requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
@@ -88,7 +89,7 @@ const WAITING_SPARE_SEED = 1293;
 const DRAINING_SEED = 1349;
 const PINNED_SEEDS = [EXCESS_COPIES_SEED, WAITING_SPARE_SEED, DRAINING_SEED];
 
-test.each(seedsUpTo(10, PINNED_SEEDS))('seed %s', (seed) => {
+test.each(seedsUpTo(scaledTrials(24), PINNED_SEEDS))('seed %s', (seed) => {
   const random = new Choices(seed, 'files and matchers');
   const file = wildScenario(seed);
   const listing = (all: readonly Check[]) => ({
