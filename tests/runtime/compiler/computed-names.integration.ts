@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { expectSameAsNode, outputOf, run } from '../process/test-machine';
 
 describe('a computed name', () => {

@@ -1,7 +1,6 @@
 /** Servers whose log or fsync hangs, and servers that are signaled twice. */
 
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { closeSync, constants, openSync, readFileSync, writeSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { DUPLICATE_SIGNAL_MS } from '../../../src/os/stop-signals';
