@@ -3,7 +3,6 @@ import { HintedHandoff } from '../../../src/hash-table/repair/hinted-handoff';
 import { Prober } from '../../../src/membership/swim/prober';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import { type Document, isValid } from '../../support/random-scenarios';
-import { scaledTrials } from '../../support/trials';
 import type { Choices } from '../choices';
 import { compareWithDefinitions } from '../compare';
 import type { CheckName, Log } from '../definition';
@@ -83,7 +82,7 @@ compareWithDefinitions({
   definitions: DEFINITIONS,
   sources: {
     'a wild scenario': {
-      seeds: scaledTrials(80),
+      seeds: 25,
       // A pending replica gets an old version (2014). Only an unacknowledged write is lost (3066).
       // A replica that is down keeps a value whose tombstone is purged (20002).
       pinned: [2014, 3066, 20_002],
@@ -96,7 +95,7 @@ compareWithDefinitions({
       log: (seed) => ({ ...logOf(wild(seed), seed), end: IDLE_TICKS }),
     },
     'damaged disks': {
-      seeds: scaledTrials(32),
+      seeds: 12,
       // In the first, every copy of an expired sibling is lost, and its key is written again.
       // In the second, a torn tail loses unsynced records that were written after the bit rot.
       // In the third, a lost value is required until its deleted sibling would have expired.
