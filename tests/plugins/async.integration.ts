@@ -2,13 +2,9 @@ import { createSocket } from 'node:dgram';
 import { mkdirSync } from 'node:fs';
 import { cluster, loadScenario, runScenario } from '../../src';
 import { searchScenario } from '../../src/api/search/search-scenario';
-import { engineGaps } from '../../src/runtime/engine-gaps';
 import { Explorer } from '../../src/search/order/explorer';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
-
-// As in every search. Otherwise, each step would add and remove the newer built-ins.
-afterAll(engineGaps().keep());
 
 const a = tempDirectoryPerTest();
 const RESTART = 'faults: [{ at: 50ms, crash: { nodes: n1, restartAfter: 10ms } }]';
