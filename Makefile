@@ -249,7 +249,7 @@ golden: bundles ## Updates the golden fingerprints and transcripts
 grade-full: bundles ## Grades each course scenario with 1,000 seeds
 	./Application grade testcases/*.conf --seeds 1000
 
-test-slow: bundles ## Runs the slow tests, and property tests with all cases
+test-slow: integration-inputs ## Runs the slow tests, and property tests with all cases
 	$(JEST) --testMatch '**/*.slow.ts'
 	RINGSIM_RANDOM_SEED=1 $(JEST) --testMatch '**/*.{test,integration}.ts' \
 	  --setupFiles ./tests/support/all-trials.ts --findRelatedTests tests/support/trials.ts

@@ -94,7 +94,7 @@ test('a rejection fails the run, unless it is a timeout', () => {
 });
 
 test('late responses fail a correct server only if clients retry, and the report says so', async () => {
-  const yaml = `${CLIENTS.replace('10/s, keys: 2', '50/s, keys: 1')}
+  const yaml = `${CLIENTS.replace('10/s, keys: 2', '20/s, keys: 1')}
 faults: [{ at: 100ms, link: { latency: 150ms, messages: [200 PUT /k1], for: 1s } }]`;
   load(yaml);
   expect(await cli('run x.yaml --seed 1 --no-logs')).toMatch(/^exit 0/);

@@ -4,6 +4,7 @@ import { cluster, loadScenario, runScenario } from '../../src';
 import { pluginsIn } from '../../src/scenario/model/cluster-plugins';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -190,7 +191,8 @@ describe('a search', () => {
     const protocol = resolve('tests/plugins/file-election.js');
     const nodes = `cluster: { nodes: 3, membership: { ${options} } }`;
     write('x.yaml', `protocol: ${protocol}\nduration: 10s\n${nodes}\ndisk: { fsync: 5ms }`);
-    return runCli(a.here, 'search', 'x.yaml', '--faults', '--seeds', seeds, '--jobs', '1');
+    const flags = ['--seeds', seeds, '--jobs', '1', '--fail-fast', '--no-shrink'];
+    return runCli(a.here, 'search', 'x.yaml', '--faults', ...flags);
   }
 
   test.each(['omits: directory', 'omits: parent', 'omits: file, form: promises'])(
@@ -200,7 +202,10 @@ describe('a search', () => {
     },
   );
 
-  test.each(['synchronous', 'promises'])('passes with all syncs in the form %s', async (form) => {
-    expect((await search(`form: ${form}`, '3')).stdout).toContain('All 3 runs met');
-  });
+  test.each(sweep(['promises'], ['synchronous']))(
+    'passes with all syncs in the form %s',
+    async (form) => {
+      expect((await search(`form: ${form}`, '3')).stdout).toContain('All 3 runs met');
+    },
+  );
 });

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadScenario, runScenario } from '../../src';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -45,22 +46,30 @@ test.each([
   expect([Array.prototype.length, 'a' in JSON]).toEqual([0, false]);
 });
 
-const SCENARIOS = readdirSync(join(ROOT, 'examples'), { recursive: true, encoding: 'utf8' })
-  .filter((file) => file.endsWith('.yaml') && !file.startsWith('sharded-search'))
-  .map((file) => join(ROOT, 'examples', file));
+/** One each of a synchronous store, an async store, existing code and a program. */
+const PINNED = [
+  'raft.yaml',
+  'chord/original.yaml',
+  'existing-code/restart.yaml',
+  'apps/unlock/fix.yaml',
+];
+const OTHERS = readdirSync(join(ROOT, 'examples'), { recursive: true, encoding: 'utf8' }).filter(
+  (file) => file.endsWith('.yaml') && !file.startsWith('sharded-search') && !PINNED.includes(file),
+);
 
-test('in each example, a seed has the same fingerprint in a fresh process as after other seeds', () => {
-  a.here.write(
-    'seeds.js',
-    `const { loadScenario, simulation } = require(${JSON.stringify(ROOT)});
+test.each(sweep(PINNED, OTHERS))(
+  'in %s, a seed has the same fingerprint in a fresh process as after other seeds',
+  (file) => {
+    a.here.write(
+      'seeds.js',
+      `const { loadScenario, simulation } = require(${JSON.stringify(ROOT)});
     const scenario = loadScenario(process.argv[2]), end = Math.min(scenario.durationTicks, 6000);
     console.log = console.warn = () => {};
     process.stdout.write([7, 8, 7].map((seed) => simulation(scenario, { seed }).runUntil(end).record().fingerprint).join(' '));`,
-  );
-  expect(SCENARIOS.length).toBeGreaterThan(15);
-  for (const file of SCENARIOS) {
-    const [fresh, , later] = a.here.shell(`node seeds.js ${file}`).stdout.split(' ');
+    );
+    const { stdout } = a.here.shell(`node seeds.js ${join(ROOT, 'examples', file)}`);
+    const [fresh, , later] = stdout.split(' ');
     expect(fresh).toMatch(/^[0-9a-f]{16}$/);
-    expect([file, later]).toEqual([file, fresh]);
-  }
-}, 600_000);
+    expect(later).toBe(fresh);
+  },
+);

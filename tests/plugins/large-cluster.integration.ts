@@ -1,6 +1,7 @@
 /** A plug-in's memory is not estimated from a full view, but watched while it runs. */
 
 import { tempDirectoryPerTest } from '../support/cli-program';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -20,12 +21,15 @@ function run(kind: 'protocol' | 'store', nodes: number, heapMegabytes: number, o
   return a.here.runWith(env, 'run', 'a.yaml', '--no-logs');
 }
 
-test.each(['protocol', 'store'] as const)('a %s with no view runs on 100,000 nodes', (kind) => {
-  const greet = "host.setTimer(100, () => host.send(nodes.at(-host.self), { kind: 'hello' }))";
-  const { code, stdout, stderr } = run(kind, 100_000, 1000, greet);
-  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  expect(stdout).toMatch(/messages +100000 sent/);
-});
+test.each(sweep<'protocol' | 'store'>(['protocol'], ['store']))(
+  'a %s with no view runs on 100,000 nodes',
+  (kind) => {
+    const greet = "host.setTimer(100, () => host.send(nodes.at(-host.self), { kind: 'hello' }))";
+    const { code, stdout, stderr } = run(kind, 100_000, 1000, greet);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect(stdout).toMatch(/messages +100000 sent/);
+  },
+);
 
 test.each([
   ['full views', "for (const node of nodes) host.updateView(node, 'alive')"],

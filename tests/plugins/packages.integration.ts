@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const SEARCH = 'search x.yaml --faults --jobs 1 --fail-fast --no-shrink --seeds';
@@ -14,46 +15,60 @@ async function run(adapter: string, yaml: string, command: string) {
   return `exit ${code}: ${stdout}${stderr}`.replace(/\s+/g, ' ');
 }
 
-test.each([
-  ['3s', /^exit 1.*still lists the dead/],
-  ['400ms', /^exit 0/],
-])('swim 0.6.0 with a suspectTimeout of %s', async (timeout, expected) => {
+const swim = (timeout: string) => () => {
   const yaml = `duration: 20s\ncluster: { nodes: 3, membership: { protocol: npm-swim, suspect: ${timeout} } }`;
-  expect(await run('swim', yaml, `${SEARCH} 8`)).toMatch(expected);
-});
+  return run('swim', yaml, `${SEARCH} 8`);
+};
 
-test.each([
-  ['loss,delay,partition,pause,restart', /^exit 1.*violated oneLeaderPerTerm/],
-  ['loss,delay,partition,pause', /^exit 0/],
-])('@markwylde/liferaft 1.4.0 with %s', async (kinds, expected) => {
-  const yaml = 'duration: 3s\ncluster: { nodes: 3 }';
-  expect(await run('liferaft', yaml, `${SEARCH} 12 --fault-kinds ${kinds}`)).toMatch(expected);
-});
+const liferaft = (kinds: string) => () =>
+  run('liferaft', 'duration: 3s\ncluster: { nodes: 3 }', `${SEARCH} 12 --fault-kinds ${kinds}`);
 
-test.each([
-  [false, /^exit 1.*did not hold at 36\d\d.*leaders: n1 and n2/],
-  [true, /^exit 0/],
-])('democracy 3.1.3 with a fixed ID: %s', async (fixedId, expected) => {
+const democracy = (fixedId: boolean) => () => {
   const yaml = `duration: 65min
 cluster: { nodes: 2, membership: { protocol: democracy, fixedId: ${fixedId} } }
 faults: [{ at: 10s, crash: { nodes: n2, restartAfter: 5s } }]`;
-  expect(await run('democracy', yaml, 'run x.yaml --seed 2 --no-logs')).toMatch(expected);
-});
+  return run('democracy', yaml, 'run x.yaml --seed 2 --no-logs');
+};
 
-test.each([
-  ['1.0.0-beta.27', false, /^exit 1.*violated sameVersionSameData/],
-  ['1.0.0', true, /^exit 0/],
-])('sharedb %s over ws', async (_, fixed, expected) => {
+const sharedb = (fixed: boolean) => () => {
   const yaml = `duration: 5s\ncluster: { nodes: 3, membership: { fixed: ${fixed} } }`;
-  const kinds = 'loss,delay,partition';
-  expect(await run('sharedb', yaml, `${SEARCH} 4 --fault-kinds ${kinds}`)).toMatch(expected);
-});
+  return run('sharedb', yaml, `${SEARCH} 4 --fault-kinds loss,delay,partition`);
+};
 
-test.each([
-  ['1.3.7', false, /^exit 1.*clientsSeeEachOther did not hold/],
-  ['1.3.9', true, /^exit 0/],
-])('y-websocket %s over ws', async (_, fixed, expected) => {
+const yWebsocket = (fixed: boolean) => () => {
   const yaml = `duration: 90s\ncluster: { nodes: 3, membership: { fixed: ${fixed} } }`;
-  const kinds = 'delay,restart';
-  expect(await run('y-websocket', yaml, `${SEARCH} 4 --fault-kinds ${kinds}`)).toMatch(expected);
+  return run('y-websocket', yaml, `${SEARCH} 4 --fault-kinds delay,restart`);
+};
+
+test.each(
+  sweep<[string, () => Promise<string>, RegExp]>(
+    [
+      ['swim 0.6.0 with a suspectTimeout of 3s', swim('3s'), /^exit 1.*still lists the dead/],
+      ['swim 0.6.0 with a suspectTimeout of 400ms', swim('400ms'), /^exit 0/],
+      [
+        '@markwylde/liferaft 1.4.0 with restarts',
+        liferaft('loss,delay,partition,pause,restart'),
+        /^exit 1.*violated oneLeaderPerTerm/,
+      ],
+      ['sharedb 1.0.0-beta.27 over ws', sharedb(false), /^exit 1.*violated sameVersionSameData/],
+    ],
+    [
+      [
+        '@markwylde/liferaft 1.4.0 without restarts',
+        liferaft('loss,delay,partition,pause'),
+        /^exit 0/,
+      ],
+      [
+        'democracy 3.1.3 with random IDs',
+        democracy(false),
+        /^exit 1.*did not hold at 36\d\d.*leaders: n1 and n2/,
+      ],
+      ['democracy 3.1.3 with a fixed ID', democracy(true), /^exit 0/],
+      ['sharedb 1.0.0 over ws', sharedb(true), /^exit 0/],
+      ['y-websocket 1.3.7 over ws', yWebsocket(false), /^exit 1.*clientsSeeEachOther did not hold/],
+      ['y-websocket 1.3.9 over ws', yWebsocket(true), /^exit 0/],
+    ],
+  ),
+)('%s', async (_, output, expected) => {
+  expect(await output()).toMatch(expected);
 });

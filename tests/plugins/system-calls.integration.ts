@@ -302,6 +302,10 @@ describe('a search', () => {
     expect(text).not.toMatch(/membership|store event/);
   });
 
+  /** Omits the explorer, which would boot the plug-in hundreds of times. */
+  const searchWithoutFaults = async () =>
+    (await runCli(a.here, 'search', 'x.yaml', '--jobs=1', '--seeds=1')).stdout.replace(/\s+/g, ' ');
+
   test.each([
     [LOCAL(`'n' + (3 - host.self)`), 'mine.js:7 listens on 127.0.0.1'],
     [
@@ -342,7 +346,12 @@ describe('a search', () => {
     [`process.once('uncaughtException', () => {});`, 'mine.js:6 listens to process'],
   ])('names code that can behave differently in production: %#', async (body, expected) => {
     load(body, '', PASSES);
-    expect((await search('--seeds=1')).text.replace(/\s+/g, ' ')).toContain(expected);
+    expect(await searchWithoutFaults()).toContain(expected);
+  });
+
+  test('names such code under generated faults too', async () => {
+    load(`process.env.TZ = 'Asia/Tokyo';`, '', PASSES);
+    expect((await search('--seeds=1')).text).toContain('mine.js:6 has the variable TZ');
   });
 
   test('names no code that behaves the same in production', async () => {

@@ -4,6 +4,7 @@ import { BareCluster } from '../../src/search/order/bare-cluster';
 import { BareSetup } from '../../src/search/order/bare-setup';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -117,11 +118,15 @@ describe('a process crash', () => {
     expect([...seen].sort()).toEqual(expected);
   });
 
-  test.each([
-    ['error', 1],
-    ['end', 1],
-    ['close', 0],
-  ])('makes the search of a client that reconnects on %s exit with %i', async (event, code) => {
+  test.each(
+    sweep<[string, number]>(
+      [
+        ['end', 1],
+        ['close', 0],
+      ],
+      [['error', 1]],
+    ),
+  )('makes the search of a client that reconnects on %s exit with %i', async (event, code) => {
     a.here.write(
       'mine.js',
       `const net = require('node:net');

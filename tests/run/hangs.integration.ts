@@ -3,13 +3,14 @@
 import { withRunLimits } from '../../src/application/run-limits';
 import { loadScenario, searchScenario } from '../../src/index';
 import { LIMITS_MS } from '../../src/io/handler-time-limit';
+import { HANDLER_MS } from '../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 import { ENDLESS_LOOP, writeProtocol } from './lonely-protocol';
 
 const a = tempDirectoryPerTest();
 
-/** The real limit would cost 5 s of CPU time for each hang. */
+/** The real limits would cost 2 to 5 s of CPU time for each hang. */
 const LIMIT_MS = 200;
 const HANG = /timed out after 0\.2 s, in event \d+: n1 ran its timer period/;
 
@@ -17,6 +18,7 @@ const run = (command: string) => runCli(a.here, ...command.split(' '));
 
 beforeAll(() => {
   jest.replaceProperty(LIMITS_MS, 'command', LIMIT_MS);
+  jest.replaceProperty(HANDLER_MS, 'plugins', LIMIT_MS);
 });
 beforeEach(() => {
   writeProtocol(a.here, ENDLESS_LOOP);

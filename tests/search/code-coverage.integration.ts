@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { cluster, searchScenario } from '../../src';
 import { tempDirectoryPerTest, type TempDirectory } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
 
 const temp = tempDirectoryPerTest();
 
@@ -33,11 +34,11 @@ try { assert.equal(await (await fetch('http://web')).text(), 'ok'); } catch { pr
 
 const SEARCH = ['search', 's.yaml', '--seeds', '8'];
 
-test('a search names the unused catch blocks of servers, and writes what genhtml accepts', () => {
+test('a search names the unused catch blocks of servers, and writes what genhtml accepts', async () => {
   const { here } = temp;
   writeSystem(here);
   const unused = 'Catch blocks in servers that never ran: server.js:11';
-  expect(here.run(...SEARCH, '--jobs', '1').lines).toContain(unused);
+  expect((await runCli(here, ...SEARCH, '--jobs', '1')).lines).toContain(unused);
   expect(here.run(...SEARCH, '--jobs', '2', '--coverage', 'lcov.info').lines).toContain(unused);
   const [client, server] = here.read('lcov.info').split('end_of_record\n');
   expect(client).toContain('SF:client.mjs\nBRDA:2,0,0,0\nBRDA:2,1,0,8\n');
@@ -54,13 +55,24 @@ test('a search names the unused catch blocks of servers, and writes what genhtml
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
 
   const shard = (name: string, ...more: string[]) =>
-    here.run(...SEARCH, '--jobs', '1', '--shard', `${name}/2`, '--out', `${name}.json`, ...more);
-  const merge = () => here.run('search', '--merge', '1.json', '2.json', '--coverage', 'all.info');
-  shard('1', '--coverage', '1.info');
-  shard('2');
-  expect(merge().stderr).toContain('some of the saved seeds ran without it');
-  shard('2', '--coverage', '2.info');
-  expect(merge().lines).toContain(unused);
+    runCli(
+      here,
+      ...SEARCH,
+      '--jobs',
+      '1',
+      '--shard',
+      `${name}/2`,
+      '--out',
+      `${name}.json`,
+      ...more,
+    );
+  const merge = () =>
+    runCli(here, 'search', '--merge', '1.json', '2.json', '--coverage', 'all.info');
+  await shard('1', '--coverage', '1.info');
+  await shard('2');
+  expect((await merge()).stderr).toContain('some of the saved seeds ran without it');
+  await shard('2', '--coverage', '2.info');
+  expect((await merge()).lines).toContain(unused);
   expect(here.read('all.info')).toBe(here.read('lcov.info'));
 });
 
@@ -85,7 +97,7 @@ test('the searches of a test file add up in one file', () => {
   }).toThrow('not a file to measure');
 });
 
-test('a line is covered only if it ran, and then so is one of its branches', () => {
+test('a line is covered only if it ran, and then so is one of its branches', async () => {
   const { here } = temp;
   writeSystem(here);
   here.write(
@@ -98,7 +110,7 @@ try { process.exit(0); } finally {
   pick();
 }`,
   );
-  here.run(...SEARCH, '--jobs', '1', '--coverage', 'lcov.info');
+  await runCli(here, ...SEARCH, '--jobs', '1', '--coverage', 'lcov.info');
   const [client] = here.read('lcov.info').split('end_of_record');
   expect(client!.match(/(?<=^DA:).*/gm)!.join(' ')).toBe('1,8 2,8 3,0 4,0 5,8 6,0');
   expect(client!.match(/(?<=^BRDA:).*/gm)!.join(' ')).toBe(

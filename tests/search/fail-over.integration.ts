@@ -1,43 +1,11 @@
 /** What a search of programs does about outages, and about the code that runs only after a fault. */
 
 import { cluster } from '../../src';
-import type { FaultKindName } from '../../src/common/fault-kinds';
 import { generate } from '../../src/search/generate/generate-scenario';
-import { programLines } from '../../src/search/program-coverage';
-import { ResultAccumulator } from '../../src/search/results';
 import { runSeedSync } from '../support/run-seed';
 import { type FaultStep, targetsOf } from '../../src/scenario/model/fault-plan';
-import type { Scenario } from '../../src/scenario/model/scenario';
 import { client, server } from '../support/programs';
-import { scaledTrials } from '../support/trials';
-
-const seedsTo = (count: number) => Array.from({ length: count }, (_, i) => String(i + 1));
-
-/** Stops at the first failure. */
-function search(scenario: Scenario, seeds: number, kinds?: FaultKindName[]) {
-  const found = new ResultAccumulator();
-  for (const seed of seedsTo(seeds)) {
-    const { result } = runSeedSync({ scenario, seed }, kinds ?? 'survivable');
-    found.add(Number(seed), result);
-    if (result.failure !== undefined) break;
-  }
-  const results = found.results();
-  return { ...results, failure: results.failures[0]?.reason, lines: programLines(results) };
-}
-
-const serving = (code: string, name = 'store', copies = 1) =>
-  server(
-    `import fs from 'node:fs'; import http from 'node:http';
-http.createServer(async (request, response) => { ${code} }).listen(80);`,
-    { name, ...(copies > 1 && { copies }) },
-  );
-
-/** Makes a request every 500 ms. */
-const working = (seconds: number, request = `call('store').catch(() => {})`) =>
-  client(`await withFaults(async () => {
-  for (let i = 0; i < ${2 * seconds}; i++) await Promise.all([${request}, sleep(500)]);
-});
-assert.ok(true);`);
+import { search, seedsTo, serving, working } from './search-programs';
 
 describe('outages', () => {
   const request = `call('store-' + (1 + i % 3), 'a').catch(() => {})`;
@@ -95,69 +63,6 @@ response.end();`,
     expect(shapes[0]).toBe('leader');
     for (const start of ['mid-request,leader', 'named,leader', 'leader,leader', 'quick,'.repeat(5)])
       expect(shapes.filter((shape) => shape.startsWith(start)).length).toBeGreaterThanOrEqual(3);
-  });
-
-  test.each([
-    ['inside withFaults', `eventually(() => call('store'), '6s')`, '10min'],
-    ["the scenario's duration", `eventually(() => call('store'))`, '36s'],
-  ] as const)('no outage outlasts a time limit: %s', (_, patient, duration) => {
-    const apps = [serving('response.end();'), working(30, patient)];
-    const kinds: FaultKindName[] = ['partition', 'restart', 'pause'];
-    expect(search(cluster({ apps, duration }), 12, kinds)).toMatchObject({
-      runs: 12,
-      unknown: 0,
-      failures: [],
-    });
-  });
-
-  test.each(['AbortSignal.timeout(2000)', 'AbortSignal.timeout(10000)', 'undefined'])(
-    'the faults of a run together do not outlast eventually, with the signal %s',
-    (signal) => {
-      const patient = client(`const http = await import('node:http');
-const get = () => new Promise((resolve, reject) => http.get('http://store', { agent: false, signal: ${signal} }, resolve).on('error', reject));
-assert.equal((await withFaults(() => eventually(get))).statusCode, 200);`);
-      const apps = [serving('response.end();'), patient];
-      const kinds: FaultKindName[] = ['partition', 'restart', 'pause', 'delay', 'reset'];
-      expect(search(cluster({ apps }), 120, kinds)).toMatchObject({ runs: 120, failures: [] });
-    },
-  );
-
-  test.each([1, 20])('the timeouts of fetch make no fault too long, in %i requests', (count) => {
-    const patient = client(`const get = async () => (await fetch('http://store')).text();
-await withFaults(async () => {
-  for (let i = 0; i < ${count}; i++) assert.equal(await eventually(get), await sleep(1000, 'a'));
-});`);
-    const apps = [serving(`response.end('a');`), patient];
-    const kinds: FaultKindName[] = ['partition', 'restart', 'pause', 'delay', 'reset'];
-    const runs = scaledTrials(240);
-    expect(search(cluster({ apps }), runs, kinds)).toMatchObject({ runs, failures: [] });
-  });
-
-  describe('a client with a timeout outlasts', () => {
-    const patient = (timeoutMs: number, limit: string) =>
-      client(`const get = async () => assert.ok((await fetch('http://store', { signal: AbortSignal.timeout(${timeoutMs}) })).ok);
-await withFaults(async () => {
-  for (let i = 0; i < 20; i++) await eventually(get, '${limit}'), await sleep(1000);
-});`);
-
-    test.each<FaultKindName>(['slow-disk', 'power-failure'])('%s', (kind) => {
-      const writer = serving(
-        `await fs.promises.writeFile('a', 'b', { flush: true }); response.end();`,
-      );
-      const apps = [writer, patient(10_000, '30s')];
-      const runs = scaledTrials(240);
-      expect(search(cluster({ apps }), runs, [kind])).toMatchObject({ runs, failures: [] });
-    });
-
-    test.each<FaultKindName>(['upgrade', 'restart'])('a slow shutdown for %s', (kind) => {
-      const source = `import http from 'node:http';
-const listener = http.createServer((_, response) => response.end()).listen(80);
-process.on('SIGTERM', () => { listener.close(); setTimeout(process.exit, 9000); });`;
-      const apps = [server(source, { upgrade: server(source).run }), patient(1000, '15s')];
-      const runs = scaledTrials(240);
-      const found = search(cluster({ apps }), runs, [kind, 'partition', 'reset']);
-      expect(found).toMatchObject({ runs, failures: [] });
-    });
   });
 });
 

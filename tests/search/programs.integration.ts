@@ -111,7 +111,13 @@ test.each([
     ),
   ],
 ])('the first seeds find a repeated request despite %s', async (_, client) => {
-  const { code, stdout } = await searchWith(client, 'repeats', '--fault-kinds=delay', '--seeds=14');
+  const { code, stdout } = await searchWith(
+    client,
+    'repeats',
+    '--fault-kinds=delay',
+    '--seeds=14',
+    '--fail-fast',
+  );
   expect([code, stdout]).toEqual([1, expect.stringContaining('AssertionError')]);
 });
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
+import { RAFT_BUGS, raftWith } from '../../../bench/search/protocols/raft-bugs';
 import { LinearizableCheck } from '../../../src/analysis/checks/store/linearizable';
 import { reportProblem } from '../../../src/history/verdict';
 import '../../../src/jest';
@@ -15,6 +16,7 @@ import { generateScenario } from '../../../src/search/generate/generate-scenario
 import { readSearch } from '../../../src/search/saved-search';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli, runCliCommand } from '../../support/run-cli';
+import { sweep } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
 
 const a = tempDirectoryPerTest();
@@ -117,19 +119,21 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
     ]);
   });
 
-  test('leaves a plug-in the runs that find Figure 8', () => {
-    const example = (name: string) => readFileSync(`${ROOT}/examples/${name}`, 'utf8');
-    const broken = example('raft-store.ts').replace(' && this.termAt(stored) === this.term', '');
-    a.here.write('figure8.ts', broken);
-    a.here.write('raft.yaml', `store: ./figure8.ts\n${example('raft.yaml')}`);
-    const scenario = loadScenario(a.here.at('raft.yaml'));
-    const options = { seeds: 100, faults: true, shrink: false };
-    const report = reportOf(scenario, options, (run) => {
-      expect(run.scenario.workload).toEqual(scenario.workload);
-    });
-    expect(report).toContain('invariants: failed');
-    expect(report).toBe(reportOf(scenario, options));
-  });
+  test.each(sweep(['stale-append-truncates'], ['figure8']))(
+    'leaves a plug-in the runs that find %s',
+    (bug) => {
+      a.here.write('broken.ts', raftWith(RAFT_BUGS[bug]!));
+      const example = readFileSync(`${ROOT}/examples/raft.yaml`, 'utf8');
+      a.here.write('raft.yaml', `store: ./broken.ts\n${example}`);
+      const scenario = loadScenario(a.here.at('raft.yaml'));
+      const options = { seeds: 100, faults: true, shrink: false };
+      const report = reportOf(scenario, options, (run) => {
+        expect(run.scenario.workload).toEqual(scenario.workload);
+      });
+      expect(report).toContain('invariants: failed');
+      expect(report).toBe(reportOf(scenario, options));
+    },
+  );
 
   test.each<[string, (seen: number) => unknown, string[]]>([
     ['a count', (seen) => seen === 0 || `${seen} removals`, ['24']],

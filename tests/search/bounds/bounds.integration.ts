@@ -7,6 +7,7 @@ import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { expireAfterFirstSeed } from '../../support/out-of-time';
 import { runCli } from '../../support/run-cli';
+import { scaledTrials } from '../../support/trials';
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
@@ -27,7 +28,9 @@ function write(name: string, bug: string, members = ''): string {
 }
 
 const search = (...flags: string[]) => runCli(a.here, 'search', '--no-shrink', ...flags);
-const SEARCH = ['x.yaml', '--faults', '--seeds', '12'];
+/** The first four seeds find each bug, and reach each bound. */
+const COUNT = Math.max(4, scaledTrials(12));
+const SEARCH = ['x.yaml', '--faults', '--seeds', String(COUNT)];
 const SEEDS = Array.from({ length: 20 }, (_, i) => String(i + 1));
 async function report(...flags: string[]): Promise<Report> {
   return JSON.parse((await search(...flags, '--json')).stdout) as Report;
@@ -182,7 +185,7 @@ describe('the report', () => {
   test('names the protocol and the bounds', async () => {
     write('lease', 'none', 'maxClockStepTicks: 2000');
     const { lines } = await search(...SEARCH);
-    expect(lines[0]).toBe('x: 12 seeds, 1 to 12; protocol lease, no store, 3 nodes');
+    expect(lines[0]).toBe(`x: ${COUNT} seeds, 1 to ${COUNT}; protocol lease, no store, 3 nodes`);
     expect(lines.at(-2)).toBe('Tested with: clock steps of up to 2 s');
   });
 
@@ -200,13 +203,13 @@ describe('the report', () => {
     };
     expireAfterFirstSeed();
     const stopped = await report(...SEARCH, '--max-time', '1s', '--out', 'all.json');
-    expect(stopped.seedsLeft).toBe(11);
+    expect(stopped.seedsLeft).toBe(COUNT - 1);
     mark('all.json');
     expect(await report('--resume', 'all.json')).toMatchObject({ bounds, seedsLeft: 0 });
     for (const k of [1, 2]) await search(...SEARCH, '--shard', `${k}/2`, '--out', `${k}.json`);
     mark('1.json');
     expect(await report('--merge', '2.json', '1.json')).toMatchObject({ bounds, seedsLeft: 0 });
-    expect((await report('--merge', '2.json')).seedsLeft).toBe(6);
+    expect((await report('--merge', '2.json')).seedsLeft).toBe(COUNT / 2);
   });
 
   test('says which seeds of a resumed search of format version 5 it omits', async () => {

@@ -3,13 +3,18 @@ import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { AIMED_KINDS } from '../../../src/search/generate/cluster/aimed-kinds';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { auditCheck } from '../../support/audit-explanation';
+import { trialSeeds } from '../../support/trials';
 import { runGenerated } from '../run-generated';
 import { durableStore } from './durable-store';
 import { SAFE } from './safe-scenario';
 
 const SEEDS = Array.from({ length: 30 }, (_, i) => String(i + 1));
 
-function failuresOf(bug: Parameters<typeof durableStore>[0], kinds?: FaultKindName[]) {
+function failuresOf(
+  bug: Parameters<typeof durableStore>[0],
+  kinds?: FaultKindName[],
+  seeds = SEEDS,
+) {
   const written = cluster(
     {
       nodes: 3,
@@ -31,14 +36,15 @@ function failuresOf(bug: Parameters<typeof durableStore>[0], kinds?: FaultKindNa
     },
     { store: durableStore(bug) },
   );
-  return SEEDS.flatMap((seed) => {
+  return seeds.flatMap((seed) => {
     const { unmet, scenario } = runGenerated(written, seed, { kinds });
     return unmet.length === 0 ? [] : { seed, scenario };
   });
 }
 
 test('a correct quorum store passes', () => {
-  expect(failuresOf(undefined).map(({ seed }) => seed)).toEqual([]);
+  const failures = failuresOf(undefined, undefined, trialSeeds(SEEDS.length));
+  expect(failures.map(({ seed }) => seed)).toEqual([]);
 });
 
 test('acknowledging before the fsync fails one seed in ten, with an explanation', () => {

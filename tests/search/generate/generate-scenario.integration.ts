@@ -2,13 +2,15 @@ import { runToEnd } from '../../../src/application/create-application';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { seedResultOf } from '../../../src/search/results';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
-import { trialSeeds } from '../../support/trials';
+import { sweep, trialSeeds } from '../../support/trials';
 import { scenarioOf, SHIPPED_CURES, SHIPPED_YAML } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 import { SAFE } from './safe-scenario';
 
-test('every shipped scenario with generated faults round-trips through YAML', () => {
-  for (const [i, [, text]] of SHIPPED_YAML.entries()) {
+test('shipped scenarios with generated faults round-trip through YAML', () => {
+  const all = [...SHIPPED_YAML.entries()];
+  const [pinned, others] = [all.filter(([i]) => i % 7 === 0), all.filter(([i]) => i % 7 !== 0)];
+  for (const [i, [, text]] of sweep(pinned, others)) {
     const seed = String(i);
     const whole = generateScenario(scenarioOf(text, seed), seed, { beyond: i % 2 === 0 });
     // Long runs have thousands of steps, which take seconds to parse.
@@ -18,7 +20,7 @@ test('every shipped scenario with generated faults round-trips through YAML', ()
 });
 
 test('a generated scenario has the same fingerprint after a YAML round trip', () => {
-  for (const seed of trialSeeds(24)) {
+  for (const seed of sweep(['1'], trialSeeds(24).slice(1))) {
     const generated = generateScenario(SAFE, seed, { beyond: true });
     const again = scenarioOf(toYaml(generated));
     expect(runToEnd(again, seed).fingerprint).toBe(runToEnd(generated, seed).fingerprint);

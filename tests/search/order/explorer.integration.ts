@@ -6,7 +6,6 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import { causeOf } from '../../../src/search/cause';
 import { caveatLines } from '../../../src/search/caveats';
 import { coverageLines } from '../../../src/search/coverage-report';
-import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { runSeedSync } from '../../support/run-seed';
@@ -14,10 +13,8 @@ import { failureIn } from '../../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { TUNED, writeCase } from '../../../bench/search/protocols/cases';
 import { shrinkSync } from '../../support/shrink-helpers';
+import { sweep } from '../../support/trials';
 import { leaseStore } from './lease-store';
-
-// As in every search. Otherwise, each step would add and remove the newer built-ins.
-afterAll(engineGaps().keep());
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
@@ -44,12 +41,16 @@ function reproducerOf(scenario: Scenario, work = 2_000_000, seed = '1'): Scenari
   return shrinkSync({ ...proposed, durationTicks: stepper.now + 1 }, '1', failure!)?.scenario;
 }
 
-test.each([
-  ['paxos-stalePromise', 30],
-  ['abd-noWriteBack', 25],
-  ['vr-longestLog+assume', 30],
-  ['raft-duplicate-votes', 12],
-])('%s shrinks to a median of at most %i steps', (name, steps) => {
+test.each(
+  sweep<[string, number]>(
+    [['paxos-stalePromise', 30]],
+    [
+      ['abd-noWriteBack', 25],
+      ['vr-longestLog+assume', 30],
+      ['raft-duplicate-votes', 12],
+    ],
+  ),
+)('%s shrinks to a median of at most %i steps', (name, steps) => {
   const scenario = load(name);
   const lengths = ['1', '2', '3'].map(
     (seed) => reproducerOf(scenario, undefined, seed)!.schedule!.steps.length,
@@ -135,7 +136,8 @@ describe('a plug-in that sends itself six numbers', () => {
     ["host.send(1, { kind: 'number' })", 'TypeError'],
     ['for (;;);', 'hang'],
   ])('fails with `%s`', (rarely, code) => {
-    const run = withRunLimits(3000, Infinity, () => search(scenarioOf(rarely)));
+    const limitMs = code === 'hang' ? 300 : 3000;
+    const run = withRunLimits(limitMs, Infinity, () => search(scenarioOf(rarely)));
     expect(run.result).toMatchObject({
       failure: { code },
       coverage: { explored: { simulated: 0 } },

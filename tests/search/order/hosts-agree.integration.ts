@@ -7,15 +7,12 @@ import raft from '../../../examples/raft-store';
 import { runToEnd } from '../../../src/application/create-application';
 import { PropertyMonitor } from '../../../src/plugins/running/property-monitor';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
-import { scaledTrials } from '../../support/trials';
+import '../../support/keep-engine-gaps';
+import { scaledTrials, sweep } from '../../support/trials';
 import { TUNED, writeCase } from '../../../bench/search/protocols/cases';
-
-// As in every search. Otherwise, each step would add and remove the newer built-ins.
-afterAll(engineGaps().keep());
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
@@ -51,26 +48,37 @@ function expectAgreement(written: Scenario): void {
   expect(explorer.steps).toBeGreaterThan(10 * explorer.schedules);
 }
 
-test.each(TUNED.filter(({ name }) => name.endsWith('-none')))('$name', (each) => {
+const CORRECT = TUNED.filter(({ name }) => name.endsWith('-none'));
+
+test.each(sweep(CORRECT.slice(0, 1), CORRECT.slice(1)))('$name', (each) => {
   expectAgreement(loadScenario(writeCase(each, a.here.at('case'))));
 });
 
-test.each<[FaultKindName[], object]>([
-  [['duplicate'], {}],
-  [['delay', 'duplicate', 'restart', 'power-failure', 'crash'], { fifo: true }],
-  [['delay', 'partition', 'slow-disk', 'power-failure'], { fifo: true }],
-  [['delay', 'partition', 'pause', 'restart'], { fifo: true, reliable: true }],
-])('Raft with %j on links %j', (tolerates, links) => {
+test.each(
+  sweep<[FaultKindName[], object]>(
+    [
+      [['delay', 'duplicate', 'restart', 'power-failure', 'crash'], { fifo: true }],
+      [['delay', 'partition', 'pause', 'restart'], { fifo: true, reliable: true }],
+    ],
+    [
+      [['duplicate'], {}],
+      [['delay', 'partition', 'slow-disk', 'power-failure'], { fifo: true }],
+    ],
+  ),
+)('Raft with %j on links %j', (tolerates, links) => {
   expectAgreement(loadScenario('examples/raft.yaml', { store: { ...raft, tolerates, links } }));
 });
 
-test.each(['heartbeat', 'swim'] as const)('a store that follows the views of %s', (membership) => {
-  const workload = { clients: 1, from: '5s', ratePerClient: '5/s' } as const;
-  const options = { nodes: 4, duration: '30s', membership, replication: {}, workload } as const;
-  expectAgreement(cluster(options, { store: quorum }));
-});
+test.each(sweep<'heartbeat' | 'swim'>(['swim'], ['heartbeat']))(
+  'a store that follows the views of %s',
+  (membership) => {
+    const workload = { clients: 1, from: '5s', ratePerClient: '5/s' } as const;
+    const options = { nodes: 4, duration: '30s', membership, replication: {}, workload } as const;
+    expectAgreement(cluster(options, { store: quorum }));
+  },
+);
 
-test.each(['{}', '{ latency: 1ms, fsync: 5ms }'])(
+test.each(sweep(['{ latency: 1ms, fsync: 5ms }'], ['{}']))(
   'a plug-in with files, on the disk %s',
   (disk) => {
     const protocol = resolve('tests/plugins/file-election.js');

@@ -2,14 +2,11 @@
 
 import { mkdirSync, readFileSync } from 'node:fs';
 import { loadScenario } from 'ringsim';
-import { engineGaps } from '../../../src/runtime/engine-gaps';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
-
-// As in every search. Otherwise, each step would add and remove the newer built-ins.
-afterAll(engineGaps().keep());
+import { sweep } from '../../support/trials';
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
@@ -156,16 +153,28 @@ const EVALUATED_AGAIN = {
   'random number': 'let n = Math.random() * 0; const next = () => ++n',
 };
 
-describe.each(['cjs', 'mjs'])('in a package of %s files', (format) => {
-  test.each(Object.entries(RESTORED))('each boot restores: %s', (_, library) => {
+/** Returns the named entries. `make test-slow` adds the others. */
+function casesOf<Name extends string>(all: Record<Name, string>, pinned: readonly NoInfer<Name>[]) {
+  const others = (Object.keys(all) as Name[]).filter((name) => !pinned.includes(name));
+  return sweep(pinned, others).map((name) => [name, all[name]] as const);
+}
+
+describe.each([
+  ['cjs', ['property', 'cache', 'emitter', 'global'], ['date', 'timer', 'stream', 'random number']],
+  ['mjs', ['variable', 'private field', 'proxy'], ['generator', 'generated code', 'socket']],
+] as const)('in a package of %s files', (format, restored, evaluatedAgain) => {
+  test.each(casesOf(RESTORED, restored))('each boot restores: %s', (_, library) => {
     write(library, COUNTS, format);
     expect(explore()).toMatchObject({ hasFailed: false, leaks: 0, isReused: true });
   });
 
-  test.each(Object.entries(EVALUATED_AGAIN))('each boot evaluates again: %s', (_, library) => {
-    write(library, COUNTS, format);
-    expect(explore()).toMatchObject({ hasFailed: false, leaks: 0, isReused: false });
-  });
+  test.each(casesOf(EVALUATED_AGAIN, evaluatedAgain))(
+    'each boot evaluates again: %s',
+    (_, library) => {
+      write(library, COUNTS, format);
+      expect(explore()).toMatchObject({ hasFailed: false, leaks: 0, isReused: false });
+    },
+  );
 
   test.each([
     ['Date.now()', 'Date.now()'],
