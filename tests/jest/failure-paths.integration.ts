@@ -7,6 +7,7 @@ import type { Browser } from 'playwright-core';
 import { BROWSER, openPage, startBrowser } from '../support/browser';
 import { JestProject, type TestResult } from './support/jest-project';
 import { runCli } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 /** A heartbeat protocol that removes a member after `limit` ticks of silence. */
 const protocol = (limit: number, invariants = '') => `
@@ -69,30 +70,36 @@ const BUGS = {
 };
 
 /** The bug, how the test states it, the check that must fail, and the assertion. */
-const CASES: readonly (readonly [keyof typeof BUGS, string, string, string])[] = [
-  ['removal', 'listed', 'noFalseRemovals', ''],
-  ['removal', 'matcher', 'noFalseRemovals', 'expect(run).not.toHaveFalseRemovals()'],
-  ['removal', 'expect', 'assertion', "expect(run.events.where({ kind: 'removed' })).toEqual([])"],
-  ['guarded', 'invariant', 'invariants', 'expect(run.now).toBeGreaterThan(0)'],
-  ['kept', 'listed', 'failedRemoved', ''],
-  ['kept', 'matcher', 'failedRemoved', 'expect(run).failedRemoved()'],
-  [
-    'kept',
-    'expect',
-    'assertion',
-    "const removed = run.events.where({ kind: 'removed' }).map(({ member }) => member); for (const { node } of run.events.where({ kind: 'crashed' })) expect(removed).toContain(node)",
-  ],
-  ['stale', 'listed', 'acknowledgedWritesSurvive', ''],
-  ['stale', 'matcher', 'acknowledgedWritesSurvive', 'expect(run).acknowledgedWritesSurvive()'],
-  [
-    'stale',
-    'expect',
-    'assertion',
-    "const [, , put, read] = run.operations; if (put.outcome === 'ok') expect(read.value).not.toBe('old')",
-  ],
-];
+type Case = readonly [keyof typeof BUGS, string, string, string];
 
-function testFile([bug, form, check, body]: (typeof CASES)[number]): string {
+const CASES = sweep<Case>(
+  [
+    ['removal', 'matcher', 'noFalseRemovals', 'expect(run).not.toHaveFalseRemovals()'],
+    ['removal', 'expect', 'assertion', "expect(run.events.where({ kind: 'removed' })).toEqual([])"],
+    ['guarded', 'invariant', 'invariants', 'expect(run.now).toBeGreaterThan(0)'],
+  ],
+  [
+    ['removal', 'listed', 'noFalseRemovals', ''],
+    ['kept', 'listed', 'failedRemoved', ''],
+    ['kept', 'matcher', 'failedRemoved', 'expect(run).failedRemoved()'],
+    [
+      'kept',
+      'expect',
+      'assertion',
+      "const removed = run.events.where({ kind: 'removed' }).map(({ member }) => member); for (const { node } of run.events.where({ kind: 'crashed' })) expect(removed).toContain(node)",
+    ],
+    ['stale', 'listed', 'acknowledgedWritesSurvive', ''],
+    ['stale', 'matcher', 'acknowledgedWritesSurvive', 'expect(run).acknowledgedWritesSurvive()'],
+    [
+      'stale',
+      'expect',
+      'assertion',
+      "const [, , put, read] = run.operations; if (put.outcome === 'ok') expect(read.value).not.toBe('old')",
+    ],
+  ],
+);
+
+function testFile([bug, form, check, body]: Case): string {
   const { keys, module, fault } = BUGS[bug];
   const listed = form === 'listed' ? `expect: ['${check}']` : '';
   const plugins = module === undefined ? '' : `protocol: require('./${module}')`;
@@ -143,14 +150,11 @@ describe.each(CASES)('%s, stated as %s', (bug, form, check) => {
   const name = `${bug}-${form}`;
   const { cause } = BUGS[bug];
 
-  test('fails alike in the search, its replay, the shrunk file and explain', async () => {
+  test('fails alike in the search, the shrunk file and explain', async () => {
     const report = reportOf(name);
     expect(report).toMatch(check === 'assertion' ? 'the assertion failed' : `${check}: failed`);
     expect(report).toContain('Minimal scenario');
     expect(oneLine(report)).toMatch(cause);
-    // The file's name is a digest of its contents.
-    const replay = /Replay: ((?:.*\\\n)*.*)/.exec(report)![1]!;
-    expect(fileIn(reportOf(name, project.shell(replay)))).toBe(fileIn(report));
     const run = await ringsim('run', fileIn(report), '--no-logs');
     expect([run.status, run.text]).toEqual([0, expect.stringContaining(`${check} failed as`)]);
     const { text } = await ringsim('explain', fileIn(report));
@@ -164,6 +168,18 @@ describe.each(CASES)('%s, stated as %s', (bug, form, check) => {
     expect(text).toContain(`The run reproduces the failure of ${check}.`);
     expect(text).toMatch(cause);
   });
+});
+
+const PINNED_REPLAY = 'removal-expect';
+const OTHER_REPLAYS = CASES.map(([bug, form]) => `${bug}-${form}`).filter(
+  (name) => name !== PINNED_REPLAY,
+);
+
+test.each(sweep([PINNED_REPLAY], OTHER_REPLAYS))('the replay of %s fails alike', (name) => {
+  const report = reportOf(name);
+  // The file's name is a digest of its contents.
+  const replay = /Replay: ((?:.*\\\n)*.*)/.exec(report)![1]!;
+  expect(fileIn(reportOf(name, project.shell(replay)))).toBe(fileIn(report));
 });
 
 inBrowser.each([

@@ -3,6 +3,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, TempDirectory } from '../support/cli-program';
+import { sweep } from '../support/trials';
 import type { TestResult } from './support/jest-project';
 
 /** Hooks, for a test that increments `s.leaks`, and the name by which a simulation refuses them. */
@@ -13,85 +14,105 @@ const ORDER: Case[] = [
   ['afterEach(check); afterEach(reset)'],
 ];
 /** Each hook stops before an assertion. */
-const SKIPPING = [
-  'afterEach(() => { outside(); noLeaks(); })',
-  'const two = () => { expect(1).toBe(1);\nexpect(2).toBe(2); }; afterEach(() => { two(); outside(); expect(s.leaks).toBe(0); })',
-  'const both = () => { outside(); noLeaks(); }; afterEach(both)',
-  'afterEach(() => { outside(); helpers.balanced(s); })',
-  'afterEach(() => { outside(); s.scope?.done(); })',
-  'afterEach(() => { outside(); s.schema?.validateSync(); })',
-  'afterEach(() => { outside(); renamed(s); })',
-  'afterEach(() => { outside(); [s].forEach(noLeaks); })',
-  'const { ok } = nodeAssert; afterEach(() => { outside(); ok(s.leaks === 0); })',
-  "afterEach(() => { outside(); require('node:assert').ok(s.leaks === 0); })",
-  'const list = [noLeaks]; afterEach(() => { outside(); for (const each of list) each(); })',
-  'const guard = (f) => afterEach(() => { outside(); [s].map(f); }); guard(noLeaks)',
-  'afterEach(() => { for (const n of [1, 0]) { expect(s.leaks).toBe(n); outside(); } })',
-  "afterEach(() => { outside(); if (s.leaks) return Promise.reject('leak'); })",
-];
+const SKIPPING = sweep(
+  [
+    'const both = () => { outside(); noLeaks(); }; afterEach(both)',
+    'afterEach(() => { outside(); helpers.balanced(s); })',
+    'afterEach(() => { outside(); s.scope?.done(); })',
+    'afterEach(() => { outside(); s.schema?.validateSync(); })',
+    'const list = [noLeaks]; afterEach(() => { outside(); for (const each of list) each(); })',
+    "afterEach(() => { outside(); if (s.leaks) return Promise.reject('leak'); })",
+  ],
+  [
+    'afterEach(() => { outside(); noLeaks(); })',
+    'const two = () => { expect(1).toBe(1);\nexpect(2).toBe(2); }; afterEach(() => { two(); outside(); expect(s.leaks).toBe(0); })',
+    'afterEach(() => { outside(); renamed(s); })',
+    'afterEach(() => { outside(); [s].forEach(noLeaks); })',
+    'const { ok } = nodeAssert; afterEach(() => { outside(); ok(s.leaks === 0); })',
+    "afterEach(() => { outside(); require('node:assert').ok(s.leaks === 0); })",
+    'const guard = (f) => afterEach(() => { outside(); [s].map(f); }); guard(noLeaks)',
+    'afterEach(() => { for (const n of [1, 0]) { expect(s.leaks).toBe(n); outside(); } })',
+  ],
+);
 /** Each hook stops, but skips only cleanup. */
-const CLEANING = [
-  "afterEach(() => expect(process.env.NODE_ENV).toBe('test'))",
-  'afterEach(() => { outside(); reset(); mock.mockClear(); })',
-  'afterEach(async () => { await helpers.tidy(); helpers.pool.close(); })',
-  'afterEach(async () => { reset(); await noLeaks(); outside(); reset(); })',
-  "afterEach(() => new Promise((resolve, reject) => require('node:child_process').exec('true', (e) => e ? reject(e) : resolve())))",
-];
-const COMMON: Case[] = [
-  ...ORDER,
-  ...SKIPPING.map((hooks): Case => [hooks, 'afterEach']),
-  ...CLEANING.map((hooks): Case => [hooks]),
-  ["afterEach(() => { if (s.leaks) throw new RangeError('leak'); })"],
-  ["afterEach(() => { if (s.leaks) throw 'leak'; })"],
-  ['afterEach(() => { if (s.leaks) s.missing.close(); })'],
+const CLEANING = sweep(
   [
-    'afterEach(() => new Promise((done) => s.leaks ? setTimeout(done, 60_000).unref() : done()), 50)',
+    "afterEach(() => expect(process.env.NODE_ENV).toBe('test'))",
+    'afterEach(() => { outside(); reset(); mock.mockClear(); })',
+    'afterEach(async () => { await helpers.tidy(); helpers.pool.close(); })',
   ],
-  ['afterEach(outside); afterEach(check); afterEach(outside)'],
-  ['afterEach(() => { expect(s.leaks).toBeLessThan(2); outside(); })'],
-  ['afterEach(async () => { await outside(); expect(s.leaks).toBe(0); })', 'afterEach'],
-  ['afterEach(() => { outside(); check(); })', 'afterEach'],
-  ['afterEach(() => { outside(); nodeAssert.equal(s.leaks, 0); })', 'afterEach'],
-  ["afterEach(() => { nodeAssert.equal(process.env.NODE_ENV, 'test'); })"],
   [
-    'afterEach(() => { expect(process.env.PATH).toBeDefined();\nexpect(s.leaks).toBe(0); })',
-    'afterEach',
+    'afterEach(async () => { reset(); await noLeaks(); outside(); reset(); })',
+    "afterEach(() => new Promise((resolve, reject) => require('node:child_process').exec('true', (e) => e ? reject(e) : resolve())))",
   ],
-  ['afterEach(() => { expect(s.leaks).toBe(Number(process.env.LEAKS ?? 0)); })', 'afterEach'],
-  ['afterEach(() => { expect(mock).not.toHaveBeenCalled(); })'],
-  ['afterEach(() => { expect(mock).not.toHaveBeenCalled(); check(); })'],
-  ['afterEach(() => { globalThis.fromSetup.reset(); })'],
-  ['afterEach(() => { database.reset(); })'],
-  ['afterEach(reset); afterAll(check)'],
-  ["afterEach(() => { if (isSimulated) process.on('uncaughtException', reset); check(); })"],
-  ['afterEach(() => { if (isSimulated) process.exit(0); check(); })', 'process.exit'],
-];
-const JEST: Case[] = [
-  ['afterEach((done) => { outside(); done(); })'],
-  ['afterEach((done) => { setTimeout(done, 1); })'],
-  ["afterEach((done) => { setTimeout(done, 1, s.leaks && new Error('leak')); })"],
-  ['afterEach((done) => { done(); check(); })'],
-  ["afterEach((done) => { done(); if (s.leaks) done(new Error('leak')); })"],
-  ['afterEach(function () { expect(this.leaks).toBeUndefined(); })'],
-  ['afterEach(function* () { check(); })', 'afterEach'],
-];
-const VITEST: Case[] = [
-  ['afterEach(({ expect }) => { expect(s.leaks).toBe(0); })'],
-  ["afterEach(({ task }) => { if (task.result.state === 'pass') check(); })"],
-  ['afterEach(({ task }) => { s.file = task.file.name; })'],
-  ['afterEach(({ task }) => { if (task.file) expect(s.leaks).toBe(0); })', 'afterEach'],
-  ['afterEach(({ onTestFinished }) => { onTestFinished(check); })'],
-  ['afterEach(() => { assert.equal(s.leaks, 0); })'],
-  ['afterEach(() => { assert.isBelow(s.leaks, 2); })'],
-  ['test.afterEach(check)'],
-  ['test.extend({}).afterEach(check)'],
-  ['await null; afterEach(check)'],
-  ['afterEach(() => { expect.soft(s.leaks).toBe(0); })', 'expect.soft'],
-  ['afterEach(() => vi.waitFor(check, 1))', 'vi.waitFor'],
-  ['aroundEach((run) => run())', 'aroundEach'],
-  ['aroundAll((run) => run())', 'aroundAll'],
-  ['test.beforeEach(reset)', 'beforeEach'],
-];
+);
+const COMMON = sweep<Case>(
+  [
+    ...ORDER,
+    ...SKIPPING.map((hooks): Case => [hooks, 'afterEach']),
+    ...CLEANING.map((hooks): Case => [hooks]),
+    ['afterEach(() => { if (s.leaks) s.missing.close(); })'],
+    [
+      'afterEach(() => new Promise((done) => s.leaks ? setTimeout(done, 60_000).unref() : done()), 50)',
+    ],
+    ['afterEach(outside); afterEach(check); afterEach(outside)'],
+    ['afterEach(() => { outside(); nodeAssert.equal(s.leaks, 0); })', 'afterEach'],
+    ['afterEach(() => { expect(s.leaks).toBe(Number(process.env.LEAKS ?? 0)); })', 'afterEach'],
+    ['afterEach(() => { expect(mock).not.toHaveBeenCalled(); })'],
+    ['afterEach(() => { globalThis.fromSetup.reset(); })'],
+    ['afterEach(() => { database.reset(); })'],
+    ['afterEach(reset); afterAll(check)'],
+    ['afterEach(() => { if (isSimulated) process.exit(0); check(); })', 'process.exit'],
+  ],
+  [
+    ["afterEach(() => { if (s.leaks) throw new RangeError('leak'); })"],
+    ["afterEach(() => { if (s.leaks) throw 'leak'; })"],
+    ['afterEach(() => { expect(s.leaks).toBeLessThan(2); outside(); })'],
+    ['afterEach(async () => { await outside(); expect(s.leaks).toBe(0); })', 'afterEach'],
+    ['afterEach(() => { outside(); check(); })', 'afterEach'],
+    ["afterEach(() => { nodeAssert.equal(process.env.NODE_ENV, 'test'); })"],
+    [
+      'afterEach(() => { expect(process.env.PATH).toBeDefined();\nexpect(s.leaks).toBe(0); })',
+      'afterEach',
+    ],
+    ['afterEach(() => { expect(mock).not.toHaveBeenCalled(); check(); })'],
+    ["afterEach(() => { if (isSimulated) process.on('uncaughtException', reset); check(); })"],
+  ],
+);
+const JEST = sweep<Case>(
+  [
+    ['afterEach((done) => { outside(); done(); })'],
+    ["afterEach((done) => { setTimeout(done, 1, s.leaks && new Error('leak')); })"],
+    ['afterEach(function () { expect(this.leaks).toBeUndefined(); })'],
+    ['afterEach(function* () { check(); })', 'afterEach'],
+  ],
+  [
+    ['afterEach((done) => { setTimeout(done, 1); })'],
+    ['afterEach((done) => { done(); check(); })'],
+    ["afterEach((done) => { done(); if (s.leaks) done(new Error('leak')); })"],
+  ],
+);
+const VITEST = sweep<Case>(
+  [
+    ['afterEach(({ expect }) => { expect(s.leaks).toBe(0); })'],
+    ["afterEach(({ task }) => { if (task.result.state === 'pass') check(); })"],
+    ['afterEach(({ task }) => { s.file = task.file.name; })'],
+    ['afterEach(({ onTestFinished }) => { onTestFinished(check); })'],
+    ['afterEach(() => { assert.equal(s.leaks, 0); })'],
+    ['test.afterEach(check)'],
+    ['afterEach(() => { expect.soft(s.leaks).toBe(0); })', 'expect.soft'],
+    ['afterEach(() => vi.waitFor(check, 1))', 'vi.waitFor'],
+    ['aroundEach((run) => run())', 'aroundEach'],
+    ['aroundAll((run) => run())', 'aroundAll'],
+    ['test.beforeEach(reset)', 'beforeEach'],
+  ],
+  [
+    ['afterEach(({ task }) => { if (task.file) expect(s.leaks).toBe(0); })', 'afterEach'],
+    ['afterEach(() => { assert.isBelow(s.leaks, 2); })'],
+    ['test.extend({}).afterEach(check)'],
+    ['await null; afterEach(check)'],
+  ],
+);
 
 const JEST_HEAD = `require('ringsim/jest');
 const nodeAssert = require('node:assert');
@@ -147,7 +168,8 @@ afterAll(() => {
 
 describe.each([
   ['jest/bin/jest.js -i --json', JEST_HEAD, [...COMMON, ...JEST]],
-  [RUN_VITEST, VITEST_HEAD, [...COMMON, ...VITEST]],
+  // Both runners share the analysis of hooks, so CI repeats only the first cases.
+  [RUN_VITEST, VITEST_HEAD, [...sweep(COMMON.slice(0, 4), COMMON.slice(4)), ...VITEST]],
   [`${RUN_VITEST} --sequence.hooks=list`, VITEST_HEAD, ORDER],
 ])('%s', (command, head, cases) => {
   let results: readonly TestResult[];

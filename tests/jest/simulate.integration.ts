@@ -3,6 +3,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, TempDirectory } from '../support/cli-program';
+import { sweep } from '../support/trials';
 import type { TestResult } from './support/jest-project';
 
 /** Serves a counter, which a restart resets. */
@@ -11,9 +12,9 @@ require('node:http').createServer((_, response) => response.end(String(++last)))
 
 const SHARED = `
 const apps = [{ name: 'ids', run: './server.js' }];
-const plain = { apps, seeds: 1, faults: false };
+const plain = { apps, seeds: 1, faults: false, shrink: false };
 const next = () => fetch('http://ids', { signal: AbortSignal.timeout(500) }).then((reply) => reply.text());
-const crash = { ...plain, faults: [{ at: '0s', during: 'faults', crash: 'ids' }] };
+const crash = { ...plain, shrink: true, faults: [{ at: '0s', during: 'faults', crash: 'ids' }] };
 async function counts() {
   await next();
   await withFaults(() => next().catch(() => {}));
@@ -51,7 +52,7 @@ describe('with a check afterward', () => {
 });
 test.simulate('fails', crash, counts);
 test.skip.simulate('skipped', crash, counts);
-FAILING.simulate('is found by a search', { apps, faults: ['restart'] }, counts);
+FAILING.simulate('is found by a search', { apps, faults: ['restart'], shrink: false }, counts);
 FAILING.simulate('is empty', plain, next);
 test.simulate('never settles', plain, () => new Promise(() => {}));
 test.simulate('uses a mock', plain, async () => MOCKS.fn());
@@ -153,15 +154,6 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     expect(messageOf(name)).toMatch(message);
   });
 
-  test('the replay of one seed prints the console output once', () => {
-    const verbose = command.replace(/ --(json|reporter=json|silent)/g, '');
-    const { stdout } = here.shell(
-      `RINGSIM_SEED=2 '${process.execPath}' node_modules/${verbose} -t injects 2>&1`,
-    );
-    expect(stdout.match(/0\.\d+ s +client +first ID 1/g)).toHaveLength(1);
-    expect(stdout).toContain('The known failure "fixed" matched nothing.');
-  });
-
   test('a failure names its line, and its reproducer replays and opens in the viewer', () => {
     const line = source.split('\n').findIndex((each) => each.includes('stringMatching')) + 1;
     expect(messageOf('fails')).toContain(`(test/${file}:${line})`);
@@ -175,3 +167,17 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     expect(here.read('run.html')).toContain('stringMatching(/3/)');
   });
 });
+
+test.each(sweep<keyof typeof RUNNERS>(['jest'], ['vitest']))(
+  'the replay of one seed prints the console output once under %s',
+  (runner) => {
+    const { file, command, source } = RUNNERS[runner];
+    here.write(`test/${file}`, source);
+    const verbose = command.replace(/ --(json|reporter=json|silent)/g, '');
+    const { stdout } = here.shell(
+      `RINGSIM_SEED=2 '${process.execPath}' node_modules/${verbose} -t injects 2>&1`,
+    );
+    expect(stdout.match(/0\.\d+ s +client +first ID 1/g)).toHaveLength(1);
+    expect(stdout).toContain('The known failure "fixed" matched nothing.');
+  },
+);
