@@ -5,6 +5,8 @@ import { tempDirectoryPerTest, QUICK, SHORT } from '../../support/cli-program';
 const a = tempDirectoryPerTest();
 
 const ESCAPE = '\u001b';
+/** A slow run would draw a progress bar on stderr. */
+const NO_PROGRESS = '2>/dev/null';
 
 test('output to a pipe has no color, even with FORCE_COLOR', () => {
   const { here } = a;
@@ -32,7 +34,8 @@ const onTerminal = hasTerminal ? test : test.skip;
 onTerminal('the verdict is colored on a terminal, and plain with NO_COLOR', () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  const command = 'TERM=xterm-256color script -qec "./Application x.conf" /dev/null </dev/null';
+  const inside = `./Application x.conf ${NO_PROGRESS}`;
+  const command = `TERM=xterm-256color script -qec "${inside}" /dev/null </dev/null`;
   const colored = here.shell(command);
   expect(colored.stdout).toContain(`${ESCAPE}[32mx earned all 3 points.`);
   const plain = here.shell(`NO_COLOR=1 ${command}`);
@@ -43,7 +46,7 @@ onTerminal('the verdict is colored on a terminal, and plain with NO_COLOR', () =
 onTerminal('lines wrap at the width of the terminal', () => {
   const { here } = a;
   here.write('short.conf', SHORT);
-  const inside = 'stty cols 50; ./Application short.conf';
+  const inside = `stty cols 50; ./Application short.conf ${NO_PROGRESS}`;
   const { stdout } = here.shell(`NO_COLOR=1 script -qec "${inside}" /dev/null </dev/null`);
   const lines = stdout.split('\r\n').filter((line) => line !== '');
   const replay = '  ./Application run short.conf --seed 1';
