@@ -3,16 +3,14 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
-import { withoutExpiryBug } from '../support/examples';
 import { promisify } from 'node:util';
 import { ROOT } from '../support/cli-program';
 import { freePorts } from '../support/free-port';
-import { InstalledPackage } from './support/installed-package';
+import { InstalledPackage, PROGRAM } from './support/installed-package';
 import { until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
+import { sweep } from '../support/trials';
 
-/** The executable that npx runs. */
-const PROGRAM = join('node_modules', '.bin', 'ringsim');
 const TESTING_GUIDE = 'docs/guides/testing.md';
 
 let project: InstalledPackage;
@@ -207,7 +205,8 @@ test('require and import give the same library', () => {
 });
 
 test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () => {
-  const file = 'node_modules/ringsim/testcases/scripts.yaml';
+  const file = 'scripts.yaml';
+  project.write(file, project.read(`testcases/${file}`).replace(/^duration: .*/m, 'duration: 4s'));
   const { fingerprint } = project.mustRun(PROGRAM, 'run', file, '--seed', '1', '--no-logs');
   const check = `test('scripts', () => {
     expect(runScenario(loadScenario('${file}'), { seed: '1' }).fingerprint).toBe('${fingerprint}');
@@ -307,10 +306,12 @@ test('the scenario and the test that init writes both pass', () => {
   expect(code).toBe(0);
 });
 
-test.each([
-  ['membership', 'protocol.ts', 'gossip-membership.ts'],
-  ['store', 'store.ts', 'quorum-store.ts'],
-])(
+test.each(
+  sweep<[string, string, string]>(
+    [['membership', 'protocol.ts', 'gossip-membership.ts']],
+    [['store', 'store.ts', 'quorum-store.ts']],
+  ),
+)(
   'the %s template installs, compiles and tests, and passes the grader once it is solved',
   (template, skeleton, solution) => {
     const npm = (...args: string[]) => project.run('npm', '--prefix', template, ...args);
@@ -336,18 +337,6 @@ test.each([
     expect(npm('test', '--', '-t', 'keys survive').stderr).toMatch(/^Tests: +1 failed/m);
   },
 );
-
-test('the app template installs and compiles, and its test passes once the bug is fixed', () => {
-  const npm = (...args: string[]) => project.run('npm', '--prefix', 'app', ...args);
-  project.mustRun(PROGRAM, 'init', 'app', '--template', 'app');
-  expect(npm('install', '--prefer-offline', '--no-audit', '--no-fund')).toMatchObject({ code: 0 });
-  expect(npm('run', 'check')).toMatchObject({ code: 0 });
-  expect(npm('test').stderr).toMatch(
-    /violated always\(the counter expires\).*^Tests: +\d failed/ms,
-  );
-  project.write('app/limiter.ts', withoutExpiryBug(project.read('templates/app/limiter.ts')));
-  expect(npm('test')).toMatchObject({ code: 0 });
-});
 
 test("vitest runs the testing guide's example and the replay command of a failure", () => {
   const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];

@@ -1,7 +1,11 @@
-/** Every way to register the matchers with jest, and every module format that the types support. */
+/**
+ * Every way to register the matchers with jest, every module format that the types support, and the
+ * app template.
+ */
 
 import '../../src/jest';
-import { InstalledPackage, TYPED, TYPED_MATCHERS } from './support/installed-package';
+import { withoutExpiryBug } from '../support/examples';
+import { InstalledPackage, PROGRAM, TYPED, TYPED_MATCHERS } from './support/installed-package';
 
 let project: InstalledPackage;
 
@@ -115,4 +119,16 @@ test('the matchers are typed for @types/jest', () => {
   );
   const compiled = project.compile(['typed.ts', 'matchers.ts'], ['jest']);
   expect(compiled).toMatchObject({ code: 0, stdout: '' });
+});
+
+test('the app template installs and compiles, and its test passes once the bug is fixed', () => {
+  const npm = (...args: string[]) => project.run('npm', '--prefix', 'app', ...args);
+  project.mustRun(PROGRAM, 'init', 'app', '--template', 'app');
+  expect(npm('install', '--prefer-offline', '--no-audit', '--no-fund')).toMatchObject({ code: 0 });
+  expect(npm('run', 'check')).toMatchObject({ code: 0 });
+  expect(npm('test').stderr).toMatch(
+    /violated always\(the counter expires\).*^Tests: +\d failed/ms,
+  );
+  project.write('app/limiter.ts', withoutExpiryBug(project.read('templates/app/limiter.ts')));
+  expect(npm('test')).toMatchObject({ code: 0 });
 });

@@ -16,6 +16,8 @@ import { join } from 'node:path';
 import { ENVIRONMENT, Result, ROOT } from '../../support/cli-program';
 
 export const TARBALL = 'ringsim.tgz';
+/** The executable that npx runs. */
+export const PROGRAM = join('node_modules', '.bin', 'ringsim');
 
 /** The variables that npm needs to reach the registry and to trust its certificate. */
 const NPM = Object.entries(process.env).filter(([name]) =>
