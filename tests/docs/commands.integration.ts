@@ -5,6 +5,7 @@ import { ROOT, tempDirectoryPerTest, type Result } from '../support/cli-program'
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../support/documents';
+import { sweep } from '../support/trials';
 
 /** Pages that other suites in this directory cover, or whose commands need a running cluster. */
 const SKIPPED_PAGES = /README|operations\/|membership/;
@@ -30,6 +31,14 @@ function withOneSeed(command: string): string {
   return hasDefaultSeeds ? short.replace(/ (grade|compare) /, ' $1 --seeds 1 ') : short;
 }
 
+/** Keeps the first two values of each `--vary`, except in `make test-slow`. */
+function withPinnedSettings(command: string): string {
+  return command.replace(/(?<=--vary \S+=)\S+/g, (list) => {
+    const values = list.split(',');
+    return sweep(values.slice(0, 2), values.slice(2)).join();
+  });
+}
+
 /** Runs a command in this process, unless it needs a shell. */
 async function run(command: string): Promise<Result> {
   const needsShell = !OFFLINE_COMMAND.test(command) || /[|<>;&#]/.test(command);
@@ -51,7 +60,7 @@ test.each(PAGES)('the commands in %s work as documented', async (document) => {
   for (const { info, content, file } of codeBlocksOf(document)) {
     if (info === 'yaml' && file !== undefined) a.here.write(file, content);
     for (const command of info === 'sh' ? offlineCommandsIn(content) : []) {
-      const { code, stderr } = await run(withOneSeed(command));
+      const { code, stderr } = await run(withPinnedSettings(withOneSeed(command)));
       expect({ command, code, stderr }).toEqual({ command, code: 0, stderr: '' });
     }
     for (const { command, output } of info === 'console' ? transcriptsOf(content) : []) {

@@ -4,7 +4,8 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { debug } from '../support/debugger';
-import { codeBlocksOf } from '../support/documents';
+import { codeBlocksOf, readDocument } from '../support/documents';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const BLOCKS = codeBlocksOf('docs/guides/debug-a-failure.md');
@@ -30,7 +31,16 @@ test('a failed search becomes a regression test that survives edits', () => {
   symlinkSync(join(ROOT, 'Application'), a.here.at('node_modules/.bin/ringsim'));
   symlinkSync(join(ROOT, 'node_modules/.bin/jest'), a.here.at('node_modules/.bin/jest'));
   a.here.write('jest.config.json', '{ "transform": {} }');
-  expect(run('ringsim search').code).toBe(1);
+  // The guide continues from another one, which describes the report of the same search.
+  const earlier = readDocument('docs/guides/existing-code.md');
+  const [search] = /npx ringsim search .*/.exec(blockWith('ringsim search'))!;
+  expect(earlier).toContain(`\n${search}\n`);
+  const [line] = /server\.js:\d+/.exec(earlier)!;
+  const failed = run('ringsim search');
+  expect(failed.code).toBe(1);
+  expect(failed.stdout).toMatch(new RegExp(`linearizable.*${line}.*View: `, 's'));
+  const saved = a.here.read(/shrunk\/\S+yaml/.exec(failed.stdout)![0]);
+  expect(saved).toMatch(new RegExp(`with: delay.*line: ${line}`, 's'));
   expect(run('mv shrunk').code).toBe(0);
 
   patch('server.js', 'console.log');
@@ -49,6 +59,10 @@ test('a failed search becomes a regression test that survives edits', () => {
   expect(run('npx jest').stdout).toMatch(/violated linearizable.*^Tests: +1 failed/ms);
   patch('server.js', 'attempts');
   expect(run('npx jest').stdout).toMatch(/^Tests: +1 passed/m);
+  const [, seed = ''] = /first seed: (\d+)/.exec(failed.stdout)!;
+  const pinned = search.replace(/--seeds \d+/, `--seeds ${seed}..${seed}`);
+  for (const command of sweep([pinned], [search]))
+    expect(a.here.shell(command.replace('npx ', 'node_modules/.bin/')).code).toBe(0);
   a.here.write(
     'server.js',
     a.here.read('server.js').replace('reply = await fetch', 'reply = await globalThis.fetch'),

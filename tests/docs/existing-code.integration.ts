@@ -5,8 +5,9 @@ import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
-import { codeBlocksOf, missingExcerpts, readDocument, transcriptsOf } from '../support/documents';
+import { codeBlocksOf, missingExcerpts, transcriptsOf } from '../support/documents';
 import { runCli } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const EXAMPLE = join(ROOT, 'examples/existing-code');
@@ -30,17 +31,18 @@ function run(command: string) {
   return { code, stdout };
 }
 
+/** Repeats the seed that failed. `make test-slow` also repeats the whole search. */
+function expectJestToPass(command: string, failure: string): void {
+  const [replay] = /RINGSIM_SEED=\d+ /.exec(failure)!;
+  for (const variable of sweep([replay], ['']))
+    expect(run(variable + command).stdout).toMatch(/^Tests: +1 passed/m);
+}
+
+// debug-a-failure.integration.ts runs the guide's search.
 describe('the key-value store', () => {
   beforeEach(() => {
     expect(run(blockWith('cp '))).toEqual({ code: 0, stdout: '' });
   });
-
-  function fix(): void {
-    const [before, after] = blockWith('attempts')
-      .split('\n')
-      .map((line) => line.slice(1));
-    a.here.write('server.js', a.here.read('server.js').replace(before!, after!));
-  }
 
   test('is shown as it is, and passes without faults', () => {
     expect(a.here.read('system.yaml')).toBe(blockWith('client: true'));
@@ -51,21 +53,14 @@ describe('the key-value store', () => {
     expect([code, missingExcerpts(output, stdout)]).toEqual([0, []]);
   });
 
-  test('fails the search by a delay at the line that the guide names, and passes with the fix', () => {
-    const [line] = /server\.js:\d+/.exec(readDocument('docs/guides/existing-code.md'))!;
-    const failed = run(blockWith('ringsim search'));
-    expect(failed.code).toBe(1);
-    expect(failed.stdout).toMatch(new RegExp(`linearizable.*${line}.*View: `, 's'));
-    const saved = a.here.read(/shrunk\/\S+yaml/.exec(failed.stdout)![0]);
-    expect(saved).toMatch(new RegExp(`with: delay.*line: ${line}`, 's'));
-    fix();
-    expect(run(blockWith('ringsim search')).code).toBe(0);
-  });
-
   test('fails the simulated test, and passes it with the fix', () => {
-    expect(run(blockWith('jest store')).stdout).toMatch(/store\.test\.js:21.*^Tests: +1 failed/ms);
-    fix();
-    expect(run(blockWith('jest store')).stdout).toMatch(/^Tests: +1 passed/m);
+    const { stdout } = run(blockWith('jest store'));
+    expect(stdout).toMatch(/store\.test\.js:21.*^Tests: +1 failed/ms);
+    const [before, after] = blockWith('attempts')
+      .split('\n')
+      .map((line) => line.slice(1));
+    a.here.write('server.js', a.here.read('server.js').replace(before!, after!));
+    expectJestToPass(blockWith('jest store'), stdout);
   });
 });
 
@@ -73,13 +68,13 @@ test("the adapter's Jest test finds the bank's bug, and passes with the fix", ()
   cpSync(BANK, a.here.path, { recursive: true });
   expect(adapter.trim()).toBe(a.here.read('adapter.js').trim());
   a.here.write('bank.test.js', search);
-  const runJest = () => run('npx jest bank').stdout;
-  expect(runJest()).toMatch(/noCoinIsCreated.*bank\.js:\d+.*View: .*1 failed/s);
+  const { stdout } = run('npx jest bank');
+  expect(stdout).toMatch(/noCoinIsCreated.*bank\.js:\d+.*View: .*1 failed/s);
   a.here.write(
     'bank.js',
     a.here.read('bank.js').replace('add(1)', `if (error.cause?.code === 'ECONNREFUSED') $&`),
   );
-  expect(runJest()).toMatch(/^Tests: +1 passed/m);
+  expectJestToPass('npx jest bank', stdout);
 });
 
 test.each([
