@@ -4,6 +4,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { APPLICATION, ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -56,7 +57,7 @@ test.each(['', ', anchor: { code: fs.copyFileSync name.txt path.resolve copy.txt
       'api/x.yaml',
       `${FILES['api/system.yaml']}\nfaults: [{ at: 0s, interrupt: { ${step} } }]`,
     );
-    for (const directory of ['.', 'api', 'api/routes']) {
+    for (const directory of sweep(['api/routes'], ['.', 'api'])) {
       const command = `'${APPLICATION}' run '${a.here.at('api/x.yaml')}' --no-logs`;
       a.here.shell(`cd ${directory} && ${command} --events '${a.here.at('events')}'`);
       expect(a.here.read('events')).toContain('"appInterrupted"');

@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
@@ -51,14 +52,14 @@ test('the bundle calls import(), which fails in cached code, only for replay and
 // One other character, as in a regular expression, makes V8 keep the source in twice the memory.
 test.each(['ringsim.js', 'course.js', 'core.js'])('the bundle %s is ASCII', (name) => {
   const bundle = readFileSync(join(ROOT, 'dist', name), 'utf8');
-  expect(/.{0,40}\P{ASCII}/u.exec(bundle)?.[0]).toBeUndefined();
+  expect(/\P{ASCII}.{0,40}/u.exec(bundle)?.[0]).toBeUndefined();
 });
 
 test.each([
   ['the first seed', 'false'],
   ['a later seed', 'draw % 4 !== 0'],
   ['no seed', 'true'],
-])('a search that fails with %s finds the same with --fail-fast', (name, holds) => {
+])('a search that fails with %s finds the same with --fail-fast', async (name, holds) => {
   a.here.write(
     'p.js',
     `module.exports = {
@@ -70,14 +71,13 @@ test.each([
       invariants: { lucky: (nodes) => [...nodes.values()].every((draw) => ${holds}) },
     };`,
   );
-  const search = (...flags: string[]) =>
-    run('search', 'a.yaml', '--protocol', './p.js', '--no-shrink', '--json', ...flags).json() as {
-      runs: number;
-      failures: unknown[];
-    };
-  const { runs, failures } = search('--seeds', '20', '--fail-fast');
+  const search = ['search', 'a.yaml', '--protocol', './p.js', '--no-shrink', '--json', '--seeds'];
+  const { runs, failures } = a.here.run(...search, '20', '--fail-fast').json() as {
+    runs: number;
+    failures: unknown[];
+  };
   expect(runs === 1 ? 'the first seed' : runs < 20 ? 'a later seed' : 'no seed').toBe(name);
-  expect(search('--seeds', String(runs))).toMatchObject({ runs, failures });
+  expect((await runCli(a.here, ...search, String(runs))).json()).toMatchObject({ runs, failures });
 });
 
 test('Ctrl-C during the first seed still prints how to resume', () => {

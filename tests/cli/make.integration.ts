@@ -15,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { ENVIRONMENT, LOGS, ROOT } from '../support/cli-program';
+import { sweep } from '../support/trials';
 
 let copy: string;
 
@@ -78,6 +79,7 @@ test.each(['.', 'bench'])('a benchmark starts from %s, with its variables', (dir
 });
 
 test('make run builds without network access, and make adds the types', () => {
+  run('make', 'clean');
   expect(existsSync(bundle())).toBe(false);
   run('make', 'run');
   expect([existsSync(bundle()), existsSync(join(copy, 'types'))]).toEqual([true, false]);
@@ -114,19 +116,9 @@ test('make installs missing development dependencies, even if NODE_ENV is produc
   }
 });
 
-test('make rebuilds after a source file changes', () => {
-  const source = join(copy, 'src', 'cli', 'main.ts');
-  writeFileSync(source, `${readFileSync(source, 'utf8')}\nconsole.log('changed');\n`);
-  expect(run('make', 'bundles')).toContain('esbuild');
-  expect(readFileSync(bundle(), 'utf8')).toContain('"changed"');
-  cpSync(join(ROOT, 'src', 'cli', 'main.ts'), source);
-});
-
 test("the course graders' sequence works: make clean, make, run", () => {
-  run('./Application', './testcases/create.conf');
-  run('make', 'clean');
-  expect(LOGS.filter((log) => existsSync(join(copy, log)))).toEqual([]);
-  run('make');
+  // An earlier test has cleaned and built this copy, so only `make test-slow` does so again.
+  for (const goals of sweep([], [['clean'], []])) run('make', ...goals);
   for (const scenario of ['create', 'singlefailure']) {
     rmSync(join(copy, 'dbg.log'), { force: true });
     run('./Application', `./testcases/${scenario}.conf`);
@@ -136,8 +128,14 @@ test("the course graders' sequence works: make clean, make, run", () => {
   }
 });
 
+test('make rebuilds after a source file changes', () => {
+  const source = join(copy, 'src', 'cli', 'main.ts');
+  writeFileSync(source, `${readFileSync(source, 'utf8')}\nconsole.log('changed');\n`);
+  expect(run('make', 'dist/ringsim.js')).toContain('esbuild');
+  expect(readFileSync(bundle(), 'utf8')).toContain('"changed"');
+});
+
 test('make clean removes only the build output and the logs', () => {
-  run('make');
   for (const log of LOGS) writeFileSync(join(copy, log), '');
   const dependencies = readdirSync(join(copy, 'node_modules'));
   const before = readdirSync(copy);

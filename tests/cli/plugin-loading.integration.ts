@@ -4,6 +4,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { BEATS, BOOT_TRACKER, patchedProtocol, TRACKING_BOOTS } from '../support/custom-protocol';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -54,7 +55,7 @@ describe('a stack trace names the source files and lines', () => {
     writeProtocols('// A comment.\n\nexports.note = () => {\n  throw new Error("boom");\n};');
   });
 
-  test.each(EXTENSIONS)('in a command: %s', (extension) => {
+  test.each(sweep(['ts'], ['js', 'cjs', 'mjs']))('in a command: %s', (extension) => {
     const { stderr } = a.here.run('run', `${extension}.yaml`);
     expect(stderr).toContain(`Error: boom (é%.${extension}:4:9)`);
     expectFrames(stderr, extension);
@@ -153,11 +154,14 @@ test.each<[string, string, Record<string, string>]>([
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
 });
 
-test.each(EXTENSIONS)('a syntax error is reported with its position: %s', (extension) => {
-  write({ [`p.${extension}`]: '\nconst = 1;', 'x.yaml': SCENARIO });
-  const { code, stderr } = a.here.run('run', 'x.yaml', '--protocol', `p.${extension}`);
-  expect([code, stderr]).toEqual([2, expect.stringContaining(`p.${extension}:2:7: `)]);
-});
+test.each(sweep(['js', 'ts'], ['cjs', 'mjs']))(
+  'a syntax error is reported with its position: %s',
+  (extension) => {
+    write({ [`p.${extension}`]: '\nconst = 1;', 'x.yaml': SCENARIO });
+    const { code, stderr } = a.here.run('run', 'x.yaml', '--protocol', `p.${extension}`);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(`p.${extension}:2:7: `)]);
+  },
+);
 
 describe.each([
   ['jest', 'js', `const ringsim = require('ringsim'), { imported, make } = require('./async.js');`],

@@ -4,12 +4,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import '../../../../src/jest';
 import { loadScenario, runScenario } from '../../../../src/index';
+import { LIMITS_MS } from '../../../../src/io/handler-time-limit';
 import type quorumStore from '../../../../examples/quorum-store';
 import { loadPlugin } from '../../../../src/plugins/loading/load-plugin';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { QUICK, ROOT, tempDirectoryPerTest } from '../../../support/cli-program';
 import { patchedProtocol } from '../../../support/custom-protocol';
 import { GOSSIP, QUORUM } from '../../../support/examples';
+import { sweep } from '../../../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -40,7 +42,9 @@ const COUNTS_REPEATS: Patch[] = [
   ],
 ];
 
-test.each<[string, string, string, Patch[], RegExp]>([
+type Mistake = [name: string, scenario: string, example: string, patches: Patch[], cause: RegExp];
+
+const PINNED: Mistake[] = [
   [
     'no response',
     'create',
@@ -63,6 +67,23 @@ test.each<[string, string, string, Patch[], RegExp]>([
     /n8 should have executed it, but never called host\.recordServed/,
   ],
   [
+    'a delete of a missing key that succeeds',
+    'delete',
+    QUORUM,
+    [["type !== 'put' &&", "type !== 'delete' &&"]],
+    /found 204 success lines cause .*? The key does not exist/,
+  ],
+  [
+    'no join',
+    'singlefailure',
+    GOSSIP,
+    [['for (const each of entries) this.merge(each);', '']],
+    /n1 never called host\.updateView\(2, 'alive'\), although it received messages from n2/,
+  ],
+];
+
+const OTHERS: Mistake[] = [
+  [
     'a quorum of one',
     'read',
     QUORUM,
@@ -82,20 +103,6 @@ test.each<[string, string, string, Patch[], RegExp]>([
     QUORUM,
     [['else this.store(message.key, message.entry);', '']],
     /is a replica, but the key was not stored or copied there/,
-  ],
-  [
-    'a delete of a missing key that succeeds',
-    'delete',
-    QUORUM,
-    [["type !== 'put' &&", "type !== 'delete' &&"]],
-    /found 204 success lines cause .*? The key does not exist/,
-  ],
-  [
-    'no join',
-    'singlefailure',
-    GOSSIP,
-    [['for (const each of entries) this.merge(each);', '']],
-    /n1 never called host\.updateView\(2, 'alive'\), although it received messages from n2/,
   ],
   [
     'no removal',
@@ -127,19 +134,24 @@ test.each<[string, string, string, Patch[], RegExp]>([
     ],
     /A removed node came back: n\d+ crashed at tick 100, .* added it again at tick 1\d\d/,
   ],
-])('grade names the mistake: %s', async (_, scenario, example, patches, cause) => {
-  const flags = plant(example, patches);
-  const { code, stdout } = await runCli(
-    a.here,
-    'grade',
-    `testcases/${scenario}.conf`,
-    '--seeds',
-    '1',
-    ...flags,
-  );
-  expect(code).toBe(1);
-  expect(unwrapped(stdout)).toMatch(cause);
-});
+];
+
+test.each(sweep(PINNED, OTHERS))(
+  'grade names the mistake: %s',
+  async (_, scenario, example, patches, cause) => {
+    const flags = plant(example, patches);
+    const { code, stdout } = await runCli(
+      a.here,
+      'grade',
+      `testcases/${scenario}.conf`,
+      '--seeds',
+      '1',
+      ...flags,
+    );
+    expect(code).toBe(1);
+    expect(unwrapped(stdout)).toMatch(cause);
+  },
+);
 
 test('the replay and the explanation name the mistake too', async () => {
   a.here.write('x.conf', QUICK);
@@ -195,7 +207,9 @@ test('a run that throws scores 0, and grading goes on', async () => {
 
 test('an infinite loop skips the other seeds of its scenario', async () => {
   const flags = plant(GOSSIP, [['this.gossip();', 'for (;;);']]);
+  const limit = jest.replaceProperty(LIMITS_MS, 'command', 1000);
   const { code, stdout } = await runCli(a.here, 'grade', 'testcases/multifailure.conf', ...flags);
+  limit.restore();
   expect(code).toBe(2);
   expect(unwrapped(stdout)).toMatch(/seed 1 could not finish.* seeds were skipped.* 1 of 1 runs/);
 });

@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { sweep } from '../../../support/trials';
 
 const a = tempDirectoryPerTest();
 const search = (...args: string[]) => runCli(a.here, 'search', ...args, '--no-shrink');
@@ -10,12 +11,18 @@ module.exports = { name: 'mine', async: true, create: () => require('addon') };`
 const PROGRAM = `import { always } from 'ringsim/check'; import './node.js'; always(true, 'runs');`;
 const NODE = 'module.exports = { onOperation() {}, onMessage() {} };';
 
-test.each([
-  ['a plug-in from a flag', '', STORE],
-  ["the scenario's plug-in", 'store: ./main.js', STORE],
-  ['a plug-in with a replaced package', 'store: ./main.js', REPLACING],
-  ['a program', 'apps: [{ run: ./main.js }]', PROGRAM],
-])('results are not mixed after an import of %s changes', async (_, key, main) => {
+test.each(
+  sweep<[string, string, string]>(
+    [
+      ["the scenario's plug-in", 'store: ./main.js', STORE],
+      ['a program', 'apps: [{ run: ./main.js }]', PROGRAM],
+    ],
+    [
+      ['a plug-in from a flag', '', STORE],
+      ['a plug-in with a replaced package', 'store: ./main.js', REPLACING],
+    ],
+  ),
+)('results are not mixed after an import of %s changes', async (_, key, main) => {
   const runShard = (n: string) =>
     search(
       ...[a.here.at(`${n}/x.yaml`), '--seeds', '2', '--shard', `${n}/2`, '--out', `${n}.json`],

@@ -1,4 +1,6 @@
+import { LIMITS_MS } from '../../../../src/io/handler-time-limit';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { runCli } from '../../../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
@@ -7,7 +9,9 @@ const RUNAWAY = `/^(a+)+$/.test('a'.repeat(60) + '!')`;
 const serving = (reply: string) =>
   `require('node:http').createServer((_, response) => response.end(String(${reply}))).listen(80);`;
 
-function search(server: string, ...flags: string[]) {
+const SEARCH = ['search', 's.yaml', '--seeds', '3..20', '--jobs', '1'];
+
+function writeSystem(server: string): void {
   a.here.write('server.js', server);
   a.here.write(
     'client.mjs',
@@ -19,12 +23,19 @@ function search(server: string, ...flags: string[]) {
     's.yaml',
     'apps: [{ name: web, run: ./server.js }, { run: ./client.mjs, client: true }]',
   );
-  return a.here.run('search', 's.yaml', '--seeds', '3..20', '--jobs', '1', ...flags);
 }
 
-test('the time limit also stops the run that plans the faults', () => {
-  const { code, stderr } = search(serving(RUNAWAY), '--faults');
-  expect(stderr).toMatch(/^server.js:1: the program timed out after 5 s.*\n.* seed 3, before any/);
+function search(server: string, ...flags: string[]) {
+  writeSystem(server);
+  return a.here.run(...SEARCH, ...flags);
+}
+
+test('the time limit also stops the run that plans the faults', async () => {
+  writeSystem(serving(RUNAWAY));
+  const limit = jest.replaceProperty(LIMITS_MS, 'command', 2000);
+  const { code, stderr } = await runCli(a.here, ...SEARCH, '--faults');
+  limit.restore();
+  expect(stderr).toMatch(/^server.js:1: the program timed out after 2 s.*\n.* seed 3, before any/);
   expect(code).toBe(2);
 });
 

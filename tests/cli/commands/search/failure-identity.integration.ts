@@ -4,6 +4,7 @@ import type { SavedSearch } from '../../../../src/search/saved-search';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { patchedProtocol, withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli } from '../../../support/run-cli';
+import { sweep } from '../../../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -113,9 +114,10 @@ faults: [{ at: 1234ms, pause: c1 }, { at: 2345ms, resume: c1 }, { at: 1100ms, cr
   test('shrinks to the same scenario however its messages are worded', async () => {
     const distinct = await shrink("throw Error('early')", "throw Error('late')");
     expect(distinct.cause[0]).toContain('Error: late');
-    const equal = await shrink("throw Error('bad')", "throw Error('bad')");
-    const varying = await shrink("throw Error('bad')", 'throw Error(Date.now().toString(36))');
-    expect([equal.scenario, varying.scenario]).toEqual([distinct.scenario, distinct.scenario]);
+    for (const message of sweep(["'bad'"], ['Date.now().toString(36)'])) {
+      const { scenario } = await shrink("throw Error('bad')", `throw Error(${message})`);
+      expect(scenario).toBe(distinct.scenario);
+    }
   });
 
   test('stays the first problem, although a smaller scenario has it second', async () => {

@@ -62,7 +62,9 @@ describe('with worker threads', () => {
 
 test('an infinite loop in a built-in handler stops the search and names the handler', () => {
   const bundle = readFileSync(join(ROOT, 'dist/ringsim.js'), 'utf8');
-  a.here.write('looping.js', bundle.replace(/function handlePing\(.*?\)\{/, '$&for(;;);'));
+  // The message shows the shorter limit only if the documented one was 5 s.
+  const impatient = bundle.replace('{command:5e3,', '{command:1e3,');
+  a.here.write('looping.js', impatient.replace(/function handlePing\(.*?\)\{/, '$&for(;;);'));
   a.here.write('swim.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: swim }\n');
   const run = (...args: string[]) =>
     spawnSync(process.execPath, ['looping.js', ...args], {
@@ -75,7 +77,7 @@ test('an infinite loop in a built-in handler stops the search and names the hand
   const { status, stdout } = run('search', 'swim.yaml', '--seeds', '7..9', '--jobs', '1');
   expect(status).toBe(1);
   const [, where = ''] =
-    /^crash, .*\(first seed: 7\): .*timed out after 5 s, in (event \d+: n\d received ping from .+)$/m.exec(
+    /^crash, .*\(first seed: 7\): .*timed out after 1 s, in (event \d+: n\d received ping from .+)$/m.exec(
       stdout,
     )!;
   expect(stdout).toContain('Stopped after an infinite loop, with 2 seeds left.');
