@@ -2,6 +2,7 @@ import { tempDirectoryPerTest } from '../support/cli-program';
 import { patchedProtocol } from '../support/custom-protocol';
 import { codeBlocksOf, readDocument } from '../support/documents';
 import { runCliCommand } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const BLOCKS = codeBlocksOf('docs/guides/write-a-protocol.md');
@@ -42,10 +43,12 @@ test('the tree passes a search, which counts the runs with skipped faults', asyn
   expect([code, stdout]).toEqual([0, expect.stringMatching(/rootSurvives \(\d+ runs?\)/)]);
 });
 
-test.each([
-  ['violated noCycle', 'node < host.self', 'node !== host.self'],
-  ['connected did not hold', '++unanswered > 3', 'false'],
-])('a search reports "%s" for a planted bug', async (failure, part, instead) => {
+test.each(
+  sweep<[string, string, string]>(
+    [['violated noCycle', 'node < host.self', 'node !== host.self']],
+    [['connected did not hold', '++unanswered > 3', 'false']],
+  ),
+)('a search reports "%s" for a planted bug', async (failure, part, instead) => {
   const { code, stdout } = await run(`${SEARCH} 20`, patchedProtocol(part, instead, TREE));
   expect([code, stdout]).toEqual([1, expect.stringContaining(failure)]);
   expect(stdout).toMatch(/parent:\snone\s→/);
