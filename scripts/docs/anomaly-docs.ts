@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import type { Verdict } from '../../src/history/verdict';
 import type { Scenario } from '../../src/scenario/model/scenario';

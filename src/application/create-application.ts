@@ -1,7 +1,5 @@
 /** Creates an `Application` that can run any scenario. */
 
-import type { RunRecord } from '../history/run';
-import type { EventSink } from '../host/base/events';
 import type { Catalog } from '../host/base/message';
 import { lanOf } from '../plugins/running/plugin-machines';
 import type { PluginSink } from '../plugins/running/property-monitor';
@@ -114,16 +112,6 @@ export function createApplication(
   for (const { tracer } of sinks)
     if (tracer) for (const lan of application.lans) lan.tracer = tracer;
   return application;
-}
-
-export function runToEnd(
-  scenario: Scenario,
-  seed: string,
-  sinks: readonly EventSink[] = [],
-): RunRecord {
-  const application = createApplication(scenario, seed, sinks);
-  application.advance();
-  return application.run();
 }
 
 /** Gives the links between zones their latency. Later rules, such as those of faults, override it. */

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runToEnd } from '../application/create-application';
+import { runToEnd } from '../run/run-to-end';
 import type { ViewerRun } from '../viewer/worker/protocol';
 import { InputError } from '../common/input-error';
 import { readBundledScenarios } from './bundled-scenarios';

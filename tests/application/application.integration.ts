@@ -1,7 +1,8 @@
 import '../../src/jest';
-import { createApplication, runToEnd } from '../../src/application/create-application';
+import { createApplication } from '../../src/application/create-application';
 import { cluster, type EventLevel, type Run, runScenario as runWhole } from '../../src/index';
 import type { Message } from '../../src/host/base/message';
+import { runToEnd } from '../../src/run/run-to-end';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import {
   ALL_KINDS,

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Expectations } from '../../src/analysis/checks/expectations';
-import { runToEnd as runOf } from '../../src/application/create-application';
+import { runToEnd as runOf } from '../../src/run/run-to-end';
 import { runScenario } from '../../src/index';
 import { clientAddress } from '../../src/host/base/address';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';

@@ -1,6 +1,6 @@
 import { runScenario } from '../../src';
 import { replayScenario } from '../../src/history/replay-scenario';
-import { runToEnd as simulate } from '../../src/application/create-application';
+import { runToEnd as simulate } from '../../src/run/run-to-end';
 import type { EventView, EventName } from '../../src/host/base/events';
 import { scenarioOf } from '../support/yaml-files';
 

@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { createCourseApplication } from '../../src/application/create-course-application';
 import { courseScenario } from './support/cli-course';
 import { SCENARIOS } from '../support/cli-program';

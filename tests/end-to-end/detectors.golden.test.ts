@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { cluster } from '../../src/scenario/builder/cluster';
 import { expectGolden } from '../support/golden';
 

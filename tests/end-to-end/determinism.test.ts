@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { courseScenario } from './support/cli-course';
 
 const SEED = 'one seed';

@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import type { EventView } from '../../src/host/base/events';
 import type { StoreCompletedEvent } from '../../src/hash-table/messages/store-events';
 import { ANOMALIES, verdictsOf } from '../support/anomalies';

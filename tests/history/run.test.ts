@@ -1,5 +1,6 @@
-import { createApplication, runToEnd } from '../../src/application/create-application';
+import { createApplication } from '../../src/application/create-application';
 import { type RunRecord, RUN_VERSION } from '../../src/history/run';
+import { runToEnd } from '../../src/run/run-to-end';
 import { COURSE_SCENARIOS, shipped } from '../support/course-runs';
 
 function copyOf(run: RunRecord): RunRecord {

@@ -1,6 +1,6 @@
 import { cluster, fields, keyValueStore, membershipProtocol, runScenario } from '../../src';
 import type { PluginHost, PluginOptions, ProtocolDefinition, Run } from '../../src';
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { replayScenario } from '../../src/history/replay-scenario';
 import { pluginsOf } from '../../src/scenario/builder/plugins';
 import { readYaml } from '../../src/scenario/formats/yaml/read';

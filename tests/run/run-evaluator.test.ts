@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { RunEvaluator } from '../../src/run/run-evaluator';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Scenario } from '../../src/scenario/model/scenario';

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { anomaliesIn, type Anomaly } from '../../scripts/docs/anomaly-files';
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import { ROOT } from './cli-program';
 import { scenarioOf } from './yaml-files';

@@ -3,7 +3,7 @@
 import type { ExplainedVerdict } from '../../src/analysis/explain/explain-check';
 import { explainCheck } from '../../src/analysis/explain/explain-check';
 import { timeOf } from '../../src/analysis/explain/times';
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';

@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/application/create-application';
+import { runToEnd } from '../../src/run/run-to-end';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import type { ExpectationResult } from '../../src/history/verdict';
 import { scenarioOf } from './yaml-files';

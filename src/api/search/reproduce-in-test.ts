@@ -9,7 +9,7 @@ import { hasStory } from '../../analysis/explain/story/story';
 import { WIDTH, wrapLine } from '../../analysis/wrap-line';
 import { siteOf, siteOfStack } from '../../common/failure-site';
 import { InputError } from '../../common/input-error';
-import { runToEnd } from '../../application/create-application';
+import { runToEnd } from '../../run/run-to-end';
 import type { Run } from '../../application/run';
 import { loadPlugin } from '../../plugins/loading/load-plugin';
 import { createReproducer, type Reproducer } from '../../io/reproducer';

@@ -1,7 +1,7 @@
 /** Every failure has an explanation, which agrees with the history and omits no disruption. */
 
 import { Expectations } from '../../../src/analysis/checks/expectations';
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { ANOMALIES } from '../../support/anomalies';
 import { auditCheck } from '../../support/audit-explanation';
 import { explanationOf } from '../../support/explained-runs';

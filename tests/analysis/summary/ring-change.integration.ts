@@ -1,6 +1,6 @@
 import { MeasureCollector } from '../../../src/analysis/measures/measures';
 import { measureRows } from '../../../src/analysis/summary/measure-rows';
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { scenarioOf } from '../../support/yaml-files';
 
 const SETTINGS = `membership: swim

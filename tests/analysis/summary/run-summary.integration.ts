@@ -1,6 +1,6 @@
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-summary';
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import type { Reason } from '../../../src/hash-table/messages/store-messages';
 import { confOf, quiet, shipped } from '../../support/course-runs';
 import { feed } from '../../support/feed-event';

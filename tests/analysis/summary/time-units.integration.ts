@@ -1,4 +1,4 @@
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { ineffectiveStepLines, summaryLines } from '../../../src/analysis/summary/run-summary';
 import { formatTime, formatDuration } from '../../../src/common/time-format';

@@ -1,4 +1,4 @@
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { scenarioOf } from '../../support/yaml-files';
 

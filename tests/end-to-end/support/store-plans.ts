@@ -4,7 +4,7 @@
  */
 
 import fc from 'fast-check';
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { createEvaluator } from '../../../src/analysis/checks/evaluators';
 import { SinkRegistry } from '../../../src/analysis/checks/sink-registry';
 import { finalizeDefaultVerdict } from '../../../src/history/verdict';

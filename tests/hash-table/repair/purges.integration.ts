@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PurgeParticipant } from '../../../src/hash-table/repair/purge-participant';
 import { TombstoneGc } from '../../../src/hash-table/repair/tombstone-gc';
 import { StreamSessions } from '../../../src/hash-table/streaming/sessions';
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import { patchMethod } from '../../support/patch-method';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,4 +1,4 @@
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { seedResultOf } from '../../../src/search/results';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';

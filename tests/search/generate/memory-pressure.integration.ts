@@ -1,4 +1,4 @@
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -1,6 +1,7 @@
-import { createApplication, runToEnd } from '../../../src/application/create-application';
+import { createApplication } from '../../../src/application/create-application';
 import type { EventView } from '../../../src/host/base/events';
 import { drive } from '../../../src/run/drive';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../../src/search/generated-run';

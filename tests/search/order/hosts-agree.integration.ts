@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { cluster, type FaultKindName, loadScenario } from 'ringsim';
 import quorum from '../../../examples/quorum-store';
 import raft from '../../../examples/raft-store';
-import { runToEnd } from '../../../src/application/create-application';
+import { runToEnd } from '../../../src/run/run-to-end';
 import { PropertyMonitor } from '../../../src/plugins/running/property-monitor';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { Explorer } from '../../../src/search/order/explorer';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Expectations } from '../../../../src/analysis/checks/expectations';
-import { runToEnd } from '../../../../src/application/create-application';
+import { runToEnd } from '../../../../src/run/run-to-end';
 import { LastWriteWins } from '../../../../src/hash-table/conflicts/last-write-wins';
 import { Promises } from '../../../../src/hash-table/replica/promises';
 import { APPLIED } from '../../../../src/hash-table/requests/command';

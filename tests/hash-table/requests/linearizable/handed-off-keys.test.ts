@@ -1,4 +1,4 @@
-import { runToEnd } from '../../../../src/application/create-application';
+import { runToEnd } from '../../../../src/run/run-to-end';
 import type { EventView } from '../../../../src/host/base/events';
 import { covers } from '../../../../src/hash-table/data/record';
 import type {

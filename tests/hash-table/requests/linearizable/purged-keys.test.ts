@@ -1,4 +1,4 @@
-import { runToEnd } from '../../../../src/application/create-application';
+import { runToEnd } from '../../../../src/run/run-to-end';
 import type { EventView } from '../../../../src/host/base/events';
 import { PurgedVersions } from '../../../../src/hash-table/replica/purged-versions';
 import { scenarioOf } from '../../../support/yaml-files';
