@@ -131,6 +131,7 @@ test("the course graders' sequence works: make clean, make, run", () => {
 test('make rebuilds after a source file changes', () => {
   const source = join(copy, 'src', 'cli', 'main.ts');
   writeFileSync(source, `${readFileSync(source, 'utf8')}\nconsole.log('changed');\n`);
+  expect(run('make', '--dry-run')).toContain('--outfile=dist/ringsim.js');
   expect(run('make', 'dist/ringsim.js')).toContain('esbuild');
   expect(readFileSync(bundle(), 'utf8')).toContain('"changed"');
 });

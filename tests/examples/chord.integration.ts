@@ -37,12 +37,10 @@ test.each(sweep([1], range(2, 16)))('the corrected rules pass a search: seed %s'
   expect(code).toBe(0);
 });
 
-test.each(
-  sweep<[string, string, string, string]>(
-    [['ideal did not hold', 'else if (by !== predecessor)', 'else if (false)', '2..2']],
-    [['keysOnSuccessors did not hold', 'transferKeys(from)', '{}', '50']],
-  ),
-)('a search reports "%s" if a step is missing', async (failure, part, instead, seeds) => {
+test.each([
+  ['ideal did not hold', 'else if (by !== predecessor)', 'else if (false)', '2..2'],
+  ['keysOnSuccessors did not hold', 'transferKeys(from)', '{}', '50'],
+])('a search reports "%s" if a step is missing', async (failure, part, instead, seeds) => {
   copy('chord.ts', part, instead);
   expect((await search(`churn.yaml --seeds ${seeds}`)).stdout).toContain(failure);
 });

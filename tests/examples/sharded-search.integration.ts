@@ -4,7 +4,6 @@ import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } 
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 import { APPLICATION, type Result, ROOT, TempDirectory } from '../support/cli-program';
-import { sweep } from '../support/trials';
 
 const EXAMPLES = join(ROOT, 'examples', 'sharded-search');
 const SEEDS = '7';
@@ -128,15 +127,11 @@ afterAll(() => {
   for (const project of projects) project.remove();
 });
 
-test.each(
-  sweep<[string, () => Merge]>(
-    [['GitHub Actions', gitHubActions]],
-    [
-      ['Kubernetes', kubernetes],
-      ['Slurm', slurm],
-    ],
-  ),
-)('three shards on %s give the result of one search', (_, schedule) => {
+test.each([
+  ['GitHub Actions', gitHubActions],
+  ['Kubernetes', kubernetes],
+  ['Slurm', slurm],
+])('three shards on %s give the result of one search', (_, schedule) => {
   const [{ code, stdout }, kept] = schedule();
   expect({ code, stdout, files: readdirSync(kept) }).toEqual(whole);
 });

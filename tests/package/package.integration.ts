@@ -1,7 +1,7 @@
 import '../../src/jest';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { promisify } from 'node:util';
 import { ROOT } from '../support/cli-program';
@@ -337,6 +337,20 @@ test.each(
     expect(npm('test', '--', '-t', 'keys survive').stderr).toMatch(/^Tests: +1 failed/m);
   },
 );
+
+test.each([
+  ['store', /View: npx ringsim view shrunk\/.*^Tests: +[12] failed, 2 todo, 1 passed,/ms],
+  ['app', /violated always\(the counter expires\).*^Tests: +\d failed/ms],
+])('the test of the %s template finds what is left to do', (template, failure) => {
+  const npm = (...args: string[]) => project.run('npm', '--prefix', 'unsolved', ...args);
+  try {
+    project.mustRun(PROGRAM, 'init', 'unsolved', '--template', template);
+    expect(npm('install', '--prefer-offline', '--no-audit', '--no-fund').code).toBe(0);
+    expect(npm('test').stderr).toMatch(failure);
+  } finally {
+    rmSync(join(project.path, 'unsolved'), { recursive: true, force: true });
+  }
+});
 
 test("vitest runs the testing guide's example and the replay command of a failure", () => {
   const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];

@@ -40,19 +40,23 @@ const base = { duration: '20s', nodes: 3 } as const;
 const events: History = runScenario(cluster({ ...base, expect: ['viewsAgree'] }), { seed: 42 }).events;
 for (const node of ['n1', 'n2']) events.where({ node });`;
 
-/** The front, the file's extension and the flags of each compilation. */
-const COMPILATIONS = {
-  oldest: [
-    ['jest', 'ts', '--module commonjs'],
-    ['globals', 'cts', '--module node16'],
-    // Vitest's own declarations need TypeScript 5.2.
-    ['vitest', 'ts', '--module esnext --moduleResolution bundler --skipLibCheck'],
-  ],
-  newest: [
-    ['globals', 'mts', '--module nodenext'],
-    ['vitest', 'mts', '--module node16'],
-  ],
-} as const;
+const projects = {} as Record<'oldest' | 'newest', InstalledPackage>;
+
+beforeAll(() => {
+  projects.newest = new InstalledPackage(undefined, join(__dirname, 'newest'));
+  const tarball = join(projects.newest.path, TARBALL);
+  projects.oldest = new InstalledPackage(tarball, join(__dirname, 'oldest'));
+}, 600_000);
+
+afterAll(() => {
+  for (const project of Object.values(projects)) project.remove();
+});
+
+function expectSuccess(project: InstalledPackage, command: string): void {
+  const [tool, ...args] = command.split(' ');
+  const { code, stdout, stderr } = project.run(`node_modules/.bin/${tool!}`, ...args);
+  expect(code === 0 ? '' : `${stdout}${stderr}exit code ${String(code)}`).toBe('');
+}
 
 const LINTERS = [
   `publint run ${TARBALL} --strict`,
@@ -61,54 +65,52 @@ const LINTERS = [
   `attw ${TARBALL} --entrypoints vitest --ignore-rules cjs-resolves-to-esm`,
 ];
 
-// The other suites use the versions of this checkout, which are close to the newest.
-describe.each(sweep<keyof typeof COMPILATIONS>(['oldest'], ['newest']))(
-  'the %s versions',
-  (age) => {
-    let project: InstalledPackage;
+test.each(sweep(LINTERS.slice(0, 1), LINTERS.slice(1)))('%s finds no problem', (command) => {
+  expectSuccess(projects.newest, command);
+});
 
-    beforeAll(() => {
-      project = new InstalledPackage(undefined, join(__dirname, age));
-    }, 600_000);
+const NAMES = '{ cluster, runScenario }';
+const RUNNERS = {
+  jest: [
+    'jest --transform={}',
+    'a.test.js',
+    `require('ringsim/jest'); const ${NAMES} = require('ringsim');`,
+  ],
+  vitest: ['vitest run', 'b.test.mjs', `${IMPORTS.vitest} import ${NAMES} from 'ringsim';`],
+} as const;
 
-    afterAll(() => {
-      project.remove();
-    });
+test.each(
+  sweep<[keyof typeof projects, keyof typeof RUNNERS]>(
+    [
+      ['oldest', 'jest'],
+      ['oldest', 'vitest'],
+      ['newest', 'vitest'],
+    ],
+    // The other suites run under the same major version.
+    [['newest', 'jest']],
+  ),
+)('the %s %s treats the events as an array', (age, runner) => {
+  const project = projects[age];
+  const [command, file, imports] = RUNNERS[runner];
+  project.write(file, imports + TESTS);
+  expectSuccess(project, `${command} ${file} --testTimeout=300000 -u`);
+  const snapshots = readFileSync(join(project.path, '__snapshots__', `${file}.snap`), 'utf8');
+  const [list, array] = snapshots.match(/= `[^`]*`/g)!;
+  expect(list).toContain('"kind": "started"');
+  expect(list).toBe(array);
+});
 
-    function expectSuccess(command: string): void {
-      const [tool, ...args] = command.split(' ');
-      const { code, stdout, stderr } = project.run(`node_modules/.bin/${tool!}`, ...args);
-      expect(code === 0 ? '' : `${stdout}${stderr}exit code ${String(code)}`).toBe('');
-    }
-
-    if (age === 'newest') test.each(LINTERS)('%s finds no problem', expectSuccess);
-
-    const names = '{ cluster, runScenario }';
-    test.each([
-      [
-        'jest --transform={}',
-        'a.test.js',
-        `require('ringsim/jest'); const ${names} = require('ringsim');`,
-      ],
-      ['vitest run', 'b.test.mjs', `${IMPORTS.vitest} import ${names} from 'ringsim';`],
-    ])('%s treats the events as an array', (command, file, imports) => {
-      project.write(file, imports + TESTS);
-      expectSuccess(`${command} ${file} --testTimeout=300000 -u`);
-      const snapshots = readFileSync(join(project.path, '__snapshots__', `${file}.snap`), 'utf8');
-      const [list, array] = snapshots.match(/= `[^`]*`/g)!;
-      expect(list).toContain('"kind": "started"');
-      expect(list).toBe(array);
-    });
-
-    test.each<readonly [keyof typeof IMPORTS, string, string]>(COMPILATIONS[age])(
-      'TypeScript compiles %s.%s with %s',
-      (front, extension, flags) => {
-        const file = `${front}.${extension}`;
-        project.write(file, IMPORTS[front] + TYPES);
-        const types = front === 'jest' ? 'jest' : 'node';
-        const strict = '--noEmit --strict --skipDefaultLibCheck --target es2020';
-        expectSuccess(`tsc ${file} ${flags} ${strict} --types ${types}`);
-      },
-    );
-  },
-);
+test.each([
+  ['oldest', 'jest', 'ts', '--module commonjs'],
+  ['oldest', 'globals', 'cts', '--module node16'],
+  // Vitest's own declarations need TypeScript 5.2.
+  ['oldest', 'vitest', 'ts', '--module esnext --moduleResolution bundler --skipLibCheck'],
+  ['newest', 'globals', 'mts', '--module nodenext'],
+  ['newest', 'vitest', 'mts', '--module node16'],
+] as const)('the %s TypeScript compiles %s.%s with %s', (age, front, extension, flags) => {
+  const file = `${front}.${extension}`;
+  projects[age].write(file, IMPORTS[front] + TYPES);
+  const types = front === 'jest' ? 'jest' : 'node';
+  const strict = '--noEmit --strict --skipDefaultLibCheck --target es2020';
+  expectSuccess(projects[age], `tsc ${file} ${flags} ${strict} --types ${types}`);
+});

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
-import { sweep } from '../support/trials';
+import { scaledTrials, sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const SEARCH = 'search x.yaml --faults --jobs 1 --fail-fast --no-shrink --seeds';
@@ -20,8 +20,12 @@ const swim = (timeout: string) => () => {
   return run('swim', yaml, `${SEARCH} 8`);
 };
 
-const liferaft = (kinds: string) => () =>
-  run('liferaft', 'duration: 3s\ncluster: { nodes: 3 }', `${SEARCH} 12 --fault-kinds ${kinds}`);
+const liferaft = (kinds: string, seeds: number) => () =>
+  run(
+    'liferaft',
+    'duration: 3s\ncluster: { nodes: 3 }',
+    `${SEARCH} ${seeds} --fault-kinds ${kinds}`,
+  );
 
 const democracy = (fixedId: boolean) => () => {
   const yaml = `duration: 65min
@@ -47,15 +51,12 @@ test.each(
       ['swim 0.6.0 with a suspectTimeout of 400ms', swim('400ms'), /^exit 0/],
       [
         '@markwylde/liferaft 1.4.0 with restarts',
-        liferaft('loss,delay,partition,pause,restart'),
+        liferaft('loss,delay,partition,pause,restart', 12),
         /^exit 1.*violated oneLeaderPerTerm/,
       ],
-      ['sharedb 1.0.0-beta.27 over ws', sharedb(false), /^exit 1.*violated sameVersionSameData/],
-    ],
-    [
       [
         '@markwylde/liferaft 1.4.0 without restarts',
-        liferaft('loss,delay,partition,pause'),
+        liferaft('loss,delay,partition,pause', scaledTrials(12)),
         /^exit 0/,
       ],
       [
@@ -64,6 +65,9 @@ test.each(
         /^exit 1.*did not hold at 36\d\d.*leaders: n1 and n2/,
       ],
       ['democracy 3.1.3 with a fixed ID', democracy(true), /^exit 0/],
+      ['sharedb 1.0.0-beta.27 over ws', sharedb(false), /^exit 1.*violated sameVersionSameData/],
+    ],
+    [
       ['sharedb 1.0.0 over ws', sharedb(true), /^exit 0/],
       ['y-websocket 1.3.7 over ws', yWebsocket(false), /^exit 1.*clientsSeeEachOther did not hold/],
       ['y-websocket 1.3.9 over ws', yWebsocket(true), /^exit 0/],
