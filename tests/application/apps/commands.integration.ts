@@ -1,4 +1,5 @@
 import { mkdirSync } from 'node:fs';
+import { LIMITS_MS } from '../../../src/io/handler-time-limit';
 import { IOREDIS, linkPackages } from '../../support/app-runs';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
@@ -72,9 +73,11 @@ test('a pass lists what each program reached', async () => {
   expect(stdout).toMatch(/^appsPass: passed: app.mjs .*: 0 calls, \d assertion/m);
 });
 
-test('a program that exceeds the time limit is reported with its line', () => {
+test('a program that exceeds the time limit is reported with its line', async () => {
   writeProject(`\n/^(a+)+$/.test('a'.repeat(60) + 'b');`);
-  const { code, stderr } = temp.here.run('run', SCENARIO, '--no-logs');
+  const limit = jest.replaceProperty(LIMITS_MS, 'command', 1000);
+  const { code, stderr } = await runCli(temp.here, 'run', SCENARIO, '--no-logs');
+  limit.restore();
   expect([code, stderr]).toEqual([2, expect.stringContaining('app.mjs:2: the program timed out')]);
 });
 

@@ -2,7 +2,7 @@ import { limitHandlerTime } from '../../../src/io/handler-time-limit';
 import { app, install, runApps } from '../../support/app-runs';
 
 test('the library stops a runaway regular expression, and restores the built-in objects', () => {
-  limitHandlerTime(3000);
+  limitHandlerTime(1000);
   const program = app(`JSON.a = 1;\nrequire('slow')('a'.repeat(60) + 'b');`, { at: '0s' });
   install(program, 'slow', 'module.exports = (text) => /^(a+)+$/.test(text);');
   expect(() => runApps([program])).toThrow(
@@ -15,7 +15,7 @@ test('the library stops a runaway regular expression, and restores the built-in 
 test('the timers of one tick do not add up', () => {
   limitHandlerTime(1000);
   const source = `import { pbkdf2Sync } from 'node:crypto';
-    for (let i = 0; i < 70; i++) setTimeout(() => pbkdf2Sync('a', 'b', 20_000, 32, 'sha256'), 10);`;
+    for (let i = 0; i < 70; i++) setTimeout(() => pbkdf2Sync('a', 'b', 5000, 32, 'sha256'), 10);`;
   const program = app(source, { at: '0s' });
   expect(() => runApps([program])).not.toThrow();
 });

@@ -1,10 +1,11 @@
 /** Programs that are broken in ordinary ways must not pass. */
 
 import { app, install, IOREDIS, runApps, verdictOf } from '../../support/app-runs';
+import '../../support/keep-engine-gaps';
 
 const run = (source: string) => runApps([app(source)], { duration: '2s' });
 
-test.each([
+const REFUSED = [
   ['redis.hset("h", "f", 1)', 'HSET is not supported'],
   ['redis.subscribe("news")', 'SUBSCRIBE is not supported'],
   ['redis.call("JSON.GET", "k")', 'unknown command'],
@@ -16,8 +17,18 @@ test.each([
   [`redis.eval("return redis.call('get', 'b')", 1, "a")`, 'not in KEYS'],
   [`redis.multi().eval("return redis.call('hlen', 'a')", 1, "a").exec()`, 'HLEN is not supported'],
   ['redis.select(1).catch(() => {}); await redis.get("a")', 'only database 0'],
-])('%s stops the run, even inside try', (source, reason) => {
-  const caught = () => run(`${IOREDIS}try { await ${source} } catch {}`);
+] as const;
+/** The cases share one program and select their code by argument, because compiling is slow. */
+const REFUSING = app(
+  IOREDIS +
+    REFUSED.map(
+      ([source]) =>
+        `if (process.argv[2] === ${JSON.stringify(source)}) try { await ${source} } catch {}`,
+    ).join(' '),
+);
+
+test.each(REFUSED)('%s stops the run, even inside try', (source, reason) => {
+  const caught = () => runApps([{ ...REFUSING, args: [source] }], { duration: '2s' });
   expect(caught).toThrow(new RegExp(`app\\.mjs:5: the simulated server is not Redis.*${reason}`));
 });
 
