@@ -6,6 +6,7 @@ import { ENVIRONMENT, ROOT, TempDirectory } from '../support/cli-program';
 import { readDocument } from '../support/documents';
 import { freePorts } from '../support/free-port';
 import { runCliCommand } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 /** The page uses ports 7000 to 7009, and the same ports plus 100. */
 const PORTS = /\b7[01]0\d\b/g;
@@ -16,6 +17,10 @@ const ROWS = readDocument('docs/features.md')
     const [, command = '', output = ''] = / \| `(.+)` \| `(.+)` \|$/.exec(line)!;
     return { command: command.replaceAll('\\|', '|'), output };
   });
+/** Only `make test-slow` runs these. The suites of the debugging guide and of Chord cover them. */
+const SLOW = /(ring-store\/system|chord\/churn)\.yaml .*--faults/;
+const isSlow = ({ command }: { command: string }) => SLOW.test(command);
+const QUICK_ROWS = ROWS.filter((row) => !isSlow(row));
 
 const here = new TempDirectory();
 const servers: ChildProcess[] = [];
@@ -65,7 +70,7 @@ async function run(command: string, output: string): Promise<string> {
   return stdout;
 }
 
-test.each(ROWS)('$command', async ({ command, output }) => {
+test.each(sweep(QUICK_ROWS, ROWS.filter(isSlow)))('$command', async ({ command, output }) => {
   const local = command.replace(PORTS, (port) => String(firstPort + Number(port) - 7000));
   expect((await run(local, output)).replace(/\s+/g, ' ')).toContain(output);
 });
