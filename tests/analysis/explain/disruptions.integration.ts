@@ -203,7 +203,7 @@ test.each([
   ['cut: true', '{ policy: operator }', 'has not reached every node:'],
 ])('blames only the step that blocked ring messages: %s, ring %s', (fault, ring, start) => {
   const text = explanationOf(
-    `duration: 200s
+    `duration: 60s
 cluster: { nodes: 4, membership: swim, replication: {}, ring: ${ring} }
 workload: { clients: 1, ratePerClient: 1/s }
 faults:
