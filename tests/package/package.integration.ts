@@ -385,8 +385,10 @@ test("the testing guide's first commands work in a project that has installed th
   const [install, ...commands] = block.trimEnd().split('\n');
   expect(install).toMatch(/^npm install /);
   expect(commands.length).toBeGreaterThan(2);
+  // Some releases of npm warn about the user's own configuration.
+  const npx = 'npx --no-install --loglevel=error';
   for (const command of commands) {
-    const { code, stderr } = project.run('sh', '-c', command.replace('npx', 'npx --no-install'));
+    const { code, stderr } = project.run('sh', '-c', command.replace('npx', npx));
     expect({ command, code, stderr }).toEqual({ command, code: 0, stderr: '' });
   }
 });
