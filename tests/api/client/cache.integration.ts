@@ -10,13 +10,14 @@ import { freePorts } from '../../support/free-port';
 import { until } from '../../support/node-client';
 
 const HOUR_MS = 3_600_000;
-const a = tempDirectoryPerTest();
 const cleanUps: (() => void)[] = [];
 
 afterEach(async () => {
   for (const cleanUp of cleanUps.splice(0)) cleanUp();
   await stopClusters();
 });
+// Hooks run in this order, so the nodes stop before their directory is removed.
+const a = tempDirectoryPerTest();
 
 async function clientOf(port: number, cache?: ClientCacheOptions): Promise<Client> {
   const client = await connect(`localhost:${port}`, { cache });

@@ -17,15 +17,17 @@ interface Store {
   delete(key: string): Promise<boolean>;
 }
 
-const a = tempDirectoryPerTest();
 const nodes: ChildProcess[] = [];
 const cleanUps: (() => void)[] = [];
 
 afterEach(async () => {
   for (const cleanUp of cleanUps.splice(0)) cleanUp();
-  for (const node of nodes.splice(0)) node.kill('SIGKILL');
+  const running = nodes.splice(0).filter((node) => node.kill('SIGKILL'));
+  await Promise.all(running.map((node) => once(node, 'exit')));
   await stopClusters();
 });
+// Hooks run in this order, so the nodes stop before their directory is removed.
+const a = tempDirectoryPerTest();
 
 /** Starts a node outside the `cluster` command, and waits until it serves clients. */
 async function serve(number: number, port: number, ...flags: string[]): Promise<void> {
