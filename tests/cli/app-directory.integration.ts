@@ -1,6 +1,6 @@
 /** An app's `cwd`, in a project with several packages. */
 
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { APPLICATION, ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -57,7 +57,8 @@ test.each(['', ', anchor: { code: fs.copyFileSync name.txt path.resolve copy.txt
       'api/x.yaml',
       `${FILES['api/system.yaml']}\nfaults: [{ at: 0s, interrupt: { ${step} } }]`,
     );
-    for (const directory of sweep(['api/routes'], ['.', 'api'])) {
+    for (const directory of sweep(['api/src'], ['.', 'api'])) {
+      rmSync(a.here.at('events'), { force: true });
       const command = `'${APPLICATION}' run '${a.here.at('api/x.yaml')}' --no-logs`;
       a.here.shell(`cd ${directory} && ${command} --events '${a.here.at('events')}'`);
       expect(a.here.read('events')).toContain('"appInterrupted"');
