@@ -26,7 +26,7 @@ export interface ReportOptions<Reproducer> {
   /** Returns the seed that a number in the results stands for. */
   readonly seedOf: (number: number) => string;
   readonly emptyAssertion?: EmptyAssertion | undefined;
-  /** Undefined if no failure is to be shrunk. */
+  /** Undefined if the search does not shrink its failures. */
   readonly reproducing: Reproducing<Reproducer> | undefined;
 }
 
