@@ -223,7 +223,7 @@ export function keyOf(event: object | undefined): string | undefined {
 
 export function contextOf(
   scenario: Scenario,
-  { plan, omitsIds }: PassResult,
+  { plan, omitsIds, innocent }: PassResult,
   trace: EventTrace,
 ): ExplainContext {
   const changes = new ActiveFaults(plan, trace.changes);
@@ -234,6 +234,7 @@ export function contextOf(
     trace,
     changes,
     omitsIds,
+    innocent,
   };
 }
 

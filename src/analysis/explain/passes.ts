@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../history/run';
 import type { EventSink } from '../../host/base/events';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import type { IdStyle } from './times';
+import type { IdStyle, Innocence } from './times';
 
 /**
  * A request to replay the scenario with the given event listeners attached. The replay stops when
@@ -22,5 +22,5 @@ export interface Pass {
  */
 export type Passes<T> = Generator<Pass, T, PassResult>;
 
-/** The record of a replay, and the style in which its caller wants the explanation. */
-export type PassResult = RunRecord & IdStyle;
+/** The record of a replay, with what its caller knows and wants of the explanation. */
+export type PassResult = RunRecord & IdStyle & Innocence;

@@ -18,13 +18,22 @@ export interface IdStyle {
   readonly omitsIds?: boolean | undefined;
 }
 
+export interface Innocence {
+  /**
+   * The IDs of the executed fault steps that reruns have shown the failure not to need. Evidence may
+   * say what they did, but an explanation must not give them as the reason.
+   */
+  readonly innocent?: ReadonlySet<string> | undefined;
+}
+
 /** Formats IDs to follow what they identify: ` (event 236)`. */
 export function idSuffix(ids: string, { omitsIds }: IdStyle): string {
   return omitsIds === true ? '' : ` (${ids})`;
 }
 
 /** The fault steps and the tick length of a run, which are needed to describe its events. */
-export interface TimedPlan extends TickLength, IdStyle, Pick<RunRecord['plan'], 'faults'> {
+export interface TimedPlan
+  extends TickLength, IdStyle, Innocence, Pick<RunRecord['plan'], 'faults'> {
   /** Tells the initial owners of the ring, on which ring events are based. */
   readonly scenario?: RunRecord['scenario'] | undefined;
 }
