@@ -1,7 +1,7 @@
 /** Tracks which nodes have detected a given node failure, and when. */
 
 import type { Address } from '../../host/base/address';
-import type { NodeSet } from './node-set';
+import type { NodeSet } from '../state/node-set';
 
 /**
  * When observers detected a failure. Times are in ticks after the failure. An observer that had

@@ -9,7 +9,7 @@
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { type Detection, MemberStanding } from './member-standing';
-import { NodeSet } from './node-set';
+import { NodeSet } from '../state/node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 
 /** A node crash and the times at which other nodes detected it. */

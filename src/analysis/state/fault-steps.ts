@@ -2,7 +2,7 @@
 
 import type { RunRecord } from '../../history/run';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
-import { targetOf, traitsOf } from '../../scenario/model/fault-traits';
+import { hasEffect, targetOf, traitsOf } from '../../scenario/model/fault-traits';
 import type { SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../host/base/address';
 
@@ -15,9 +15,17 @@ export function stepOf(
   { faults }: Pick<RunRecord['plan'], 'faults'>,
 ): ResolvedFault | undefined {
   if (kind === 'changed') return undefined;
-  return faults.find(
-    (step) => step.at === time && hostsRecording(kind, step).includes(parseAddress(node ?? '')!),
+  const address = parseAddress(node ?? '')!;
+  const step = faults.find(
+    (each) => each.at === time && hostsRecording(kind, each).includes(address),
   );
+  if (step !== undefined || kind !== 'stopped') return step;
+  // A server that receives SIGTERM finishes its requests before it stops.
+  const latest = faults.findLast(
+    (each) =>
+      each.at <= time && hasEffect(each, 'down', 'up') && nodesIn(targetOf(each)).includes(address),
+  );
+  return latest && 'stop' in latest ? latest : undefined;
 }
 
 /**

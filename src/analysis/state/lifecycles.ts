@@ -6,7 +6,7 @@
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { Address } from '../../host/base/address';
 import type { EventView, EventSink } from '../../host/base/events';
-import { decodeChange } from '../../history/change';
+import { type DiskReplacement, Hosts, isRestore } from './hosts';
 
 /** A period in which a node or client was down or paused. */
 export interface Outage {
@@ -15,7 +15,7 @@ export interface Outage {
   /** The restart, the resumption, or the crash of a paused node; undefined while it lasts. */
   readonly end: SimulationEvent | undefined;
   /** Set if the node's data was replaced meanwhile. */
-  readonly disk: 'wiped' | 'restored' | undefined;
+  readonly disk: DiskReplacement | undefined;
 }
 
 export type HostState = 'up' | 'paused' | 'down';
@@ -38,27 +38,21 @@ export function stateAfter({ kind }: { readonly kind: string }): HostState | und
   return (STATE_AFTER as Readonly<Record<string, HostState>>)[kind];
 }
 
-export function isRestore(event: EventView): boolean {
-  return event.kind === 'changed' && decodeChange(event).kind === 'restore';
-}
-
 export class Lifecycles implements EventSink {
   readonly kinds = [...LIFECYCLE_KINDS, 'changed'] as const;
+  readonly hosts = new Hosts();
   private readonly events = new Map<Address, SimulationEvent[]>();
-  private readonly storageIds = new Map<Address, number>();
   /** How a node's data was replaced during an outage, by the event that began the outage. */
   private readonly disks = new WeakMap<SimulationEvent, Outage['disk']>();
 
   on(view: EventView): void {
     const { node } = view;
+    this.hosts.on(view);
     if (isRestore(view)) this.disks.set(this.of(node).at(-1)!, 'restored');
     if (stateAfter(view) === undefined) return;
     const events = this.events.get(node) ?? [];
-    if (view.kind === 'started') {
-      const isReplaced = (this.storageIds.get(node) ?? view.storageId) !== view.storageId;
-      if (isReplaced && !this.disks.has(events.at(-1)!)) this.disks.set(events.at(-1)!, 'wiped');
-      this.storageIds.set(node, view.storageId);
-    }
+    if (view.kind === 'started' && this.hosts.diskAtStart(node) === 'wiped')
+      this.disks.set(events.at(-1)!, 'wiped');
     if (events.push(toSimulationEvent(view)) > EVENTS_MAX) events.splice(0, EVENTS_MAX / 2);
     this.events.set(node, events);
   }
@@ -79,10 +73,13 @@ export class Lifecycles implements EventSink {
     return next === undefined || stateAfter(next) === 'up' ? 'down' : 'up';
   }
 
-  /** For a node that has just started, returns how its data was replaced while it was down. */
-  diskAtStart(node: Address): Outage['disk'] {
-    const stop = this.of(node).at(-2);
-    return stop && this.disks.get(stop);
+  /** Returns the outage that a host was in at an event. `stepOf` gives the step that began it. */
+  outageAt(host: Address, event: number): Outage | undefined {
+    const events = this.of(host);
+    const i = events.findLastIndex(({ id }) => id <= event);
+    const start = events[i];
+    if (start === undefined || stateAfter(start) === 'up') return undefined;
+    return { start, end: events[i + 1], disk: this.disks.get(start) };
   }
 
   /** Returns the outages that had not ended before a tick, oldest first. */

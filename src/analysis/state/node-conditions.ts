@@ -122,7 +122,7 @@ export class NodeConditions implements EventSink {
   private onStarted(event: EventView): void {
     const { preset, storage } = this.cluster;
     const { node, time } = event;
-    const disk = this.lifecycles.diskAtStart(node);
+    const disk = this.lifecycles.hosts.diskAtStart(node);
     // A node that discards an outdated directory restarts at once, with an empty one.
     const isReset = this.of(node).some(
       (each) => each.kind === 'rebuilding' && each.cause === 'outdated' && each.time === time,

@@ -5,7 +5,7 @@ import type { StorageEvent } from '../../../hash-table/storage/storage-events';
 import type { Version } from '../../../host/stored-record';
 import type { StoreEvent } from '../../../hash-table/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
-import { isRestore } from '../../state/lifecycles';
+import { isRestore } from '../../state/hosts';
 import type { Moment } from '../times';
 import { WriteVersions } from '../trace/write-versions';
 

@@ -34,8 +34,11 @@ export class NodeSet {
     return true;
   }
 
-  *[Symbol.iterator](): Iterator<Address> {
-    for (let node = 0; node < this.words.length * BITS; node++) if (this.has(node)) yield node;
+  /** Iterates in ascending order. */
+  [Symbol.iterator](): Iterator<Address> {
+    const nodes: Address[] = [];
+    for (let node = 0; nodes.length < this.count; node++) if (this.has(node)) nodes.push(node);
+    return nodes.values();
   }
 
   copy(): NodeSet {
