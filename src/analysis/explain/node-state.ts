@@ -10,37 +10,55 @@ import { stateAfter } from '../state/lifecycles';
 import type { DiagramMark } from './diagram/model';
 import { markOf } from './diagram/marks';
 
-/** Number of a host's most recent lifecycle events that an explanation mentions. */
-const EVENTS_MAX = 4;
+/** Maximum number of changes of state in one sentence. The disruptions list all of them. */
+const CHANGES_MAX = 3;
 
-/** Describes a node's lifecycle from tick `since` onward in one sentence. */
-export function describeNodeState(node: string, context: ExplainContext, since: number): string {
-  const lifecycle = lifecycleOf(node, context);
-  const recent = lifecycle.filter(({ time }) => time >= since);
-  const before = lifecycle.filter(({ time }) => time < since).at(-1);
-  const reported = [
-    ...(before === undefined || stateAfter(before) === 'up' ? [] : [before]),
-    ...recent,
-  ];
+/** Describes a node's lifecycle from tick `since` to the event `until` in one sentence. */
+export function describeNodeState(
+  node: string,
+  context: ExplainContext,
+  since: number,
+  until?: number,
+): string {
+  const lifecycle = lifecycleOf(node, context, until);
   if (lifecycle.length === 0) {
     const isReal = context.scenario.cluster.recorded !== undefined;
     return isReal ? `No recording of ${node} had started.` : `${node} had not started.`;
   }
-  if (reported.length === 0)
+  const before = lifecycle.findLast(({ time }) => time < since);
+  const changes = lifecycle.filter((each) =>
+    each === before ? stateAfter(each) !== 'up' : each.time >= since,
+  );
+  if (changes.length === 0)
     return `${node} had been up continuously since ${timeOf(since, context)}.`;
-  return `${reported.map((event) => describeEventWithTime(event, context)).join('; ')}.`;
+  const shown = changes.slice(0, changes.length > CHANGES_MAX ? CHANGES_MAX - 1 : undefined);
+  const more = changes.length - shown.length;
+  const rest = more === 0 ? '' : `; its state then changed ${more} more times`;
+  return `${shown.map((event) => describeEventWithTime(event, context)).join('; ')}${rest}.`;
 }
 
 /**
  * Returns a diagram entry for a node's last lifecycle event, such as a crash, if an injected fault
  * caused it. The entry is kept even when the diagram is cropped.
  */
-export function lastLifecycleMark(node: string, context: ExplainContext): DiagramMark[] {
-  const event = lifecycleOf(node, context).at(-1);
+export function lastLifecycleMark(
+  node: string,
+  context: ExplainContext,
+  until?: number,
+): DiagramMark[] {
+  const event = lifecycleOf(node, context, until).at(-1);
   if (event === undefined || stepOf(event, context) === undefined) return [];
   return markOf(event, 4);
 }
 
-export function lifecycleOf(node: string, { trace }: ExplainContext): readonly SimulationEvent[] {
-  return trace.lifecycles.of(parseAddress(node)!).slice(-EVENTS_MAX);
+/**
+ * Returns the events that changed a host's state, oldest first. The last one gives its state at the
+ * event `until`, or by default at the end of the replay.
+ */
+export function lifecycleOf(
+  node: string,
+  { trace }: ExplainContext,
+  until = Infinity,
+): readonly SimulationEvent[] {
+  return trace.lifecycles.of(parseAddress(node)!).filter(({ id }) => id <= until);
 }

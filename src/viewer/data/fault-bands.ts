@@ -56,7 +56,7 @@ export function outageBands(lifecycles: Lifecycles, { durationTicks }: Scenario)
   }
   return [...groups.values()].map((group) => {
     const { start, end } = group[0]!;
-    const state = start.kind === 'stopped' ? 'left the cluster' : stateAfter(start)!;
+    const state = start.kind === 'stopped' ? 'stopped' : stateAfter(start)!;
     const text = `${joinWithAnd(group.map((each) => each.start.node!))} ${state}`;
     return { text, from: start.time, to: end?.time ?? durationTicks, isState: true };
   });

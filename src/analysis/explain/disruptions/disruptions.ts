@@ -99,7 +99,7 @@ function describeOutages(outages: readonly Outage[], context: ExplainContext) {
 
 function describeStart(event: SimulationEvent, count: number, context: ExplainContext): string {
   if (event.kind === 'paused') return count === 1 ? 'was paused' : 'were paused';
-  if (event.kind === 'stopped') return 'left the cluster';
+  if (event.kind === 'stopped') return 'stopped';
   const ending = event.kind === 'crashed' ? event.ending : undefined;
   if (ending !== undefined) return ending === 'exited' ? ending : 'stopped recording';
   const step = stepOf(event, context);

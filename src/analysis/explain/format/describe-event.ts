@@ -72,7 +72,7 @@ function phraseOf(event: SimulationEvent, plan: TimedPlan): Phrase {
       if (event.ending === 'unrecorded') return ['', `the recording of ${actor} ended`];
       return event.ending ?? 'crashed';
     case 'stopped':
-      return 'left the cluster';
+      return 'stopped';
     case 'paused':
       return 'was paused';
     case 'resumed':

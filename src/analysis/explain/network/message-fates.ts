@@ -31,7 +31,7 @@ export function describeFate(message: TrackedMessage, context: ExplainContext): 
     case 'cut':
       return `was blocked at ${timeOf(sentAt, context)}${because}`;
     case 'nobody there':
-      return `was dropped at ${timeOf(fateAt, context)} because ${describeNodeState(to, context, sentAt).slice(0, -1)}`;
+      return `was dropped at ${timeOf(fateAt, context)} because ${describeNodeState(to, context, sentAt, message.fateId).slice(0, -1)}`;
     default:
       return `was dropped at ${timeOf(fateAt, context)} (${why})`;
   }
@@ -134,8 +134,7 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
     case 'queue full':
       return `the queue of ${message.to} was full`;
     case 'nobody there': {
-      const before = lifecycleOf(message.to, context).filter(({ time }) => time <= message.fateAt);
-      const end = before.at(-1);
+      const end = lifecycleOf(message.to, context, message.fateId).at(-1);
       if (end === undefined) return `${message.to} was not running`;
       return `${describeEvent(end, context)}${formatStepSuffix(end, context)}`;
     }
@@ -198,10 +197,11 @@ export function faultMarksOf(
   context: ExplainContext,
 ): DiagramMark[] {
   const cut = messages.filter(({ fate }) => fate === 'cut').at(-1);
-  const absent = messages.filter(({ fate }) => fate === 'nobody there').map(({ to }) => to);
+  const dropped = messages.filter(({ fate }) => fate === 'nobody there');
+  const absent = new Map(dropped.map(({ to, fateId }) => [to, fateId]));
   return [
     ...(cut === undefined ? [] : cutMarks(cut, context)),
-    ...[...new Set(absent)].flatMap((node) => lastLifecycleMark(node, context)),
+    ...[...absent].flatMap(([node, event]) => lastLifecycleMark(node, context, event)),
   ];
 }
 
