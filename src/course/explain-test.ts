@@ -1,7 +1,8 @@
 /** Explains the result of one test of the course's rubric. */
 
-import { RunChecks } from '../analysis/checks/run-checks';
-import { explainEvidence, explainVerdict } from '../analysis/explain/explain-check';
+import { explainEvidence } from '../analysis/explain/check-explainers';
+import { explainVerdict } from '../analysis/explain/explain-check';
+import { judgeCheck } from '../analysis/explain/judge-check';
 import type { Passes } from '../analysis/explain/passes';
 import { explainWholeRun } from '../analysis/explain/explanation';
 import type { Explanation } from '../analysis/explain/types';
@@ -17,16 +18,14 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
 
 /** Explains a test that lost points. */
 export function* explainTest(scenario: Scenario, test: string): Passes<Explanation> {
-  const checks = new RunChecks(scenario);
+  for (const name of CHECKS[test] ?? []) {
+    const [judged] = yield* judgeCheck(scenario, name);
+    if (judged && judged.verdict.verdict !== 'pass')
+      return (yield* explainVerdict(judged)).explanation;
+  }
   const results = new StoreMistakes(scenario);
-  const run = yield { sinks: [...checks.sinks, results], isEnough: () => false };
-  const { events } = run.counts;
-  const { verdicts } = checks.finish(run);
-  const [failed] = (CHECKS[test] ?? []).flatMap((name) =>
-    verdicts.filter(({ check, verdict }) => check === name && verdict !== 'pass'),
-  );
-  if (failed !== undefined) return yield* explainVerdict(scenario, failed, undefined, events);
+  const run = yield { sinks: [results], isEnough: () => false };
   const operation = results.operationOf(test, run);
   const found = yield* explainEvidence(scenario, (operation?.end ?? operation?.start)?.id);
-  return found ?? (yield* explainWholeRun(scenario, events));
+  return found ?? (yield* explainWholeRun(scenario, run.counts.events));
 }

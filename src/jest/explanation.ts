@@ -17,6 +17,8 @@ import { asRecorded, type ObservedRun } from './observation';
 import { MESSAGE_LINES_MAX } from '../api/search/seeds';
 import { type RunningTest, testCommand } from '../api/search/test-command';
 import { formatExplanation } from '../analysis/explain/format-explanation';
+import { explainCause } from '../analysis/explain/explain-check';
+import type { Expectation } from '../scenario/model/expectation';
 import { drive } from '../run/drive';
 import { recorded } from '../run/sources/recorded';
 import { simulated } from '../run/sources/simulated';
@@ -30,6 +32,8 @@ import { seedVariable } from './test-seeds';
  */
 const VARIABLE = 'RINGSIM_EXPLAIN';
 const PAGE = 'run.html';
+/** If this variable is `no`, a message does not rerun the seed to find the cause. */
+const RERUNS_VARIABLE = 'RINGSIM_RERUNS';
 
 /**
  * Returns the lines that end a failure message: the explanation if `RINGSIM_EXPLAIN` is set,
@@ -44,8 +48,11 @@ export function explanationLines(
   const setting = process.env[VARIABLE] ?? '';
   // A search adds its own explanation and commands.
   if (setting === '' && matcherLogOf(run)) return [];
-  if (setting === '')
-    return [...storyLines(run, what), ...commandsFor(running, run, what !== undefined)];
+  const reruns = process.env[RERUNS_VARIABLE] !== 'no';
+  if (setting === '') {
+    const summary = typeof what === 'object' ? summaryLines(run, what.expectation, reruns) : [];
+    return [...summary, ...commandsFor(running, run, what !== undefined)];
+  }
   if (setting.endsWith('.html')) return [writePage(setting, run)];
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
   const explained = id ?? what;
@@ -53,20 +60,24 @@ export function explanationLines(
   const history = asRecorded(run)?.history;
   const explanation = history
     ? drive(analyze(recorded(history), explanationOf(run.scenario, explained)))
-    : explainRun(run.record(), run.now, explained);
+    : withoutConsole(() => explainRun(run.record(), run.now, explained, reruns));
   return formatExplanation(explanation, run.scenario, VARIABLE);
 }
 
-/** Returns the steps that led to the failed check of a plug-in. */
-function storyLines(run: ObservedRun, what: number | CheckToExplain | undefined): string[] {
-  if (typeof what !== 'object' || asRecorded(run)) return [];
-  const { expectation } = what;
-  if (!hasStory(run.scenario, expectation.check)) return [];
+/** Returns the faults that a failed check needs and, for a plug-in, the steps that led to it. */
+function summaryLines(run: ObservedRun, expectation: Expectation, reruns: boolean): string[] {
+  if (asRecorded(run)) return [];
   const replayed = replayUntil(run.record(), run.now);
   const scenario = { ...replayed, expect: [expectation], expectFailure: [] };
-  const options = { check: expectation.check, linesTaken: MESSAGE_LINES_MAX };
-  const lines = causeOf({ scenario, seed: run.seed }, options);
-  return lines.length === 0 ? [] : [...lines, ''];
+  const seeded = { scenario, seed: run.seed };
+  const { check } = expectation;
+  const needs = reruns
+    ? withoutConsole(() => runPasses(seeded, explainCause(scenario, check)))
+    : [];
+  const cause = formatExplanation(needs, scenario);
+  const linesTaken = MESSAGE_LINES_MAX + cause.length;
+  const story = hasStory(scenario, check) ? causeOf(seeded, { check, linesTaken }) : [];
+  return [cause, story].flatMap((lines) => (lines.length === 0 ? [] : [...lines, '']));
 }
 
 /** Returns, for each test of the course that lost points, what the student's code did and where. */

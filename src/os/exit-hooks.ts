@@ -34,6 +34,11 @@ export function interceptNextSignal(): AbortSignal {
   return interceptor.signal;
 }
 
+/** Lets the next termination signal exit the process again. */
+export function stopIntercepting(): void {
+  interceptor = undefined;
+}
+
 function listen(): void {
   if (isListening) return;
   isListening = true;

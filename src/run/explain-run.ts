@@ -29,29 +29,33 @@ const SLICE_EVENTS = 10_000;
  * Replays a run and explains one event or the verdict of one check.
  * @param now the first tick that has not been run
  * @param what the event's ID, or the check
+ * @param reruns whether to find the cause of a failed check by reruns
  */
 export function explainRun(
   run: RunRecord,
   now: number,
   what: number | CheckToExplain,
+  reruns: boolean,
 ): Explanation {
   const replayed = replayUntil(run, now);
   const seeded = { scenario: withCheck(replayed, what), seed: run.seed };
-  return runPasses(seeded, explanationOf(replayed, what));
+  return runPasses(seeded, explanationOf(replayed, what, reruns));
 }
 
 /** The passes that produce the explanation of one event or of the verdict of one check. */
 export function* explanationOf(
   scenario: RunRecord['scenario'],
   what: number | CheckToExplain,
+  reruns = true,
 ): Passes<Explanation> {
   if (typeof what === 'number') {
     const found = yield* explainEvent(scenario, what);
     if (!('events' in found)) return found;
     return [{ lines: [`There is no event ${what}; the run has ${found.events} events.`] }];
   }
-  const found = yield* explainCheck(withCheck(scenario, what), what.expectation.check, what.about);
-  return 'names' in found ? [] : found.flatMap(({ explanation }) => explanation);
+  const options = { about: what.about, reruns };
+  const found = yield* explainCheck(withCheck(scenario, what), what.expectation.check, options);
+  return found.flatMap(({ explanation }) => explanation);
 }
 
 function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplain) {

@@ -1,6 +1,7 @@
 /** Summarizes why a scenario fails. */
 
-import { explainCheck } from '../analysis/explain/explain-check';
+import { explainVerdict } from '../analysis/explain/explain-check';
+import { judgeCheck, type JudgedCheck } from '../analysis/explain/judge-check';
 import { formatExplanation } from '../analysis/explain/format-explanation';
 import { formatStory, formatStoryInFull } from '../analysis/explain/story/format-story';
 import { crashOf, hasStory, storyOf } from '../analysis/explain/story/story';
@@ -35,9 +36,10 @@ export function causeOf(
   return withoutConsole(() => {
     if (check === CRASH) return exceptionOf(seeded, linesMax);
     const { scenario } = seeded;
-    if (!hasStory(scenario, check)) return explanationOf(seeded, check);
-    const story = runPasses(seeded, storyOfCheck(scenario, check));
-    return story === undefined ? [] : formatStory(story, scenario, linesMax);
+    const all = runPasses(seeded, judgeCheck(scenario, check));
+    const failed = all.find(({ verdict }) => verdict.verdict === 'fail');
+    if (!hasStory(scenario, check)) return all[0] ? explanationOf(seeded, failed ?? all[0]) : [];
+    return failed ? formatStory(runPasses(seeded, storyOfCheck(failed)), scenario, linesMax) : [];
   });
 }
 
@@ -45,10 +47,9 @@ function failedCheckOf({ scenario }: SeededScenario): string {
   return scenario.expectFailure[0]?.check ?? CRASH;
 }
 
-function explanationOf(seeded: SeededScenario, check: string): string[] {
+function explanationOf(seeded: SeededScenario, judged: JudgedCheck): string[] {
   const { scenario } = seeded;
-  const found = runPasses(seeded, explainCheck(scenario, check));
-  const explanation = 'names' in found ? [] : found[0]!.explanation;
+  const { explanation } = runPasses(seeded, explainVerdict(judged));
   // The viewer shows these better.
   const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
   const steps: string[] = [];

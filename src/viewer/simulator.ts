@@ -45,6 +45,7 @@ import type {
   WorkerResponse,
   ViewerOutcome,
   ViewerConflict,
+  ViewerExplanation,
   ViewerRun,
   WorkerRequest,
 } from './worker/protocol';
@@ -91,6 +92,8 @@ let states: NodeInspector | undefined;
 /** Simulates the run again. Undefined for a recording. */
 let live: Source | undefined;
 let checks: readonly ListedCheck[] = [];
+/** The latest request for the explanation of a check. */
+let explaining = { skipsReruns: false };
 
 /** The worker's global scope, typed for the messages that it exchanges with the page. */
 const page = globalThis as unknown as {
@@ -99,11 +102,12 @@ const page = globalThis as unknown as {
 };
 
 page.onmessage = ({ data }) => {
-  try {
+  reportingErrors(() => {
     if ('run' in data) (data.run.recorded === undefined ? runOnce : loadRecorded)(data.run);
     else if ('describe' in data) sendEventDetails(data.describe, data.effects);
     else if ('explain' in data) explain(data.explain);
     else if ('explainCheck' in data) explainCheck(data.explainCheck);
+    else if ('skipReruns' in data) explaining.skipsReruns = true;
     else if ('storeStatesAt' in data) {
       const nodes = addressesOf(run!.scenario.cluster);
       const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
@@ -116,12 +120,18 @@ page.onmessage = ({ data }) => {
       keys ??= new KeyHoldings(history, run!.scenario);
       page.postMessage({ keys: keys.at(data.keysAt, data.text, data.selected) });
     }
+  });
+};
+
+function reportingErrors(work: () => void): void {
+  try {
+    work();
   } catch (error) {
     page.postMessage({
       problem: escapeControlCharacters(error instanceof Error ? error.message : String(error)),
     });
   }
-};
+}
 
 /** Attaches the code that JSON cannot hold. */
 function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenario {
@@ -311,8 +321,23 @@ function explain(index: number): void {
   page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
 }
 
+/** Takes messages between reruns, so that the page can skip them or choose another check. */
 function explainCheck(check: number): void {
-  const explanation = explainFailure(checks[check]!, history, run!, live);
+  const request = (explaining = { skipsReruns: false });
+  const work = explainFailure(checks[check]!, history, run!, live);
+  const proceed = () => {
+    if (request !== explaining) return;
+    const step = work.next(request.skipsReruns);
+    if (step.done === true) sendFailure(check, step.value);
+    else {
+      page.postMessage({ reruns: step.value });
+      setTimeout(reportingErrors, 0, proceed);
+    }
+  };
+  proceed();
+}
+
+function sendFailure(check: number, explanation: ViewerExplanation): void {
   const { cause, story, key } = explanation;
   const hasStates =
     cause !== undefined && story?.programs === undefined && showsState(run!.scenario.cluster);

@@ -3,6 +3,7 @@
 import type { ExplainedVerdict } from '../../src/analysis/explain/explain-check';
 import { explainCheck } from '../../src/analysis/explain/explain-check';
 import { timeOf } from '../../src/analysis/explain/times';
+import { runPasses } from '../../src/run/explain-run';
 import { runToEnd } from '../../src/run/run-to-end';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
@@ -29,10 +30,7 @@ const VERBS: Readonly<Record<string, string>> = {
 
 /** Returns the faults of the explanations of a failed check. It is empty if they are sound. */
 export function auditCheck(scenario: Scenario, seed: string, check: string): string[] {
-  const passes = explainCheck(scenario, check);
-  let pass = passes.next();
-  while (pass.done !== true) pass = passes.next(runToEnd(scenario, seed, pass.value.sinks));
-  const all = 'names' in pass.value ? [] : pass.value;
+  const all = runPasses({ scenario, seed }, explainCheck(scenario, check));
   const failed = all.filter(({ verdict }) => verdict.verdict === 'fail');
   if (failed.length === 0) return [`${check} did not fail`];
   const history = new History('messages');

@@ -19,7 +19,6 @@ export function explainedCheck(
   name: string,
 ): readonly (ExplainedVerdict & { readonly lines: readonly string[] })[] {
   const found = runPasses(scenario, seed, explainCheck(scenario, name));
-  if ('names' in found) return [];
   return found.map((each) => ({ ...each, lines: formatExplanation(each.explanation, scenario) }));
 }
 

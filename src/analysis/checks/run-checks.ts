@@ -21,6 +21,12 @@ const MEMBERSHIP_CHECKS: readonly Expectation[] = [
 ];
 const REPLICATED: Expectation = { check: 'replicated' };
 
+export function defaultChecksOf({ cluster }: Scenario): readonly Expectation[] {
+  if (cluster.nodes === 0 || runsOnlyPlugin(cluster)) return [];
+  const membershipChecks = cluster.nodes > PAIRS_NODES_MAX ? [] : MEMBERSHIP_CHECKS;
+  return cluster.store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
+}
+
 export class RunChecks {
   /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
@@ -28,10 +34,7 @@ export class RunChecks {
   private readonly own: Expectations;
 
   constructor(private readonly scenario: Scenario) {
-    const { store, nodes } = scenario.cluster;
-    const membershipChecks = nodes > PAIRS_NODES_MAX ? [] : MEMBERSHIP_CHECKS;
-    const all = store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
-    const checks = nodes > 0 && !runsOnlyPlugin(scenario.cluster) ? all : [];
+    const checks = defaultChecksOf(scenario);
     const registry = new SinkRegistry(scenario.cluster);
     this.common = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
     this.own = new Expectations(scenario);

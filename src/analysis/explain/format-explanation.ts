@@ -25,6 +25,19 @@ export function formatExplanation(
     .slice(1);
 }
 
+/** Returns the sections for `explain --json`. Sentences are not wrapped, unlike tables and diagrams. */
+export function sectionsAsData(explanation: Explanation, ticks: TickLength) {
+  return explanation.flatMap((section) => {
+    const { role = 'evidence' } = section;
+    if (section.role === 'headline') return { role, lines: [section.text] };
+    const isList = 'lines' in section;
+    const lines = isList
+      ? section.lines.map((line) => formatLine(line, ticks))
+      : formatSection(section, ticks);
+    return lines.length === 0 ? [] : { role, title: isList ? section.title : undefined, lines };
+  });
+}
+
 /** Formats a line without wrapping it. */
 export function formatLine(line: Line, ticks: TickLength): string {
   if (typeof line === 'string') return line;

@@ -23,4 +23,14 @@ export interface Pass {
 export type Passes<T> = Generator<Pass, T, PassResult>;
 
 /** The record of a replay, with what its caller knows and wants of the explanation. */
-export type PassResult = RunRecord & IdStyle & Innocence;
+export interface PassResult extends RunRecord, IdStyle, Innocence {
+  /** Whether an error has ended a variant early. */
+  readonly hasThrown?: boolean;
+}
+
+/** Adds fields to the result of each pass. */
+export function* withResults<T>(passes: Passes<T>, fields: Partial<PassResult>): Passes<T> {
+  let pass = passes.next();
+  while (pass.done !== true) pass = passes.next({ ...(yield pass.value), ...fields });
+  return pass.value;
+}

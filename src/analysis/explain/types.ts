@@ -18,7 +18,9 @@ export type AnySection = Section | Headline | Conflict | Diagram | Steps;
 export interface Section {
   /** Absent for ordinary evidence. */
   readonly role?:
-    | 'cause' // the reason for the failure
+    | 'needs' // the fault steps that the failure needs, as reruns have shown
+    | 'costs' // a figure of the check without each of those steps
+    | 'cause' // how the failure came about
     | 'origin' // the earlier events that started it
     | 'faults' // the faults and other disruptions at the time
     | 'state' // the ring and the nodes at the time

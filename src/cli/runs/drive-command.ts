@@ -8,7 +8,7 @@ import { isHang } from '../../run/async/guarded-advance';
 import { UserCodeError } from '../../run/async/user-code-error';
 import { type Simulated, simulated, type SimulatedOptions } from '../../run/sources/simulated';
 import { analyze, type Source } from '../../run/sources/source';
-import type { Task } from '../../run/task';
+import type { ProgressBar, Task } from '../../run/task';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import { hasPlugins } from '../../scenario/model/under-test';
 import { ReactorError } from '../../simulation/execution-context';
@@ -25,8 +25,9 @@ const TERMINAL: CommandServices = {
   warn: printWarnings,
 };
 
-export function driveCommand<T>(task: Task<T>): Promise<T> {
-  return driveAsync(task, TERMINAL);
+/** @param bar shows the progress of every run of the task, instead of one bar for each */
+export function driveCommand<T>(task: Task<T>, bar?: ProgressBar): Promise<T> {
+  return driveAsync(task, bar === undefined ? TERMINAL : { ...TERMINAL, showProgress: () => bar });
 }
 
 /** Receives the error of a handler that threw or hung, which then only ends the run. */

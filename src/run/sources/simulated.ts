@@ -29,14 +29,17 @@ export function simulated(
   { sliceEvents, onStart, survives, ...options }: SimulatedOptions = {},
 ): Source<Simulated> {
   return function* ({ sinks, isEnough, variant }) {
-    const application = yield* start(variant ?? seeded, sinks, options);
+    const application = yield* variant
+      ? start(variant, sinks, { ...options, hasFingerprint: false })
+      : start(seeded, sinks, options);
     onStart?.(application);
     try {
       if (sliceEvents === undefined) yield* advance(application, Infinity);
       else yield* advanceInSlices(application, sliceEvents, isEnough);
     } catch (error) {
       if (variant === undefined && survives?.(error) !== true) throw error;
-      return { application, run: application.run(), error };
+      const run = { ...application.run(), ...(variant && { hasThrown: true }) };
+      return { application, run, error };
     }
     return { application, run: application.run() };
   };

@@ -6,7 +6,13 @@ import type { Shape } from '../diagram/story-diagram';
 import { drawSource, nameOfSite } from './source';
 import { describePointers, pointersOf } from './ring-pointers';
 import { element, findPart, link } from '../ui/dom';
-import type { ExplanationResponse, ViewerCheck, ViewerRun, ViewerStory } from '../worker/protocol';
+import type {
+  ExplanationResponse,
+  ViewerCheck,
+  ViewerRun,
+  ViewerSection,
+  ViewerStory,
+} from '../worker/protocol';
 import { drawStoreStates } from './store-states';
 
 const SOURCE_CONTEXT_LINES = 3;
@@ -29,7 +35,7 @@ export function showFailure(
   { explain, follow, showTimeline }: FailureActions,
 ): Debugger | undefined {
   const { name, text, isTest } = checks[index]!;
-  const { reason, sections, report, picture, story } = explanation;
+  const { reason, needs, sections, report, picture, story } = explanation;
   const site = run.exception?.site;
   const others = checks.flatMap((other, i) => {
     const choose = () => {
@@ -66,6 +72,7 @@ export function showFailure(
     const words = [
       element('h2', 'fail', keepUnits(story.headline), ...links),
       ...(story.evidence?.length ? [element('pre', '', story.evidence.join('\n'))] : []),
+      ...needs.map(drawSection),
       ...drawOpening(story, panel),
       ...story.notes.map((line) => element('p', '', line)),
       ...alsoFailed,
@@ -95,15 +102,13 @@ export function showFailure(
     element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),
     ...(site === undefined ? [] : drawSource(run, site, SOURCE_CONTEXT_LINES)),
     ...alsoFailed,
+    ...needs.map(drawSection),
     stuck,
     ...ringParts,
     ...(reason === ''
       ? []
       : [element('h3', '', 'What happened'), element('p', 'reason', keepUnits(reason))]),
-    ...sections.map(({ title, lines }) => {
-      const items = lines.map((line) => element('li', '', keepUnits(line)));
-      return element('div', 'evidence', element('h3', '', title), element('ul', '', ...items));
-    }),
+    ...sections.map(drawSection),
   ];
   const shown = picture
     ? [
@@ -119,6 +124,12 @@ export function showFailure(
     ...(picture ? [details] : []),
   );
   return undefined;
+}
+
+function drawSection({ title, lines }: ViewerSection): HTMLElement {
+  if (title === '') return element('p', '', keepUnits(lines.join(' ')));
+  const items = lines.map((line) => element('li', '', keepUnits(line)));
+  return element('div', 'evidence', element('h3', '', title), element('ul', '', ...items));
 }
 
 /** Lists the faults and the suspect lines of programs. */

@@ -6,7 +6,13 @@ import { byId, element, findPart } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { RunView } from '../run-view';
 import { embeddedScriptUrl } from './embedded-script';
-import type { WorkerResponse, ViewerOutcome, ViewerRun, WorkerRequest } from './protocol';
+import type {
+  RerunProgress,
+  WorkerResponse,
+  ViewerOutcome,
+  ViewerRun,
+  WorkerRequest,
+} from './protocol';
 
 const simulatorUrl = embeddedScriptUrl('simulator');
 
@@ -39,6 +45,7 @@ export async function simulate(
   const fail = (problem: string) => {
     onFailure?.();
     view.classList.remove('explaining');
+    findPart(view, 'reruns').hidden = true;
     const verdict = findPart(view, 'verdict');
     verdict.textContent = `Simulation error: ${problem}`;
     verdict.classList.add('fail');
@@ -58,6 +65,9 @@ export async function simulate(
   const request = (what: WorkerRequest) => {
     simulator.postMessage(what);
   };
+  findPart(view, 'skip-reruns').addEventListener('click', () => {
+    request({ skipReruns: true });
+  });
   simulator.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
     // A terminated worker may still have messages in the queue.
     if (signal.aborted) return;
@@ -70,8 +80,11 @@ export async function simulate(
     } else if ('details' in data) shown!.showEvent(data.details);
     else if ('explained' in data) shown!.explain(data.explained, data.lines);
     else if ('nodeState' in data) shown!.showState(data.nodeState);
-    else if ('failure' in data) shown!.showFailure(data.failure);
-    else if ('storeStates' in data) shown!.showStoreStates(data.storeStates, data.ring);
+    else if ('reruns' in data) showReruns(view, data.reruns);
+    else if ('failure' in data) {
+      findPart(view, 'reruns').hidden = true;
+      shown!.showFailure(data.failure);
+    } else if ('storeStates' in data) shown!.showStoreStates(data.storeStates, data.ring);
     else if ('keys' in data) shown!.showKeys(data.keys);
     else fail(data.problem);
   });
@@ -82,6 +95,11 @@ export async function simulate(
     simulator.terminate();
   });
   request({ run });
+}
+
+function showReruns(view: HTMLElement, { tested, of }: RerunProgress): void {
+  findPart(view, 'reruns').hidden = false;
+  findPart(view, 'reruns-done').textContent = `${tested} of ${of}`;
 }
 
 function showOutcome(

@@ -1,9 +1,11 @@
 /** Lists the checks of a finished run, and explains the failed ones from its stored history. */
 
+import { CauseFinder } from '../../analysis/explain/cause/cause-finder';
 import { explainVerdict } from '../../analysis/explain/explain-check';
+import { judgeCheck } from '../../analysis/explain/judge-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
 import type { Passes } from '../../analysis/explain/passes';
-import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
+import { type Explanation, listsOf, type Section, sectionOf } from '../../analysis/explain/types';
 import { crashOf, hasStory, storyOf } from '../../analysis/explain/story/story';
 import { formatRead } from '../../analysis/explain/story/format-story';
 import { formatStuck } from '../../analysis/explain/story/stuck-text';
@@ -12,10 +14,12 @@ import { drawSequence, sequenceOfSteps } from '../diagram/story-diagram';
 import { explainTest } from '../../course/explain-test';
 import { failureOfTest } from '../../course/mistakes/describe-mistakes';
 import type { RunEvaluation } from '../../run/run-evaluator';
+import type { Expectation } from '../../scenario/model/expectation';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import type {
   FailureCause,
+  RerunProgress,
   ViewerCheck,
   ViewerExplanation,
   ViewerSection,
@@ -32,14 +36,17 @@ const ORDER = ['fail', 'unknown', 'pass'];
 /** A row of the list of checks, and how to explain it if it failed. */
 export interface ListedCheck {
   readonly check: ViewerCheck;
-  readonly explain: (() => Passes<Explanation>) | undefined;
+  /** Present for a check of the scenario. */
+  readonly expectation?: Expectation;
+  /** Present for a course test that failed, and for an exception. */
+  readonly explain?: (() => Passes<Explanation>) | undefined;
   /** Present for an exception. */
   readonly failure?: Failure;
 }
 
 /** Returns the checks and tests, with failures first. */
 export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunRecord): ListedCheck[] {
-  const { scenario, counts } = run;
+  const { scenario } = run;
   const tests = (grade?.rows ?? []).map(({ test, purpose, points, of, ...row }): ListedCheck => {
     const hasFailed = points < of;
     const text = `verifies that ${purpose}. ${points} of ${of} points: expected ${row.expected}; found ${row.found}`;
@@ -60,9 +67,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
         hasFailed,
         event: first === undefined ? undefined : first - 1,
       },
-      explain: hasFailed
-        ? () => explainVerdict(scenario, verdict, expectation, counts.events)
-        : undefined,
+      expectation,
     };
   });
   const rank = ({ check }: ListedCheck) => ORDER.indexOf(check.result);
@@ -83,20 +88,29 @@ export function* explainOneEvent(run: RunRecord, id: number): Passes<Explanation
   return 'events' in found ? [] : found;
 }
 
-export function explainFailure(
-  { check, explain, failure: failed }: ListedCheck,
+/** Yields before each rerun for the cause. If it is resumed with true, it does no more of them. */
+export function* explainFailure(
+  { check, explain, expectation, failure: failed }: ListedCheck,
   history: History,
   run: RunRecord,
   live?: Source,
-): ViewerExplanation {
+): Generator<RerunProgress, ViewerExplanation, boolean> {
   if (history.leftOut > 0) {
     const reason = 'The run is too long to explain here. Use the explain command.';
-    return { reason, sections: [], report: [] };
+    return { reason, needs: [], sections: [], report: [] };
   }
   const { scenario } = run;
   const source = stored(history, { ...run, omitsIds: true }, live);
   const replay = <T>(passes: Passes<T>) => drive(analyze(source, passes));
-  const explanation = replay(explain!());
+  let explanation: Explanation;
+  if (expectation === undefined) explanation = replay(explain!());
+  else {
+    const alone = { ...scenario, expect: [expectation], expectFailure: [] };
+    const judged = replay(judgeCheck(alone, expectation.check))[0]!;
+    const finder = CauseFinder.of(judged);
+    if (finder !== undefined) yield* rerun(finder, source);
+    explanation = replay(explainVerdict(judged, finder)).explanation;
+  }
   const report = formatExplanation(explanation, scenario);
   const { text: reason = '' } = sectionOf(explanation, 'headline') ?? {};
   const told = sectionOf(explanation, 'steps');
@@ -109,7 +123,8 @@ export function explainFailure(
     ? sequenceOfSteps(story.steps)
     : replay(sequenceOf(explanation, check.text));
   const picture = sequence && drawSequence(sequence, scenario).picture;
-  const shown = { report, picture, story: story && formatForPage(story, run) };
+  const needs = listsOf(explanation, 'needs', 'costs').map((each) => toViewerSection(each, run));
+  const shown = { needs, report, picture, story: story && formatForPage(story, run) };
   const diagram = sectionOf(explanation, 'diagram');
   if (diagram === undefined) {
     const [first, last] = [story?.steps[0], story?.steps.at(-1)];
@@ -117,9 +132,8 @@ export function explainFailure(
     return { ...shown, reason: '', sections: [], ...(cause && { cause }) };
   }
   const event = history.at(diagram.event - 1)!;
-  const sections = listsOf(explanation, 'cause', 'origin', 'faults').map(({ title, lines }) => {
-    return { title: title!, lines: lines.map((line) => formatLine(line, scenario)) };
-  });
+  const lists = listsOf(explanation, 'cause', 'origin', 'faults');
+  const sections = lists.map((each) => toViewerSection(each, run));
   const times = diagram.marks.map(({ time, message }) => message?.sentAt ?? time);
   const cause: FailureCause = {
     event: event.id - 1,
@@ -128,6 +142,17 @@ export function explainFailure(
   };
   const all = [...sections, ...('operation' in event ? describeQuorums(run) : [])];
   return { ...shown, reason, sections: all, cause, key: diagram.key };
+}
+
+function* rerun(finder: CauseFinder, source: Source): Generator<RerunProgress, void, boolean> {
+  const passes = finder.rerun();
+  let pass = passes.next();
+  while (pass.done !== true && !(yield { tested: finder.tested, of: finder.steps.ids.length }))
+    pass = passes.next(drive(source(pass.value)).run);
+}
+
+function toViewerSection({ title = '', lines }: Section, { scenario }: RunRecord): ViewerSection {
+  return { title, lines: lines.map((line) => formatLine(line, scenario)) };
 }
 
 function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {

@@ -75,7 +75,15 @@ export interface ViewerSection {
 }
 
 /** The explanation of a failed check. */
+/** How many of a scenario's fault steps the reruns have tested. */
+export interface RerunProgress {
+  readonly tested: number;
+  readonly of: number;
+}
+
 export interface ViewerExplanation {
+  /** The faults that the failure needs, and what each of them costs. */
+  readonly needs: readonly ViewerSection[];
   /** What happened and why, in one paragraph. */
   readonly reason: string;
   /** The evidence that belongs on the first screen. */
@@ -186,6 +194,8 @@ export type WorkerRequest =
   | { readonly explain: number }
   /** Requests the explanation of the failed check with this index. */
   | { readonly explainCheck: number }
+  /** Asks for that explanation now, without the remaining reruns. */
+  | { readonly skipReruns: true }
   | StoreStatesRequest
   | KeysRequest
   | NodeStateRequest;
@@ -223,6 +233,7 @@ export type WorkerResponse =
   | { readonly outcome: ViewerOutcome }
   | { readonly details: EventDetails }
   | { readonly explained: number; readonly lines: readonly string[] }
+  | { readonly reruns: RerunProgress }
   | { readonly failure: ExplanationResponse }
   | {
       readonly storeStates: StateTable;

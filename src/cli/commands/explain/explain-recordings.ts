@@ -1,30 +1,24 @@
 /** `explain` for recordings: follows a reply, or any other event, across the nodes of a real cluster. */
 
-import { escapeControlCharacters, InputError } from '../../../common/input-error';
+import { InputError } from '../../../common/input-error';
 import { openRecordings } from '../../../io/recording-files';
 import { recorded } from '../../../run/sources/recorded';
 import { formatCommand } from '../../files/scenario-file';
 import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
-import { printProse } from '../../terminal/terminal';
-import { loadHistory, printHistory } from '../recordings/load-history';
+import { describeHistory, loadHistory } from '../recordings/load-history';
 import { parseMoment } from '../recordings/moments';
 import { selectReply } from '../recordings/select-reply';
-import {
-  type ExplainRequest,
-  parseEventId,
-  printCheck,
-  printEvent,
-  runPasses,
-} from './print-explanation';
+import { printReport, writeDiagram } from './print-report';
+import { type ExplainRequest, parseEventId, reportCheck, reportEvent, runPasses } from './reports';
 
 type Selection = Readonly<Record<'event' | 'check' | 'key' | 'at', string | undefined>>;
 
 export async function explainRecordings(
   paths: readonly string[],
   { event, check, key, at }: Selection,
-  svg: string | undefined,
+  { svg, isJson }: { readonly svg: string | undefined; readonly isJson: boolean },
 ): Promise<void> {
   if ((event ?? check ?? key ?? at) === undefined)
     throw new InputError(
@@ -41,19 +35,22 @@ export async function explainRecordings(
   const { scenario } = history;
   const request: ExplainRequest = {
     scenario: { ...scenario, expect: [{ check: 'linearizable' }] },
-    about: scenario.name,
     source: () => recorded(history),
-    printTitle: (what) => {
-      printProse(escapeControlCharacters(`Explaining ${what} of ${scenario.name}`));
-      printHistory(history);
-    },
-    again: formatCommand('explain', ...paths),
-    picture,
+    reruns: false,
+    picture: picture && { file: picture, about: scenario.name },
   };
   try {
-    if (check !== undefined) await printCheck(request, check);
-    else
-      await printEvent(request, id ?? (await runPasses(request, selectReply(history, key, tick))));
+    const report = await (check === undefined
+      ? reportEvent(request, id ?? (await runPasses(request, selectReply(history, key, tick))))
+      : reportCheck(request, check));
+    const style = {
+      scenario,
+      isJson,
+      run: scenario.name,
+      again: formatCommand('explain', ...paths),
+    };
+    const diagram = await writeDiagram(request, report);
+    printReport({ ...report, opening: describeHistory(history) }, style, diagram);
   } finally {
     picture?.discard();
   }

@@ -18,6 +18,7 @@ import { driveRun } from '../../runs/drive-command';
 import { VERSION } from '../../terminal/cli-name';
 import { type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
+import type { ReportPart } from './reports';
 
 /**
  * Whether this version of ringsim can reproduce a saved run. A run that the user has edited counts
@@ -61,11 +62,11 @@ function* readEvents(lines: FileLineReader, file: string): Generator<SimulationE
 }
 
 /**
- * Returns the saved result of a check, followed by a description of the first event that the check
+ * Returns the saved result of a check, with a description of the first event that the check
  * cites as evidence.
  * @throws InputError if the saved run has no such check
  */
-export function describeSavedCheck(kept: SavedRunFile, name: string): string[] {
+export function explainSavedCheck(kept: SavedRunFile, name: string): ReportPart {
   const { verdicts, expected } = kept.saved;
   const all = [...expected.map(({ verdict }) => verdict), ...verdicts];
   const found = all.find(({ check }) => check === name);
@@ -77,6 +78,7 @@ export function describeSavedCheck(kept: SavedRunFile, name: string): string[] {
     );
   }
   const [first] = found.evidence;
-  const shown = first === undefined ? [] : ['', ...describeSavedEvent(kept, first)];
-  return [`${formatVerdictLine(found, kept.saved.scenario)}.`, ...shown];
+  const lines = first === undefined ? [] : describeSavedEvent(kept, first);
+  const result = formatVerdictLine(found, kept.saved.scenario);
+  return { verdict: found, explanation: [{ lines }], result };
 }

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { InputError } from '../../../common/input-error';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { withProgress } from '../../runs/drive-command';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
-import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
+import { isReproducible, explainSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { isSavedRunPath, type SavedRunFile, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
@@ -20,7 +20,6 @@ import {
 } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
-import { printLine, printProse } from '../../terminal/terminal';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
@@ -34,14 +33,16 @@ import {
 } from '../recordings/arguments';
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
+import { printReport, writeDiagram } from './print-report';
 import {
   type ExplainRequest,
   parseEventId,
-  printCheck,
-  printEvent,
-  printFirstProblem,
-} from './print-explanation';
-import { textFlag } from '../../flags/flag-types';
+  type Report,
+  reportCheck,
+  reportEvent,
+  reportFirstProblem,
+} from './reports';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const explain = command({
   name: 'explain',
@@ -68,6 +69,8 @@ export const explain = command({
           `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
         ),
         svg: textFlag('Also write a diagram of the explanation to this SVG file'),
+        'no-reruns': switchFlag('Do not rerun the seed to find the faults that a failure needs'),
+        json: switchFlag('Print the explanation as one JSON document'),
       })
       .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
       .example('$0 explain recordings --key cart', 'Follow a reply through a real cluster')
@@ -75,11 +78,23 @@ export const explain = command({
         '$0 explain testcases/read.conf --check viewsAgree',
         'Run a scenario and explain the result of a check',
       ),
-  run: async ({ runs, _: rest, event, check, key, at, seed, svg, ...paths }) => {
+  run: async ({
+    runs,
+    _: rest,
+    event,
+    check,
+    key,
+    at,
+    seed,
+    svg,
+    json: isJson,
+    noReruns,
+    ...paths
+  }) => {
     const given = collectPositionals(runs, rest, 'explain');
     if (areRecordings(given, { key, at })) {
       rejectSimulationFlags({ ...paths, seed });
-      await explainRecordings(given, { event, check, key, at }, svg);
+      await explainRecordings(given, { event, check, key, at }, { svg, isJson });
       return 0;
     }
     rejectOtherDirectories(given);
@@ -97,6 +112,9 @@ export const explain = command({
         'this flag cannot be used with a saved run, which has its own seed',
       );
     }
+    const styleOf = (seeded: SeededScenario) => {
+      return { scenario: seeded.scenario, isJson, run: `${file!}: ${describeRun(seeded)}`, again };
+    };
     if (kept !== undefined && !(await isReproducible(kept.saved))) {
       if (svg !== undefined) {
         throw new InputError(
@@ -104,7 +122,7 @@ export const explain = command({
           'this flag cannot be used, because this version of ringsim cannot reproduce the saved run',
         );
       }
-      explainFromSavedEvents(kept, file!, { event, check }, again);
+      printReport(reportSavedEvents(kept, event, check), styleOf(seededReplay(kept.saved)));
       return 0;
     }
     const seeded =
@@ -115,23 +133,23 @@ export const explain = command({
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     const request: ExplainRequest = {
       scenario: seeded.scenario,
-      about: describeRun(seeded),
       source: (onCrash) => withProgress(seeded, onCrash),
-      printTitle: (what) => {
-        printTitle(what, file!, seeded);
-      },
-      again,
-      picture,
+      reruns: !noReruns,
+      picture: picture && { file: picture, about: describeRun(seeded) },
     };
     try {
-      if (event !== undefined) await printEvent(request, parseEventId(event));
-      else if (check !== undefined) await printCheck(request, check);
-      else if (!(await printFirstProblem(request)))
+      const report = await (event !== undefined
+        ? reportEvent(request, parseEventId(event))
+        : check !== undefined
+          ? reportCheck(request, check)
+          : reportFirstProblem(request));
+      if (report === undefined)
         throw new InputError(
           CLI_NAME,
           `nothing failed in this run, so the explain command requires --event or --check, for example: ${example}`,
         );
-      return 0;
+      printReport(report, styleOf(seeded), await writeDiagram(request, report));
+      return report.exitCode ?? 0;
     } finally {
       picture?.discard();
     }
@@ -149,31 +167,22 @@ function loadScenarioFile(
 }
 
 /** Explains a saved run that this version cannot reproduce, using only its saved events. */
-function explainFromSavedEvents(
+function reportSavedEvents(
   kept: SavedRunFile,
-  file: string,
-  { event, check }: { readonly event: string | undefined; readonly check: string | undefined },
-  again: string,
-): void {
-  const what = event === undefined ? check : `event ${event}`;
-  if (what === undefined)
-    throw new InputError(CLI_NAME, 'the explain command requires --event or --check');
-  printTitle(what, file, seededReplay(kept.saved));
+  event: string | undefined,
+  check: string | undefined,
+): Report {
   const notice = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}, so the explanation uses only the saved events.`;
-  printProse(escapeControlCharacters(notice));
-  const lines =
-    event === undefined
-      ? describeSavedCheck(kept, check!)
-      : describeSavedEvent(kept, parseEventId(event));
-  printLine('');
-  for (const line of lines) printProse(escapeControlCharacters(line));
-  printLine('');
-  const flag = event === undefined ? formatFlag('check', check!) : `--event ${event}`;
-  printLine(`Rerun: ${again} ${flag}`);
-}
-
-function printTitle(what: string, file: string, seeded: SeededScenario): void {
-  printProse(escapeControlCharacters(`Explaining ${what} of ${file}: ${describeRun(seeded)}`));
+  if (event !== undefined) {
+    const id = parseEventId(event);
+    const explanation = [{ lines: describeSavedEvent(kept, id) }];
+    const parts = [{ explanation, result: `Explained event ${id}` }];
+    return { what: `event ${id}`, flag: ` --event ${id}`, event: id, opening: [notice], parts };
+  }
+  if (check === undefined)
+    throw new InputError(CLI_NAME, 'the explain command requires --event or --check');
+  const flag = ` ${formatFlag('check', check)}`;
+  return { what: check, flag, opening: [notice], parts: [explainSavedCheck(kept, check)] };
 }
 
 function describeRun({ scenario, seed }: SeededScenario): string {

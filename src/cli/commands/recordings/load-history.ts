@@ -20,8 +20,11 @@ export async function loadHistory(
 
 /** Prints the origin of all times, the names of the nodes, and any missing recordings. */
 export function printHistory(history: ClusterHistory): void {
+  for (const line of describeHistory(history)) printProse(escapeControlCharacters(line));
+}
+
+export function describeHistory(history: ClusterHistory): string[] {
   const { legend, gaps } = history;
   const nodes = legend.length === 0 ? '' : ` Nodes: ${legend.join(', ')}.`;
-  for (const line of [`Times count from ${formatWallTime(history, 0)}.${nodes}`, ...gaps])
-    printProse(escapeControlCharacters(line));
+  return [`Times count from ${formatWallTime(history, 0)}.${nodes}`, ...gaps];
 }

@@ -10,6 +10,7 @@ import { escapeControlCharacters, InputError } from '../../../common/input-error
 import type { FailureIdentity } from '../../../search/failure-identity';
 import type { ShrunkFailure } from '../../../search/needed-faults';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
+import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';
 import { OutputFiles } from '../../files/output-files';
 import { renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
@@ -92,8 +93,8 @@ async function explainFailure(
     const { causeOf } = await import('../../../search/cause.js');
     return [[EXPLANATION, wrapText([title, '', ...causeOf(seeded)])]];
   }
-  const found = await driveCommand(analyzeRun(seeded, explainCheck(seeded.scenario, check)));
-  if ('names' in found) return [];
+  const found = await driveCommand(muted(analyzeRun(seeded, explainCheck(seeded.scenario, check))));
+  if (found.length === 0) return [];
   const paragraphs = found.flatMap(({ verdict, explanation }) => {
     const lines = formatExplanation(explanation, seeded.scenario);
     const verdictLine = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);

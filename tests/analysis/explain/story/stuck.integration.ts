@@ -2,6 +2,8 @@
 
 import { formatExplanation } from '../../../../src/analysis/explain/format-explanation';
 import { formatStory } from '../../../../src/analysis/explain/story/format-story';
+import { judgeCheck } from '../../../../src/analysis/explain/judge-check';
+import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { storyOfCheck } from '../../../../src/analysis/explain/story-of-check';
 import { explanationOf, runPasses } from '../../../../src/run/explain-run';
 import { loadScenario } from '../../../../src/io/load-scenario';
@@ -37,9 +39,14 @@ function load(source: string, yaml: string, nodes = 2) {
   return loadScenario(a.here.at('s.yaml'));
 }
 
+function storyOfEventually(scenario: Scenario) {
+  const seeded = { scenario, seed: '1' };
+  return runPasses(seeded, storyOfCheck(runPasses(seeded, judgeCheck(scenario, 'eventually'))[0]!));
+}
+
 function report(source: string, yaml: string, nodes?: number) {
   const scenario = load(source, yaml, nodes);
-  const story = runPasses({ scenario, seed: '1' }, storyOfCheck(scenario, 'eventually'))!;
+  const story = storyOfEventually(scenario);
   const lines = formatStory(story, scenario, 35);
   return { story, lines, text: unwrap(lines) };
 }
@@ -138,7 +145,7 @@ test.each([
 
 test('in a short report, the other nodes make room for the steps of the first', () => {
   const scenario = load(joinOnce('1000'), 'network: { maxMessageSize: 100B }', 4);
-  const story = runPasses({ scenario, seed: '1' }, storyOfCheck(scenario, 'eventually'))!;
+  const story = storyOfEventually(scenario);
   const lines = formatStory(story, scenario, 16);
   expect(lines.length).toBeLessThanOrEqual(16);
   expect(unwrap(lines)).toMatch(/n2 +join to n1 timed out.*and 3 other nodes/s);

@@ -1,0 +1,179 @@
+/** Finds the fault steps that a failure needs, by rerunning its seed with subsets of them. */
+
+import { minimize } from '../../../common/delta-debugging';
+import { isExplainable, type Verdict } from '../../../history/verdict';
+import { Expectations } from '../../checks/expectations';
+import type { JudgedCheck } from '../judge-check';
+import type { Passes } from '../passes';
+import { RemovableSteps } from './removable-steps';
+
+/** The reruns may simulate this many events. Unlike a time limit, that gives a repeatable result. */
+const EVENTS_MAX = 10_000_000;
+/** The number of reruns that even the longest run gets, and that even the shortest stays within. */
+const RERUNS = { min: 12, max: 100 };
+/** These checks compare a figure with a limit, and their reason states that figure. */
+const WITH_FIGURE = [
+  'availability',
+  'messageLoad',
+  'falseSuspicions',
+  'detectionTime',
+  'disseminationTime',
+];
+
+/** What the check finds in a rerun. A run that throws counts as one that fails in another way. */
+export interface Outcome extends Pick<Verdict, 'verdict' | 'reason'> {
+  readonly isSameFailure: boolean;
+}
+
+/** The IDs in these lists are those of the scenario's fault steps. */
+export interface Cause {
+  /** A minimal set of steps that gives the same failure, apart from those in `untested`. */
+  readonly steps: readonly string[];
+  /** Other minimal sets that give the same failure. */
+  readonly others: readonly (readonly string[])[];
+  readonly notNeeded: readonly string[];
+  /** The steps that the reruns did not reach. */
+  readonly untested: readonly string[];
+  /** The result of each rerun that lacked exactly one step. */
+  readonly without: readonly (Outcome & { readonly step: string })[];
+}
+
+/** Unwinds the search when the reruns have used up their budget. */
+class ExhaustedError extends Error {}
+
+export class CauseFinder {
+  readonly steps: RemovableSteps;
+  /** The minimal sets that have been found. */
+  private readonly causes: (readonly string[])[] = [];
+  /** The smallest set that is known to fail, until a minimal one has been found. */
+  private smallest: readonly string[];
+  private areCausesKnown = false;
+  /** The outcome of each rerun, by the steps that it kept. */
+  private readonly outcomes = new Map<string, Outcome>();
+  private readonly budget: number;
+
+  /** Returns undefined unless the check has found a problem, and a changed run can be checked. */
+  static of(judged: JudgedCheck): CauseFinder | undefined {
+    const { verdict, run } = judged;
+    const canRerun = run.scenario.cluster.recorded === undefined && verdict.check !== 'assertion';
+    return isExplainable(verdict) && canRerun ? new CauseFinder(judged) : undefined;
+  }
+
+  private constructor(private readonly judged: JudgedCheck) {
+    this.steps = new RemovableSteps(judged.run);
+    this.smallest = this.steps.ids;
+    const affordable = Math.floor(EVENTS_MAX / judged.run.counts.events);
+    this.budget = Math.min(RERUNS.max, Math.max(RERUNS.min, affordable));
+  }
+
+  get hasFigure(): boolean {
+    return WITH_FIGURE.includes(this.judged.verdict.check);
+  }
+
+  /** The number of steps that the reruns have cleared or shown to be needed. */
+  get tested(): number {
+    const { steps, notNeeded } = this.cause;
+    const all = this.steps.ids.length;
+    return this.causes.length > 0 ? all : Math.min(all, steps.length + notNeeded.length);
+  }
+
+  /** What the reruns have shown so far. A caller may stop them at any time. */
+  get cause(): Cause {
+    const { smallest, causes } = this;
+    const all = this.steps.ids;
+    const without = all.flatMap((step) => {
+      const outcome = this.outcomeOf(except(all, [step]));
+      return outcome === undefined ? [] : { step, ...outcome };
+    });
+    const [first, ...others] = causes;
+    if (first !== undefined) {
+      // Until the search has ended, any of the remaining steps may be a second cause.
+      const rest = except(all, causes.flat());
+      const [notNeeded, untested] = this.areCausesKnown ? [rest, []] : [[], rest];
+      return { steps: first, others, notNeeded, untested, without };
+    }
+    const steps = smallest.filter(
+      (step) => this.outcomeOf(except(smallest, [step]))?.isSameFailure === false,
+    );
+    const [notNeeded, untested] = [except(all, smallest), except(smallest, steps)];
+    return { steps, others, notNeeded, untested, without };
+  }
+
+  /** The IDs of the executed steps that belong to no cause. Undefined until all causes are known. */
+  get innocent(): ReadonlySet<string> | undefined {
+    if (!this.areCausesKnown) return undefined;
+    return new Set(this.steps.executed(this.cause.notNeeded).map(({ id }) => id));
+  }
+
+  *rerun(): Passes<void> {
+    const all = this.steps.ids;
+    try {
+      for (let failing: readonly string[] | undefined = all; failing !== undefined;) {
+        this.causes.push(yield* this.minimalSubset(failing));
+        failing = yield* this.findUnexplainedSet();
+      }
+      this.areCausesKnown = true;
+      if (this.hasFigure) for (const step of all) yield* this.fails(except(all, [step]));
+    } catch (error) {
+      if (!(error instanceof ExhaustedError)) throw error;
+    }
+  }
+
+  /** Later steps go first, because an explanation is about the earliest problem of a check. */
+  private *minimalSubset(failing: readonly string[]): Passes<readonly string[]> {
+    const search = minimize(failing.toReversed());
+    let asked = search.next();
+    while (asked.done !== true) {
+      const kept = asked.value.toReversed();
+      const fails = yield* this.fails(kept);
+      if (fails) this.smallest = kept;
+      asked = search.next(fails);
+    }
+    return asked.value.toReversed();
+  }
+
+  /** Returns a set of steps that gives the failure, although it contains none of the known causes. */
+  private *findUnexplainedSet(): Passes<readonly string[] | undefined> {
+    const blamed = [...new Set(this.causes.flat())];
+    for (const removed of [...blamed.map((step) => [step]), blamed]) {
+      const kept = except(this.steps.ids, removed);
+      const hasCause = this.causes.some((cause) => except(cause, kept).length === 0);
+      if (!hasCause && (yield* this.fails(kept))) return kept;
+    }
+    return undefined;
+  }
+
+  private outcomeOf(kept: readonly string[]): Outcome | undefined {
+    return this.outcomes.get(JSON.stringify(kept));
+  }
+
+  /** Whether the run with only these steps has the same failure. */
+  private *fails(kept: readonly string[]): Passes<boolean> {
+    const outcome = this.outcomeOf(kept) ?? (yield* this.runWith(kept));
+    this.outcomes.set(JSON.stringify(kept), outcome);
+    return outcome.isSameFailure;
+  }
+
+  private *runWith(kept: readonly string[]): Passes<Outcome> {
+    if (this.outcomes.size === this.budget) throw new ExhaustedError();
+    const { expectation, problems, run, verdict: original } = this.judged;
+    const scenario = this.steps.without(except(this.steps.ids, kept));
+    const checks = new Expectations({ ...scenario, expect: [expectation], expectFailure: [] });
+    const variant = { scenario, seed: run.seed };
+    const rerun = yield { sinks: checks.sinks, isEnough: () => false, variant };
+    if (rerun.hasThrown === true)
+      return { verdict: 'fail', reason: 'the run throws an exception', isSameFailure: false };
+    const [result, found] = checks.evaluate(rerun)[0]!;
+    const { verdict, reason } = result.verdict;
+    const { code, site } = problems[0]!;
+    // A problem that was still pending at the end of the run may be overdue in a rerun.
+    const isSameFailure =
+      (verdict === 'fail' || verdict === original.verdict) &&
+      found.some((each) => each.code === code && each.site === site);
+    return { verdict, reason, isSameFailure };
+  }
+}
+
+function except(ids: readonly string[], removed: readonly string[]): string[] {
+  return ids.filter((id) => !removed.includes(id));
+}

@@ -1,0 +1,95 @@
+/** Says which fault steps a failure needs. */
+
+import type { Scenario } from '../../../scenario/model/scenario';
+import { formatStepName } from '../../state/fault-steps';
+import { wrapLine } from '../../wrap-line';
+import { joinWithAnd } from '../format/join-with-and';
+import type { Section } from '../types';
+import type { Cause, CauseFinder, Outcome } from './cause-finder';
+import { describeStep } from './describe-step';
+
+/** The rest of the first screen says what happened, and how. */
+const LINES_MAX = 6;
+const NAMED_MAX = 4;
+const CAUSES_NAMED_MAX = 2;
+const COSTS_MAX = 10;
+
+const RESULTS: Readonly<Record<Outcome['verdict'], string>> = {
+  pass: 'the check passes',
+  unknown: 'the check is undecided and does not find this problem',
+  fail: 'the run fails in another way',
+};
+
+export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
+  const { cause, steps } = finder;
+  if (steps.ids.length === 0) {
+    const source = scenario.schedule === undefined ? 'the settings, the workload' : 'the schedule';
+    const line = `Cause: ${source} or the code, because the scenario has no fault steps.`;
+    return { role: 'needs', lines: [line] };
+  }
+  const describe = (id: string) =>
+    formatStepName({ id }) + describeStep(steps.executed([id]), scenario);
+  const detailed = linesOf(cause, (ids) => ids.map(describe));
+  const fits = detailed.flatMap((line) => wrapLine(`  ${line}`)).length <= LINES_MAX;
+  const lines = fits ? detailed : linesOf(cause, (ids) => [formatSteps(ids)]);
+  const title =
+    cause.untested.length === 0
+      ? 'Cause, confirmed by reruns of this seed'
+      : 'Cause, in part, because the reruns of this seed stopped early';
+  return { role: 'needs', title, lines };
+}
+
+/** For a check that compares a figure with a limit, gives that figure without each step. */
+export function costSection({ cause, hasFigure }: CauseFinder): Section {
+  const isBlamed = (step: string) => Number(!cause.notNeeded.includes(step));
+  const lines = (hasFigure ? cause.without : [])
+    .toSorted((a, b) => isBlamed(b.step) - isBlamed(a.step))
+    .map(({ step, reason }) => `Without ${formatStepName({ id: step })}: ${reason}.`);
+  const rest = lines.length - COSTS_MAX;
+  const more = rest > 0 ? [`... ${rest} more, which \`explain --json\` lists`] : [];
+  return {
+    role: 'costs',
+    title: 'What each step costs',
+    lines: [...lines.slice(0, COSTS_MAX), ...more],
+  };
+}
+
+/** @param name returns one or more phrases for a set of steps */
+function linesOf(cause: Cause, name: (ids: readonly string[]) => string[]): string[] {
+  const { steps, others, notNeeded, untested } = cause;
+  const rest = [
+    ...(notNeeded.length > 0 ? [`Not needed: ${formatSteps(notNeeded)}.`] : []),
+    ...(untested.length > 0 ? [`Not tested: ${formatSteps(untested)}.`] : []),
+  ];
+  if (steps.length === 0) {
+    if (untested.length > 0) return rest;
+    return [`No fault step: the run has the same problem without ${formatSteps(notNeeded)}.`];
+  }
+  const named = name(steps).map((phrase) => `${phrase}.`);
+  const first = named.with(-1, `${named.at(-1)!} ${describeNeed(cause)}`.trimEnd());
+  const further = others
+    .slice(0, CAUSES_NAMED_MAX)
+    .map((ids) => `Also enough: ${name(ids).join(', with ')}.`);
+  const unnamed = others.length - further.length;
+  const more = unnamed > 0 ? [`Other sets that are enough: ${unnamed}.`] : [];
+  return [...first, ...further, ...more, ...rest];
+}
+
+/** Claims only what a rerun of the whole scenario without that step has shown. */
+function describeNeed({ steps, others, without }: Cause): string {
+  const isOne = steps.length === 1;
+  if (others.length > 0)
+    return `${isOne ? 'It is' : 'Together, they are'} enough, but there is another cause.`;
+  const verdicts = steps.map((id) => without.find(({ step }) => step === id)?.verdict);
+  if (verdicts.includes(undefined)) return '';
+  const results = [...new Set(verdicts)].map((verdict) => RESULTS[verdict!]).join(' or ');
+  return `Without ${isOne ? 'it' : 'any one of them'}, ${results}.`;
+}
+
+function formatSteps(ids: readonly string[]): string {
+  if (ids.length === 1) return formatStepName({ id: ids[0]! });
+  const names = ids.map((id) => JSON.stringify(id));
+  const isLong = names.length > NAMED_MAX;
+  const rest = `${names.length - NAMED_MAX + 1} more`;
+  return `steps ${joinWithAnd(isLong ? [...names.slice(0, NAMED_MAX - 1), rest] : names)}`;
+}

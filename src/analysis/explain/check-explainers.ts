@@ -1,0 +1,209 @@
+/** Maps each check to its explainer. Most explain the first event that the check cites. */
+
+import { type Address, allNodes, nodeName } from '../../host/base/address';
+import type { CheckOptions } from '../../scenario/generated/validators';
+import type { Expectation } from '../../scenario/model/expectation';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
+import type { Scenario } from '../../scenario/model/scenario';
+import { explainAppEvent } from './apps/explain-apps';
+import type { OperationEndEvent } from './consistency/stale-read';
+import { ValueOrigins } from './consistency/value-origins';
+import { type Evidence, explainEvent, explainWith, firstPass } from './explain-event';
+import type { JudgedCheck } from './judge-check';
+import type { Passes } from './passes';
+import { explainReplicas } from './explain-replicas';
+import { explainWholeRun } from './explanation';
+import {
+  explainDetectionTime,
+  explainUnjoinedReplica,
+  explainViews,
+  findFalseSuspicion,
+} from './membership/explain-membership';
+import { MessageLoadCounter } from './network/message-load';
+import { explainHealthyQuorum } from './operations/healthy-quorum';
+import { UnansweredOperations } from './operations/unanswered-operations';
+import { trackDelays } from './overload/delays';
+import { explainSlowRingChange } from './overload/slow-ring-change';
+import { NO_EXPLAINER } from './select-explainer';
+import type { Telling } from './story/story';
+import type { Explanation } from './types';
+import { findViolationEnd } from './violation-end';
+import { LinearizableCheck } from '../checks/store/linearizable';
+
+type Named<Check> = Extract<Expectation, { readonly check: Check }>;
+
+interface Subject<Expected extends Expectation = Expectation> extends JudgedCheck {
+  readonly expectation: Expected;
+  readonly scenario: Scenario;
+  /** For a membership check, the node to explain. By default, that is the first affected node. */
+  readonly about: Address | undefined;
+  /** The story of the failure, if it is one of a plug-in. */
+  readonly told: Telling | undefined;
+}
+
+/** An explainer returns undefined if it has nothing to add to the event that the check cites. */
+type CheckExplainer<Expected extends Expectation> = (
+  subject: Subject<Expected>,
+) => Passes<Explanation | undefined>;
+
+const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Named<Check>> } = {
+  viewsAgree: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
+  failedRemoved: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
+  noFalseRemovals: byEvidence,
+  newerIncarnations: byEvidence,
+  detectionTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
+  disseminationTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
+  falseSuspicions: explainFalseSuspicion,
+  messageLoad: explainMessageLoad,
+
+  oneRingPerEpoch: byEvidence,
+  ringChangesFinish: explainRingChange,
+
+  availability: ({ scenario, expectation }) => explainAvailability(scenario, expectation),
+  recovers: explainOutage,
+  healthyQuorumServes: explainUnserved,
+  goesQuiet: explainActivity,
+  outcome: byEvidence,
+
+  replicated: ({ scenario, verdict }) => explainUnjoinedReplica(scenario, verdict.evidence[0]),
+  replicasAgree: ({ scenario, run }) => explainReplicas(scenario, run.counts.events),
+  readsWereWritten: explainUnwrittenRead,
+  linearizable: explainConflict,
+  acknowledgedWritesSurvive: byEvidence,
+  noLostUpdates: byEvidence,
+  deletesStayDeleted: byEvidence,
+  writesReachQuorum: byEvidence,
+  readsAreMonotone: byEvidence,
+  lemmasHold: byEvidence,
+  locksAreExclusive: byEvidence,
+  tokensNeverFall: byEvidence,
+  cacheCoherent: byEvidence,
+  versionsNeverFall: byEvidence,
+  quorumsMeet: byEvidence,
+  quorumsKeepAcknowledged: byEvidence,
+  oneVersionPerRequest: byEvidence,
+  storageKeepsAcknowledged: byEvidence,
+  damageIsNotHidden: byEvidence,
+
+  invariants: byEvidence,
+  eventually: explainStuckProperty,
+  appsPass: explainApps,
+  assertion: byEvidence,
+  sometimes: byEvidence,
+};
+
+export function* explainByCheck(subject: Subject): Passes<Explanation> {
+  const explain = EXPLAINERS[subject.expectation.check] as CheckExplainer<Expectation>;
+  return (yield* explain(subject)) ?? (yield* byEvidence(subject));
+}
+
+/** Explains the first event that a check cites. If it cites none, lists the run's disruptions. */
+function* byEvidence({ scenario, run, verdict, told }: Subject): Passes<Explanation> {
+  const { events } = run.counts;
+  const [first, ...cited] = new Set(verdict.evidence);
+  const last = traitsOfCheck(verdict.check)?.cites === 'cause' ? events : undefined;
+  const found = yield* explainEvidence(scenario, first, { cited, last, told });
+  return found ?? (verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : []);
+}
+
+/** Explains an event, if there is one with this ID. */
+export function* explainEvidence(
+  scenario: Scenario,
+  id: number | undefined,
+  evidence?: Evidence,
+): Passes<Explanation | undefined> {
+  if (id === undefined) return undefined;
+  const found = yield* explainEvent(scenario, id, evidence);
+  return 'events' in found ? undefined : found;
+}
+
+function* explainFalseSuspicion({ scenario }: Subject): Passes<Explanation | undefined> {
+  return yield* explainEvidence(scenario, yield* findFalseSuspicion(scenario));
+}
+
+function* explainMessageLoad(): Passes<Explanation> {
+  const senders = new MessageLoadCounter();
+  yield { sinks: [senders], isEnough: () => false };
+  return [{ lines: senders.lines() }];
+}
+
+function* explainRingChange(subject: Subject): Passes<Explanation> {
+  const found = yield* byEvidence(subject);
+  return found.toSpliced(1, 0, ...(yield* explainSlowRingChange(subject.scenario)));
+}
+
+function* explainAvailability(
+  scenario: Scenario,
+  options: CheckOptions['availability'],
+): Passes<Explanation> {
+  const operations = new UnansweredOperations(scenario, options, yield* trackDelays(scenario));
+  operations.finish(yield { sinks: [operations], isEnough: () => false });
+  return [
+    ...operations.sections(),
+    ...((yield* explainEvidence(scenario, operations.example)) ?? []),
+  ];
+}
+
+function* explainOutage({ scenario, verdict }: Subject): Passes<Explanation | undefined> {
+  const [asked] = verdict.evidence;
+  if (asked === undefined) return undefined;
+  const { event } = yield* firstPass(scenario, asked, []);
+  return yield* explainAvailability(scenario, { atLeast: 1, firstTick: event!.time });
+}
+
+function* explainUnserved(subject: Subject): Passes<Explanation | undefined> {
+  if (subject.verdict.verdict !== 'fail') return undefined;
+  return [...(yield* explainHealthyQuorum(subject.scenario)), ...(yield* byEvidence(subject))];
+}
+
+/** Explains the last sign of unfinished work. Any disruption of the run may have caused it. */
+function* explainActivity({ scenario, verdict }: Subject): Passes<Explanation | undefined> {
+  const [id] = verdict.evidence;
+  if (id === undefined) return undefined;
+  const { event: start } = yield* firstPass(scenario, 1, []);
+  const ancestry = yield* firstPass(scenario, id, []);
+  const why = 'The node did not return to normal after the faults and requests had stopped.';
+  const nodes = allNodes(scenario.cluster.nodes).map(nodeName);
+  const explainer = { ...NO_EXPLAINER, analyze: () => ({ why, parts: [], marks: [], nodes }) };
+  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { earlier: [start!] });
+}
+
+/** Adds how each replica that served the read obtained the value that it returned. */
+function* explainUnwrittenRead(subject: Subject): Passes<Explanation | undefined> {
+  const { scenario, verdict } = subject;
+  const [read] = verdict.evidence;
+  if (read === undefined || scenario.cluster.customStore !== undefined) return undefined;
+  const { event } = yield* firstPass(scenario, read, []);
+  if (event === undefined) return undefined;
+  const origins = new ValueOrigins(event as OperationEndEvent, scenario);
+  yield { sinks: [origins], isEnough: () => origins.isOver };
+  const lines = ['Where each replica got its value:', ...origins.lines];
+  return [...(yield* byEvidence(subject)), { lines }];
+}
+
+/** Adds the timeline of the conflicting operations. */
+function* explainConflict(
+  subject: Subject<Named<'linearizable'>>,
+): Passes<Explanation | undefined> {
+  if (subject.verdict.verdict !== 'fail') return undefined;
+  const check = new LinearizableCheck(subject.scenario, subject.expectation);
+  yield { sinks: [check.recorder], isEnough: () => false };
+  const timeline = check.timeline();
+  return timeline && [{ role: 'conflict', ...timeline }, ...(yield* byEvidence(subject))];
+}
+
+/** Any fault of the run may be the one that the cluster did not recover from. */
+function* explainStuckProperty(subject: Subject): Passes<Explanation | undefined> {
+  const { scenario, verdict, told } = subject;
+  const { events } = subject.run.counts;
+  const [first] = verdict.evidence;
+  const last = first && Math.min(events, yield* findViolationEnd(first));
+  const found = yield* explainEvidence(scenario, first, { cited: [], last, told });
+  const faults = (yield* explainWholeRun(scenario, events)).filter(({ role }) => role === 'faults');
+  return found?.filter(({ role }) => role !== 'faults').concat(faults);
+}
+
+function* explainApps({ scenario, verdict }: Subject): Passes<Explanation | undefined> {
+  const [first] = verdict.evidence;
+  return first === undefined ? undefined : yield* explainAppEvent(scenario, first, true);
+}

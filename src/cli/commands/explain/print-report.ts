@@ -1,0 +1,73 @@
+/** Prints a report of `explain` as text or as JSON, and writes its diagram. */
+
+import { formatExplanation, sectionsAsData } from '../../../analysis/explain/format-explanation';
+import type { Passes } from '../../../analysis/explain/passes';
+import { hasStory, storyOf } from '../../../analysis/explain/story/story';
+import { escapeControlCharacters, InputError } from '../../../common/input-error';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
+import { formatJson } from '../../terminal/json';
+import { printLine, printProse } from '../../terminal/terminal';
+import { type ExplainRequest, type Report, runPasses } from './reports';
+
+const JSON_VERSION = 1;
+
+export interface ReportStyle {
+  readonly scenario: Scenario;
+  readonly isJson: boolean;
+  /** Completes the title "Explaining ... of". */
+  readonly run: string;
+  /** The command line that repeats this invocation, without `--event` or `--check`. */
+  readonly again: string;
+}
+
+/** @param diagram the path of the diagram that has been written, if any */
+export function printReport(report: Report, style: ReportStyle, diagram?: string): void {
+  const { scenario, isJson, run } = style;
+  const { what, opening = [], parts } = report;
+  const again = style.again + report.flag;
+  if (isJson) {
+    const [first, ...more] = parts.map(({ verdict, cause = null, explanation, result }) => ({
+      ...{ ...verdict, result, cause },
+      sections: sectionsAsData(explanation, scenario),
+    }));
+    const document = { event: report.event, notes: opening, ...first, more, diagram, again };
+    printLine(formatJson({ version: JSON_VERSION, ...document }));
+    return;
+  }
+  const say = (text: string, command?: string) => {
+    printProse(escapeControlCharacters(text), command);
+  };
+  for (const paragraph of [`Explaining ${what} of ${run}`, ...opening]) say(paragraph);
+  for (const part of parts) {
+    const lines = formatExplanation(part.explanation, scenario);
+    if (lines.length > 0) for (const line of ['', ...lines, '']) printLine(line);
+    if (part !== parts.at(-1)) say(`${part.result}.`);
+  }
+  if (diagram !== undefined)
+    printLine(`${escapeControlCharacters(`Wrote the diagram to ${diagram}.`)}\n`);
+  say(`${parts.at(-1)!.result}. Rerun:`, again);
+}
+
+/** Writes the `--svg` file, if one was requested, and returns its path. */
+export async function writeDiagram(
+  request: ExplainRequest,
+  { what, parts, failure, event }: Report,
+): Promise<string | undefined> {
+  const { picture, scenario } = request;
+  if (picture === undefined) return undefined;
+  const { file, about } = picture;
+  const isTold = failure !== undefined && hasStory(scenario, failure.check);
+  // The run may end with an exception, which the report has.
+  const replay = <T>(passes: Passes<T>) => runPasses(request, passes, () => undefined);
+  let svg = isTold
+    ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about)
+    : undefined;
+  for (const { explanation, result } of parts) {
+    const caption = event === undefined ? result : what;
+    svg ??= await replay(renderExplanationSvg(explanation, scenario, about, caption));
+  }
+  if (svg === undefined) throw new InputError('--svg', `no diagram is available for ${what}`);
+  file.write(svg);
+  return file.path;
+}
