@@ -1,7 +1,7 @@
 /** Matchers for the key-value store: replication and operation outcomes. */
 
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
-import { ReplicaTracker } from '../analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../analysis/state/replica-tracker';
 import { type ClientOperation, endEventOf } from '../history/operation';
 import type { OperationHandle } from '../application/simulation';
 import type { ViewFor } from '../host/base/events';

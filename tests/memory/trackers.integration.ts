@@ -1,7 +1,7 @@
 /** The memory use of operation trackers must not grow with the length of a run. */
 
 import { AvailabilityCheck } from '../../src/analysis/checks/store/availability';
-import { ReplicaTracker } from '../../src/analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../../src/analysis/state/replica-tracker';
 import { StaleReadDetector } from '../../src/analysis/trackers/stale-read-detector';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import type { OperationName } from '../../src/hash-table/messages/store-messages';

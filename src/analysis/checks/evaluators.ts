@@ -35,7 +35,7 @@ import { WritesReachQuorum } from './store/writes-reach-quorum';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import { CorruptRecords } from '../trackers/corrupt-records';
 import { PurgeTracker } from '../trackers/purge-tracker';
-import { ReplicaTracker } from '../trackers/replica-tracker';
+import { ReplicaTracker } from '../state/replica-tracker';
 import { DetectionTracker } from '../measures/detection';
 import { detectionTime, disseminationTime } from './membership/detection-time';
 import { failedRemoved } from './membership/failed-removed';

@@ -6,7 +6,7 @@
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../host/base/events';
 import { ClusterHealth } from '../state/cluster-health';
-import { ReplicaTracker } from '../trackers/replica-tracker';
+import { ReplicaTracker } from '../state/replica-tracker';
 import { earlyExpiryTicks } from '../trackers/early-expiry';
 import { PurgeTracker } from '../trackers/purge-tracker';
 import { SiblingTracker } from '../trackers/sibling-tracker';

@@ -10,7 +10,7 @@ import { explainWith, firstPass, collectHints } from './explain-event';
 import type { Passes } from './passes';
 import { KeyHolders } from './consistency/key-holders';
 import { type KeyPlacement, ReplicaDivergenceExplainer } from './consistency/replica-divergence';
-import type { RecordedWrite } from './trace/write-versions';
+import type { RecordedWrite } from '../state/write-versions';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if

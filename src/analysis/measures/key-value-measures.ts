@@ -7,7 +7,7 @@ import type { RunRecord } from '../../history/run';
 import { nodeName, type NodeName } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { ReplicaTracker } from '../trackers/replica-tracker';
+import type { ReplicaTracker } from '../state/replica-tracker';
 import type { KindCount } from './message-load';
 import { OperationCounter, type OperationLatency } from './operation-counts';
 import { StaleReadCollector, type StaleReadMeasures } from './stale-reads';

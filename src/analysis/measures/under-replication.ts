@@ -7,7 +7,7 @@
 
 import { eventKey, type EventSink, hasKind, type ViewFor } from '../../host/base/events';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
-import { ReplicaTracker } from '../trackers/replica-tracker';
+import { ReplicaTracker } from '../state/replica-tracker';
 
 interface Shortage {
   readonly since: number;

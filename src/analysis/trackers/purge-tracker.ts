@@ -8,7 +8,7 @@ import type { Version } from '../../host/stored-record';
 import type { StoreCompletedEvent, StoreEvent } from '../../hash-table/messages/store-events';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { requestKey, type RequestKey } from '../../history/request-key';
-import { joinVersions, proposedWrite, type Write } from './acknowledged-writes';
+import { joinVersions, proposedWrite, type Write } from '../state/acknowledged-writes';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
 

@@ -1,8 +1,8 @@
 /** Computes, in the worker, which version of each key every replica holds at a point of the run. */
 
-import { ReplicaTracker, type KeyReplication } from '../../analysis/trackers/replica-tracker';
+import { ReplicaTracker, type KeyReplication } from '../../analysis/state/replica-tracker';
 import { quoteValue } from '../../analysis/explain/format/describe-event';
-import { WriteVersions } from '../../analysis/explain/trace/write-versions';
+import { WriteVersions } from '../../analysis/state/write-versions';
 import type { History } from '../../history/history';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';

@@ -2,7 +2,7 @@
 
 import type { Application } from '../../../src/application/application';
 import { createApplication } from '../../../src/application/create-application';
-import { ReplicaTracker } from '../../../src/analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../../../src/analysis/state/replica-tracker';
 import { cluster, type ClusterOptions, type FaultStep } from '../../../src/index';
 import type { Version } from '../../../src/host/stored-record';
 import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';

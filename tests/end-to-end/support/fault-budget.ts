@@ -4,7 +4,7 @@
  * acknowledged a write survives, and the others can be rebuilt from the N - W + 1 intact replicas.
  */
 
-import { ReplicaPlacement } from '../../../src/analysis/trackers/replica-placement';
+import { ReplicaPlacement } from '../../../src/analysis/state/replica-placement';
 import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
 import type { EventSink, EventView } from '../../../src/host/base/events';
 

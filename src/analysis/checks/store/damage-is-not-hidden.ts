@@ -11,8 +11,8 @@ import type { Version } from '../../../host/stored-record';
 import { decodeChange } from '../../../history/change';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
-import { proposedWrite, splitVersion } from '../../trackers/acknowledged-writes';
-import type { ReplicaTracker } from '../../trackers/replica-tracker';
+import { proposedWrite, splitVersion } from '../../state/acknowledged-writes';
+import type { ReplicaTracker } from '../../state/replica-tracker';
 import { Violations } from '../violations';
 
 /** A write in the damaged files of a node. */

@@ -9,7 +9,7 @@ import type { Version } from '../../../host/stored-record';
 import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
-import { joinVersions } from '../../trackers/acknowledged-writes';
+import { joinVersions } from '../../state/acknowledged-writes';
 import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { isAnswered } from '../../../history/operation-span';
 import { FIRST_ROUTER_ID } from '../../../hash-table/messages/request-numbers';

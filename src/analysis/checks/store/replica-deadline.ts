@@ -7,7 +7,7 @@
 import { formatTime } from '../../../common/time-format';
 import type { PendingProblem, Problem } from '../../../history/verdict';
 import { eventKey, type EventSink, type ViewFor } from '../../../host/base/events';
-import type { KeyReplication, ReplicaTracker } from '../../trackers/replica-tracker';
+import type { KeyReplication, ReplicaTracker } from '../../state/replica-tracker';
 
 /**
  * Describes how a key's replicas lag behind an earlier state, if they do.

@@ -6,7 +6,7 @@
 import type { Address } from '../../../host/base/address';
 import { covers, isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
-import type { ReplicaTracker } from '../../trackers/replica-tracker';
+import type { ReplicaTracker } from '../../state/replica-tracker';
 import { formatNodeList } from '../format-nodes';
 import {
   reportPendingProblems,

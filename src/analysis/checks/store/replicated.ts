@@ -4,7 +4,7 @@
  */
 
 import { covers } from '../../../hash-table/data/record';
-import type { KeyReplication, ReplicaTracker } from '../../trackers/replica-tracker';
+import type { KeyReplication, ReplicaTracker } from '../../state/replica-tracker';
 import { formatNodeList } from '../format-nodes';
 import {
   reportPendingProblems,

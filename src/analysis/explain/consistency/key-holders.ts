@@ -7,7 +7,7 @@ import type { StoreEvent } from '../../../hash-table/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { isRestore } from '../../state/hosts';
 import type { Moment } from '../times';
-import { WriteVersions } from '../trace/write-versions';
+import { WriteVersions } from '../../state/write-versions';
 
 /** A node's current version of the key, with the event that last changed it. */
 export interface Holding extends Moment {

@@ -16,7 +16,7 @@ import { joinWithAnd } from '../format/join-with-and';
 import { MissedWrite } from './missed-write';
 import { eventTimeOf, timeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import type { RecordedWrite } from '../trace/write-versions';
+import type { RecordedWrite } from '../../state/write-versions';
 import type { DiagramMark } from '../diagram/model';
 
 /** Where a key should be stored, and where else it is stored. */

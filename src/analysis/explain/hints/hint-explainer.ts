@@ -14,7 +14,7 @@ import { MessageTracker } from '../trace/message-tracker';
 import { describeNodeState } from '../node-state';
 import { durationOf, eventTimeOf, timeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import type { OperationResultEvent } from '../trace/write-versions';
+import type { OperationResultEvent } from '../../state/write-versions';
 
 export class HintExplainer implements Explainer {
   private readonly copies = new MessageTracker();

@@ -9,7 +9,7 @@ import type { Version } from '../../../host/stored-record';
 import type { StoreEvent } from '../../../hash-table/messages/store-events';
 import type { RequestId } from '../../../hash-table/messages/store-messages';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
-import { type OperationResultEvent, WriteVersions } from '../trace/write-versions';
+import { type OperationResultEvent, WriteVersions } from '../../state/write-versions';
 
 /**
  * What finally happened to a hint. `lost` means that the node storing it restarted with an empty

@@ -18,7 +18,7 @@ import {
 } from './operation-trace';
 import { eventTimeOf, timeOf } from '../times';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
-import type { OperationResultEvent } from '../trace/write-versions';
+import type { OperationResultEvent } from '../../state/write-versions';
 import type { DiagramMark } from '../diagram/model';
 
 /**

@@ -17,7 +17,7 @@ import type { Version } from '../../../host/stored-record';
 import type { TrackedHint, HintTracker } from '../hints/hint-tracker';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { RingHistory } from './ring-history';
-import { type OperationResultEvent, WriteVersions } from '../trace/write-versions';
+import { type OperationResultEvent, WriteVersions } from '../../state/write-versions';
 
 /** Identifies the operation to trace. */
 export interface OperationId extends RequestId {

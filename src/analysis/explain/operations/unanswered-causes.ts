@@ -6,7 +6,7 @@ import { type Address, isClient } from '../../../host/base/address';
 import type { EventName, EventView } from '../../../host/base/events';
 import { addressesOf, ringPlan, type Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
-import { ReplicaPlacement } from '../../trackers/replica-placement';
+import { ReplicaPlacement } from '../../state/replica-placement';
 import { type Delay, type Delays, describeDelay } from '../overload/delays';
 import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
 import { durationOf } from '../times';

@@ -1,4 +1,4 @@
-import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../../../../src/analysis/state/replica-tracker';
 import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { QuorumsKeepAcknowledged } from '../../../../src/analysis/checks/store/quorums-keep-acknowledged';
 import type { RingChangedEvent } from '../../../../src/hash-table/ring/consensus/ring-events';

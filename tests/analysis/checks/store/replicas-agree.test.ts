@@ -1,4 +1,4 @@
-import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../../../../src/analysis/state/replica-tracker';
 import { replicasAgree } from '../../../../src/analysis/checks/store/replicas-agree';
 import type { Verdict } from '../../../../src/history/verdict';
 import { COURSE_PLAN } from '../../../support/course-plan';

@@ -1,4 +1,4 @@
-import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../../../../src/analysis/state/replica-tracker';
 import { replicated } from '../../../../src/analysis/checks/store/replicated';
 import type { Verdict } from '../../../../src/history/verdict';
 import { type EventView, createView } from '../../../../src/host/base/events';

@@ -1,4 +1,4 @@
-import { ReplicaTracker } from '../../../src/analysis/trackers/replica-tracker';
+import { ReplicaTracker } from '../../../src/analysis/state/replica-tracker';
 import { NO_VERSION } from '../../../src/hash-table/data/record';
 import { HistoryBuilder } from '../../support/history-builder';
 import { COURSE_PLAN } from '../../support/course-plan';

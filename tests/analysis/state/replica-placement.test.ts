@@ -1,4 +1,4 @@
-import { ReplicaPlacement } from '../../../src/analysis/trackers/replica-placement';
+import { ReplicaPlacement } from '../../../src/analysis/state/replica-placement';
 import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
 import { range } from '../../support/course-logs';

@@ -1,11 +1,8 @@
 /** Maps each version of a key to the write that produced it. */
 
-import type { Version } from '../../../host/stored-record';
-import type {
-  StoreCompletedEvent,
-  StoreServedEvent,
-} from '../../../hash-table/messages/store-events';
-import { isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
+import type { Version } from '../../host/stored-record';
+import type { StoreCompletedEvent, StoreServedEvent } from '../../hash-table/messages/store-events';
+import { isSameVersion, NO_VERSION } from '../../hash-table/data/record';
 
 /** An event in which a coordinator or a replica reports the result of an operation. */
 export type OperationResultEvent = StoreCompletedEvent | StoreServedEvent;
