@@ -3,6 +3,7 @@
 import type { Version } from '../../host/stored-record';
 import type { StoreCompletedEvent, StoreServedEvent } from '../../hash-table/messages/store-events';
 import { isSameVersion, NO_VERSION } from '../../hash-table/data/record';
+import { versionKey } from '../../history/version-key';
 
 /** An event in which a coordinator or a replica reports the result of an operation. */
 export type OperationResultEvent = StoreCompletedEvent | StoreServedEvent;
@@ -21,7 +22,7 @@ export class WriteVersions {
 
   on(id: number, result: OperationResultEvent): void {
     if (result.operation === 'read' || isSameVersion(result.version, NO_VERSION)) return;
-    const version = nameOf(result.version);
+    const version = versionKey(result.version);
     const known = this.writes.get(version);
     // Prefer the coordinator's event: a replica may report a newer version that it already held.
     const isBetter = result.kind === 'completed' && known?.result.kind === 'served';
@@ -30,10 +31,6 @@ export class WriteVersions {
 
   /** Returns the write that produced a version, or undefined if no event reported that version. */
   of(version: Version): RecordedWrite | undefined {
-    return this.writes.get(nameOf(version));
+    return this.writes.get(versionKey(version));
   }
-}
-
-function nameOf({ timestamp, storageId, counter }: Version): string {
-  return `${timestamp} ${storageId} ${counter}`;
 }

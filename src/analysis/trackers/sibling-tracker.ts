@@ -22,6 +22,7 @@ import type { Version } from '../../host/stored-record';
 import { decodeChange } from '../../history/change';
 import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
+import { versionKey } from '../../history/version-key';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */
 export interface WrongRead {
@@ -293,7 +294,7 @@ function evictOldest<K>(entries: Set<K> | Map<K, unknown>): void {
 }
 
 /** Identifies a context by its version. */
-function nameOf({ timestamp, logical, storageId, counter, vector = [] }: Version): string {
-  const dots = vector.map((entry) => `${entry.actor}:${entry.counter}`);
-  return [timestamp, logical, storageId, counter, ...dots].join();
+function nameOf(version: Version): string {
+  const dots = (version.vector ?? []).map((entry) => `${entry.actor}:${entry.counter}`);
+  return [versionKey(version), ...dots].join();
 }

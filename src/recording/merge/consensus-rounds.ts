@@ -6,6 +6,7 @@ import type {
   KeyResponse,
 } from '../../hash-table/requests/linearizable/messages';
 import type { Version } from '../../host/stored-record';
+import { versionKey } from '../../history/version-key';
 
 /** The write that left a key in some state. */
 export interface Source {
@@ -65,9 +66,5 @@ export class ConsensusRounds {
 }
 
 export function nameOf(...versions: Version[]): string {
-  return versions
-    .map(({ timestamp, logical = 0, storageId, counter }) =>
-      [timestamp, logical, storageId, counter].join(),
-    )
-    .join(' ');
+  return versions.map(versionKey).join(' ');
 }

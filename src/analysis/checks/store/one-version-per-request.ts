@@ -16,6 +16,7 @@ import { FIRST_ROUTER_ID } from '../../../hash-table/messages/request-numbers';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict, Problem } from '../../../history/verdict';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';
+import { versionKey } from '../../../history/version-key';
 
 const CHECK = 'oneVersionPerRequest';
 /** Maximum number of completed writes to remember. Beyond this limit, the oldest is forgotten. */
@@ -154,7 +155,7 @@ export class OneVersionPerRequest implements EventSink {
 }
 
 function nameOf({ key, version }: { readonly key: string; readonly version: Version }): string {
-  return [version.timestamp, version.logical, version.storageId, version.counter, key].join();
+  return `${versionKey(version)},${key}`;
 }
 
 /** Describes how two effects of the same request conflict, or returns undefined if they agree. */

@@ -10,6 +10,7 @@ import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf, type Moment, timeOf } from '../times';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { DiagramMark } from '../diagram/model';
+import { versionKey } from '../../../history/version-key';
 
 interface Attempt extends Moment {
   readonly node: string;
@@ -52,8 +53,7 @@ export class SiblingsExplainer implements Explainer {
     if (attempt !== undefined && ['sent', 'delivered', 'stored'].includes(kind))
       this.attemptOf.set(id, attempt);
     if (kind !== 'copied' || data.key !== this.event.key) return;
-    const { timestamp, storageId, counter } = data.version;
-    const version = `${timestamp} ${storageId} ${counter}`;
+    const version = versionKey(data.version);
     if (attempt !== undefined && !this.versions.has(version))
       attempt.stored ??= { id, time, node: nodeName(view.node) };
     this.versions.add(version);
