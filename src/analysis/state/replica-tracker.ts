@@ -12,6 +12,8 @@ import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { AcknowledgedWrites, joinVersions, type Write } from './acknowledged-writes';
 import { ReplicaPlacement } from './replica-placement';
 import { decodeChange } from '../../history/change';
+import { Hosts } from './hosts';
+import { dropsAllKeys, dropsKey, type RecordEvent, storesKey } from './replica-effects';
 
 /** Replication state of one key. */
 export interface KeyReplication {
@@ -73,10 +75,9 @@ export class ReplicaTracker implements EventSink {
   hasDiverged = false;
   /** True once a fault has changed the clock of any node. */
   hasClockFaults = false;
-  readonly up = new Set<Address>();
+  readonly hosts = new Hosts();
+  readonly up = this.hosts.up;
   private readonly writes = new AcknowledgedWrites();
-  /** The storage ID that each node last started with. */
-  private readonly storages = new Map<Address, number>();
   readonly placement: ReplicaPlacement;
 
   /**
@@ -94,16 +95,17 @@ export class ReplicaTracker implements EventSink {
 
   on(event: ViewFor<ReplicaTracker>): void {
     const { kind, node, time } = event;
+    this.hosts.on(event);
     switch (kind) {
       case 'started':
-        this.onStart(event);
+        this.lastRecoveryAt = time;
+        this.onLiveNodesChanged(event);
         break;
       case 'crashed':
       case 'stopped':
-        this.up.delete(node);
         this.lastFailureAt = time;
         this.writes.onDown(node);
-        this.onLiveNodesChanged(time);
+        this.onLiveNodesChanged(event);
         break;
       case 'changed':
         this.hasClockFaults ||= decodeChange(event).kind === 'clock';
@@ -119,7 +121,7 @@ export class ReplicaTracker implements EventSink {
         this.onRingChanged(event.data, time);
         break;
       case 'recovered':
-        this.onRecovered(node, time);
+        this.dropKeysOf(event);
         break;
       case 'invoked':
       case 'completed':
@@ -187,17 +189,6 @@ export class ReplicaTracker implements EventSink {
     if (this.plan.owners === undefined && this.up.has(member)) this.hasDiverged = true;
   }
 
-  private onStart({ node, time, storageId: storage }: EventView<'started'>): void {
-    // If the storage ID changed, the node started with an empty disk and no longer holds any keys.
-    if (this.storages.get(node) !== storage) {
-      for (const { held } of this.keys.values()) held.delete(node);
-    }
-    this.storages.set(node, storage);
-    this.lastRecoveryAt = time;
-    this.up.add(node);
-    this.onLiveNodesChanged(time);
-  }
-
   private onRingChanged(payload: RingChangedEvent, time: number): void {
     // Restart the repair timer, because the new ring may assign keys to nodes that do not store
     // them yet.
@@ -206,29 +197,24 @@ export class ReplicaTracker implements EventSink {
     for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
   }
 
-  private onLiveNodesChanged(time: number): void {
+  private onLiveNodesChanged(event: EventView): void {
     this.placement.onLiveNodesChanged(this.up);
-    for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
+    if (dropsAllKeys(event, this.hosts)) this.dropKeysOf(event);
+    for (const [key, copies] of this.keys) this.updateReplication(key, copies, event.time);
   }
 
-  private onStored(
-    event: EventView<'served' | 'copied' | 'recalled' | 'handedOff' | 'purged'>,
-  ): void {
+  private onStored(event: RecordEvent): void {
     const { kind, node, time, data } = event;
-    if (kind === 'served' && (data.operation === 'read' || data.outcome !== 'ok')) return;
+    if (!storesKey(event) && !dropsKey(event)) return;
     const copies = this.getOrCreate(data.key);
-    if (kind === 'handedOff' || kind === 'purged') copies.held.delete(node);
-    else copies.held.set(node, data.version);
+    if (dropsKey(event)) copies.held.delete(node);
+    else copies.held.set(node, event.data.version);
     if (kind === 'purged') onPurged(copies, data.version);
     copies.changedAt = time;
     this.updateReplication(data.key, copies, time);
   }
 
-  /**
-   * Resets this tracker's record of which keys a node holds when the node begins WAL replay. Each
-   * key is recorded again as the replay restores it.
-   */
-  private onRecovered(node: Address, time: number): void {
+  private dropKeysOf({ node, time }: EventView): void {
     for (const [key, copies] of this.keys) {
       if (copies.held.delete(node)) this.updateReplication(key, copies, time);
     }
