@@ -43,7 +43,6 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly reported = new Set<string>();
   /** For each key, the version of the last acknowledged value that was written without a TTL. */
   private readonly values = new Map<string, Version>();
-  private readonly storages = new Map<Address, number>();
   /** Nodes that lost their storage and have not been rebuilt, with the keys that they serve. */
   private readonly lost = new Map<Address, Set<string>>();
   /** For each read in progress at a coordinator, the state of its key when it began. */
@@ -71,8 +70,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (event.time !== this.time) this.checkChangedKeys();
     this.time = event.time;
     const { kind, node } = event;
-    if (kind === 'started') this.onStarted(node, event.storageId);
-    else if (kind === 'storageDamaged') this.lost.set(node, new Set());
+    if (kind === 'storageDamaged') this.lost.set(node, new Set());
     else if (kind === 'rebuilt') this.lost.delete(node);
     else if (kind === 'served' && event.data.operation === 'read' && isAnswered(event.data))
       this.lost.get(node)?.add(event.data.key);
@@ -80,6 +78,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
       this.onOperation(event);
     this.changed.add(eventKey(event));
     if (hasKind(event, this.copies.kinds)) this.copies.on(event);
+    if (kind === 'started' && this.copies.hosts.diskAtStart(node)) this.lost.set(node, new Set());
     if (hasKind(event, this.purges.kinds)) this.purges.on(event);
   }
 
@@ -87,12 +86,6 @@ export class QuorumsKeepAcknowledged implements EventSink {
     this.checkChangedKeys();
     const passed = 'every quorum had the latest acknowledged write of each key';
     return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
-  }
-
-  private onStarted(node: Address, storage: number): void {
-    const before = this.storages.get(node) ?? storage;
-    this.storages.set(node, storage);
-    if (before !== storage) this.lost.set(node, new Set());
   }
 
   private onOperation({ kind, node, time, data }: EventView<'invoked' | 'completed'>): void {
