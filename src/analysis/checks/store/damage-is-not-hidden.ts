@@ -32,7 +32,6 @@ export class DamageIsNotHidden implements EventSink {
     'invoked',
     'completed',
   ] as const;
-  private readonly storages = new Map<Address, number>();
   /** The bit rot that each node will read at its next start, even if it notices nothing. */
   private readonly rotEvents = new Map<Address, number>();
   /** The keys for which a delete or a TTL has been requested. */
@@ -43,6 +42,7 @@ export class DamageIsNotHidden implements EventSink {
   private readonly reads = new Map<string, DamagedWrite>();
   private readonly violations = new Violations();
 
+  /** @param copies must see each event before this check does */
   constructor(
     private readonly copies: ReplicaTracker,
     private readonly tickMicros?: number,
@@ -50,7 +50,7 @@ export class DamageIsNotHidden implements EventSink {
 
   on(event: ViewFor<DamageIsNotHidden>): void {
     const { kind, id, node, data } = event;
-    if (kind === 'started') this.onStarted(node, event.storageId);
+    if (kind === 'started') this.onStarted(node);
     else if (kind === 'storageDamaged') this.onDamaged(node, id);
     else if (kind === 'changed') {
       if ('rot' in decodeChange(event)) this.rotEvents.set(node, id);
@@ -71,12 +71,11 @@ export class DamageIsNotHidden implements EventSink {
     return this.violations.verdict('damageIsNotHidden', passed, what);
   }
 
-  private onStarted(node: Address, storage: number): void {
+  private onStarted(node: Address): void {
     const rot = this.rotEvents.get(node);
     // A wiped disk takes the damaged files with it.
-    if (this.storages.get(node) !== storage) this.damaged.delete(node);
+    if (this.copies.hosts.diskAtStart(node)) this.damaged.delete(node);
     else if (rot !== undefined) this.onDamaged(node, rot);
-    this.storages.set(node, storage);
     this.rotEvents.delete(node);
   }
 
