@@ -10,6 +10,8 @@ import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
+import { Hosts } from '../../state/hosts';
+import { dropsAllKeys, dropsKey } from '../../state/replica-effects';
 
 const CHECK = 'versionsNeverFall';
 
@@ -31,22 +33,19 @@ export class VersionsNeverFall implements EventSink {
   ] as const;
   /** The last reported version, by node and key. */
   private readonly held = new Map<number, Map<string, Held>>();
-  private readonly storages = new Map<number, number>();
+  private readonly hosts = new Hosts();
   private readonly violations = new Violations();
 
   constructor(private readonly tickMicros?: number) {}
 
   on(event: ViewFor<VersionsNeverFall>): void {
-    const { kind, node, data } = event;
-    if (kind === 'started') {
-      if (this.storages.get(node) !== event.storageId) this.held.set(node, new Map());
-      this.storages.set(node, event.storageId);
-      return;
-    }
+    const { kind, node } = event;
+    this.hosts.on(event);
+    if (dropsAllKeys(event, this.hosts) || !this.held.has(node)) this.held.set(node, new Map());
+    if (kind === 'started' || kind === 'recovered') return;
     const held = this.held.get(node)!;
-    if (kind === 'recovered') held.clear();
-    else if (kind === 'handedOff' || kind === 'purged') held.delete(data.key);
-    else this.onVersionReported(event, held, data.key, data.version);
+    if (dropsKey(event)) held.delete(event.data.key);
+    else this.onVersionReported(event, held, event.data.key, event.data.version);
   }
 
   verdict(): RawVerdict {
