@@ -15,6 +15,7 @@ import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 import { type Change, decodeChange } from '../../../history/change';
 import { formatTime } from '../../../common/time-format';
+import { Hosts } from '../../state/hosts';
 
 const CHECK = 'storageKeepsAcknowledged';
 
@@ -25,8 +26,6 @@ interface Stored {
 }
 
 interface NodeStorage {
-  /** Identifies the node's disk. The ID changes when the node starts with an empty disk. */
-  readonly storage: number;
   /** ID of the event that last flipped a bit in the node's current files, or 0. */
   rotEvent: number;
   /** Records that were reported before this event may be lost to bit rot that the node detected. */
@@ -60,15 +59,15 @@ export class StorageKeepsAcknowledged implements EventSink {
    * For each node restored from a backup, the records that it had acknowledged before the restore.
    */
   private readonly rolledBack = new Map<number, ReadonlyMap<string, Stored>>();
-  /** Nodes that were restored from a backup and have not started since. */
-  private readonly restoring = new Set<number>();
+  private readonly hosts = new Hosts();
   private readonly violations = new Violations();
 
   constructor(private readonly tickMicros?: number) {}
 
   on(event: ViewFor<StorageKeepsAcknowledged>): void {
     const { kind, node } = event;
-    if (kind === 'started') this.onStarted(node, event.storageId);
+    this.hosts.on(event);
+    if (kind === 'started') this.onStarted(node);
     else if (kind === 'changed') this.onChanged(event, decodeChange(event));
     else this.onStorage(this.disks.get(node)!, event, event.data);
   }
@@ -79,25 +78,24 @@ export class StorageKeepsAcknowledged implements EventSink {
     return this.violations.verdict(CHECK, passed, what);
   }
 
-  private onStarted(node: number, storage: number): void {
-    if (this.disks.get(node)?.storage === storage) return;
+  private onStarted(node: number): void {
+    const replacement = this.hosts.diskAtStart(node);
+    if (replacement === undefined && this.disks.has(node)) return;
     this.violations.excuse('on a replaced disk', this.disks.get(node)?.stored.size ?? 0);
-    if (this.restoring.delete(node)) this.rolledBack.set(node, this.disks.get(node)!.stored);
+    if (replacement === 'restored') this.rolledBack.set(node, this.disks.get(node)!.stored);
     else this.rolledBack.delete(node);
-    const nothing = {
+    this.disks.set(node, {
       rotEvent: 0,
       excusedBefore: 0,
       stored: new Map(),
       missing: new Map(),
       remaining: 0,
       recoveryEvent: 0,
-    };
-    this.disks.set(node, { storage, ...nothing });
+    });
   }
 
   private onChanged({ id, node }: EventView, change: Change): void {
     const disk = this.disks.get(node);
-    if (change.kind === 'restore') this.restoring.add(node);
     if (disk === undefined || change.kind !== 'disk' || change.rot === undefined) return;
     disk.rotEvent = id;
   }
