@@ -7,6 +7,7 @@ import type { Address } from '../../host/base/address';
 import { compareVersions } from '../../hash-table/data/record';
 import type { Version } from '../../host/stored-record';
 import type { EventSink, ViewFor, EventView } from '../../host/base/events';
+import { Hosts } from '../state/hosts';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */
 export interface HintCounts {
@@ -40,12 +41,14 @@ export class HintCounter implements EventSink {
   private readonly ended = { delivered: 0, expired: 0, replaced: 0, lost: 0 };
   /** The hinted versions on each node, by target replica and key. */
   private readonly hints = new Map<Address, Map<string, Version>>();
-  private readonly storages = new Map<Address, number>();
+  private readonly hosts = new Hosts();
 
   on(event: ViewFor<HintCounter>): void {
     const { kind, node, data } = event;
-    if (kind === 'started') this.onStarted(node, event.storageId);
-    else if (kind === 'storageDamaged') this.loseHints(node);
+    this.hosts.on(event);
+    if (kind === 'started') {
+      if (this.hosts.diskAtStart(node)) this.loseHints(node);
+    } else if (kind === 'storageDamaged') this.loseHints(node);
     else this.onHint(node, data);
   }
 
@@ -54,11 +57,6 @@ export class HintCounter implements EventSink {
     const { delivered, expired, replaced, lost } = this.ended;
     const stored = delivered + expired + replaced + lost + left;
     return { stored, delivered, expired, replaced, lost, left };
-  }
-
-  private onStarted(node: Address, storage: number): void {
-    if (this.storages.get(node) !== storage) this.loseHints(node);
-    this.storages.set(node, storage);
   }
 
   private loseHints(node: Address): void {

@@ -10,6 +10,7 @@ import type { StoreEvent } from '../../../hash-table/messages/store-events';
 import type { RequestId } from '../../../hash-table/messages/store-messages';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { type OperationResultEvent, WriteVersions } from '../../state/write-versions';
+import { Hosts } from '../../state/hosts';
 
 /**
  * What finally happened to a hint. `lost` means that the node storing it restarted with an empty
@@ -49,7 +50,7 @@ export class HintTracker implements EventSink {
   /** Pending hints, keyed by holder and target replica. */
   private readonly open = new Map<string, TrackedHint>();
   private readonly writes = new WriteVersions();
-  private readonly storages = new Map<number, number>();
+  private readonly hosts = new Hosts();
 
   constructor(private readonly key: string) {}
 
@@ -87,10 +88,10 @@ export class HintTracker implements EventSink {
     });
   }
 
-  private onStarted({ id, time, node, storageId: storage }: EventView<'started'>): void {
-    const before = this.storages.get(node) ?? storage;
-    this.storages.set(node, storage);
-    if (before === storage) return;
+  private onStarted(event: EventView): void {
+    const { id, time, node } = event;
+    this.hosts.on(event);
+    if (this.hosts.diskAtStart(node) === undefined) return;
     for (const hint of [...this.open.values()]) {
       if (hint.node === nodeName(node)) this.end(hint, { how: 'lost', id, time });
     }
