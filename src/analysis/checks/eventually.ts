@@ -8,7 +8,6 @@ import {
   reportProblem,
   reportProblems,
 } from '../../history/verdict';
-import { type Address, isClient } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import {
   eventualPropertiesOfStore,
@@ -21,6 +20,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { Deadlines } from '../state/deadlines';
 import { faultTimeline } from '../state/fault-timeline';
 import { formatTime } from '../../common/time-format';
+import { Hosts } from '../state/hosts';
 
 const CHECK = 'eventually';
 
@@ -49,8 +49,7 @@ export class Eventually implements EventSink {
   private readonly ofStore: readonly string[];
   /** The latest tick at which the properties were evaluated at every change. */
   private lastWatched = 0;
-  /** The running nodes, and whether each is paused. */
-  private readonly up = new Map<Address, boolean>();
+  private readonly hosts = new Hosts();
 
   constructor(private readonly scenario: Scenario) {
     const { cluster } = scenario;
@@ -60,7 +59,7 @@ export class Eventually implements EventSink {
   }
 
   on(event: EventView): void {
-    const { kind, id, time, node } = event;
+    const { kind, id, time } = event;
     if (time > this.lastDeadline) this.lastWatched = time;
     if (kind !== 'propertyChanged') this.deadlines.on(event);
     for (const violation of this.latest.values()) {
@@ -75,9 +74,7 @@ export class Eventually implements EventSink {
       if (!holds)
         this.latest.set(name, { name, id, detail, from: time, until: Infinity, lastAction });
       else if (this.latest.has(name)) this.latest.get(name)!.until = time;
-    } else if (kind === 'crashed' || kind === 'stopped') this.up.delete(node);
-    else if (!isClient(node) && (kind === 'started' || kind === 'paused' || kind === 'resumed'))
-      this.up.set(node, kind === 'paused');
+    } else this.hosts.on(event);
   }
 
   verdict({ plan, scenario: { schedule } }: RunRecord, now: number): RawVerdict {
@@ -87,8 +84,8 @@ export class Eventually implements EventSink {
     const scheduleEnd = schedule === undefined ? 0 : (schedule.until ?? now);
     const isFaulty =
       scheduleEnd >= now ||
-      this.up.size === 0 ||
-      [...this.up.values()].includes(true) ||
+      this.hosts.up.size === 0 ||
+      this.hosts.paused.size > 0 ||
       faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && isHealable(step));
     const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd, this.drainedAt(plan));
     const time = (tick: number) => formatTime(tick, this.scenario.tickMicros);
