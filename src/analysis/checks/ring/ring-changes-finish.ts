@@ -20,6 +20,7 @@ import { isBackup, lastSilentFault, type Moment, type WrittenDeadline } from '..
 import { Tally } from '../violations';
 import { type AdoptedRing, hasSameContent, INITIAL_RING } from './adopted-ring';
 import { type RingRequest, RingRequests } from './ring-requests';
+import { Hosts } from '../../state/hosts';
 
 const CHECK = 'ringChangesFinish';
 const BLOCKED = 'blocked by a lasting fault';
@@ -59,7 +60,7 @@ export class RingChangesFinish implements EventSink {
    */
   private readonly rings = new Map<Address, Moment & { readonly ring: AdoptedRing }>();
   private readonly requests: RingRequests;
-  private liveNodes = 0;
+  private readonly hosts = new Hosts();
   /** The tick of the latest fault or command. */
   private lastChange = 0;
 
@@ -88,9 +89,8 @@ export class RingChangesFinish implements EventSink {
     } else if (kind === 'moveRefused') requests.onRejected(event);
     else if (!isBackup(event)) {
       this.lastChange = time;
-      if (kind === 'started') this.liveNodes++;
+      this.hosts.on(event);
       if (kind !== 'crashed' && kind !== 'stopped') return;
-      this.liveNodes--;
       rings.delete(node);
       requests.onDown(node);
     }
@@ -123,7 +123,7 @@ export class RingChangesFinish implements EventSink {
     tally.examined = requests.length + (newest === INITIAL_RING ? 0 : rings.length);
     tally.excuse(BLOCKED, all.length - requests.length + (canMove ? 0 : newest.moving.length));
     tally.excuse('with a lasting fault', this.rings.size - rings.length);
-    tally.excuse('still starting', this.liveNodes - this.rings.size);
+    tally.excuse('still starting', this.hosts.up.size - this.rings.size);
 
     const behind = rings.flatMap(([node, { ring }]) => (hasSameContent(ring, newest) ? [] : node));
     const decidedAt =
