@@ -44,6 +44,7 @@ export class Cpu {
   /** The number of messages whose service has begun. */
   begun = 0;
   private slowdown = 1;
+  private slowingSteps: readonly string[] = [];
   private readonly urgent = new Queue<Job>();
   private readonly ordinary = new Queue<Job>();
   /** The message in service. Unless the node is paused, the queues are empty if there is none. */
@@ -84,8 +85,9 @@ export class Cpu {
   }
 
   /** Multiplies the service time of each message whose service begins from now on. */
-  scale(factor: number): void {
+  scale(factor: number, steps: readonly string[] = []): void {
     this.slowdown = factor;
+    this.slowingSteps = steps;
   }
 
   pause(): void {
@@ -119,6 +121,7 @@ export class Cpu {
 
   private begin(job: Job | undefined): void {
     this.current = job;
+    this.world.net.waitsAt(this.node)?.cpu.set(this.world.scheduler.now, job && this.slowingSteps);
     if (job === undefined) return;
     this.begun++;
     const { perMessageTicks, perKilobyteTicks = 0 } = this.model;

@@ -55,6 +55,10 @@ export const DISK_ERRORS = ['write', 'sync', 'read'] as const;
  */
 export type DiskError = (typeof DISK_ERRORS)[number];
 
+export const DISK_DELAYS = ['slowTicks', 'slowSyncTicks', 'stallTicks'] as const;
+/** An extra latency that a fault can give a disk. */
+export type DiskDelay = (typeof DISK_DELAYS)[number];
+
 /** Disk settings, applied to every node. */
 export interface DiskOptions {
   /**
@@ -127,12 +131,20 @@ export class SimulatedDisk {
 
   /** Returns the latency of an operation that is being submitted. */
   ticksFor(operation: StorageOperation): number {
-    const { kind } = operation;
-    const isSync = kind === 'fsync' || kind === 'fsyncNames' || kind === 'tableFlush';
+    const isSync = isSyncOperation(operation);
     const extraTicks =
       (isSync ? this.slowSyncTicks : 0) + (isTableOperation(operation) ? this.stallTicks : 0);
     this.largestDelayTicks = Math.max(this.largestDelayTicks, this.slowTicks + extraTicks);
     return this.latencyTicks + (isSync ? (this.options.fsyncTicks ?? 0) : 0) + extraTicks;
+  }
+
+  /** Returns the parts of `ticksFor` that faults have added. */
+  delaysOf(operation: StorageOperation): [DiskDelay, number][] {
+    return [
+      ['slowTicks', this.slowTicks],
+      ['slowSyncTicks', isSyncOperation(operation) ? this.slowSyncTicks : 0],
+      ['stallTicks', isTableOperation(operation) ? this.stallTicks : 0],
+    ];
   }
 
   /**
@@ -286,6 +298,10 @@ export class SimulatedDisk {
     if (this.isFull) return false;
     return this.records.size < this.options.maxRecords || this.records.has(key);
   }
+}
+
+function isSyncOperation({ kind }: StorageOperation): boolean {
+  return kind === 'fsync' || kind === 'fsyncNames' || kind === 'tableFlush';
 }
 
 function resultOf(outcome: TableOutcome): StorageResult {

@@ -192,6 +192,7 @@ export class Kernel {
 
   subscribe<K extends EventName>(sink: EventSink<K>): void {
     this.log.subscribe(sink);
+    if (sink.needsTransits === true) this.net.recordTransits();
     if (sink.afterHandler === undefined) return;
     const others = this.context.afterHandler;
     this.context.afterHandler = (event, node) => {
@@ -568,6 +569,7 @@ export class Kernel {
     const deferred = host.stopReactor();
     if (kind !== undefined) this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
     this.cpuOf(self)?.clear();
+    this.net.waitsAt(self)?.cancelDisk(this.now);
     for (const { tag, x, data, cause } of deferred) {
       if (tag === ENTRY.delivery) this.net.purge(x, self, data, cause);
     }

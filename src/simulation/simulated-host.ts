@@ -271,8 +271,12 @@ export class SimulatedHost extends Stream implements Host {
     const { scheduler, log } = this.world;
     const { machine } = this;
     const token = ++machine.diskTokens;
-    const queue = isTableOperation(operation) ? 'tableBusyUntil' : 'diskBusyUntil';
-    const time = Math.max(machine[queue], scheduler.now + machine.storage.ticksFor(operation));
+    const isTable = isTableOperation(operation);
+    const queue = isTable ? 'tableBusyUntil' : 'diskBusyUntil';
+    const ticks = machine.storage.ticksFor(operation);
+    const time = Math.max(machine[queue], scheduler.now + ticks);
+    const waits = this.world.net.waitsAt(this.self);
+    waits?.submit(scheduler.now, ticks, machine.storage.delaysOf(operation), isTable);
     machine[queue] = time;
     const rank = this.world.rankOf(this.self);
     scheduler.schedule(

@@ -5,6 +5,7 @@ import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring
 import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/ring-messages';
 import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
 import type { EventSink, EventView } from '../../host/base/events';
+import { DISK_DELAYS } from '../../simulation/disk';
 import { cutBetween, type LinkRule } from '../../simulation/network/links';
 import { filterOf } from '../../simulation/network/message-filter';
 import type { Stream } from '../../simulation/random';
@@ -115,7 +116,12 @@ export class FaultInjector {
   private readonly eventNodes = new Map<string, Address>();
   private readonly changes = new LinkChanges();
   private readonly loads = new LoadFactors();
-  private readonly pauses = new Pauses();
+  private readonly pauses = new Pauses((node) => {
+    const steps = [...this.pauses.of(node)];
+    this.kernel.net
+      .waitsAt(node)
+      ?.pauses.set(this.kernel.now, steps.length > 0 ? steps : undefined);
+  });
   private readonly restarts = new Map<Address, Restarts>();
   private readonly ring: ObservedRing;
   private bursts: BurstRunner | undefined;
@@ -237,10 +243,10 @@ export class FaultInjector {
   }
 
   private schedule(occurrence: Occurrence, lane: FaultLane): void {
-    const { at, step } = occurrence;
+    const { id, at, step } = occurrence;
     // Tell the network now which message to drop. Doing so at the step's tick would be too late,
     // because nodes send their messages before that tick's faults are applied.
-    if ('lose' in step) this.kernel.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
+    if ('lose' in step) this.kernel.net.lose(step.lose.from, step.lose.to, at, step.lose.order, id);
     this.kernel.at(at, lane, () => {
       this.apply(occurrence);
     });
@@ -332,7 +338,7 @@ export class FaultInjector {
       kernel: this.kernel,
       deployment: this.cluster.deployment!,
       nodesOf: (target) => this.nodesOf(target, step.id),
-      crash: this.crashNode.bind(this),
+      crash: this.crashNode.bind(this, occurrence.id),
     });
   }
 
@@ -363,7 +369,13 @@ export class FaultInjector {
     return { forceRemove: { nodes: members }, ...sent };
   }
 
-  private crashNode(node: Address, unsynced?: StepOf<'crash'>['unsynced']): void {
+  /** Records that a step ends a node's current boot. */
+  private blameExit(id: string, node: Address): void {
+    this.kernel.net.waitsAt(node)?.exits.set(this.kernel.bootOf(node), id);
+  }
+
+  private crashNode(id: string, node: Address, unsynced?: StepOf<'crash'>['unsynced']): void {
+    this.blameExit(id, node);
     for (const pause of this.pauses.of(node)) this.pollChange(pause);
     this.kernel.crash(node, unsynced);
     this.pauses.forget(node);
@@ -374,7 +386,7 @@ export class FaultInjector {
     const up = this.nodesOf(step.crash, step.id).filter((node) => this.kernel.isUp(node));
     const nodes = this.allowed('crash', up, (node) => {
       if (restartAfter !== undefined) this.cluster.apps?.leaveRestartToStep(node);
-      this.crashNode(node, unsynced);
+      this.crashNode(id, node, unsynced);
       this.announce(step);
     });
     const wiped = wipe === undefined ? {} : { wipe };
@@ -402,6 +414,7 @@ export class FaultInjector {
     const all = this.nodesOf(step.leave, step.id);
     const running = all.filter((node) => kernel.isUp(node) && !kernel.isPaused(node));
     const nodes = this.allowed('leave', running, (node) => {
+      this.blameExit(id, node);
       if (isClient(node)) {
         kernel.changed(node, id, 'SIGTERM');
         this.cluster.apps!.terminate(node);
@@ -416,6 +429,7 @@ export class FaultInjector {
     const { restartAfter } = step;
     const nodes = this.nodesOf(step.stop, step.id).filter((node) => kernel.isUp(node));
     for (const node of nodes) {
+      this.blameExit(id, node);
       kernel.changed(node, id, 'SIGTERM');
       // Each node takes its own time to exit.
       const restart = `${id}${nodes.length === 1 ? '' : ` #${node}`} restart`;
@@ -435,11 +449,12 @@ export class FaultInjector {
     const nodes = this.nodesOf(step.upgrade, step.id, old).filter((node) => old.includes(node));
     for (const node of nodes) {
       const boot = kernel.bootOf(node);
+      if (kernel.isUp(node)) this.blameExit(id, node);
       kernel.changed(node, id, 'upgrade');
       apps.upgrade(node, step.restartAfter ?? 0);
       if (!kernel.isUp(node)) kernel.start(node);
       kernel.at(kernel.now + SHUTDOWN_TICKS, 'faults', () => {
-        if (kernel.isUp(node) && kernel.bootOf(node) === boot) this.crashNode(node);
+        if (kernel.isUp(node) && kernel.bootOf(node) === boot) this.crashNode(id, node);
       });
     }
     return { upgrade: { nodes }, ...omitUndefined({ restartAfter: step.restartAfter }) };
@@ -560,7 +575,7 @@ export class FaultInjector {
     const { net } = this.kernel;
     for (const [i, rule] of rules.entries()) {
       const name = names[i]!;
-      net.addRule(name, rule);
+      net.addRule(name, { ...rule, step: occurrence.id });
       this.watchChange(name, occurrence, () => net.hasMatched(name));
     }
     this.beginHealable(names, step.for, occurrence, text);
@@ -638,6 +653,8 @@ export class FaultInjector {
       disk.slowTicks = slowTicks ?? disk.slowTicks;
       disk.slowSyncTicks = slowSyncTicks ?? disk.slowSyncTicks;
       disk.stallTicks = stallTicks ?? disk.stallTicks;
+      for (const delay of DISK_DELAYS)
+        if (step[delay] !== undefined) this.kernel.net.waitsAt(node)?.diskSteps.set(delay, id);
       disk.errors = fails ?? disk.errors;
       disk.isFull = full ?? disk.isFull;
       if ((fails ?? restartAfter) !== undefined)
@@ -652,6 +669,7 @@ export class FaultInjector {
 
   private onDiskFailed(node: Address, time: number): void {
     const restarts = this.restarts.get(node);
+    if (restarts !== undefined) this.blameExit(restarts.id, node);
     if (restarts?.restartAfter === undefined) return;
     const count = ++restarts.count;
     const id = `${restarts.id}${count === 1 ? '' : ` #${count}`} restart`;

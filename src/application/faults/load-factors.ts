@@ -4,7 +4,8 @@
 export interface Scalable {
   /** The number of messages or requests that it has begun. */
   readonly begun: number;
-  scale(factor: number): void;
+  /** @param steps the faults that have this factor */
+  scale(factor: number, steps: readonly string[]): void;
 }
 
 export class LoadFactors {
@@ -29,10 +30,12 @@ export class LoadFactors {
 
   private update(changed: Iterable<Scalable>): void {
     for (const target of changed) {
-      let largest = 1;
-      for (const { factor, targets } of this.active.values())
-        if (targets.has(target)) largest = Math.max(largest, factor);
-      target.scale(largest);
+      const own = [...this.active].filter(([, { targets }]) => targets.has(target));
+      const largest = own.reduce((most, [, { factor }]) => Math.max(most, factor), 1);
+      target.scale(
+        largest,
+        own.flatMap(([name, { factor }]) => (factor === largest ? name : [])),
+      );
     }
   }
 }

@@ -14,12 +14,16 @@ export class Pauses {
   private readonly holding = new Map<Address, Set<string>>();
   private readonly byResumeId = new Map<string, string>();
 
+  /** @param onChange called with a node whose active pauses may have changed */
+  constructor(private readonly onChange: (node: Address) => void) {}
+
   /** Starts a pause on the given nodes, and returns those that were not already paused. */
   begin(pause: string, nodes: readonly Address[]): Address[] {
     this.byResumeId.set(endOf(pause), pause);
     const fresh = nodes.filter((node) => !this.holding.has(node));
     for (const node of nodes) {
       this.holding.set(node, (this.holding.get(node) ?? new Set()).add(pause));
+      this.onChange(node);
     }
     return fresh;
   }
@@ -48,6 +52,7 @@ export class Pauses {
       const all = this.holding.get(node);
       if (pause === undefined) all?.clear();
       else all?.delete(pause);
+      this.onChange(node);
       return all?.size === 0 && this.holding.delete(node);
     });
   }
@@ -55,5 +60,6 @@ export class Pauses {
   /** Ends all pauses of a node, because it has crashed. */
   forget(node: Address): void {
     this.holding.delete(node);
+    this.onChange(node);
   }
 }

@@ -6,6 +6,7 @@
 
 import { Fingerprint } from './fingerprint';
 import type { Catalog, Kinded, KindId, Message } from './message';
+import type { Transit } from './transit';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
@@ -93,7 +94,7 @@ type Loss = 'lost' | 'dropped';
 /** The named fields that each kind of kernel event has. */
 interface KernelFields extends Record<Exclude<LifecycleKind, 'started'>, 'boot'> {
   started: 'boot' | 'storageId';
-  sent: 'to' | 'bytes' | 'messageType';
+  sent: 'to' | 'bytes' | 'messageType' | 'transit';
   delivered: 'from' | 'messageType';
   lost: 'to' | 'messageType';
   dropped: 'to' | 'reason' | 'messageType';
@@ -126,6 +127,12 @@ export class PackedEvent {
 
 /** Names the packed numbers. Getters keep one object shape for all kinds, and add no stores. */
 class NamedEvent extends PackedEvent {
+  /**
+   * What becomes of a sent message. It is filled in after the event, and may be retained. Undefined
+   * unless the run is a live simulation and a sink has `needsTransits`.
+   */
+  transit: Transit | undefined;
+
   get boot(): number {
     return this.a;
   }
@@ -171,7 +178,9 @@ export type EventView<K extends EventName = EventName> = K extends keyof KernelF
   : EventOfKind<K>;
 
 /** Restores an event from its stored form. */
-export function createView(packed: Partial<PackedEvent>): EventView {
+export function createView(
+  packed: Partial<PackedEvent> & Partial<Pick<NamedEvent, 'transit'>>,
+): EventView {
   const view = new NamedEvent();
   view.id = packed.id ?? 0;
   view.time = packed.time ?? 0;
@@ -183,6 +192,7 @@ export function createView(packed: Partial<PackedEvent>): EventView {
   view.c = packed.c ?? 0;
   view.data = packed.data;
   view.messages = packed.messages;
+  view.transit = packed.transit;
   return view as EventView;
 }
 
@@ -211,6 +221,8 @@ export function recordEvent(
 export interface EventSink<K extends EventName = EventName> {
   readonly kinds: readonly K[];
   on(event: EventView<K>): void;
+  /** Asks a live simulation for the `transit` of each `sent` event. */
+  readonly needsTransits?: boolean;
   /** Called when a node has handled an event. Only a live simulation calls it, not a history. */
   afterHandler?(event: number, node: number, reactor: { inspect(): unknown }): void;
 }
@@ -222,6 +234,7 @@ export interface EventSink<K extends EventName = EventName> {
 export function mergeSinks(sinks: readonly EventSink[]): EventSink {
   return {
     kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))],
+    needsTransits: sinks.some(({ needsTransits }) => needsTransits),
     on(event) {
       for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
     },
@@ -277,6 +290,11 @@ export class EventLog {
   /** The number of events emitted so far. */
   get count(): number {
     return this.lastId;
+  }
+
+  /** Sets the `transit` of the next `sent` event. */
+  attach(transit: Transit): void {
+    this.view.transit = transit;
   }
 
   /**

@@ -2,13 +2,13 @@
 
 import type { PassResult } from '../../analysis/explain/passes';
 import type { History } from '../../history/history';
-import { mergeSinks } from '../../host/base/events';
+import { type EventView, mergeSinks } from '../../host/base/events';
 import type { Source } from './source';
 
 /** The number of events after which a pass can stop. */
 const SLICE_EVENTS = 20_000;
 
-/** @param live simulates the run again, for a pass that needs a variant, states or system calls */
+/** @param live simulates the run again, for a pass that needs what the events do not show */
 export function stored(history: History, run: PassResult, live?: Source): Source {
   return function* (pass) {
     const { sinks, isEnough, variant } = pass;
@@ -17,6 +17,16 @@ export function stored(history: History, run: PassResult, live?: Source): Source
       return (variant && played) ?? { run };
     }
     const all = mergeSinks(sinks);
+    if (all.needsTransits === true && live !== undefined) {
+      // The simulation can run further than the history.
+      let isOver = false;
+      const on = (event: EventView) => {
+        isOver = event.id > history.length;
+        if (!isOver) all.on(event);
+      };
+      yield* live({ sinks: [{ ...all, on }], isEnough: () => isOver || isEnough() });
+      return { run };
+    }
     for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
       history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
     return { run };

@@ -26,6 +26,8 @@ import type { FilteredMessage } from './message-filter';
 import { isRandomized, MessageRandomness } from './message-randomness';
 import type { RandomRoot } from '../random';
 import { SendOrder } from './send-order';
+import { HostWaits } from '../transits/host-waits';
+import { MessageTransit } from '../transits/message-transit';
 
 /** Network settings for all links. */
 export interface NetworkOptions {
@@ -145,6 +147,7 @@ interface HeldMessage {
   readonly sentId: number;
   readonly time: number;
   readonly order: number;
+  readonly transit: MessageTransit | undefined;
 }
 
 export class EmulNet {
@@ -183,12 +186,12 @@ export class EmulNet {
    * duplication, reordering or capacity limit. Otherwise 0, which disables the fast path for
    * sending.
    */
-  private readonly fastPathTicks: number;
+  private fastPathTicks: number;
   /**
    * Individual messages that the scenario specifies to be lost, keyed by the tick in which they are
-   * sent.
+   * sent. Each has the ID of its step.
    */
-  private readonly plannedLosses = new Map<number, Set<string>>();
+  private readonly plannedLosses = new Map<number, Map<string, string | undefined>>();
   /** When each sender will have transmitted its messages on links with a limited bandwidth. */
   private readonly busyUntil = new Map<number, number>();
   private held: HeldMessage[] = [];
@@ -197,6 +200,8 @@ export class EmulNet {
    * limit.
    */
   private load: LinkLoad | undefined;
+  /** Undefined unless transits are recorded. */
+  private hostWaits: Map<number, HostWaits> | undefined;
 
   /**
    * @param nodes the number of nodes, whose addresses start at 1
@@ -230,6 +235,18 @@ export class EmulNet {
     this.fastPathTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
   }
 
+  /** Gives each later `sent` event a `transit`. This changes no event. */
+  recordTransits(): void {
+    this.hostWaits ??= new Map();
+    this.fastPathTicks = 0;
+  }
+
+  /** Returns the record of a host's waits, or undefined unless transits are recorded. */
+  waitsAt(host: number): HostWaits | undefined {
+    if (this.hostWaits?.has(host) === false) this.hostWaits.set(host, new HostWaits());
+    return this.hostWaits?.get(host);
+  }
+
   /** Adds a named link rule. Throws if a rule with this name exists. */
   addRule(name: string, rule: LinkRule): void {
     this.rules.add(name, rule);
@@ -255,12 +272,12 @@ export class EmulNet {
    * sends to `to` in tick `time`, it selects the one at index `order`. Throws if that tick has
    * passed.
    */
-  lose(from: number, to: number, time: number, order: number): void {
+  lose(from: number, to: number, time: number, order: number, step?: string): void {
     if (time < this.log.time) {
       throw new RangeError(`cannot lose a message of tick ${time}: it is tick ${this.log.time}`);
     }
-    const inTick = this.plannedLosses.get(time) ?? new Set();
-    this.plannedLosses.set(time, inTick.add(nameOf(from, to, order)));
+    const inTick = this.plannedLosses.get(time) ?? new Map<string, string | undefined>();
+    this.plannedLosses.set(time, inTick.set(nameOf(from, to, order), step));
   }
 
   /** Whether a message that was selected with `lose` has been sent and lost. */
@@ -274,6 +291,7 @@ export class EmulNet {
    */
   send(from: number, to: number, parcel: Parcel): void {
     const { bytes, type, content } = parcel;
+    const transit = this.hostWaits && this.beginTransit(from, to, parcel);
     const sentId = this.log.emit(
       KERNEL_EVENTS.sent,
       from,
@@ -309,7 +327,19 @@ export class EmulNet {
     } else if (this.inFlight >= this.options.maxInFlight) {
       this.drop('network full', from, to, type, sentId);
     } else if (!exists) this.drop('nobody there', from, to, type, sentId);
-    else this.accept(from, to, parcel, sentId);
+    else this.accept(from, to, parcel, sentId, transit);
+  }
+
+  private beginTransit(from: number, to: number, { kind, name = kind }: Parcel): MessageTransit {
+    const transit = new MessageTransit(
+      this.log.time,
+      this.waitsAt(from)!,
+      this.waitsAt(to)!,
+      this.transport.bootOf(to),
+      (setting) => this.rules.deciding(setting, from, to, { kind, name }),
+    );
+    this.log.attach(transit);
+    return transit;
   }
 
   /** Counts another copy of a message in flight. */
@@ -366,7 +396,13 @@ export class EmulNet {
    * or the link is cut or full, buffered if the link is on hold, and otherwise scheduled for
    * delivery.
    */
-  private accept(from: number, to: number, parcel: Parcel, sentId: number): void {
+  private accept(
+    from: number,
+    to: number,
+    parcel: Parcel,
+    sentId: number,
+    transit: MessageTransit | undefined,
+  ): void {
     const { time } = this.log;
     const { type, content, bytes } = parcel;
     const link = this.linkOf(from, to, parcel);
@@ -388,17 +424,25 @@ export class EmulNet {
     const inTick = this.plannedLosses.size === 0 ? undefined : this.plannedLosses.get(time);
     const isCounted = isRandomized(link) || link.hold || inTick !== undefined;
     const order = isCounted ? this.order.ofLast() : 0;
-    if (inTick?.delete(nameOf(from, to, order)) === true) {
+    if (inTick?.has(nameOf(from, to, order)) === true) {
+      transit?.loseTo(inTick.get(nameOf(from, to, order)));
+      inTick.delete(nameOf(from, to, order));
       this.loseNow(from, to, type, sentId);
-    } else if (link.cut) this.drop('cut', from, to, type, sentId);
-    else if (this.draws.isLost(link, from, to, time, order, this.partsOf(parcel))) {
+    } else if (link.cut) {
+      transit?.discard('cut', link);
+      this.drop('cut', from, to, type, sentId);
+    } else if (this.draws.isLost(link, from, to, time, order, this.partsOf(parcel))) {
+      transit?.discard('loss', link);
       this.loseNow(from, to, type, sentId);
-    } else if (this.isFull(link, from, to)) this.drop('link full', from, to, type, sentId);
-    else {
+    } else if (this.isFull(link, from, to)) {
+      transit?.discard('capacity', link);
+      this.drop('link full', from, to, type, sentId);
+    } else {
       this.enter(from, to);
       const boot = this.transport.bootOf(to);
-      if (link.hold) this.hold({ from, to, boot, parcel: { ...parcel }, sentId, time, order });
-      else this.depart(link, from, to, boot, parcel, sentId, time, order);
+      if (link.hold)
+        this.hold({ from, to, boot, parcel: { ...parcel }, sentId, time, order, transit });
+      else this.depart(link, from, to, boot, parcel, sentId, time, order, transit);
     }
   }
 
@@ -412,21 +456,24 @@ export class EmulNet {
     sentId: number,
     time: number,
     order: number,
+    transit: MessageTransit | undefined,
   ): void {
     const { draws, transport } = this;
-    const sendTicks = this.transmit(link, from, to, bytes);
-    const ticks = this.delayOf(
-      from,
-      to,
-      kind,
-      sendTicks + draws.ticks(link, from, to, time, order),
-    );
+    const sendTicks = this.transmit(link, from, to, bytes, transit);
+    const linkTicks = sendTicks + draws.ticks(link, from, to, time, order);
+    const ticks = this.delayOf(from, to, kind, linkTicks);
+    transit?.depart(this.log.time, sendTicks, [
+      sendTicks + draws.ticks({ ...link, reorder: 0 }, from, to, time, order),
+      linkTicks,
+      ticks,
+    ]);
     transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks, bytes);
     if (!draws.isDuplicated(link, from, to, time, order)) return;
     if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
     this.countDuplicate(from, to);
     const drawnTicks = sendTicks + draws.copyTicks(link, from, to, time, order);
     const copyTicks = this.delayOf(from, to, kind, drawnTicks);
+    transit?.duplicate(this.log.time + copyTicks);
     transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks, bytes);
   }
 
@@ -436,14 +483,23 @@ export class EmulNet {
 
   private hold(message: HeldMessage): void {
     this.held.push(message);
+    message.transit?.hold(this.log.time);
     this.guarantees?.noteHeld(message.from, message.to, message.parcel.kind);
   }
 
   /** Returns the whole ticks until a message has left its sender. */
-  private transmit({ bandwidth }: LinkSettings, from: number, to: number, bytes: number): number {
+  private transmit(
+    { bandwidth }: LinkSettings,
+    from: number,
+    to: number,
+    bytes: number,
+    transit: MessageTransit | undefined,
+  ): number {
     if (bandwidth === Infinity || from === to) return 0;
     const { time } = this.log;
-    const sentAt = Math.max(time, this.busyUntil.get(from) ?? 0) + (1_000 * bytes) / bandwidth;
+    const ticks = (1_000 * bytes) / bandwidth;
+    const sentAt = Math.max(time, this.busyUntil.get(from) ?? 0) + ticks;
+    transit?.transmit(sentAt, ticks);
     this.busyUntil.set(from, sentAt);
     return Math.floor(sentAt - time);
   }
@@ -455,10 +511,10 @@ export class EmulNet {
     const waiting = this.held;
     this.held = [];
     for (const message of waiting) {
-      const { from, to, boot, parcel, sentId, time, order } = message;
+      const { from, to, boot, parcel, sentId, time, order, transit } = message;
       const link = this.linkOf(from, to, parcel);
       if (link.hold) this.hold(message);
-      else this.depart(link, from, to, boot, parcel, sentId, time, order);
+      else this.depart(link, from, to, boot, parcel, sentId, time, order, transit);
     }
   }
 

@@ -18,7 +18,7 @@ interface ActiveRule {
   readonly from: ReadonlySet<number> | 'all';
   readonly to: ReadonlySet<number> | 'all';
   readonly filter: MessageFilter;
-  readonly changes: Partial<LinkSettings>;
+  readonly changes: LinkRule;
   /**
    * A key made of the rule's links, its message filter and the names of the settings that it
    * overrides. Among rules with the same key, only the latest applies.
@@ -115,6 +115,32 @@ export class LinkRules {
       if (isMet) applied = changedBy(rule, applied);
     }
     return applied;
+  }
+
+  /**
+   * Returns the rule that decides a setting for a message, and then the earlier ones that would give
+   * it the same value. Returns nothing if the value is `false`.
+   */
+  deciding(
+    setting: keyof LinkSettings,
+    from: number,
+    to: number,
+    message: FilteredMessage,
+  ): LinkRule[] {
+    const matching = [...(this.bySender.get(from) ?? NONE), ...this.shared].filter(
+      (rule) =>
+        rule.changes[setting] !== undefined &&
+        has(rule.from, from) &&
+        has(rule.to, to) &&
+        matchesFilter(message, rule.filter),
+    );
+    // The loop also visits the rules that it appends.
+    for (const { earlier } of matching) if (earlier !== undefined) matching.push(earlier);
+    const rules = matching.sort((a, b) => b.order - a.order).map(({ changes }) => changes);
+    const valueOf = (rule: LinkRule) => JSON.stringify(rule[setting]);
+    if (rules[0]?.[setting] === false) return [];
+    const other = rules.findIndex((rule, i) => i > 0 && valueOf(rule) !== valueOf(rules[0]!));
+    return other < 0 ? rules : rules.slice(0, other);
   }
 
   private index(rule: ActiveRule): void {

@@ -39,6 +39,8 @@ export interface LinkSettings {
 export interface LinkRule extends Partial<LinkSettings>, MessageFilter {
   readonly from: readonly number[] | 'all';
   readonly to: readonly number[] | 'all';
+  /** The ID of the fault step that added the rule, if one did. */
+  readonly step?: string;
 }
 
 /**

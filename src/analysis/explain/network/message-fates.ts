@@ -1,29 +1,28 @@
 /** Describes what happened to messages and which fault step, network setting or limit caused it. */
 
-import { isClient, parseAddress } from '../../../host/base/address';
-import { typicalLinkTicks } from '../../../simulation/network/delay';
+import { parseAddress } from '../../../host/base/address';
+import { blamedStep, type Obstacle, obstacleOf, delaysOf } from './obstacles';
 import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
 import { formatPercent } from '../format/describe-fault';
 import type { ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
-import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../node-state';
-import { formatStepName } from '../../state/fault-steps';
+import { stateAfter } from '../../state/lifecycles';
+import { markOf } from '../diagram/marks';
+import { formatStepName, stepOf } from '../../state/fault-steps';
 import { durationOf, timeOf } from '../times';
-import { formatStepSuffix, describeEvent } from '../format/describe-event';
+import { describeEvent, describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
 import { pluralize } from '../../../common/pluralize';
 
 /** Describes what happened to a message, for example `was lost at 8.3 s (1% network loss)`. */
 export function describeFate(message: TrackedMessage, context: ExplainContext): string {
-  const { fate, sentAt, fateAt, to } = message;
+  const { fate, sentAt, fateAt } = message;
   const why = describeFateCause(message, context);
   const because = why === '' ? '' : ` (${why})`;
   switch (fate) {
     case 'arrived':
-      if (wasQueued(message, context))
-        return `waited ${durationOf(message.queuedTicks!, context)} in ${to}'s queue, until ${timeOf(fateAt, context)}`;
-      return `arrived at ${timeOf(fateAt, context)}`;
+      return describeArrival(message, context);
     case 'under way':
       return `${isUnrecorded(message, context) ? UNRECORDED : 'was still in flight'}${because}`;
     case 'lost':
@@ -31,21 +30,52 @@ export function describeFate(message: TrackedMessage, context: ExplainContext): 
     case 'cut':
       return `was blocked at ${timeOf(sentAt, context)}${because}`;
     case 'nobody there':
-      return `was dropped at ${timeOf(fateAt, context)} because ${describeNodeState(to, context, sentAt, message.fateId).slice(0, -1)}`;
+      return `was dropped at ${timeOf(fateAt, context)} because ${describeAbsence(message, context)}`;
     default:
       return `was dropped at ${timeOf(fateAt, context)} (${why})`;
   }
 }
 
-/** Whether a message waited long in its receiver's queue, is still there, or found it full. */
+function describeArrival(message: TrackedMessage, context: ExplainContext): string {
+  const when = timeOf(message.fateAt, context);
+  const delay = longDelayOf(message, context);
+  if (delay === undefined) return `arrived at ${when}`;
+  if (delay.place !== 'cpu') return `arrived at ${when} (${describeWait(delay, message, context)})`;
+  const slowed = delay.steps.length > 0 ? ` (${describeSlowdown(delay, context)})` : '';
+  return `waited ${durationOf(delay.ticks, context)} in ${message.to}'s queue, until ${when}${slowed}`;
+}
+
+/** Returns the event that ended the boot to which a dropped message was sent, if that had begun. */
+export function exitOf({ id, to }: Pick<TrackedMessage, 'id' | 'to'>, { trace }: ExplainContext) {
+  const events = trace.lifecycles.of(parseAddress(to)!);
+  const before = events.findLastIndex((event) => event.id < id);
+  return before < 0
+    ? undefined
+    : events.slice(before).find((event) => stateAfter(event) === 'down');
+}
+
+function describeAbsence(message: TrackedMessage, context: ExplainContext): string {
+  const exit = exitOf(message, context);
+  if (exit === undefined) return describeFateCause(message, context);
+  return describeEventWithTime(exit, context) + describeIndirectStep(message, context);
+}
+
+/** Names a step that made the receiver exit by itself, such as a disk error. */
+function describeIndirectStep(message: TrackedMessage, context: ExplainContext): string {
+  const id = blamedStep(obstacleOf(message, context), context);
+  if (id === undefined || stepOf(exitOf(message, context)!, context) !== undefined) return '';
+  return `, after ${formatStepName({ id })}`;
+}
+
+/** Whether a message waited long in its receiver's queue, or found it full. */
 export function wasQueued(message: TrackedMessage, context: ExplainContext): boolean {
-  const { scenario, trace } = context;
-  const { fate, to, sentAt, queuedTicks = 0 } = message;
-  if (scenario.cluster.cpu === undefined || isClient(parseAddress(to)!)) return false;
-  if (fate !== 'under way')
-    return fate === 'queue full' || queuedTicks >= LONG_SHARE * timeoutOf(scenario);
-  // No event marks the arrival in a queue. Reordering can double a latency.
-  return trace.now - sentAt > 2 * typicalLinkTicks(scenario.network);
+  return message.fate === 'queue full' || longDelayOf(message, context)?.place === 'cpu';
+}
+
+/** Returns the message's longest wait, if that took a good part of a timeout. */
+function longDelayOf(message: TrackedMessage, context: ExplainContext): Obstacle | undefined {
+  const [delay] = delaysOf(message, context.trace.now);
+  return delay && delay.ticks >= LONG_SHARE * timeoutOf(context.scenario) ? delay : undefined;
 }
 
 /**
@@ -95,76 +125,84 @@ const FATE_LABELS: Readonly<Record<string, string>> = {
  * empty string if there is none.
  */
 export function describeFateCause(message: TrackedMessage, context: ExplainContext): string {
-  const { changes, scenario } = context;
-  const deciding = (setting: 'cut' | 'loss' | 'capacity' | 'bandwidth') => {
-    return changes.findLinkRule(setting, linkOf(message), message.id);
-  };
+  const { scenario } = context;
+  const obstacle = obstacleOf(message, context);
+  const id = blamedStep(obstacle, context);
+  const step = id === undefined ? undefined : formatStepName({ id });
+  const limit = message.transit?.limit;
   switch (message.fate) {
     case 'arrived':
       return '';
     case 'under way': {
       if (isUnrecorded(message, context)) return `the recordings of ${message.to} are incomplete`;
-      const isPaused = lifecycleOf(message.to, context).at(-1)?.kind === 'paused';
-      if (isPaused) return `${message.to} was paused`;
-      const limit = deciding('bandwidth');
-      const limited = limit ? `bandwidth limited by ${formatStepName(limit.step)}` : '';
-      const queued = wasQueued(message, context) ? `waiting in ${message.to}'s queue` : '';
-      return describeDelay(message, context) || [limited, queued].filter(Boolean).join(', or ');
+      // Every message has some latency, which is worth a mention only if it is long.
+      const isUsual =
+        !step && obstacle?.place.endsWith('latency') && !longDelayOf(message, context);
+      return obstacle === undefined || isUsual ? '' : describeWait(obstacle, message, context);
     }
     case 'lost':
       if (scenario.cluster.recorded !== undefined) return 'no working connection';
-      return describeLossCause(message, context, deciding('loss'));
-    case 'cut': {
-      const cut = deciding('cut');
-      if (cut !== undefined) return `link cut by ${formatStepName(cut.step)}`;
+      if (limit === undefined) return step === undefined ? '' : `targeted by ${step}`;
+      return `${formatPercent(limit)} ${step === undefined ? 'network loss' : `loss set by ${step}`}`;
+    case 'cut':
+      if (step !== undefined) return `link cut by ${step}`;
       return scenario.schedule === undefined ? '' : 'held by the schedule';
-    }
-    case 'link full': {
-      const room = deciding('capacity');
-      const at = room?.rule.capacity ?? scenario.network.linkCapacity ?? Infinity;
-      const by = room === undefined ? 'the network' : formatStepName(room.step);
-      return `${by} allows only ${pluralize(at, 'in-flight message')} per link`;
-    }
+    case 'link full':
+      return `${step ?? 'the network'} allows only ${pluralize(limit!, 'in-flight message')} per link`;
     case 'network full':
       return `the network reached its in-flight message limit of ${scenario.network.maxInFlight}`;
     case 'too large':
       return `larger than the limit of ${scenario.network.maxMessageBytes} bytes`;
     case 'mailbox full':
-      return `${message.to} was paused and its mailbox was full`;
+      return `${message.to} was paused${step ? ` by ${step}` : ''} and its mailbox was full`;
     case 'queue full':
-      return `the queue of ${message.to} was full`;
+      return `the queue of ${message.to} was full${step ? `, ${describeSlowdown(obstacle!, context)}` : ''}`;
     case 'nobody there': {
-      const end = lifecycleOf(message.to, context, message.fateId).at(-1);
-      if (end === undefined) return `${message.to} was not running`;
-      return `${describeEvent(end, context)}${formatStepSuffix(end, context)}`;
+      const exit = exitOf(message, context);
+      if (exit === undefined) return `${message.to} was not running`;
+      return `${describeEvent(exit, context)}${formatStepSuffix(exit, context)}${describeIndirectStep(message, context)}`;
     }
     case 'unknown kind':
       return `${message.to} does not support this message type`;
   }
 }
 
-/** Names the fault step that held or delayed a message. Returns an empty string if none did. */
-export function describeDelay(message: TrackedMessage, { changes }: ExplainContext): string {
-  const step = changes.findHoldOrDelay(linkOf(message), message.id);
-  if (step === undefined) return '';
-  return `${'link' in step && step.link.hold === true ? 'held' : 'delayed'} by ${formatStepName(step)}`;
+/** Names the fault step that held or delayed a message on its link, or returns an empty string. */
+export function describeDelay(message: TrackedMessage, context: ExplainContext): string {
+  const delays = delaysOf(message, context.trace.now);
+  const delay = delays.find(({ place }) => place !== 'pause' && place !== 'cpu');
+  return delay?.steps.length ? describeWait(delay, message, context) : '';
 }
 
-function describeLossCause(
-  { from, to, sentAt, order }: TrackedMessage,
-  { faults, scenario }: ExplainContext,
-  deciding: ReturnType<ExplainContext['changes']['findLinkRule']>,
+/** Says where a message waited and why: `held by step "hold"`. */
+export function describeWait(
+  wait: Obstacle,
+  { to }: Pick<TrackedMessage, 'to'>,
+  context: ExplainContext,
 ): string {
-  const isSameNode = (end: number, name: string) => end === parseAddress(name);
-  const step = faults.find((fault) => {
-    if (!('lose' in fault) || fault.at !== sentAt) return false;
-    const { lose } = fault;
-    return isSameNode(lose.from, from) && isSameNode(lose.to, to) && lose.order === order;
-  });
-  if (step !== undefined) return `targeted by ${formatStepName(step)}`;
-  const share = deciding?.rule.loss ?? scenario.network.loss?.probability ?? 0;
-  if (deciding === undefined) return `${formatPercent(share)} network loss`;
-  return `${formatPercent(share)} loss set by ${formatStepName(deciding.step)}`;
+  const id = blamedStep(wait, context);
+  const by = id === undefined ? '' : ` by ${formatStepName({ id })}`;
+  const time = durationOf(wait.ticks, context);
+  switch (wait.place) {
+    case 'pause':
+      return `${to} was paused${by}`;
+    case 'cpu':
+      return `waiting in ${to}'s queue${by && `, ${describeSlowdown(wait, context)}`}`;
+    case 'bandwidth':
+      return `bandwidth limited${by}`;
+    case 'schedule':
+      return 'held by the schedule';
+    case 'hold':
+    case 'order':
+      return by ? `held${by}` : 'waiting for its turn on the link';
+    default:
+      if (by) return `delayed${by}`;
+      return `${time} of network.${wait.place === 'latency' ? 'latency' : 'zoneLatency'}`;
+  }
+}
+
+function describeSlowdown(wait: Obstacle, context: ExplainContext): string {
+  return `slowed by ${formatStepName({ id: blamedStep(wait, context)! })}`;
 }
 
 /** The signs of undelivered messages. Every other fate is a drop. */
@@ -197,22 +235,24 @@ export function faultMarksOf(
   context: ExplainContext,
 ): DiagramMark[] {
   const cut = messages.filter(({ fate }) => fate === 'cut').at(-1);
-  const dropped = messages.filter(({ fate }) => fate === 'nobody there');
-  const absent = new Map(dropped.map(({ to, fateId }) => [to, fateId]));
+  const exits = messages.flatMap((message) =>
+    message.fate === 'nobody there' ? (exitOf(message, context) ?? []) : [],
+  );
+  const latest = new Map(exits.map((exit) => [exit.node, exit]));
   return [
     ...(cut === undefined ? [] : cutMarks(cut, context)),
-    ...[...absent].flatMap(([node, event]) => lastLifecycleMark(node, context, event)),
+    ...[...latest.values()].flatMap((exit) => (stepOf(exit, context) ? markOf(exit, 4) : [])),
   ];
 }
 
-function cutMarks(message: TrackedMessage, { changes }: ExplainContext): DiagramMark[] {
-  const { from, to, id } = message;
-  const step = changes.findLinkRule('cut', linkOf(message), id)?.step;
-  const change = step === undefined ? undefined : changes.changeOf(step);
+function cutMarks(message: TrackedMessage, context: ExplainContext): DiagramMark[] {
+  const step = blamedStep(obstacleOf(message, context), context);
+  const change = step === undefined ? undefined : context.trace.changes.get(step);
   if (change === undefined) return [];
-  return [from, to].map((node) => ({ time: change.time, node, sign: 'cut', weight: 4 }));
-}
-
-function linkOf({ from, to, type }: TrackedMessage) {
-  return { from: parseAddress(from)!, to: parseAddress(to)!, kind: type };
+  return [message.from, message.to].map((node) => ({
+    time: change.time,
+    node,
+    sign: 'cut',
+    weight: 4,
+  }));
 }

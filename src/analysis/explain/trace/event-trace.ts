@@ -30,6 +30,7 @@ const EARLIEST_RETAINED = 20;
 
 export class EventTrace implements EventSink {
   readonly kinds = EVENT_LEVELS.messages;
+  readonly needsTransits = true;
   /** Events of the causal chain by id, omitting the middle of a long chain. */
   readonly causes = new Map<number, SimulationEvent>();
   /** When each link, clock or disk fault took effect, by step id. */

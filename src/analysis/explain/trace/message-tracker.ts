@@ -4,6 +4,7 @@ import { messageTypeOf } from '../../../history/event';
 import { nodeName, type NodeName } from '../../../host/base/address';
 import type { DropReason, EventView } from '../../../host/base/events';
 import { isSegment, messageName } from '../../../host/base/segment';
+import type { Transit } from '../../../host/base/transit';
 
 /** A tracked message and its state at the current point of the replay. */
 export interface TrackedMessage {
@@ -19,8 +20,8 @@ export interface TrackedMessage {
   /** The tick at which the message was delivered, lost or dropped. */
   fateAt: number;
   fateId: number;
-  /** How much of the time until `fateAt` it spent in the receiver's queue, in ticks. */
-  queuedTicks?: number;
+  /** Why it waited or was lost; see `obstacleOf`. Undefined in a recording of real nodes. */
+  readonly transit?: Transit | undefined;
 }
 
 /** Maximum number of messages tracked. Further messages are only counted. */
@@ -49,6 +50,7 @@ export class MessageTracker {
       fate: 'under way',
       fateAt: time,
       fateId: id,
+      transit: event.transit,
     };
     this.all.set(id, message);
     return message;
@@ -66,8 +68,6 @@ export class MessageTracker {
     message.fate = kind === 'delivered' ? 'arrived' : kind === 'lost' ? 'lost' : event.reason;
     message.fateAt = time;
     message.fateId = id;
-    if (kind === 'delivered' && event.data !== undefined)
-      message.queuedTicks = Math.floor(event.data.waitTicks + event.data.serviceTicks);
     return message;
   }
 }
