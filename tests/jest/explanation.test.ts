@@ -7,15 +7,16 @@ const VARIABLE = 'RINGSIM_EXPLAIN';
 const a = tempDirectoryPerTest();
 
 afterEach(() => {
+  jest.restoreAllMocks();
   // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- of an environment variable
   delete process.env[VARIABLE];
 });
 
-/** Returns the explanation in a failure message, with wrapped lines joined. */
+/** Returns what follows the cause in a failure message, with wrapped lines joined. */
 function explanationOf(assert: () => void, asked = 'yes'): string {
   process.env[VARIABLE] = asked;
   const [, explanation = ''] = messageOf(assert).split(/\nRun: .*?\n\n/s);
-  return explanation.replace(/\n +(?=\S)/g, ' ');
+  return explanation.replace(/^Cause[^]*?\n\n/, '').replace(/\n +(?=\S)/g, ' ');
 }
 
 /** Returns the last lines of a failure message. */
@@ -44,6 +45,20 @@ test('a failure ends with commands to explain and view the run', () => {
     `  -t '${test}'`,
     'View: run the same command with RINGSIM_EXPLAIN=run.html',
   ]);
+});
+
+test('the message of a failed check gives its cause, unless a variable skips the reruns', () => {
+  const nap = { id: 'nap', at: 20, pause: { nodes: [2] }, for: 2 };
+  const run = runScenario({ ...APART, faults: [nap, ...APART.faults] });
+  const message = () =>
+    messageOf(() => {
+      expect(run).noFalseRemovals();
+    });
+  expect(message()).toMatch(
+    /\n\nCause, confirmed .*\n {2}step "p" [^]*\n {2}Not needed: step "nap"/,
+  );
+  jest.replaceProperty(process, 'env', { ...process.env, RINGSIM_RERUNS: 'no' });
+  expect(message()).not.toContain('Cause');
 });
 
 test('an .html value writes the viewer for the run so far', () => {

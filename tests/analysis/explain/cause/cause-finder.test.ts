@@ -1,0 +1,129 @@
+import { CauseFinder } from '../../../../src/analysis/explain/cause/cause-finder';
+import { causeSection, costSection } from '../../../../src/analysis/explain/cause/describe-cause';
+import { judgeCheck } from '../../../../src/analysis/explain/judge-check';
+import { replayScenario } from '../../../../src/history/replay-scenario';
+import { runPasses } from '../../../../src/run/explain-run';
+import { runToEnd } from '../../../../src/run/run-to-end';
+import type { Scenario } from '../../../../src/scenario/model/scenario';
+import { scenarioOf } from '../../../support/yaml-files';
+
+/** A put through n1 at 3 s needs n2 or n3, and a read through n1 at 6 s looks for its value. */
+function store(faults: readonly string[], check = 'availability: { atLeast: 100% }'): Scenario {
+  return scenarioOf(`duration: 8s
+cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 }, ring: operator, storage: { kind: log } }
+workload:
+  operations:
+    - { at: 3s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 6s, operation: read, key: k, coordinator: n1 }
+faults: [${faults.map((step) => `{ ${step} }`).join(', ')}]
+expect: [${check}]`);
+}
+
+const crash = (id: string, nodes: string) =>
+  `id: ${id}, at: 2900ms, crash: { nodes: ${nodes}, restartAfter: 1s }`;
+const cut = (id: string, to: string) =>
+  `id: ${id}, at: 2900ms, link: { from: n1, to: ${to}, cut: true, for: 1s }`;
+const CLOCK = 'id: clock, at: 1s, clock: { nodes: n3, step: 10ms }';
+
+/** @param events replaces the run's number of events, on which the budget depends */
+function find(scenario: Scenario, events?: number) {
+  const seeded = { scenario, seed: '1' };
+  const judged = runPasses(seeded, judgeCheck(scenario, scenario.expect[0]!.check))[0]!;
+  const counts = { ...judged.run.counts, ...(events !== undefined && { events }) };
+  const finder = CauseFinder.of({ ...judged, run: { ...judged.run, counts } })!;
+  runPasses(seeded, finder.rerun());
+  return { finder, cause: finder.cause, ...causeSection(finder, scenario) };
+}
+
+test('one step, with what each step costs', () => {
+  const { lines, title, finder } = find(store([cut('cut', 'n2'), crash('both', '[n2, n3]')]));
+  expect(title).toBe('Cause, confirmed by reruns of this seed');
+  expect(lines).toEqual([
+    'step "both" (from 2.9 s to 3.9 s: n2 and n3 crashed). Without it, the check passes.',
+    'Not needed: step "cut".',
+  ]);
+  expect(finder.innocent).toEqual(new Set(['cut', 'cut heal']));
+  expect(costSection(finder).lines).toEqual([
+    'Without step "both": 2 of 2 operations were answered.',
+    'Without step "cut": 1 of 2 operations were answered.',
+  ]);
+});
+
+test('several steps that are all needed', () => {
+  const { lines } = find(store([crash('crash', 'n2'), CLOCK, cut('cut', 'n3')]));
+  expect(lines).toEqual([
+    'step "crash" (from 2.9 s to 3.9 s: n2 crashed).',
+    'step "cut" (from 2.9 s to 3.9 s: link cut from n1 to n3). Without any one of them, the check passes.',
+    'Not needed: step "clock".',
+  ]);
+});
+
+test('several steps that each suffice', () => {
+  const { cause, lines } = find(store([crash('a', '[n2, n3]'), cut('b', '[n2, n3]'), CLOCK]));
+  expect(cause).toMatchObject({ steps: ['a'], others: [['b']], notNeeded: ['clock'] });
+  expect(lines[0]).toMatch(/It is enough, but there is another cause\.$/);
+  expect(lines[1]).toMatch(/^Also enough: step "b" /);
+});
+
+test('a step that another can replace is not called needed', () => {
+  const { cause, lines } = find(store([crash('a', 'n2'), crash('b', 'n3'), cut('c', 'n3')]));
+  expect(cause).toMatchObject({ steps: ['a', 'b'], others: [['a', 'c']], notNeeded: [] });
+  expect(lines.join()).not.toContain('Without');
+});
+
+test('no step', () => {
+  const check = 'messageLoad: { atMost: 1/s }';
+  const { cause, lines } = find(store([CLOCK], check));
+  expect(cause).toMatchObject({ steps: [], notNeeded: ['clock'], untested: [] });
+  expect(lines).toEqual(['No fault step: the run has the same problem without step "clock".']);
+  expect(find(store([], check)).lines).toEqual([expect.stringContaining('has no fault steps')]);
+});
+
+test.each([
+  ['start', 'crash: n2', 'start: n2'],
+  ['heal', 'link: { from: n1, to: n2, cut: true }', 'heal: early'],
+  ['link', 'link: { from: n1, to: n2, cut: true }', 'link: { from: n1, to: n2, cut: false }'],
+  ['resume', 'pause: n2', 'resume: n2'],
+  ['disk', 'disk: { nodes: n2, slow: 2s }', 'disk: { nodes: n2, slow: 0s }'],
+])('a %s step that ends a fault is in every rerun', (_, fault, end) => {
+  // If the early fault went on, it would fail the put together with the crash of n3.
+  const steps = [`id: early, at: 1s, ${fault}`, `id: end, at: 1100ms, ${end}`];
+  const { cause } = find(store([...steps, crash('n3', 'n3'), cut('real', '[n2, n3]')]));
+  expect(cause).toMatchObject({ steps: ['real'], others: [], notNeeded: ['early', 'n3'] });
+});
+
+test('a start that wipes a disk is a fault, and its node still starts without it', () => {
+  const steps = [
+    'id: down, at: 4s, crash: [n1, n2, n3]',
+    'id: wipe, at: 4100ms, start: { nodes: [n1, n2, n3], wipe: true }',
+  ];
+  const { cause } = find(store(steps, 'acknowledgedWritesSurvive'));
+  expect(cause.steps).toEqual(['down', 'wipe']);
+  expect(cause.without[1]).toMatchObject({ step: 'wipe', verdict: 'pass' });
+});
+
+test('a repeating step is one step, and the end of a fault belongs to it in a replay', () => {
+  const wipe = 'id: wipe, at: 4s, crash: { nodes: [n1, n2, n3], restartAfter: 100ms, wipe: true }';
+  const pauses = 'id: nap, every: 1s, from: 500ms, to: 2500ms, pause: { nodes: n2, for: 10ms }';
+  const scenario = store([pauses, wipe], 'acknowledgedWritesSurvive');
+  const written = find(scenario);
+  expect(written.cause).toMatchObject({ steps: ['wipe'], notNeeded: ['nap'] });
+  expect(written.finder.innocent).toContain('nap #3 resume');
+  const replayed = find(replayScenario(runToEnd(scenario, '1')));
+  expect(replayed.cause.notNeeded).toEqual(['nap #1', 'nap #2', 'nap #3']);
+  expect(replayed.lines[0]).toBe(written.lines[0]);
+  expect(written.lines[0]).toContain('n1, n2 and n3 crashed and lost their disks');
+});
+
+test('a long run gets few reruns, and claims nothing about the steps that they left out', () => {
+  const clocks = (name: string) =>
+    Array.from({ length: 20 }, (_, i) => CLOCK.replace('clock,', `${name}${i},`));
+  const scenario = store([...clocks('a'), crash('x', 'n2'), ...clocks('b'), crash('y', 'n3')]);
+  const { cause, title, lines, finder } = find(scenario, 1e9);
+  expect(title).toContain('stopped early');
+  expect(lines.at(-1)).toMatch(/^Not tested: steps /);
+  expect([...cause.steps, ...cause.untested]).toEqual(expect.arrayContaining(['x', 'y']));
+  expect(cause.steps.length + cause.untested.length + cause.notNeeded.length).toBe(42);
+  expect(finder.innocent).toBeUndefined();
+  expect(find(scenario).cause).toMatchObject({ steps: ['x', 'y'], untested: [] });
+});
