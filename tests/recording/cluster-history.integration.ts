@@ -164,7 +164,7 @@ describe('a stale read', () => {
     try {
       expect(() => {
         expect(run).toBeLinearizable();
-      }).toThrow(/read returned "apple"[^]*recorded[^]*Why the read missed the put/);
+      }).toThrow(/read returned "apple"[^]*recorded[^]*not\s+received\s+the\s+write/);
     } finally {
       delete process.env['RINGSIM_EXPLAIN'];
     }

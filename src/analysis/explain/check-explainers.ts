@@ -6,8 +6,6 @@ import type { Expectation } from '../../scenario/model/expectation';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { explainAppEvent } from './apps/explain-apps';
-import type { OperationEndEvent } from './consistency/stale-read';
-import { ValueOrigins } from './consistency/value-origins';
 import { type Evidence, explainEvent, explainWith, firstPass } from './explain-event';
 import type { JudgedCheck } from './judge-check';
 import type { Passes } from './passes';
@@ -67,7 +65,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
 
   replicated: ({ scenario, verdict }) => explainUnjoinedReplica(scenario, verdict.evidence[0]),
   replicasAgree: ({ scenario, run }) => explainReplicas(scenario, run.counts.events),
-  readsWereWritten: explainUnwrittenRead,
+  readsWereWritten: byEvidence,
   linearizable: explainConflict,
   acknowledgedWritesSurvive: byEvidence,
   noLostUpdates: byEvidence,
@@ -166,19 +164,6 @@ function* explainActivity({ scenario, verdict }: Subject): Passes<Explanation | 
   const nodes = allNodes(scenario.cluster.nodes).map(nodeName);
   const explainer = { ...NO_EXPLAINER, analyze: () => ({ why, parts: [], marks: [], nodes }) };
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { earlier: [start!] });
-}
-
-/** Adds how each replica that served the read obtained the value that it returned. */
-function* explainUnwrittenRead(subject: Subject): Passes<Explanation | undefined> {
-  const { scenario, verdict } = subject;
-  const [read] = verdict.evidence;
-  if (read === undefined || scenario.cluster.customStore !== undefined) return undefined;
-  const { event } = yield* firstPass(scenario, read, []);
-  if (event === undefined) return undefined;
-  const origins = new ValueOrigins(event as OperationEndEvent, scenario);
-  yield { sinks: [origins], isEnough: () => origins.isOver };
-  const lines = ['Where each replica got its value:', ...origins.lines];
-  return [...(yield* byEvidence(subject)), { lines }];
 }
 
 /** Adds the timeline of the conflicting operations. */

@@ -18,7 +18,12 @@ import type { Version } from '../../host/stored-record';
 import { describeEvent } from './format/describe-event';
 import { isAppEvent } from './format/describe-app-event';
 import { explainAppEvent } from './apps/explain-apps';
-import { KeyHolders } from './consistency/key-holders';
+import { KeyHistory } from '../state/key-history';
+import { type RecordedWrite, WriteVersions } from '../state/write-versions';
+import { MissedWrite } from './consistency/missed-write';
+import { ReplicaDivergenceExplainer } from './consistency/replica-divergence';
+import { ValueOrigins } from './consistency/value-origins';
+import type { OperationId } from './operations/operation-trace';
 import { ReadRegressionExplainer } from './consistency/read-regression';
 import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
 import { Ancestry } from './trace/ancestry';
@@ -77,13 +82,17 @@ export function* explainEvent(
   // A `copied` event may only show that the node rejoined, so prefer the key of the cited write.
   const key = event.kind === 'copied' ? (citedKey ?? event.key) : (keyOf(event) ?? citedKey);
   const earlier = found.filter((each) => (keyOf(each) ?? key) === key);
-  const specific = yield* explainWrongRead(scenario, event, reads);
+  const specific =
+    (yield* explainWrongRead(scenario, event, reads)) ??
+    (last === undefined ? undefined : yield* explainLaggingWrite(scenario, event));
   const main = specific ?? (yield* explainOutcome(scenario, ancestry));
   const explainers = [main];
   if (isOperationEnd(event) && scenario.cluster.store?.clock === 'vector')
     explainers.push(new SiblingsExplainer(event));
-  if (specific === undefined && (earlier.length > 0 || last !== undefined))
-    explainers.push(new KeyStory(key, earlier, earlier[0]?.id ?? id));
+  if (specific === undefined && (earlier.length > 0 || last !== undefined)) {
+    const history = key === undefined ? undefined : new KeyHistory(key, scenario.cluster);
+    explainers.push(new KeyStory(history, earlier, earlier[0]?.id ?? id));
+  }
   const explainer = new CombinedExplainer(explainers);
   const write = main instanceof CustomStoreExplainer ? main.write : undefined;
   // An explainer covers one event, so it cannot explain a conflict among several cited events.
@@ -141,9 +150,12 @@ function* explainWrongRead(
   }
   const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, event.id) : undefined;
   if (store?.atomic === true && hit === undefined) return undefined;
+  if (stale?.supersededBy === 0 && stale.value !== undefined && stale.failedWrite === undefined)
+    return new ValueOrigins(event, new KeyHistory(event.key, scenario.cluster));
   // `supersededBy` is 0 if no write stored the value, so there is no newer write to explain.
   let newer = (store?.clock === 'vector' ? wrong?.write : stale?.supersededBy) ?? 0;
-  if (newer === 0 && earlier !== undefined) newer = yield* findWrite(event.key, earlier.version);
+  if (newer === 0 && earlier !== undefined)
+    newer = (yield* findWrite(event.key, earlier.version))?.id ?? 0;
   if (newer === 0 && wrong?.winner !== undefined) {
     const lost = yield* findOperationEnd(scenario, wrong.write);
     return new LostUpdateExplainer(event, lost, yield* findOperationEnd(scenario, wrong.winner));
@@ -153,11 +165,42 @@ function* explainWrongRead(
   if (write === undefined && earlier === undefined) return undefined;
   const hints = yield* collectHints(scenario, event.key);
   const missed = write
-    ? new StaleReadExplainer(event, write, hints)
+    ? new StaleReadExplainer(
+        event,
+        write,
+        new MissedWrite(write, new KeyHistory(event.key, scenario.cluster), hints),
+        hints,
+      )
     : outcomeExplainer(event, hints);
   if (earlier === undefined) return missed;
   const read = yield* findOperationEnd(scenario, earlier.event);
   return new ReadRegressionExplainer(read, missed, hints);
+}
+
+/** Returns the explainer for a write that a check cites because too few replicas had it later. */
+function* explainLaggingWrite(
+  scenario: Scenario,
+  event: SimulationEvent,
+): Passes<Explainer | undefined> {
+  if (scenario.cluster.customStore !== undefined) return undefined;
+  if (event.kind !== 'completed' && event.kind !== 'roundEnded') return undefined;
+  const missed =
+    event.kind === 'roundEnded'
+      ? yield* traceWrite(scenario, { ...NO_REQUEST, key: event.key }, event.ballot)
+      : yield* traceWrite(scenario, event);
+  return new ReplicaDivergenceExplainer(missed, event);
+}
+
+/** A round of consensus belongs to no single request. */
+const NO_REQUEST = { client: -1, request: -1, operation: 'put' } as const;
+
+export function* traceWrite(
+  scenario: Scenario,
+  write: OperationId,
+  version?: Version,
+): Passes<MissedWrite> {
+  const hints = yield* collectHints(scenario, write.key);
+  return new MissedWrite(write, new KeyHistory(write.key, scenario.cluster), hints, version);
 }
 
 /** Returns the explainer for an event that is not a cached or inconsistent read. */
@@ -201,11 +244,14 @@ function* findResponse(
   return asked && (end as OperationEndEvent);
 }
 
-/** Returns the ID of the event that reports the write of a version, or 0 if there is none. */
-function* findWrite(key: string, version: Version): Passes<number> {
-  const holders = new KeyHolders(key);
-  yield { sinks: [holders], isEnough: () => false };
-  return holders.writes.of(version)?.id ?? 0;
+/** Finds the event that reports the write of a version. */
+export function* findWrite(key: string, version: Version): Passes<RecordedWrite | undefined> {
+  const writes = new WriteVersions();
+  const on = ({ id, data }: EventView<'served' | 'completed'>) => {
+    if (data.key === key) writes.on(id, data);
+  };
+  yield { sinks: [{ kinds: ['served', 'completed'], on }], isEnough: () => false };
+  return writes.of(version);
 }
 
 function* findOperationEnd(scenario: Scenario, id: number): Passes<OperationEndEvent> {
@@ -222,7 +268,7 @@ function* findCacheHit(scenario: Scenario, id: number): Passes<CacheHit | undefi
 }
 
 /** Collects the hints stored for a key. Returns undefined if hinted handoff is disabled. */
-export function* collectHints(scenario: Scenario, key: string): Passes<HintTracker | undefined> {
+function* collectHints(scenario: Scenario, key: string): Passes<HintTracker | undefined> {
   if (scenario.cluster.store?.hints === undefined) return undefined;
   const hintTracker = new HintTracker(key);
   yield { sinks: [hintTracker], isEnough: () => false };

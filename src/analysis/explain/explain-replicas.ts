@@ -2,15 +2,12 @@
 
 import { SinkRegistry } from '../checks/sink-registry';
 import { differingKeys } from '../checks/store/replicas-agree';
-import { nodeName } from '../../host/base/address';
-import { compareVersions } from '../../hash-table/data/record';
+import { laterVersion, NO_VERSION } from '../../hash-table/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Explanation } from './types';
-import { explainWith, firstPass, collectHints } from './explain-event';
+import { explainWith, findWrite, firstPass, traceWrite } from './explain-event';
 import type { Passes } from './passes';
-import { KeyHolders } from './consistency/key-holders';
-import { type KeyPlacement, ReplicaDivergenceExplainer } from './consistency/replica-divergence';
-import type { RecordedWrite } from '../state/write-versions';
+import { ReplicaDivergenceExplainer } from './consistency/replica-divergence';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if
@@ -28,32 +25,14 @@ export function* explainReplicas(
   const keys = differingKeys(copies);
   const [key] = keys;
   if (key === undefined) return undefined;
-  const replicas = copies.liveReplicas(key);
-  const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
-  const placement = {
-    key,
-    keys: keys.length,
-    replicas: replicas.map(nodeName),
-    strays: strays.map(nodeName),
-  };
-  const holders = new KeyHolders(key);
-  yield { sinks: [holders], isEnough: () => false };
-  const newest = newestOf(placement, holders);
-  if (newest === undefined) return undefined;
-  const hintTracker = yield* collectHints(scenario, key);
-  const explainer = new ReplicaDivergenceExplainer(newest, placement, holders, hintTracker);
-  const ancestry = yield* firstPass(scenario, newest.id, []);
+  const { held } = copies.keys.get(key)!;
+  const version = copies
+    .nodesStoring(key)
+    .reduce((newest, node) => laterVersion(newest, held.get(node)), NO_VERSION);
+  const write = yield* findWrite(key, version);
+  if (write === undefined) return undefined;
+  const missed = yield* traceWrite(scenario, write.result, version);
+  const ancestry = yield* firstPass(scenario, write.id, []);
+  const explainer = new ReplicaDivergenceExplainer(missed, ancestry.event!, keys.length);
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { last: events });
-}
-
-/** Finds the write that produced the newest version held by any of these nodes. */
-function newestOf(
-  { replicas, strays }: KeyPlacement,
-  holders: KeyHolders,
-): RecordedWrite | undefined {
-  const versions = [...replicas, ...strays].flatMap((node) => {
-    return holders.holdings.get(node)?.version ?? [];
-  });
-  const [newest] = versions.sort((a, b) => compareVersions(b, a));
-  return newest === undefined ? undefined : holders.writes.of(newest);
 }

@@ -55,7 +55,7 @@ export const CHECK_TRAITS = {
   deletesStayDeleted: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
   readsWereWritten: row('clients', 'safety', 'effect', ['plainWrites']),
   writesReachQuorum: row('replicas', 'safety', 'effect', ['plainWrites']),
-  replicasAgree: row('replicas', 'convergence', 'effect', ['antiEntropy']),
+  replicasAgree: row('replicas', 'convergence', 'cause', ['antiEntropy']),
   goesQuiet: row('replicas', 'convergence', 'effect', ['readmission']),
   readsAreMonotone: row('replicas', 'safety', 'effect', ['freshReads']),
   linearizable: row('clients', 'safety', 'effect', ['singleValue', 'freshReads']),

@@ -178,7 +178,7 @@ expect: [storageKeepsAcknowledged]`;
       ),
     );
     const text = unwrap(explainedCheck(scenario, '1', 'storageKeepsAcknowledged')[0]!.lines);
-    expect(text).toContain('n2 had "k" but was restored from a backup, at 4.1 s');
+    expect(text).toContain('from a backup, restored by step "restore at 4100ms"');
     expect(text).toContain('restarted at 4.1 s, after a restore from backup');
     expect(text).not.toMatch(/wiped|empty disk/);
   });
@@ -228,7 +228,7 @@ expect: [acknowledgedWritesSurvive]`,
     'acknowledgedWritesSurvive',
   );
   expect(text).toContain('n2 (fallback): received the request');
-  expect(text).toContain('n2 answered as a fallback node.');
+  expect(text).toContain('answered in place of an unreachable replica');
   expect(text).not.toMatch(/n1 (\(fallback|answered as)/);
 });
 

@@ -109,7 +109,7 @@ test('readsWereWritten: shows the read and where each replica got its value', ()
   );
   expect(text).toContain('Causal chain, latest first:');
   expect(text).toMatch(
-    /Where each replica got its value: n3 stored it at tick \d+ \(event \d+\)\. n1/,
+    /No client wrote this value\. n3.* stored the record at tick \d+ \(event \d+\)\./,
   );
 });
 
@@ -117,8 +117,8 @@ test('readsWereWritten: traces a corrupt value to a recovery from disk', () => {
   const { fault } = ANOMALIES.find(({ name }) => name === 'S17-torn-log')!;
   const scenario = scenarioOf(fault, '1');
   const [{ lines } = { lines: [] }] = explainedCheck(scenario, '1', 'readsWereWritten');
-  expect(lines.join('\n')).toMatch(
-    /Where each replica got its value:\n {2}n\d recovered it from disk at [\d.]+ s \(event \d+\), after going down at\n {4}[\d.]+ s \(event \d+\)\.\n/,
+  expect(lines.join(' ').replace(/ +/g, ' ')).toMatch(
+    /n\d recovered it from disk at .* after losing power at .* Without checksums/,
   );
 });
 

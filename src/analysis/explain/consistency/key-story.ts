@@ -6,45 +6,41 @@
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
 import { nodeName } from '../../../host/base/address';
-import { type EventView, eventKey, type ViewFor, hasKind } from '../../../host/base/events';
-import { compareVersions } from '../../../hash-table/data/record';
+import { type EventView, eventKey } from '../../../host/base/events';
+import { covers, NO_VERSION } from '../../../hash-table/data/record';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
-import { joinWithAnd } from '../format/join-with-and';
-import { eventTimeOf } from '../times';
+import { describeLoss } from '../format/record-loss';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { describeStuckRingChange } from '../operations/cluster-state';
-import { type Holding, KeyHolders } from './key-holders';
+import type { KeyHistory, RecordChange } from '../../state/key-history';
+import { describeFindings, withoutInnocent } from './findings';
 
 const LINES_MAX = 14;
 /** Maximum number of changes kept. Later ones replace the newer half. */
 const CHANGES_MAX = 2000;
-/** Maximum number of earlier events, and of losses, that the first paragraph names. */
+/** Maximum number of earlier events that the first paragraph names. */
 const NAMED_MAX = 3;
 const CHANGES = ['served', 'copied', 'handedOff', 'purged', 'recalled', 'hinted', 'hintExpired'];
 
 export class KeyStory implements Explainer {
   private readonly changes: SimulationEvent[] = [];
-  /** The occasions on which a node that held the key lost it. */
-  private readonly losses: Holding[] = [];
-  private readonly holders: KeyHolders;
 
   /**
+   * @param history undefined if the failure concerns no key
    * @param earlier the earlier events that the check cites
    * @param first ID of the event with which the story begins
    */
   constructor(
-    private readonly key: string | undefined,
+    private readonly history: KeyHistory | undefined,
     private readonly earlier: readonly SimulationEvent[],
     private readonly first: number,
-  ) {
-    this.holders = new KeyHolders(key ?? '');
-  }
+  ) {}
 
   on(view: EventView): void {
-    if (this.key === undefined) return;
-    if (hasKind(view, this.holders.kinds)) this.trackLosses(view);
-    if (view.id < this.first || eventKey(view) !== this.key) return;
+    if (this.history === undefined) return;
+    this.history.on(view);
+    if (view.id < this.first || eventKey(view) !== this.history.key) return;
     const { kind, data } = view;
     const isResult = kind === 'served' || kind === 'completed' || kind === 'answered';
     if (isResult && data.operation === 'read') return;
@@ -54,21 +50,29 @@ export class KeyStory implements Explainer {
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const { earlier, changes, key } = this;
-    const cited = earlier.slice(0, NAMED_MAX).map((each) => describeEventWithTime(each, context));
-    const losses = this.losses.slice(0, NAMED_MAX);
+    const { earlier, changes, history } = this;
+    const key = history?.key;
+    const losses = history === undefined ? [] : lossesSince(this.first, history);
+    // A loss says more than the cited event in which the same node stored the key.
+    const others = earlier.filter(
+      ({ node }) => !losses.some((loss) => nodeName(loss.node) === node),
+    );
+    const cite = (style: ExplainContext) =>
+      others.slice(0, NAMED_MAX).map((each) => describeEventWithTime(each, style));
+    const cited = withoutInnocent(cite, context);
+    const findings = losses.map((loss) => ({
+      node: nodeName(loss.node),
+      earlier: `had ${quoteValue(key)}`,
+      predicate: (style: ExplainContext) => describeLoss(loss, history!, style),
+    }));
     const why = [
-      ...(key === undefined ? describeStuckRingChange(context) : []),
+      ...(key === undefined ? withoutInnocent(describeStuckRingChange, context) : []),
       ...(cited.length === 0 ? [] : [`Earlier, ${cited.join('; ')}.`]),
-      ...[...new Set(losses.map(({ how }) => how))].map((how) => {
-        const alike = losses.filter((loss) => loss.how === how);
-        const nodes = joinWithAnd([...new Set(alike.map(({ node }) => node))]);
-        const when = `${alike.length > 1 ? 'first ' : ''}at ${eventTimeOf(alike[0]!, context)}`;
-        return `${nodes} had ${quoteValue(key)} but ${how}, ${when}.`;
-      }),
+      ...describeFindings(findings, context),
     ];
     const lines = changes.map((change) => `${describeEventWithTime(change, context)}.`);
-    const events = [...earlier, ...losses];
+    const lost = losses.slice(0, NAMED_MAX).map(({ id, node }) => ({ id, node: nodeName(node) }));
+    const events = [...earlier, ...lost];
     return {
       why: why.join(' '),
       parts: [
@@ -79,17 +83,13 @@ export class KeyStory implements Explainer {
       events: events.map(({ id }) => id),
     };
   }
+}
 
-  private trackLosses(view: ViewFor<KeyHolders>): void {
-    const { holders, losses } = this;
-    holders.on(view);
-    const holding = holders.holdings.get(nodeName(view.node));
-    if (holding?.id !== view.id || view.id < this.first) return;
-    if (holding.version === undefined) losses.push(holding);
-    else if (view.kind === 'recalled') {
-      // WAL replay is first recorded as a loss of the key. Undo that if the key was recovered.
-      const i = losses.findLastIndex(({ node }) => node === holding.node);
-      if (i >= 0 && compareVersions(holding.version, losses[i]!.lost!) >= 0) losses.splice(i, 1);
-    }
-  }
+/** Returns the changes from an event on in which a node lost its version, oldest first. */
+function lossesSince(first: number, history: KeyHistory): RecordChange[] {
+  const isLoss = ({ id, version = NO_VERSION }: RecordChange, i: number, all: RecordChange[]) =>
+    id >= first && !covers(version, all[i - 1]?.version ?? NO_VERSION);
+  return history.nodes
+    .flatMap((node) => history.of(node).filter(isLoss))
+    .sort((a, b) => a.id - b.id);
 }

@@ -1,52 +1,63 @@
 /** Traces a write to explain why some replicas did not have it. */
 
-import { nodeName } from '../../../host/base/address';
+import { covers } from '../../../hash-table/data/record';
+import { isPreload } from '../../../hash-table/messages/request-numbers';
+import { nodeName, parseAddress } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
-import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
-import type { Section, ExplainContext } from '../types';
-import { describeFate } from '../network/message-fates';
-import type { HintTracker } from '../hints/hint-tracker';
+import type { Version } from '../../../host/stored-record';
+import { formatStepName } from '../../state/fault-steps';
+import type { KeyHistory, RecordChange } from '../../state/key-history';
 import { joinWithAnd } from '../format/join-with-and';
+import { describeConditions } from '../format/node-condition';
+import { describeHintEnd } from '../hints/describe-hints';
+import type { HintTracker } from '../hints/hint-tracker';
+import { describeFate, describeFateCause, summarizeFates } from '../network/message-fates';
+import { blamedStep, totalsOf } from '../network/obstacles';
+import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../times';
-import { isPreload } from '../../../hash-table/messages/request-numbers';
-
-/** A transfer of the key's record from one node to another. */
-interface Copy {
-  readonly id: number;
-  readonly time: number;
-  readonly node: string;
-  readonly from: string;
-}
-
-/** A tombstone purge at the end of the grace period. */
-type Purge = Omit<Copy, 'from'>;
-
-/** Maximum length of the lists of record transfers and tombstone purges. The newest are kept. */
-const RETAINED_MAX = 1000;
+import type { References } from '../trace/message-references';
+import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
+import type { Section, ExplainContext } from '../types';
+import { citesInnocent, type Finding, type Phrase } from './findings';
+import { describeLoss, describeNewDisk } from '../format/record-loss';
 
 export class MissedWrite {
   readonly operationTrace: OperationTrace;
-  private readonly copies: Copy[] = [];
-  private readonly purges: Purge[] = [];
+  /** The messages with a record of the key, and that record's version, until they arrive. */
+  private readonly transfers = new MessageTracker();
+  private readonly carried = new WeakMap<TrackedMessage, Version>();
 
-  /** @param hintTracker hints for the key, if hinted handoff is enabled */
+  /**
+   * @param history receives its events from this object
+   * @param hintTracker hints for the key, if hinted handoff is enabled
+   * @param known the write's version, if it has no request by which to find that
+   */
   constructor(
     private readonly of: OperationId,
-    private readonly key: string,
+    readonly history: KeyHistory,
     hintTracker: HintTracker | undefined,
+    private readonly known?: Version,
   ) {
     this.operationTrace = new OperationTrace(of, hintTracker);
   }
 
   on(event: EventView, sendOrder: () => number): void {
+    const { kind } = event;
     this.operationTrace.on(event, sendOrder);
-    const { kind, id, time } = event;
-    if (kind !== 'copied' && kind !== 'purged') return;
-    if (event.data.key !== this.key) return;
-    const node = nodeName(event.node);
-    if (kind === 'purged') keep(this.purges, { id, time, node });
-    else keep(this.copies, { id, time, node, from: nodeName(event.data.from) });
+    this.history.on(event);
+    if (kind === 'delivered') this.transfers.all.delete(event.cause);
+    else if (kind === 'lost' || kind === 'dropped') this.transfers.recordFate(event);
+    else if (kind === 'sent') {
+      const { key, record } = (event.data ?? {}) as References;
+      if (key !== this.history.key || record === undefined) return;
+      const message = this.transfers.track(event, sendOrder());
+      if (message !== undefined) this.carried.set(message, record.version);
+    }
+  }
+
+  get version(): Version | undefined {
+    return this.known ?? this.history.versionOf(this.of);
   }
 
   /** The write's final attempt. */
@@ -76,67 +87,116 @@ export class MissedWrite {
     return { title, lines };
   }
 
-  /**
-   * Explains why a node did not have the write at a given event.
-   * @param before id of that event; records that the node received later are ignored
-   */
-  explainMissingWrite(node: string, before: number, context: ExplainContext): string {
-    if (isPreload(this.of)) {
-      const copy = this.copies.find((one) => one.node === node && one.id < before);
-      return copy === undefined
-        ? `${node} had received the key neither by preload nor from another replica.`
-        : `${node} stored the key at ${eventTimeOf(copy, context)}, but no longer had it.`;
-    }
-    return `${this.describeRequest(node, before, context)}. ${this.describeRepair(node, before, context)}.`;
+  /** Returns the last period before an event in which a node had the write. */
+  tenureOf(node: string, before = Infinity) {
+    const { version } = this;
+    return version && this.history.tenureOf(parseAddress(node)!, version, before);
   }
 
-  /** Describes a node's purge of the key's tombstone before the given event, if there was one. */
-  describePurge(node: string, before: number, context: ExplainContext): string | undefined {
-    const purge = this.purges.findLast((one) => one.node === node && one.id < before);
-    if (purge === undefined) return undefined;
-    const copy = this.copies.find((one) => one.node === node && one.id > purge.id);
-    const back =
-      copy === undefined || copy.id > before
-        ? ''
-        : `. It then received a copy from ${copy.from} at ${eventTimeOf(copy, context)}`;
-    return `purged the tombstone at ${eventTimeOf(purge, context)}, when the grace period expired${back}`;
+  /**
+   * Explains why a node did not have the write at an event. If its record was an older copy, also
+   * explains why the sender did not. Returns nothing if the node had the write.
+   */
+  explainLack(node: string, before: number, context: ExplainContext): Finding[] {
+    const tenure = this.tenureOf(node, before);
+    if (tenure !== undefined && tenure.lost === undefined) return [];
+    const findings = tenure?.lost
+      ? [this.explainLoss(node, tenure.got, tenure.lost)]
+      : this.explainMiss(node, before, context);
+    const last = this.history.at(parseAddress(node)!, before);
+    if (last?.from === undefined || last.id <= (tenure?.lost?.id ?? this.begunAt)) return findings;
+    const source = nodeName(last.from);
+    const predicate: Phrase = (style) =>
+      `then received an older copy from ${source} at ${eventTimeOf(last, style)}`;
+    return [...findings, { node, predicate }, ...this.explainLack(source, last.id, context)];
+  }
+
+  /** Says what happened to the hints and copies that could have repaired a node before an event. */
+  explainFailedRepairs(node: string, before: number, context: ExplainContext): Finding[] {
+    const hints = this.operationTrace.hints().flatMap((hint): Finding[] => {
+      if (hint.home !== node || hint.end?.how === 'delivered') return [];
+      if ((hint.end?.id ?? Infinity) >= before) return [];
+      const predicate: Phrase = (style) => describeHintEnd(hint, style);
+      return [{ node: hint.node, earlier: `had a hint for ${node}`, predicate }];
+    });
+    // Omit the copies that failed for the same reason as the write, or for none.
+    const told = this.describeRequest(node, before, context);
+    const copies = this.transfersTo(node, before).filter((copy) => {
+      const cause = describeFateCause(copy, context);
+      return copy.type === 'copy' && !told.includes(/step ".*"/.exec(cause)?.[0] ?? cause);
+    });
+    const predicate: Phrase = (style) => `missed later copies: ${summarizeFates(copies, style)}`;
+    return copies.length === 0 ? hints : [...hints, { node, predicate }];
+  }
+
+  /** ID of the event with which the write began. */
+  private get begunAt(): number {
+    return this.operationTrace.attempts[0]?.id ?? Infinity;
+  }
+
+  private explainLoss(node: string, got: RecordChange, lost: RecordChange): Finding {
+    const source = got.from === undefined ? undefined : nodeName(got.from);
+    const isHint = this.operationTrace
+      .hints()
+      .some((hint) => hint.home === node && hint.node === source && hint.id < got.id);
+    const earlier =
+      source === undefined || source === node
+        ? 'had stored it'
+        : `had received it ${isHint ? 'as a hint ' : ''}from ${source}`;
+    return { node, earlier, predicate: (style) => describeLoss(lost, this.history, style) };
+  }
+
+  private explainMiss(node: string, before: number, context: ExplainContext): Finding[] {
+    const predicate: Phrase = (style) => this.describeRequest(node, before, style);
+    if (!citesInnocent(predicate, context)) return [{ node, predicate }];
+    // The node would have lost the write anyway if its disk was replaced later.
+    const address = parseAddress(node)!;
+    return context.trace.lifecycles.outagesSince(0).flatMap(({ end, disk }) => {
+      if (disk === undefined || end?.node !== node || end.id < this.begunAt || end.id > before)
+        return [];
+      return { node, predicate: (style) => describeNewDisk(address, end, style) };
+    });
   }
 
   private describeRequest(node: string, before: number, context: ExplainContext): string {
-    const { attempts } = this.operationTrace;
-    const requests = attempts.flatMap(({ exchanges }) => exchanges.map(({ request }) => request));
-    const own = requests.filter(({ to }) => to === node);
-    if (own.length === 0) {
-      const hint = this.operationTrace.hints().find(({ home }) => home === node);
-      if (hint !== undefined) {
-        return `${node} was not sent the write, which went to fallback node ${hint.node} instead`;
-      }
-      const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
-      return `${node} was not sent the write, which went to ${asked || 'no replica'}`;
-    }
-    const replicaResult = this.operationTrace.resultAt(node);
-    if (replicaResult?.outcome === 'ok')
-      return `${node} applied the write at ${timeOf(replicaResult.time, context)}, after the read`;
-    if (replicaResult !== undefined)
-      return `${node} rejected the write (${describeRejection(replicaResult)})`;
-    const request = own.find(({ fate }) => fate === 'arrived') ?? own[0]!;
-    return request.fate === 'arrived' && request.fateId < before
-      ? `${node} had received the write but had not applied it`
-      : `${node} had not received the write: the request ${describeFate(request, context)}`;
-  }
-
-  private describeRepair(node: string, before: number, context: ExplainContext): string {
-    const begun = this.operationTrace.asked?.id ?? this.operationTrace.attempts[0]?.id ?? 0;
-    const copy = this.copies.findLast(
-      (one) => one.node === node && one.id < before && one.id > begun,
+    const { operationTrace } = this;
+    if (isPreload(this.of))
+      return 'had received the key neither by preload nor from another replica';
+    const result = operationTrace.resultAt(node, before);
+    if (result?.outcome === 'fail') return `rejected the write (${describeRejection(result)})`;
+    const requests = operationTrace.attempts.flatMap(({ exchanges }) =>
+      exchanges.map(({ request }) => request),
     );
-    return copy === undefined
-      ? `No other replica had repaired ${node}`
-      : `${node} had received a copy of the key from ${copy.from} at ${eventTimeOf(copy, context)}`;
+    const own = requests.filter(({ to }) => to === node);
+    const request =
+      own.find(({ fate }) => fate === 'arrived') ??
+      own[0] ??
+      this.transfersTo(node, before).find(({ type }) => type === 'keyAccept');
+    if (request === undefined) {
+      const hint = operationTrace.hints().find(({ home }) => home === node);
+      const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
+      const where = hint === undefined ? asked : `fallback node ${hint.node} instead`;
+      return `had not been sent the write${where && `, which went to ${where}`}`;
+    }
+    if (request.fate !== 'arrived' || request.fateId > before)
+      return `had not received the write: the request ${describeFate(request, context)}`;
+    const [state] = describeConditions(node, request.fateId, context);
+    const waits = request.transit?.diskWaits(request.fateAt, context.trace.now) ?? [];
+    const id = blamedStep(totalsOf(waits)[0], context);
+    const disk = id === undefined ? '' : ` (its disk was slowed by ${formatStepName({ id })})`;
+    const why = state === undefined ? disk : `: ${state.slice(0, -1)}`;
+    return `had received the write at ${timeOf(request.fateAt, context)} but had not stored it${why}`;
   }
-}
 
-function keep<T>(all: T[], one: T): void {
-  all.push(one);
-  if (all.length > RETAINED_MAX) all.shift();
+  /** Returns the messages before an event that did not bring the write's record to a node. */
+  private transfersTo(node: string, before: number): TrackedMessage[] {
+    const { version } = this;
+    return [...this.transfers.all.values()].filter(
+      (message) =>
+        message.to === node &&
+        message.id < before &&
+        version !== undefined &&
+        covers(this.carried.get(message)!, version),
+    );
+  }
 }

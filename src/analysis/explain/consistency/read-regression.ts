@@ -5,7 +5,6 @@
 
 import type { EventView } from '../../../host/base/events';
 import { describeOperation, describeResult } from '../format/describe-event';
-import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf } from '../times';
 import type { HintTracker } from '../hints/hint-tracker';
 import { marksOfOperation } from '../operations/describe-attempt';
@@ -40,7 +39,7 @@ export class ReadRegressionExplainer implements Explainer {
     const used = usedAttempt(earlierRead, earlier);
     const replicas = repliesUsedBy(used);
     const result = `${earlier.node}'s earlier ${describeOperation(earlier, context)} ${describeResult(earlier)}`;
-    const regression = `The read went back in time: ${result} at ${eventTimeOf(earlier, context)}, using the replies of ${joinWithAnd(replicas)}.`;
+    const regression = `The read went back in time: ${result} at ${eventTimeOf(earlier, context)}.`;
     return {
       why: `${regression} ${later.why}`,
       parts: [readPathSection('Earlier read', earlierRead, used, context), ...later.parts],

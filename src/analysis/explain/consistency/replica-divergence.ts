@@ -1,180 +1,163 @@
 /**
- * Explains why the replicas of a key diverge at the end of a run: the version each one holds, and
- * why the stale ones lack the newest write.
+ * Explains why some replicas of a key lacked a write: at the end of the run or, if they had all
+ * received it by then, until they did. It also shows the final version of each.
  */
 
-import { nodeName } from '../../../host/base/address';
-import { compareTimes, compareVersions } from '../../../hash-table/data/record';
+import { nodeName, parseAddress } from '../../../host/base/address';
+import { compareTimes } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { EventView } from '../../../host/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
-import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
+import { describeStuckRingChange } from '../operations/cluster-state';
+import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
-import type { HintTracker } from '../hints/hint-tracker';
-import type { Holding, KeyHolders } from './key-holders';
 import { joinWithAnd } from '../format/join-with-and';
-import { MissedWrite } from './missed-write';
-import { eventTimeOf, timeOf } from '../times';
-import { describeOperation, quoteValue } from '../format/describe-event';
-import type { RecordedWrite } from '../../state/write-versions';
+import { describeFindings, type Finding, withoutInnocent } from './findings';
+import type { MissedWrite } from './missed-write';
+import { describeValue } from '../format/record-loss';
+import { eventTimeOf, type Moment, timeOf } from '../times';
+import { formatOrigin, quoteValue } from '../format/describe-event';
+import { lifecycleOf } from '../node-state';
 import type { DiagramMark } from '../diagram/model';
 
-/** Where a key should be stored, and where else it is stored. */
-export interface KeyPlacement {
-  readonly key: string;
-  /** The key's replicas that are up. */
-  readonly replicas: readonly string[];
-  /** Live nodes that hold the key but are not its replicas. */
-  readonly strays: readonly string[];
-  /** Total number of keys whose replicas diverge. */
-  readonly keys: number;
-}
-
 export class ReplicaDivergenceExplainer implements Explainer {
-  private readonly missed: MissedWrite;
-  /** The tick at which each node last stored the newest version. */
-  private readonly had = new Map<string, number>();
-
   /**
-   * @param newest the write that produced the newest version held by any node
-   * @param kept hints for the key, if hinted handoff is enabled
+   * @param acknowledged the event that reported the write
+   * @param keys total number of keys whose replicas diverge, if they must agree
    */
   constructor(
-    private readonly newest: RecordedWrite,
-    private readonly placement: KeyPlacement,
-    private readonly holders: KeyHolders,
-    kept: HintTracker | undefined,
-  ) {
-    this.missed = new MissedWrite(newest.result, placement.key, kept);
-  }
+    private readonly missed: MissedWrite,
+    private readonly acknowledged: Moment,
+    private readonly keys?: number,
+  ) {}
 
   on(event: EventView, sendOrder: () => number): void {
     this.missed.on(event, sendOrder);
-    if (event.kind !== 'served' && event.kind !== 'copied' && event.kind !== 'recalled') return;
-    const { key, version } = event.data;
-    const isNewest = compareVersions(version, this.newest.result.version) === 0;
-    if (key === this.placement.key && isNewest) this.had.set(nodeName(event.node), event.time);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const { missed, newest, placement } = this;
-    const { replicas, strays } = placement;
-    const behind = replicas.filter((node) => this.isBehind(node));
-    const { operation } = newest.result;
+    const { missed, keys } = this;
+    const { copies, key } = missed.history;
+    const live = copies.liveReplicas(key).map(nodeName);
+    const others = copies.nodesStoring(key).map(nodeName);
+    const strays = others.filter((node) => !live.includes(node));
+    const behind = live.filter((node) => !this.heldSince(node));
+    const nodes = [...live.filter((node) => !behind.includes(node)), ...strays, ...behind];
+    const first = (keys ?? 1) === 1 ? '' : ` (the first of ${keys} divergent keys)`;
     return {
-      why: this.reason(behind, context),
+      why: this.reason(behind, keys === undefined ? [] : strays, context).join(' '),
       parts: [
         {
-          title: this.title(),
-          lines: this.held().map((one) => this.describeHolding(one, context)),
+          title: `Final state of ${quoteValue(key)}${first}`,
+          lines: nodes.map((node) => this.describeHolding(node, nodes, context)),
         },
-        missed.writePathSection(`Write path of the newest ${operation}`, context),
+        missed.writePathSection('Write path', context),
         hintsSection(missed.operationTrace.hints(), context),
-        this.divergenceSection(behind, context),
       ],
-      marks: [...this.endMarks(context), ...marksOfOperation(missed.operationTrace, context)],
-      nodes: [...behind, ...strays, ...missed.nodes(), ...replicas],
+      marks: [
+        ...nodes.map((node) => this.endMark(node, context)),
+        ...marksOfOperation(missed.operationTrace, context),
+      ],
+      nodes: [...behind, ...strays, ...missed.nodes(), ...copies.replicasOf(key).map(nodeName)],
     };
   }
 
-  private reason(behind: readonly string[], { scenario }: ExplainContext): string {
-    const { key, strays } = this.placement;
-    const name = quoteValue(key);
+  private reason(behind: string[], strays: string[], context: ExplainContext): string[] {
+    const { key } = this.missed.history;
     const older = behind.length === 0 ? [] : [`${joinWithAnd(behind)} did not have this version`];
     const kept =
-      strays.length === 0 ? [] : [`${joinWithAnd(strays)} still held ${name} without owning it`];
-    return `When the run ended at ${timeOf(scenario.durationTicks, scenario)}, ${[...older, ...kept].join(', and ')}.`;
+      strays.length === 0
+        ? []
+        : [`${joinWithAnd(strays)} still held ${quoteValue(key)} without owning it`];
+    const stuck = withoutInnocent(describeStuckRingChange, context);
+    if (older.length + kept.length === 0) return [...this.explainOthers(context), ...stuck];
+    const end = timeOf(context.scenario.durationTicks, context);
+    const reasons = this.explainLacks(behind, context);
+    const isOff = behind.length > 0 && context.scenario.cluster.store?.antiEntropy === undefined;
+    return [
+      `When the run ended at ${end}, ${[...older, ...kept].join(', and ')}.`,
+      ...(reasons.length > 0 || behind.length === 0 ? reasons : this.explainOthers(context)),
+      ...(isOff ? ['Anti-entropy is off, so no later comparison found the difference.'] : []),
+      ...stuck,
+    ];
   }
 
-  private title(): string {
-    const { key, keys } = this.placement;
-    const first = keys === 1 ? '' : ` (the first of ${keys} divergent keys)`;
-    return `Final state of ${quoteValue(key)}${first}`;
+  /** Explains the replicas that are down, or that got the write after its acknowledgment. */
+  private explainOthers(context: ExplainContext): string[] {
+    const { copies, key } = this.missed.history;
+    const replicas = copies.replicasOf(key);
+    const late = replicas
+      .map(nodeName)
+      .filter((node) => (this.heldSince(node)?.id ?? Infinity) > this.acknowledged.id);
+    // Some requests are always in flight when a quorum is complete, so they are the last resort.
+    const repaired = late.filter((node) => this.heldSince(node)?.kind !== 'served');
+    const down = replicas.flatMap((address): Finding[] => {
+      const exit = lifecycleOf(nodeName(address), context).at(-1);
+      if (exit === undefined || copies.up.has(address)) return [];
+      const predicate = (style: ExplainContext) =>
+        `went down at ${formatOrigin(exit, style)} and did not restart`;
+      return [{ node: nodeName(address), predicate }];
+    });
+    const candidates = [
+      this.explainLacks(repaired, context),
+      describeFindings(down, context),
+      this.explainLacks(late, context),
+    ];
+    return candidates.find((sentences) => sentences.length > 0) ?? [];
   }
 
-  private versionOf(node: string): Version | undefined {
-    return this.holders.holdings.get(node)?.version;
+  private explainLacks(nodes: readonly string[], context: ExplainContext): string[] {
+    const { missed } = this;
+    const until = (node: string) => this.heldSince(node)?.id ?? Infinity;
+    const findings = [
+      ...nodes.flatMap((node) => missed.explainLack(node, until(node), context)),
+      ...nodes.flatMap((node) => missed.explainFailedRepairs(node, until(node), context)),
+    ];
+    const reasons = describeFindings(findings, context);
+    const [last] = nodes.flatMap((node) => this.heldSince(node) ?? []).sort((a, b) => b.id - a.id);
+    if (last === undefined || reasons.length === 0) return reasons;
+    return [...reasons, `It reached ${nodeName(last.node)} only at ${eventTimeOf(last, context)}.`];
   }
 
-  private isBehind(node: string): boolean {
-    const version = this.versionOf(node);
-    return version === undefined || compareVersions(version, this.newest.result.version) < 0;
+  /** Returns the change since which a node has had the write, unless it lacks it at the end. */
+  private heldSince(node: string) {
+    const tenure = this.missed.tenureOf(node);
+    return tenure?.lost === undefined ? tenure?.got : undefined;
   }
 
-  /** Returns the state of each node that holds or should hold the key, up-to-date nodes first. */
-  private held(): (readonly [node: string, holding: Holding | undefined])[] {
-    const { replicas, strays } = this.placement;
-    const nodes = [...replicas, ...strays];
-    const order = nodes.sort((a, b) => Number(this.isBehind(a)) - Number(this.isBehind(b)));
-    return order.map((node) => [node, this.holders.holdings.get(node)]);
+  private holdingOf(node: string) {
+    return this.missed.history.at(parseAddress(node)!);
   }
 
-  private describeHolding(
-    [node, holding]: readonly [string, Holding | undefined],
-    context: ExplainContext,
-  ): string {
-    const heard = this.holders.lastSeen.get(node);
-    const last =
-      heard === undefined
-        ? 'It never saw the key'
-        : `It last saw the key at ${eventTimeOf(heard, context)}`;
-    if (holding === undefined) return `${node}: no value. ${last}.`;
-    const { version, how } = holding;
+  private describeHolding(node: string, all: readonly string[], context: ExplainContext): string {
+    const holding = this.holdingOf(node);
+    if (holding === undefined) return `${node}: no value. It never had the key.`;
+    const { version } = holding;
     const when = eventTimeOf(holding, context);
-    if (version === undefined) return `${node}: no value; it ${how} at ${when}. ${last}.`;
-    return `${node}: ${this.valueOf(version)}, ${this.nameOf(version)}, stored at ${when}. ${last}.`;
+    if (version === undefined) return `${node}: no value since ${when}.`;
+    const value = describeValue(version, this.missed.history);
+    return `${node}: ${value}, ${this.nameOf(version, all)}, stored at ${when}.`;
   }
 
   /**
    * Formats a version as `version 30000`. Appends the storage ID if another node holds a different
    * version with the same timestamp.
    */
-  private nameOf(of: Version): string {
+  private nameOf(of: Version, nodes: readonly string[]): string {
     const { timestamp, logical, storageId } = of;
-    const isTie = this.held().some(([, holding]) => {
-      const { version } = holding ?? {};
-      if (version === undefined || version.storageId === storageId) return false;
-      return compareTimes(version, of) === 0;
+    const isTie = nodes.some((node) => {
+      const version = this.holdingOf(node)?.version ?? of;
+      return version.storageId !== storageId && compareTimes(version, of) === 0;
     });
     const time = logical === undefined ? `${timestamp}` : `${timestamp}+${logical}`;
     return `version ${time}${isTie ? ` (storage ID ${storageId})` : ''}`;
   }
 
-  /** Describes a version's value and origin: `"new" from the update of "k" (request 2)`. */
-  private valueOf(version: Version): string {
-    const write = this.holders.writes.of(version)?.result;
-    if (write === undefined) return 'a value of unknown origin';
-    const what = write.operation === 'delete' ? 'a tombstone' : quoteValue(write.value);
-    return `${what} from the ${describeOperation(write)}`;
-  }
-
-  /** Explains why each stale replica lacks the newest version. */
-  private divergenceSection(behind: readonly string[], context: ExplainContext): Section {
-    const { missed } = this;
-    const lines = behind.map((node) => {
-      const had = this.had.get(node);
-      if (had !== undefined) return this.describeLostVersion(node, had, context);
-      return missed.explainMissingWrite(node, Infinity, context);
-    });
-    return { role: 'cause', title: 'Why the replicas diverged', lines };
-  }
-
-  /** Describes a node that stored the newest version and later overwrote or lost it. */
-  private describeLostVersion(node: string, since: number, context: ExplainContext): string {
-    const holding = this.holders.holdings.get(node)!;
-    const { version, how } = holding;
-    const change = version === undefined ? how : `overwrote it with ${this.valueOf(version)}`;
-    return `${node} had the newest version at ${timeOf(since, context)} but ${change} at ${eventTimeOf(holding, context)}.`;
-  }
-
-  /** Returns the entries for the diagram's last row, which shows each node's final value. */
-  private endMarks({ scenario }: ExplainContext): DiagramMark[] {
-    return this.held().map(([node, holding]) => {
-      const version = holding?.version;
-      const write = version === undefined ? undefined : this.holders.writes.of(version)?.result;
-      const value = write?.operation === 'delete' ? 'deleted' : quoteValue(write?.value ?? '?');
-      const text = version === undefined ? 'no value' : value;
-      return { time: scenario.durationTicks, node, text, weight: 4 };
-    });
+  /** Returns a node's entry in the diagram's last row, which shows its final value. */
+  private endMark(node: string, { scenario }: ExplainContext): DiagramMark {
+    const version = this.holdingOf(node)?.version;
+    const write = version && this.missed.history.writes.of(version)?.result;
+    const value = write?.operation === 'delete' ? 'deleted' : quoteValue(write?.value ?? '?');
+    return { time: scenario.durationTicks, node, text: version ? value : 'no value', weight: 4 };
   }
 }

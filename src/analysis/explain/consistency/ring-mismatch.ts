@@ -31,6 +31,17 @@ export class RingMismatch {
     return { title: 'The coordinators contacted different replicas', lines };
   }
 
+  /** Returns a sentence that names the two rings, if they differ. */
+  summary(asked: readonly NamedAttempt[], context: ExplainContext): string[] {
+    if (!usedDifferentRings(asked, context)) return [];
+    if (context.scenario.cluster.ring.policy === 'auto')
+      return ['Each coordinator derived the replicas from its own membership view.'];
+    const uses = asked.map(([operation, attempt]) => {
+      return `the ${operation} used ring epoch ${this.changeBefore(attempt)?.epoch ?? 1}`;
+    });
+    return [`The replicas had changed: ${uses.join(', and ')}.`];
+  }
+
   /** Returns diagram entries that show when each coordinator switched to the ring that it used. */
   marks(asked: readonly NamedAttempt[], context: ExplainContext): DiagramMark[] {
     if (!usedDifferentRings(asked, context)) return [];

@@ -7,24 +7,22 @@ import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
 import type { EventView } from '../../../host/base/events';
 import { marksOfOperation, describeSupersedingWrite } from '../operations/describe-attempt';
 import { type NamedAttempt, RingMismatch } from './ring-mismatch';
-import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
-import { MissedWrite } from './missed-write';
+import { describeFindings, type Finding } from './findings';
+import { explainTimestamps } from './wrong-clock';
+import { describeFate, describeFateCause } from '../network/message-fates';
+import { covers, isSameVersion } from '../../../hash-table/data/record';
+import type { MissedWrite } from './missed-write';
 import { readPathSection, repliesUsedBy, usedAttempt } from './read-path';
 import { joinWithAnd } from '../format/join-with-and';
-import { lifecycleOf, describeNodeState } from '../node-state';
-import { type Attempt, OperationTrace } from '../operations/operation-trace';
-import { eventTimeOf, timeOf } from '../times';
+import { type Attempt, hasAnswered, OperationTrace } from '../operations/operation-trace';
+import { eventTimeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
 import { resultMark } from '../diagram/marks';
 import { isPreload } from '../../../hash-table/messages/request-numbers';
-
-/** When a replica applied a write. */
-interface Stored {
-  readonly time: number;
-}
 
 /**
  * The event that ends an operation: the response that a client receives or, for an operation
@@ -32,9 +30,10 @@ interface Stored {
  */
 export type OperationEndEvent = AnsweredEvent | OutcomeEvent;
 
+const FALLBACK = 'answered in place of an unreachable replica, which a sloppy quorum allows';
+
 export class StaleReadExplainer implements Explainer {
   private readonly read: OperationTrace;
-  private readonly write: MissedWrite;
   private readonly rings = new RingMismatch();
 
   /**
@@ -46,10 +45,10 @@ export class StaleReadExplainer implements Explainer {
   constructor(
     private readonly event: OperationEndEvent,
     private readonly newer: OperationEndEvent,
+    private readonly write: MissedWrite,
     hintTracker: HintTracker | undefined,
   ) {
     this.read = new OperationTrace(event, hintTracker);
-    this.write = new MissedWrite(newer, newer.key, hintTracker);
   }
 
   on(event: EventView, sendOrder: () => number): void {
@@ -68,7 +67,6 @@ export class StaleReadExplainer implements Explainer {
         readPathSection('Read path', read, used, context),
         write.writePathSection(`Write path of the newer ${newer.operation}`, context),
         hintsSection(write.operationTrace.hints(), context, this.event),
-        this.missedWriteSection(used, context),
         this.rings.section(asked, context),
       ],
       marks: [
@@ -91,34 +89,39 @@ export class StaleReadExplainer implements Explainer {
     const who = newer.kind === 'answered' ? `client ${newer.client}` : coordinator;
     const value = newer.operation === 'delete' ? '' : ` with value ${quoteValue(newer.value)}`;
     const what = `${who}'s ${describeOperation(newer, context)}${value}`;
-    const heard = repliesUsedBy(used);
     const isAcknowledged = newer.kind !== 'served' && newer.outcome === 'ok';
+    const how = this.explainReplies(used, context);
     if (!isAcknowledged || newer.id > (this.read.asked ?? used ?? this.event).id)
-      return this.describeIncompleteWrite(what, heard, context);
+      return [this.describeIncompleteWrite(what, context), ...how].join(' ');
     const when = `was acknowledged at ${eventTimeOf(newer, context)}`;
-    const trace = write.operationTrace;
-    const [instead] = heard.map((node) => trace.supersedingWrite(trace.resultAt(node)));
-    if (instead === undefined) return `The read is stale: it missed ${what}, which ${when}.`;
-    return `The read is stale: ${what} ${when} but lost to ${describeSupersedingWrite(instead)}.`;
+    const winner = this.winnerOf(used);
+    if (winner === undefined)
+      return [`The read is stale: it missed ${what}, which ${when}.`, ...how].join(' ');
+    return [
+      `The read is stale: ${what} ${when} but lost to ${describeSupersedingWrite(winner)}.`,
+      ...explainTimestamps(winner.version, write.version!, write.history, context),
+    ].join(' ');
   }
 
-  /** Explains a read that missed a write that had not been acknowledged when the read began. */
-  private describeIncompleteWrite(
-    what: string,
-    heard: readonly string[],
-    context: ExplainContext,
-  ): string {
-    const { newer, event, write } = this;
+  /** Returns the write with a higher version that the read returned instead of the newer one. */
+  private winnerOf(used: Attempt | undefined) {
+    const { version, history } = this.write;
+    if (used === undefined || version === undefined || version.vector !== undefined)
+      return undefined;
+    const winner = used.exchanges
+      .flatMap((part) => (hasAnswered(part, used) && this.read.resultOf(part)?.version) || [])
+      .find((found) => covers(found, version) && !isSameVersion(found, version));
+    return winner && history.writes.of(winner)?.result;
+  }
+
+  /** Describes a write that had not been acknowledged when the read began. */
+  private describeIncompleteWrite(what: string, context: ExplainContext): string {
+    const { newer, event } = this;
     const state =
       newer.kind === 'served' || newer.id > event.id || newer.outcome === 'ok'
         ? 'had not completed when this read began'
         : `had ended with outcome ${newer.outcome} at ${eventTimeOf(newer, context)} and was not rolled back`;
-    const applied = write.operationTrace.served.filter(({ outcome }) => outcome === 'ok');
-    const holders =
-      applied.length === 0
-        ? ''
-        : ` The write had reached ${joinWithAnd([...new Set(applied.map(({ node }) => node))])}.`;
-    return `The newer version came from ${what}, which ${state}.${holders} This read used the replies of ${joinWithAnd(heard)}.`;
+    return `The newer version came from ${what}, which ${state}.`;
   }
 
   /**
@@ -134,43 +137,36 @@ export class StaleReadExplainer implements Explainer {
     ];
   }
 
-  /**
-   * Builds the report section that explains why each replica that answered the read lacked the
-   * newer write.
-   */
-  private missedWriteSection(used: Attempt | undefined, context: ExplainContext): Section {
-    const lines = repliesUsedBy(used).flatMap((node) => {
-      const exchange = used!.exchanges.find(({ request }) => request.to === node)!;
-      const readAt = this.read.resultOf(exchange)?.id ?? Infinity;
-      const stored = this.write.operationTrace.resultAt(node, readAt);
-      const hadIt = stored?.outcome === 'ok';
-      // Skip a replica that kept a newer value instead of this write, because the "Write path"
-      // section already reports that.
-      if (hadIt && this.write.operationTrace.supersedingWrite(stored) !== undefined) return [];
-      if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
-      if (!exchange.isFallback) return [this.write.explainMissingWrite(node, readAt, context)];
-      return [
-        `${node} answered as a fallback node. A sloppy quorum counts its reply in place of an unreachable replica's, so the read and the write need not share a node.`,
-      ];
+  /** Explains why the replicas that answered lacked the write, and why the read used no other. */
+  private explainReplies(used: Attempt | undefined, context: ExplainContext): string[] {
+    if (used === undefined) return [];
+    const { read, write } = this;
+    const answered = used.exchanges.filter((part) => hasAnswered(part, used));
+    const lacks = answered.flatMap((part): Finding[] => {
+      const node = part.request.to;
+      if (part.isFallback) return [{ node, predicate: () => FALLBACK }];
+      return write.explainLack(node, read.resultOf(part)?.id ?? Infinity, context);
     });
-    return { role: 'cause', title: `Why the read missed the ${this.newer.operation}`, lines };
-  }
-
-  /**
-   * Explains how a replica may have lost a write that it had applied: a tombstone purge or a
-   * restart.
-   */
-  private describeLostWrite(
-    node: string,
-    stored: Stored,
-    before: number,
-    context: ExplainContext,
-  ): string[] {
-    const had = `${node} applied it at ${timeOf(stored.time, context)}`;
-    const forgotten = this.write.describePurge(node, before, context);
-    if (forgotten !== undefined) return [`${had} but ${forgotten}.`];
-    const ended = lifecycleOf(node, context).some(({ time }) => time >= stored.time);
-    return ended ? [`${had}. ${describeNodeState(node, context, stored.time)}`] : [];
+    const repairs = answered.flatMap(({ request }) =>
+      write.explainFailedRepairs(request.to, request.fateId, context),
+    );
+    const holders = used.exchanges.filter(({ request }) => {
+      const tenure = write.tenureOf(request.to, used.id);
+      return tenure !== undefined && tenure.lost === undefined;
+    });
+    const unheard = holders.flatMap(({ request, reply }): Finding[] => {
+      const message = reply ?? request;
+      if (describeFateCause(message, context) === '') return [];
+      const predicate = (style: ExplainContext) =>
+        `the read's ${reply ? 'reply' : 'request'} ${describeFate(message, style)}`;
+      return [{ node: request.to, earlier: 'had it', predicate }];
+    });
+    const heard = joinWithAnd(repliesUsedBy(used));
+    return [
+      ...describeFindings([...lacks, ...repairs, ...unheard], context),
+      ...this.rings.summary(this.finalAttempts(used), context),
+      ...(holders.length > 0 ? [`The read waited only for ${heard}.`] : []),
+    ];
   }
 
   private endMarks(): DiagramMark[] {

@@ -1,55 +1,61 @@
-/**
- * Traces how each replica that served a read obtained the value that it returned. Used to explain
- * reads of values that no client wrote.
- */
+/** Explains a read of a value that no client wrote: how each replica got what it returned. */
 
-import { nodeName } from '../../../host/base/address';
-import type { StoreEvent } from '../../../hash-table/messages/store-events';
-import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import { hasWal } from '../../../hash-table/storage/storage-options';
+import type { KeyHistory, RecordChange } from '../../state/key-history';
+import { eventTimeOf } from '../times';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { describeFindings, type Finding } from './findings';
+import { describeRecovery } from '../format/record-loss';
 import type { OperationEndEvent } from './stale-read';
-import { eventTimeOf, type Moment, type TickLength } from '../times';
 
-type KeyEvent = StoreEvent | EventView<'recalled'>['data'];
-
-export class ValueOrigins implements EventSink {
-  readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'] as const;
-  /** How each node obtained its current value of the key. */
-  private readonly origins = new Map<string, string>();
-  private readonly downs = new Map<string, Moment>();
-  /** One output line per replica that served the read. */
-  readonly lines: string[] = [];
-  /** True once the replay has passed the end of the read. */
-  isOver = false;
+export class ValueOrigins implements Explainer {
+  /** The changes that gave the value to the replicas that returned it. */
+  private readonly origins: RecordChange[] = [];
 
   constructor(
     private readonly read: OperationEndEvent,
-    private readonly tickLength: TickLength,
+    private readonly history: KeyHistory,
   ) {}
 
-  on(event: ViewFor<ValueOrigins>): void {
-    const node = nodeName(event.node);
-    this.isOver ||= event.id > this.read.id;
-    if (event.kind === 'crashed' || event.kind === 'stopped') {
-      this.downs.set(node, { id: event.id, time: event.time });
-    } else if (!this.isOver) this.onKeyEvent(node, event, event.data);
+  on(event: EventView): void {
+    this.history.on(event);
+    if (event.kind !== 'served') return;
+    const { client, request, value } = this.read;
+    const { data } = event;
+    if (data.client === client && data.request === request && data.value === value)
+      this.trace(event.node, event.id);
   }
 
-  private onKeyEvent(node: string, { id, time }: EventView, data: KeyEvent): void {
-    if (!('key' in data) || data.key !== this.read.key) return;
-    const when = eventTimeOf({ id, time }, this.tickLength);
-    if (data.kind === 'recalled') {
-      const down = this.downs.get(node);
-      const after =
-        down === undefined ? '' : `, after going down at ${eventTimeOf(down, this.tickLength)}`;
-      this.origins.set(node, `recovered it from disk at ${when}${after}`);
-    } else if (data.kind === 'copied') {
-      this.origins.set(node, `received a copy from ${nodeName(data.from)} at ${when}`);
-    } else if (data.kind === 'served') {
-      if (data.operation !== 'read' && data.outcome === 'ok')
-        this.origins.set(node, `stored it at ${when}`);
-      else if (data.client === this.read.client && data.request === this.read.request) {
-        this.lines.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
-      }
-    }
+  analyze(context: ExplainContext): EventAnalysis {
+    const { origins } = this;
+    const { storage } = context.scenario.cluster;
+    const isUnchecked =
+      hasWal(storage) && !storage.checksum && origins.some(({ kind }) => kind === 'recalled');
+    const why = [
+      'No client wrote this value.',
+      ...describeFindings(origins.map(findingOf), context),
+      ...(isUnchecked ? ['Without checksums, recovery cannot tell that an entry is damaged.'] : []),
+    ];
+    const nodes = origins.map(({ node }) => nodeName(node));
+    return { why: why.join(' '), parts: [], marks: [], nodes, events: origins.map(({ id }) => id) };
   }
+
+  private trace(node: Address, before: number): void {
+    const origin = this.history.at(node, before);
+    if (origin === undefined) return;
+    if (origin.from !== undefined) this.trace(origin.from, origin.id);
+    this.origins.push(origin);
+  }
+}
+
+function findingOf(origin: RecordChange): Finding {
+  const predicate = (context: ExplainContext) => {
+    const when = eventTimeOf(origin, context);
+    if (origin.from !== undefined) return `received it from ${nodeName(origin.from)} at ${when}`;
+    if (origin.kind !== 'recalled') return `stored the record at ${when}`;
+    return `recovered it from disk at ${when}${describeRecovery(origin, context)}`;
+  };
+  return { node: nodeName(origin.node), predicate };
 }

@@ -24,7 +24,8 @@ export function formatHeadline(event: SimulationEvent, plan: TimedPlan): string 
   return `At ${formatOrigin(event, plan)}, ${describeEvent(event, plan)}.`;
 }
 
-function formatOrigin(event: SimulationEvent, plan: TimedPlan): string {
+/** Formats the time, ID and step of an event: `8.3 s (event 281, step "crash")`. */
+export function formatOrigin(event: SimulationEvent, plan: TimedPlan): string {
   return (
     timeOf(event.time, plan) + idSuffix(`event ${event.id}${formatStepSuffix(event, plan)}`, plan)
   );

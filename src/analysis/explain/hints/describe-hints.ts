@@ -1,7 +1,9 @@
 /** Describes hinted handoff in text and in the space-time diagram. */
 
 import type { Section, ExplainContext } from '../types';
-import type { HintEnd, TrackedHint } from './hint-tracker';
+import type { TrackedHint } from './hint-tracker';
+import { parseAddress } from '../../../host/base/address';
+import { describeNewDisk } from '../format/record-loss';
 import { eventTimeOf } from '../times';
 import type { DiagramMark } from '../diagram/model';
 
@@ -26,16 +28,16 @@ export function hintsSection(
 }
 
 /** Describes what finally happened to a hint, for example `delivered it at 8.3 s (event 281)`. */
-export function describeHintEnd({ end }: TrackedHint, context: ExplainContext): string {
+export function describeHintEnd({ node, end }: TrackedHint, context: ExplainContext): string {
   if (end === undefined) return 'had not delivered it by the end of the run';
+  if (end.how === 'lost') return describeNewDisk(parseAddress(node)!, end, context);
   return `${ENDS[end.how]} at ${eventTimeOf(end, context)}`;
 }
 
-const ENDS: Readonly<Record<HintEnd['how'], string>> = {
+const ENDS = {
   delivered: 'delivered it',
   expired: 'discarded it undelivered',
   replaced: 'replaced it with a newer hint',
-  lost: 'restarted with a wiped or restored disk',
 };
 
 /** Returns diagram entries for the hint events that occurred before the end of the replay. */

@@ -93,7 +93,7 @@ export class HintExplainer implements Explainer {
     const all = [...this.copies.all.values()];
     if (all.length === 0) {
       const rule = 'hints are sent only to nodes that are believed to be up';
-      return `${node} never tried to deliver it: ${rule}. ${describeNodeState(home, context, time)}`;
+      return `${node} never tried to deliver it: ${rule}. ${describeNodeState(home, context, time, this.event.id)}`;
     }
     const copies = all.length === 1 ? 'a copy' : `${all.length} copies`;
     return `${node} then sent ${copies} to ${home}: ${summarizeFates(all, context)}.`;

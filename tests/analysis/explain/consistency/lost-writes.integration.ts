@@ -54,7 +54,7 @@ function anomalyText(name: string, check: string): string {
 
 test('a tombstone that is purged before an older copy arrives', () => {
   expect(anomalyText('S08-resurrection', 'deletesStayDeleted')).toMatch(
-    /n1 applied it at [\d.]+ s but purged the tombstone at [\d.]+ s \(event \d+\), when the grace period expired\. It then received a copy from n3 at [\d.]+ s \(event \d+\)\./,
+    /n1 had stored it, but purged the tombstone at [\d.]+ s \(event \d+\), when the grace period expired\. n1 then received an older copy from n3 at [\d.]+ s \(event \d+\)\. n3 had not received the write: the request was dropped/,
   );
 });
 
@@ -63,7 +63,9 @@ test('an acknowledged write that every replica loses in a power failure', () => 
   expect(text).toMatch(
     /it missed n\d's create of "k" \(request 1\) with value "first", which was acknowledged at [\d.]+ s/,
   );
-  expect(text).toMatch(/n\d applied it at [\d.]+ s\. n\d crashed at [\d.]+ s .*; n\d restarted/);
+  expect(text).toMatch(
+    /had stored it, but did not recover it at .*, after losing power at .* with `fsync: never`/,
+  );
 });
 
 /** n4 is replacing n1 as a replica of `k80`, and the links to one of them are cut. */

@@ -9,10 +9,10 @@ function explain(name: string, change = (yaml: string) => yaml): string {
 test('a write that is still in flight', () => {
   const text = explain('S02-new-then-old');
   expect(text).toMatch(
-    /returned "v0"\. The read went back in time: n1's earlier read of "cart" \(request 3\) returned "v1" .* using the replies of n1 and n2\. The newer version came from n1's update .* which had not completed when this read began\. The write had reached n1\. This read used the replies of n2 and n3\./,
+    /returned "v0"\. The read went back in time: n1's earlier read of "cart" \(request 3\) returned "v1" .* The newer version came from n1's update .* which had not completed when this read began\. .* The read waited only for n2 and n3\./,
   );
   expect(text).toMatch(/^Earlier read \(coordinator n1.* n1: received .* found "v1"/m);
-  expect(text).toContain('n2 had not received the write: the request was still in flight');
+  expect(text).toContain('n2 and n3 had not received the write: the request was still in flight');
 });
 
 test('a write that timed out', () => {

@@ -54,15 +54,15 @@ function ofCheck(scenario: Scenario): string[] {
 
 const plain = (lines: readonly string[]) => lines.join('\n').replace(/\n +(?=\S)/g, ' ');
 
-test("lists each replica's version, when it was stored and when the replica last saw the key", () => {
+test("lists each replica's version and when it was stored", () => {
   const lines = linesOf([CREATE, UPDATE], CUT);
   const text = plain(lines);
   expect(text).toMatch(
-    /^At tick 6\d \(event \d+\), n1's update of "k" \(request 2\) succeeded\. When the run ended at tick 300, n3 did not have this version\./,
+    /At tick 6\d \(event \d+\), n1's update of "k" \(request 2\) succeeded\. When the run ended at tick 300, n3 did not have this version\./,
   );
   expect(text).toContain('Final state of "k":');
   expect(text).toMatch(
-    /n1: "new" from the update of "k" \(request 2\), version 65, stored at tick (6\d) \(event (\d+)\)\. It last saw the key at tick \1 \(event \2\)\./,
+    /n1: "new" from the update of "k" \(request 2\), version 65, stored at tick 6\d \(event \d+\)\./,
   );
   expect(text).toMatch(
     /n3: "old" from the create of "k" \(request 1\), version 50, stored at tick 5\d /,
@@ -72,7 +72,7 @@ test("lists each replica's version, when it was stored and when the replica last
 test("explains the missed write and ends the diagram with each replica's value", () => {
   const lines = linesOf([CREATE, UPDATE], CUT);
   expect(plain(lines)).toMatch(
-    /Why the replicas diverged: n3 had not received the write: the request was blocked at tick 65 \(link cut by step "cut"\)\. No other replica had repaired n3/,
+    /n3 had not received the write: the request was blocked at tick 65 \(link cut by step "cut"\)\. Anti-entropy is off/,
   );
   const row = lines.findIndex((line) => /^300 +"new" +"new" +"old"$/.test(line));
   expect(row).toBe(lines.length - 2);
@@ -88,14 +88,12 @@ test('shows tombstones and counts the other divergent keys', () => {
 
 test('distinguishes a replica that never had the key from one that lost it', () => {
   const created = { ...CREATE, at: 65 };
-  expect(plain(linesOf([created], CUT))).toContain('n3: no value. It never saw the key.');
+  expect(plain(linesOf([created], CUT))).toContain('n3: no value. It never had the key.');
   const wipe = { id: 'wipe', at: 80, crash: { nodes: [3] }, restartAfter: 5, wipe: true };
   const text = plain(linesOf([CREATE], [...CUT, wipe]));
+  expect(text).toMatch(/n3: no value since tick 85 /);
   expect(text).toMatch(
-    /n3: no value; it restarted with an empty disk at tick 85 \(event \d+\)\. It last saw the key at tick 5\d/,
-  );
-  expect(text).toMatch(
-    /n3 had the newest version at tick 5\d but restarted with an empty disk at tick 85/,
+    /n3 had stored it, but restarted at tick 85 .* with an empty disk, wiped by step "wipe"/,
   );
 });
 
@@ -103,7 +101,7 @@ test('shows an overwrite of the newest version, and storage IDs for timestamp ti
   const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S05'))!;
   const text = plain(ofCheck(scenarioOf(fault)));
   expect(text).toMatch(
-    /n2 had the newest version at [\d.]+ s but overwrote it with "x" from the update of "cart" \(request 2\) at 8\.05 s/,
+    /n2 had stored it, but overwrote it with "x" from the update of "cart" \(request 2\) at 8\.05 s/,
   );
   expect(text).toMatch(/n1: "y" from .*, version 8000 \(storage ID 131072\),/);
   expect(text).toMatch(/n2: "x" from .*, version 8000 \(storage ID 65536\),/);

@@ -71,7 +71,7 @@ test('a write reports whether its hints were delivered, expired, lost or still p
   );
   const wipe = { id: 'wipe', at: 90, crash: { nodes: [1] }, restartAfter: 20, wipe: true };
   expect(written(handedOff(1000, [wipe]))).toMatch(
-    /hint for n2 at .* and restarted with a wiped or restored disk at tick 110 \(/,
+    /hint for n2 at .* and restarted at tick 110 .* with a wiped or restored disk/,
   );
   const gone = { id: 'gone', at: 80, crash: { nodes: [2] } };
   const text = written(handedOff(1000, [gone]));
@@ -109,7 +109,7 @@ describe('a sloppy quorum', () => {
       /n4: received the request at ([\d.]+ s) and held a hint for n1 \(stored at \1\); its reply arrived/,
     );
     expect(text).toContain(
-      'n1 was not sent the write, which went to fallback node n4 instead. No other replica had repaired n1.',
+      'n1 had not been sent the write, which went to fallback node n4 instead.',
     );
     expect(text).not.toContain('did not process it');
   });

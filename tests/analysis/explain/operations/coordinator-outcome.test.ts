@@ -79,7 +79,7 @@ describe('a stale read', () => {
     );
     expect(text).toContain('n2: the request was blocked at tick 65 (link cut by step "split")');
     expect(text).toMatch(
-      /Why the read missed the update: n[23] had not received the write: the request was blocked at tick 65 \(link cut by step "split"\)\. No other replica had repaired/,
+      /n[23] had not received the write: the request was blocked at tick 65 \(link cut by step "split"\)\./,
     );
     expect(text).toMatch(/^60 +CUT +CUT/m);
   });
@@ -88,8 +88,7 @@ describe('a stale read', () => {
     const cut: Steps = [{ id: 'split', at: 60, partition: [{ nodes: [1] }, { nodes: [2, 3] }] }];
     const wipe = { id: 'wipe', at: 70, crash: { nodes: [1] }, restartAfter: 2, wipe: true };
     const text = textOf(storeOf([OLD, NEW, { ...READ, coordinator: 1 }], [...cut, wipe]));
-    expect(text).toMatch(/n1 applied it at tick 66\. n1 crashed at tick 70 .*step "wipe"\)/);
-    expect(text).toMatch(/n1 restarted \(boot 2\) at tick 72 .*step "wipe restart"\)/);
+    expect(text).toMatch(/n1 had stored it, but restarted at tick 72 .* wiped by step "wipe"/);
   });
 
   test('is not reported if the read returned the latest value', () => {

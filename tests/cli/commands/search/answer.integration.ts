@@ -13,11 +13,13 @@ test('a search ends on a file that alone reproduces, explains and shows the fail
   const { code, stdout, lines } = await search(STALE, '--seeds', '7..8');
   const [, file = ''] = /^Minimal scenario, saved as (.+):$/m.exec(stdout)!;
   expect(code).toBe(1);
-  expect(stdout).toContain('\nWhy the read missed the update:\n');
+  expect(stdout).toMatch(/had\s+not\s+received\s+the\s+write/);
   const view = `./Application view ${file}`;
   expect(lines.filter((line) => line.includes('View:'))).toEqual([`View: ${view}`]);
   expect((await runCliCommand(a.here, `${view} --no-open`)).stdout).toMatch(/seed\s+7/);
-  expect((await runCli(a.here, 'explain', file)).stdout).toMatch(/seed\s+7.*Why the read/s);
+  expect((await runCli(a.here, 'explain', file)).stdout).toMatch(
+    /seed\s+7.*The\s+read\s+is\s+stale/s,
+  );
 });
 
 test('a directory that cannot be written does not hide the answer', async () => {
@@ -26,7 +28,7 @@ test('a directory that cannot be written does not hide the answer', async () => 
   const { failures } = result.json() as { failures: [{ reproducer: Reproducer }] };
   expect(result.code).toBe(1);
   expect(failures[0].reproducer.notes[0]).toMatch(/^Cannot write shrunk/);
-  expect(failures[0].reproducer.cause).toContain('Why the read missed the update:');
+  expect(failures[0].reproducer.cause.join(' ')).toMatch(/had\s+not\s+received\s+the\s+write/);
 });
 
 test('--fail-fast stops at the first failure, and --no-shrink writes nothing', async () => {
