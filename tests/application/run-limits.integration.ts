@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createApplication } from '../../src/application/create-application';
 import { withRunLimits } from '../../src/application/run-limits';
 import { cluster, loadScenario, runScenario, searchScenario, simulation } from '../../src/index';
+import { HANDLER_MS } from '../../src/search/shrink/trials';
 import { runSeedSync } from '../support/run-seed';
 import { withLeakGuard } from '../../src/simulation/leak-guard';
 import { timeLimit, type withTimeLimit } from '../../src/simulation/time-limit';
@@ -45,15 +46,15 @@ afterEach(() => jest.restoreAllMocks());
 
 test('the library stops a handler that hangs, names it, and does not shrink it', () => {
   const scenario = scenarioWith(LOOP);
-  const run = withRunLimits(1000, Infinity, () => runSeedSync({ scenario, seed: '1' }, 'none'));
+  const run = withRunLimits(300, Infinity, () => runSeedSync({ scenario, seed: '1' }, 'none'));
   const failure = run.result.failure!;
-  expect(failure.reason).toMatch(/timed out after 1 s, in event \d+: n1 ran its timer period/);
+  expect(failure.reason).toMatch(/timed out after 0.3 s, in event \d+: n1 ran its timer period/);
   expect(shrinkSync(scenario, '1', failure)).toBeUndefined();
   expect(() => Date.now()).not.toThrow();
 });
 
 test('the limit applies to each handler, and not to their sum', () => {
-  const slow = `require('node:crypto').pbkdf2Sync('a', 'b', 100_000, 32, 'sha256');`;
+  const slow = `require('node:crypto').pbkdf2Sync('a', 'b', 50_000, 32, 'sha256');`;
   const scenario = scenarioWith(`${slow} if (peers++ < 100) ${NO_DELAY}`);
   expect(() => withRunLimits(300, Infinity, () => runScenario(scenario))).not.toThrow();
 });
@@ -100,6 +101,7 @@ test('the limit on pending events names the timer', () => {
 test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'])(
   'the shrinker rejects a candidate that runs %s',
   (hang) => {
+    if (hang === LOOP) jest.replaceProperty(HANDLER_MS, 'plugins', 300);
     const scenario = scenarioWith(`if (peers === 1) { ${hang} }`);
     const { failure } = runSeedSync({ scenario, seed: '1' }, 'none').result;
     const shrunk = shrinkSync(scenario, '1', failure!)!;

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { buildSync } from 'esbuild';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const TIMEOUT = 'timed out after 0.2 s';
@@ -38,20 +39,24 @@ function run(script: string): string[] {
   return stdout.trimEnd().split('\n');
 }
 
+const ENDLESS = [
+  'loop',
+  `() => /^(a+)+$/.test('a'.repeat(60) + '!')`,
+  '() => { for (;;) try { withTimeLimit(loop); } catch {} }',
+  '() => { for (ignoreProgress(); ; ) noteProgress(); }',
+];
+
 test.each([
-  ['the main thread', 'true'],
-  ['a worker thread', '!isMainThread'],
-])('on %s, the limit aborts endless work, and later work runs', (_, isChosen) => {
+  ['the main thread', 'true', ENDLESS],
+  ['a worker thread', '!isMainThread', sweep(ENDLESS.slice(0, 1), ENDLESS.slice(1))],
+])('on %s, the limit aborts endless work, and later work runs', (_, isChosen, endless) => {
   const script = `
     if (${isChosen}) {
-      attempt(loop);
-      attempt(() => /^(a+)+$/.test('a'.repeat(60) + '!'));
-      attempt(() => { for (;;) try { withTimeLimit(loop); } catch {} });
-      attempt(() => { for (ignoreProgress(); ; ) noteProgress(); });
+      [${endless.join()}].forEach(attempt);
       attempt(() => { throw new Error('its own'); });
       attempt(() => compute(10));
     } else new Worker(__filename);`;
-  expect(run(script)).toEqual([TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, 'its own', 'ended']);
+  expect(run(script)).toEqual([...endless.map(() => TIMEOUT), 'its own', 'ended']);
 });
 
 test('the limit works while a test replaces the functions of fs', () => {

@@ -52,14 +52,17 @@ async function transcript(port: number, protocol: number, scripts: string[]): Pr
   return scripts.map((script, i) => [script, replies[i]!]);
 }
 
-test.each(Array.from({ length: scaledTrials(60) }, (_, seed) => seed))('seed %i', async (seed) => {
-  const random = new RandomRoot(String(seed)).stream('scripts');
-  const scripts = Array.from({ length: SCRIPTS_PER_SEED }, () => randomScript(random));
-  const protocol = 2 + (seed % 2);
-  const expected = await transcript(redisPort, protocol, scripts);
-  const actual = await transcript(nodes.ports[seed % 3]!, protocol, scripts);
-  for (const [i, each] of expected.entries()) expect(actual[i]).toEqual(each);
-});
+test.each(Array.from({ length: scaledTrials(60, 3) }, (_, seed) => seed))(
+  'seed %i',
+  async (seed) => {
+    const random = new RandomRoot(String(seed)).stream('scripts');
+    const scripts = Array.from({ length: SCRIPTS_PER_SEED }, () => randomScript(random));
+    const protocol = 2 + (seed % 2);
+    const expected = await transcript(redisPort, protocol, scripts);
+    const actual = await transcript(nodes.ports[seed % 3]!, protocol, scripts);
+    for (const [i, each] of expected.entries()) expect(actual[i]).toEqual(each);
+  },
+);
 
 describe('large, negative and boundary numbers', () => {
   test('reach every library function', async () => {

@@ -5,9 +5,12 @@
 
 export const trials = { share: 0.125 };
 
-/** Returns how many of `count` trials to run. */
-export function scaledTrials(count: number): number {
-  return Math.ceil(count * trials.share);
+/**
+ * Returns how many of `count` trials to run.
+ * @param pinned how many to run outside `make test-slow`, if an eighth would take too long
+ */
+export function scaledTrials(count: number, pinned = Math.ceil(count * trials.share)): number {
+  return trials.share < 1 ? pinned : count;
 }
 
 /** Returns the seeds from 1 to `count`, scaled down in the same way. */

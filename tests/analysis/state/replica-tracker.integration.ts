@@ -3,7 +3,7 @@
 import '../../../src/jest';
 import type { ClusterOptions } from '../../../src/index';
 import { busyScenario, RETRYING_CLIENTS, replicaSnapshots } from '../support/replica-snapshots';
-import { scaledTrials } from '../../support/trials';
+import { scaledTrials, sweep } from '../../support/trials';
 import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../../support/yaml-files';
 
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 400 };
@@ -50,7 +50,7 @@ const CONDITIONS: readonly (readonly [string, Partial<ClusterOptions>])[] = [
 ];
 
 describe.each(CONDITIONS)('when %s', (_, options) => {
-  test.seeds(scaledTrials(30))("the tracker matches every node's storage", ({ seed }) => {
+  test.seeds(scaledTrials(30, 2))("the tracker matches every node's storage", ({ seed }) => {
     let copies = 0;
     for (const { told, stored } of replicaSnapshots(busyScenario(seed, options), seed, 7)) {
       expect(told).toEqual(stored);
@@ -63,8 +63,13 @@ describe.each(CONDITIONS)('when %s', (_, options) => {
 const WITH_STORE = [...SHIPPED_YAML, ...SHIPPED_TWINS].filter(
   ([, text]) => scenarioOf(text).cluster.store !== undefined,
 );
+const PINNED = /^(atomic|production-lsm|vector-clocks|wiped-disk)\.yaml$/;
+const FILES = sweep(
+  WITH_STORE.filter(([name]) => PINNED.test(name)),
+  WITH_STORE.filter(([name]) => !PINNED.test(name)),
+);
 
-test.each(WITH_STORE)("the tracker matches every node's storage at the end of %s", (_, text) => {
+test.each(FILES)("the tracker matches every node's storage at the end of %s", (_, text) => {
   const { told, stored } = [...replicaSnapshots(scenarioOf(text, '3'), '3', Infinity)].at(-1)!;
   expect(told).toEqual(stored);
   expect(Object.values(stored).some((records) => Object.keys(records).length > 0)).toBe(true);

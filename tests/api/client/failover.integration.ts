@@ -10,6 +10,7 @@ import { APPLICATION, tempDirectoryPerTest } from '../../support/cli-program';
 import { stopClusters, startCluster } from '../../support/cluster-command';
 import { freePorts } from '../../support/free-port';
 import { until } from '../../support/node-client';
+import { sweep } from '../../support/trials';
 
 interface Store {
   get(key: string): Promise<string | undefined>;
@@ -106,12 +107,12 @@ test('killing each node in turn causes no errors through the library or the prox
   const { program, lines, printed } = startCluster(a.here, 3, proxyPort + 1, '--proxy');
   await printed(new RegExp(`^To connect: .* redis-cli -p ${proxyPort}$`));
   const load = new Load(await storesOf(proxyPort));
-  for (const number of [1, 2, 3]) {
+  for (const number of sweep([1], [2, 3])) {
+    if (number > 1) await serve(number - 1, proxyPort + number - 1);
     await load.proceed();
     process.kill(Number(await info(proxyPort + number, /process_id:(\d+)/)), 'SIGKILL');
     await printed(new RegExp(`^node${number} exited`));
     await load.proceed();
-    if (number < 3) await serve(number, proxyPort + number);
   }
   await load.stop();
   expect(lines.join('\n')).toMatch(

@@ -1,10 +1,18 @@
 /** Lua scripts that give large, negative and boundary numbers to every library function. */
 
+import { sweep } from '../../support/trials';
+
 const MAGNITUDES = `0 0.5 1 1.5 2 3 10 16 31 32 33 65 127 128 255 256 2^15 2^16 2^31-1 2^31-0.5 2^31
   2^31+1 2^32-1 2^32 2^32+2 2^32+16 2^32+65 1700000000123 2^51+1 2^53-1 2^53 2^53+2 1e15 1e17
   2^63-1024 2^63 2^63+2048 2^64-2048 2^64 2^65 1e100 1.7976931348623157e308 5e-324 1/0 0/0`;
 /** `tonumber` keeps the compiler from merging the constants 0 and -0. */
 const NUMBERS = MAGNITUDES.split(/\s+/).flatMap((each) => [each, `-tonumber(${each})`]);
+/** Each second argument is paired with every first one, in a script of its own. */
+const PINNED = ['0', '2', '-tonumber(1.5)', '33', '2^31', '-tonumber(2^32+2)', '2^63', '0/0'];
+const SECOND_NUMBERS = sweep(
+  PINNED,
+  NUMBERS.filter((each) => !PINNED.includes(each)),
+);
 
 const DIGITS = `7fffffff 80000000 ffffffff 100000000 2147483648 4294967296 1700000000123
   9007199254740993 7fffffffffffffff 8000000000000000 ffffffffffffffff 10000000000000000
@@ -157,7 +165,7 @@ export const FUNCTIONS_SCRIPT = `local names = {}
 export function boundaryScripts(call: string): string[] {
   const uses = (name: string) => new RegExp(`\\b${name}\\b`).test(call.replace(/'.*?'/g, ''));
   const values = uses('n') ? NUMERALS : NUMBERS;
-  return (uses('b') ? NUMBERS : ['0']).map(
+  return (uses('b') ? SECOND_NUMBERS : ['0']).map(
     (b) => `${HELPERS}
       local function call(a, b, n) ${/(^| )return [^']/.test(call.replace(/function\(.*? end/g, '')) ? '' : 'return'} ${call} end
       local lines, b = {}, ${b}

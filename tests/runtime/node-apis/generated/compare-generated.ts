@@ -29,27 +29,27 @@ export class Choices extends Stream {
   }
 }
 
-function seedsOf(count: number): number[] {
-  const range = process.env['RINGSIM_CASES'] ?? `1-${scaledTrials(count)}`;
+function seedsOf(count: number, pinned?: number): number[] {
+  const range = process.env['RINGSIM_CASES'] ?? `1-${scaledTrials(count, pinned)}`;
   const [first = 1, last = first] = range.split('-').map(Number);
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 }
 
 /**
- * Declares a test for each seed. `make test-slow` runs `count` seeds, and other targets an eighth of
- * them. `RINGSIM_CASES=17` or `RINGSIM_CASES=1-5000` selects the seeds instead.
+ * Declares a test for each seed. `make test-slow` runs `count` seeds, and other targets `pinned`, or
+ * an eighth of them. `RINGSIM_CASES=17` or `RINGSIM_CASES=1-5000` selects the seeds instead.
  * @param generate returns the body of a case, which follows the rules of `compareWithNode`
- * @param settings more keys of the scenario, in YAML
+ * @param options `settings` has more keys of the scenario, in YAML
  */
 export function compareGenerated(
   prelude: string,
   count: number,
   generate: (random: Choices) => string,
-  settings = '',
+  { settings = '', pinned }: { settings?: string; pinned?: number } = {},
 ): void {
   const programOf = (seed: number) =>
     generate(new Choices(...new RandomRoot(String(seed)).keys('program')));
-  const seeds = seedsOf(count);
+  const seeds = seedsOf(count, pinned);
   let batch: { start: number; expectMatch: (index: number) => void } | undefined;
 
   test.each(seeds)('seed %i', (seed) => {

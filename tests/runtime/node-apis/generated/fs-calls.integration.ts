@@ -152,4 +152,4 @@ function program(random: Choices): string {
     for (const handle of handles) await handle.close();`;
 }
 
-compareGenerated(PRELUDE, 200, program);
+compareGenerated(PRELUDE, 200, program, { pinned: 10 });

@@ -156,7 +156,7 @@ const programOf = (setup: string, steps: string[]) => `
 
 /** The steps decide where a message is cut, so the simulator must not cut it again. */
 function compare(generate: (random: Choices) => string): void {
-  compareGenerated(PRELUDE, 240, generate, 'network: { splitReads: false }');
+  compareGenerated(PRELUDE, 240, generate, { settings: 'network: { splitReads: false }' });
 }
 
 const RAW_SERVER = `const server = await listen(net.createServer(addPeer)), url = 'http://' + host + ':' + server.address().port;`;

@@ -150,4 +150,4 @@ function program(random: Choices): string {
   ].join('\n');
 }
 
-compareGenerated(PRELUDE, 800, program, 'network: { splitReads: false }');
+compareGenerated(PRELUDE, 800, program, { settings: 'network: { splitReads: false }', pinned: 40 });
