@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import { IOREDIS, linkPackages } from '../../support/app-runs';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
+import { sweep } from '../../support/trials';
 
 const temp = tempDirectoryPerTest();
 const bundle = (name: string) => JSON.stringify(join(ROOT, 'dist', name));
 
-test('the CLI, Jest and Vitest give one fingerprint, with real and with fake timers', () => {
+test('the CLI and the test runners give one fingerprint, with real and with fake timers', () => {
   const { here } = temp;
   linkPackages(here.path);
   here.write('package.json', '{}');
@@ -45,7 +46,11 @@ faults: [{ at: 2s, interrupt: { with: reset, before: reply, command: SET } }]`,
     import ${bundle('vitest.mjs')};
     const ringsim = createRequire(import.meta.url)(${bundle('index.js')});${tests('vi')}`,
   );
-  for (const command of [`jest --config '{"transform":{}}' jest.test`, 'vitest run vitest.test']) {
+  const commands = sweep(
+    [`jest --config '{"transform":{}}' jest.test`],
+    ['vitest run vitest.test'],
+  );
+  for (const command of commands) {
     const { stdout, stderr } = here.shell(`NO_COLOR=1 node_modules/.bin/${command}`);
     expect(stdout + stderr).toMatch(/Tests:? +2 passed/);
   }

@@ -6,7 +6,7 @@ const INCREMENT = changeOf({ action: 'increment', operand: '1' });
 const promisesOf = (sim: ProductionCluster) => sim.active(1)!.store.store.promises!.size;
 
 test('promises stop piling up while rounds fail, and writes resume afterward', () => {
-  const sim = new ProductionCluster({ nodes: 3 })
+  const sim = new ProductionCluster({ nodes: 2, replication: { n: 2 } })
     .wait(3)
     .inject({ link: { loss: 1 }, messages: ['keyAccept'], for: 8_000 });
   const increment = (prefix: string, keys: number) => {
