@@ -249,10 +249,16 @@ golden: bundles ## Updates the golden fingerprints and transcripts
 grade-full: bundles ## Grades each course scenario with 1,000 seeds
 	./Application grade testcases/*.conf --seeds 1000
 
+ALL_TRIALS := --setupFiles ./tests/support/all-trials.ts --findRelatedTests tests/support/trials.ts
+# The directory of Node.js 24 or later, from RINGSIM_NODE or PATH, and a colon. Empty if there is none.
+CURRENT_NODE = $(shell IFS=:; for node in "$$RINGSIM_NODE" $$(printf '%s/node:' $$PATH); do \
+  "$$node" -e 'process.exit(+(parseInt(process.versions.node) < 24))' 2>/dev/null && \
+  echo "$${node%/*}:" && break; done)
 test-slow: integration-inputs ## Runs the slow tests, and property tests with all cases
 	$(JEST) --testMatch '**/*.slow.ts'
-	RINGSIM_RANDOM_SEED=1 $(JEST) --testMatch '**/*.{test,integration}.ts' \
-	  --setupFiles ./tests/support/all-trials.ts --findRelatedTests tests/support/trials.ts
+	RINGSIM_RANDOM_SEED=1 $(JEST) --testMatch '**/*.{test,integration}.ts' $(ALL_TRIALS)
+	export PATH="$(CURRENT_NODE)$$PATH"; $(INSTALL_ROCKSDB) && \
+	  $(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts' $(ALL_TRIALS)
 
 # SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
 test-cluster: bundles ## Injects faults into real nodes for MINUTES=60

@@ -1,4 +1,3 @@
-import { sweep } from '../support/trials';
 import { describeDamage } from './support/damage-matrix';
 
 describe('log storage in a cluster of 1', () => {
@@ -6,5 +5,5 @@ describe('log storage in a cluster of 1', () => {
 });
 
 describe('log storage in a cluster of 3', () => {
-  describeDamage('log', 3, sweep);
+  describeDamage('log', 3, { log: ['missing', 'empty', 'corrupt', 'truncated'] });
 });

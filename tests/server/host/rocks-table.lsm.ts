@@ -273,6 +273,24 @@ describe('the table', () => {
   });
 });
 
-describe.each([1, 3])('lsm storage in a cluster of %i', (size) => {
-  describeDamage('lsm', size);
+describe('lsm storage in a cluster of 1', () => {
+  describeDamage('lsm', 1, {
+    snapshot: ['corrupt'],
+    log: ['truncated'],
+    table: ['missing'],
+    'table/CURRENT': ['missing', 'corrupt'],
+    'table/MANIFEST-*': ['missing', 'truncated'],
+    'table/OPTIONS-*': ['corrupt'],
+    'table/*.sst': ['missing', 'corrupt'],
+    'table/*.blob': ['corrupt'],
+    'table/*.log': ['corrupt'],
+  });
+});
+
+describe('lsm storage in a cluster of 3', () => {
+  describeDamage('lsm', 3, {
+    log: ['corrupt'],
+    'table/*.sst': ['missing'],
+    'table/*.blob': ['truncated'],
+  });
 });

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sweep } from '../../support/trials';
 import { CAN_MOUNT, SmallDisk } from '../support/small-disk';
 import { ServeProcess } from './serve-process';
 
@@ -97,7 +98,7 @@ async function expectWritesToResume(directory: string): Promise<void> {
     },
   );
 
-  test.each(['log', 'lsm'])(
+  test.each(sweep(['lsm'], ['log']))(
     '%s restarted on the full disk resumes once there is space',
     async (kind) => {
       await node.start(options(disk.wrapper, kind));

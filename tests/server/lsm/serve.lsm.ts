@@ -9,6 +9,7 @@ import { ConnectionError } from '../../../src/server/client/resp-client';
 import { APPLICATION } from '../../support/cli-program';
 import { call } from '../../support/node-client';
 import { LOOPBACK } from '../../support/real-nodes';
+import { scaledTrials, sweep } from '../../support/trials';
 import { corruptTable } from '../support/table-files';
 import { ServeProcess } from './serve-process';
 
@@ -49,7 +50,8 @@ async function wrongKeys(node: ServeProcess, keys: number[], bytes: number): Pro
 const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
 
 test('a node with a 128 MB heap stores more than that, and frees the space of deleted keys', async () => {
-  const bytes = 16 * 1024;
+  // The time depends more on the number of keys than on their size.
+  const bytes = (160 * MIB) / scaledTrials(10_240, 2_560);
   const count = (Number(process.env['MEGABYTES'] ?? 160) * MIB) / bytes;
   const node = create();
   const options = { nodeFlags: ['--max-old-space-size=128'] };
@@ -73,7 +75,7 @@ test('acknowledged writes survive SIGKILL during checkpoints and compactions', a
   const options = { storage: 'kind: lsm, snapshotEvery: 50' };
   const acknowledged: number[] = [];
   let next = 0;
-  for (const writes of [300, 470, 640]) {
+  for (const writes of sweep([300], [470, 640])) {
     await node.start(options);
     const goal = acknowledged.length + writes;
     const writing = node.forEachKey(Infinity, async (client) => {
@@ -109,10 +111,7 @@ test('a directory of version 0.2 is migrated, and log storage then refuses it', 
   expect(readFileSync(out, 'utf8')).toMatch(/"key0","value":"only in the WAL"[^]*"keys":26/);
 });
 
-test.each([
-  ['before', false],
-  ['after', true],
-])(
+test.each(sweep<[string, boolean]>([['before', false]], [['after', true]]))(
   'salvage recovers most keys of a single node, %s it has found the damage',
   async (_, isFound) => {
     const node = create();
@@ -148,22 +147,35 @@ test.each([
   },
 );
 
-test.each(['log', 'lsm'])('only the owner can read what a node with %s writes', async (kind) => {
-  const node = create();
-  const out = join(node.folder, 'dump.jsonl');
-  const wrapper = ['sh', '-c', 'umask 0 && exec "$@"', 'sh'];
-  const serveFlags = ['--record', join(node.folder, 'recordings')];
-  await node.start({ storage: `kind: ${kind}, snapshotEvery: 20`, wrapper, serveFlags });
-  await fill(node, 100, 4_000);
-  await node.until(() => readdirSync(node.directory).includes('snapshot'));
-  await node.kill('SIGTERM');
-  const dump = [process.execPath, APPLICATION, 'dump', '--data-dir', node.directory, '--out', out];
-  spawnSync('sh', [...wrapper.slice(1), ...dump]);
-  const names = readdirSync(node.folder, { recursive: true, encoding: 'utf8' });
-  expect(names).toEqual(expect.arrayContaining(['dump.jsonl', 'data/snapshot', 'data/node.json']));
-  const shared = names.filter((name) => (statSync(join(node.folder, name)).mode & 0o077) !== 0);
-  expect(shared.filter((name) => name !== 'config.yaml')).toEqual([]);
-});
+test.each(sweep(['lsm'], ['log']))(
+  'only the owner can read what a node with %s writes',
+  async (kind) => {
+    const node = create();
+    const out = join(node.folder, 'dump.jsonl');
+    const wrapper = ['sh', '-c', 'umask 0 && exec "$@"', 'sh'];
+    const serveFlags = ['--record', join(node.folder, 'recordings')];
+    await node.start({ storage: `kind: ${kind}, snapshotEvery: 20`, wrapper, serveFlags });
+    await fill(node, 100, 4_000);
+    await node.until(() => readdirSync(node.directory).includes('snapshot'));
+    await node.kill('SIGTERM');
+    const dump = [
+      process.execPath,
+      APPLICATION,
+      'dump',
+      '--data-dir',
+      node.directory,
+      '--out',
+      out,
+    ];
+    spawnSync('sh', [...wrapper.slice(1), ...dump]);
+    const names = readdirSync(node.folder, { recursive: true, encoding: 'utf8' });
+    expect(names).toEqual(
+      expect.arrayContaining(['dump.jsonl', 'data/snapshot', 'data/node.json']),
+    );
+    const shared = names.filter((name) => (statSync(join(node.folder, name)).mode & 0o077) !== 0);
+    expect(shared.filter((name) => name !== 'config.yaml')).toEqual([]);
+  },
+);
 
 test('recordings replay without the table', async () => {
   const node = create();

@@ -14,7 +14,7 @@ import { freePort } from '../../support/free-port';
 import { call, until } from '../../support/node-client';
 import { LOOPBACK } from '../../support/real-nodes';
 import { runCli } from '../../support/run-cli';
-import type { sweep } from '../../support/trials';
+import { sweep } from '../../support/trials';
 
 type Engine = 'log' | 'lsm';
 /** A single node cannot finish a rebuild, so it asks for `salvage`. */
@@ -144,8 +144,12 @@ class Cluster {
   }
 }
 
-/** @param select chooses between the cases of the WAL and the others; by default, all run */
-export function describeDamage(engine: Engine, size: number, select?: typeof sweep): void {
+/** @param pinned the damage to each file that is also tested outside `make test-slow`; by default, all */
+export function describeDamage(
+  engine: Engine,
+  size: number,
+  pinned?: Readonly<Partial<Record<string, readonly Damage[]>>>,
+): void {
   const a = tempDirectoryPerTest();
   const cluster = new Cluster(engine);
   const template = fs.mkdtempSync(join(tmpdir(), 'ringsim-damage-'));
@@ -208,63 +212,63 @@ export function describeDamage(engine: Engine, size: number, select?: typeof swe
   const cases = [...FILES, ...(engine === 'lsm' ? TABLE_FILES : [])].flatMap(([file, outcomes]) =>
     Object.entries(outcomes).map(([damage, outcome]) => [file, damage as Damage, outcome] as const),
   );
-  const ofWal = cases.filter(([file]) => file === 'log');
-  const others = cases.filter(([file]) => file !== 'log');
-
-  test.each(select?.(ofWal, others) ?? cases)(
-    'if %s is %s, the node %s',
-    async (file, damage, outcome) => {
-      fs.cpSync(template, a.here.path, { recursive: true });
-      const directory = a.here.at(last);
-      // This is the state after a crash at the start of a compaction.
-      if (file === 'log.old') fs.renameSync(join(directory, 'log'), join(directory, file));
-      const damaged = pathOf(directory, file);
-      DAMAGE[damage](damaged);
-      const originals = filesIn(directory).filter(
-        ({ path }) => path === damaged || DATA_FILE.test(basename(path)),
-      );
-      const isSetAside = () => fs.readdirSync(directory).some((name) => name.includes('.damaged-'));
-
-      if (outcome === 'stops') {
-        await expect(cluster.start(a.here.path)).rejects.toThrow(/Restore it|move that file/);
-        await cluster.stop();
-        expect(filesIn(directory)).toEqual(expect.arrayContaining(originals));
-        DAMAGE.missing(damaged);
-        expect(await dumped(directory)).toEqual(RECORDS);
-        return;
-      }
-
-      const node = await cluster.start(a.here.path);
-      // Some damage is found only by a read.
-      while (outcome === 'rebuilds' && !isSetAside())
-        await call(cluster.ports.at(-1)!, 'MGET', ...KEYS).catch(() => undefined);
-      const needsSalvage = outcome === 'rebuilds' && size === 1;
-      if (needsSalvage) await until(() => node.healthProblem()?.includes('salvage') === true);
-      else {
-        // Wait for the restart that follows damage found by a read.
-        await until(
-          () =>
-            outcome === 'serves' ||
-            fs
-              .readdirSync(directory)
-              .some((name) => /^(snapshot|log|watermark)\.damaged-/.test(name)),
-        );
-        await cluster.untilHealthy();
-        expect(await cluster.send('MGET', ...KEYS)).toEqual(VALUES);
-      }
-      await cluster.stop();
-
-      if (needsSalvage) await expectSalvage(directory, engine === 'lsm' && METADATA.test(file));
-      else expect(await dumped(directory)).toEqual(RECORDS);
-      await cluster.stop();
-      expect(isSetAside()).toBe(outcome === 'rebuilds');
-      if (outcome === 'serves') return;
-      // The WAL may have grown before the damage was found.
-      const kept = filesIn(directory);
-      const lost = originals.filter(
-        ({ bytes }) => !kept.some((each) => bytes.equals(each.bytes.subarray(0, bytes.length))),
-      );
-      expect(lost.map(({ path }) => path)).toEqual([]);
-    },
+  const others = cases.filter(([file, damage]) => pinned && !pinned[file]?.includes(damage));
+  const selected = sweep(
+    cases.filter((each) => !others.includes(each)),
+    others,
   );
+
+  test.each(selected)('if %s is %s, the node %s', async (file, damage, outcome) => {
+    fs.cpSync(template, a.here.path, { recursive: true });
+    const directory = a.here.at(last);
+    // This is the state after a crash at the start of a compaction.
+    if (file === 'log.old') fs.renameSync(join(directory, 'log'), join(directory, file));
+    const damaged = pathOf(directory, file);
+    DAMAGE[damage](damaged);
+    const originals = filesIn(directory).filter(
+      ({ path }) => path === damaged || DATA_FILE.test(basename(path)),
+    );
+    const isSetAside = () => fs.readdirSync(directory).some((name) => name.includes('.damaged-'));
+
+    if (outcome === 'stops') {
+      await expect(cluster.start(a.here.path)).rejects.toThrow(/Restore it|move that file/);
+      await cluster.stop();
+      expect(filesIn(directory)).toEqual(expect.arrayContaining(originals));
+      DAMAGE.missing(damaged);
+      expect(await dumped(directory)).toEqual(RECORDS);
+      return;
+    }
+
+    const node = await cluster.start(a.here.path);
+    // Some damage is found only by a read.
+    while (outcome === 'rebuilds' && !isSetAside())
+      await call(cluster.ports.at(-1)!, 'MGET', ...KEYS).catch(() => undefined);
+    const needsSalvage = outcome === 'rebuilds' && size === 1;
+    if (needsSalvage) await until(() => node.healthProblem()?.includes('salvage') === true);
+    else {
+      // Wait for the restart that follows damage found by a read.
+      await until(
+        () =>
+          outcome === 'serves' ||
+          fs
+            .readdirSync(directory)
+            .some((name) => /^(snapshot|log|watermark)\.damaged-/.test(name)),
+      );
+      await cluster.untilHealthy();
+      expect(await cluster.send('MGET', ...KEYS)).toEqual(VALUES);
+    }
+    await cluster.stop();
+
+    if (needsSalvage) await expectSalvage(directory, engine === 'lsm' && METADATA.test(file));
+    else expect(await dumped(directory)).toEqual(RECORDS);
+    await cluster.stop();
+    expect(isSetAside()).toBe(outcome === 'rebuilds');
+    if (outcome === 'serves') return;
+    // The WAL may have grown before the damage was found.
+    const kept = filesIn(directory);
+    const lost = originals.filter(
+      ({ bytes }) => !kept.some((each) => bytes.equals(each.bytes.subarray(0, bytes.length))),
+    );
+    expect(lost.map(({ path }) => path)).toEqual([]);
+  });
 }

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RespClient } from '../../../src/server/client/resp-client';
-import type { sweep } from '../../support/trials';
+import { sweep } from '../../support/trials';
 import { ServeProcess } from '../lsm/serve-process';
 import { TAMPERING } from './tampering';
 
@@ -13,15 +13,8 @@ const WRITES_MAX = 100_000;
 /** Large enough for RocksDB to use a blob file. */
 const valueOf = (i: number) => String(i).padEnd(i % 10 === 0 ? 5_000 : 10, '.');
 
-/**
- * @param files patterns for the files to change
- * @param select chooses among the variants of a test; by default, all of them
- */
-export function describeLostFiles(
-  engine: 'log' | 'lsm',
-  files: readonly string[],
-  select: typeof sweep = (pinned, others) => [...pinned, ...others],
-): void {
+/** @param files patterns for the files to change */
+export function describeLostFiles(engine: 'log' | 'lsm', files: readonly string[]): void {
   describe(`a node with ${engine} storage`, () => {
     const options = { storage: `kind: ${engine}, snapshotEvery: ${SNAPSHOT_EVERY}`, timeout: '2s' };
     let node: ServeProcess;
@@ -75,7 +68,7 @@ export function describeLostFiles(
     const changes = (['shortened', 'removed'] as const).flatMap((how) =>
       files.map((pattern) => [pattern, how] as const),
     );
-    test.each(select(changes.slice(0, 1), changes.slice(1)))(
+    test.each(sweep(changes.slice(0, 1), changes.slice(1)))(
       'that is idle stops if %s is %s',
       async (pattern, how) => {
         TAMPERING[how](join(node.directory, find(pattern)!));
@@ -83,7 +76,7 @@ export function describeLostFiles(
       },
     );
 
-    test.each(select<keyof typeof TAMPERING>(['replaced'], ['shortened']))(
+    test.each(sweep<keyof typeof TAMPERING>(['replaced'], ['shortened']))(
       'that is busy stops if its WAL is %s, and denies no write afterward',
       async (how) => {
         TAMPERING[how](join(node.directory, 'log'));
