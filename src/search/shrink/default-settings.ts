@@ -14,7 +14,7 @@ import { pluginsOf } from '../../scenario/builder/plugins';
 import { canonicalJson } from '../../history/canonical-json';
 import { minimize } from '../../common/delta-debugging';
 
-type Path = readonly string[];
+export type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Optional fields of a fault step or operation, which shrinking tries to remove. */
@@ -45,20 +45,18 @@ export function minimalYaml(scenario: Scenario, runKeys: object = {}): string {
   return stringifyFileObject({ name: scenario.name, ...runKeys, ...input });
 }
 
-/**
- * Returns the paths of the scenario's non-default settings (`said`), and a function (`without`)
- * that rebuilds the scenario with only the given settings and defaults for the others.
- */
-export function settingsOf(scenario: Scenario) {
+export interface Settings {
+  /** The paths of the settings that differ from their defaults. */
+  readonly explicit: readonly Path[];
+  /** Rebuilds the scenario with only the given settings, and defaults for the others. */
+  readonly without: (kept: readonly Path[]) => Scenario;
+}
+
+export function settingsOf(scenario: Scenario): Settings {
   const input = minimalInput(scenario);
   const paths = pathsIn(input).filter(isSetting);
   const without = (kept: readonly Path[]) => read(withoutPaths(input, paths, kept), scenario);
   return { explicit: paths, without };
-}
-
-/** Resets the membership settings. The short intervals of a search can double a run's events. */
-export function withDefaultMembership(scenario: Scenario): Scenario {
-  return read(withoutPaths(toFileObject(scenario), [['cluster', 'membership']], []), scenario);
 }
 
 function isSetting(path: Path): boolean {

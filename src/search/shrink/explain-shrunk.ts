@@ -23,7 +23,7 @@ export function* shrinkAndExplain(
   linesTaken: number,
   options: ShrinkOptions,
 ): Task<ExplainedFailure | undefined> {
-  const shrunk = yield* shrink(seeded, failure, options);
+  const shrunk = yield* shrink(seeded, failure, { ...options, written });
   if (shrunk === undefined) return undefined;
   const changes = changeLines(written, seeded.scenario, shrunk.scenario);
   const cause = shrunk.isUrgent === true ? [] : causeOf(shrunk, { linesTaken });

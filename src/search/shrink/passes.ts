@@ -1,9 +1,10 @@
 /** The passes that remove steps, operations and nodes from a scenario, shorten it and round its times. */
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
-import { allNodes, isClient } from '../../host/base/address';
+import { isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import { mustFinish } from '../../scenario/parts/apps';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
@@ -13,7 +14,6 @@ import { ClientRequestRecorder, materialize } from './materialize';
 import { minimize, bisect } from '../../common/delta-debugging';
 import type { Task } from '../../run/task';
 import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
-import { settingsOf, withDefaultMembership } from './default-settings';
 import {
   endingAt,
   roundingUnitsOf,
@@ -33,7 +33,7 @@ import {
 } from './schedule';
 import { milderFaults, simplestFaults } from './simplest-faults';
 import { fewerServers } from './fewer-servers';
-import { withNodes } from './remove-nodes';
+import { fewerNodes, fewerSettings } from './smaller-cluster';
 
 /** The number of keys with scripted writes from which a run is shrunk like an episode run. */
 const MANY_KEYS = 20;
@@ -50,6 +50,8 @@ export function* allPasses(trials: Trials): Task<void> {
     yield* withSpareTime(trials);
     return;
   }
+  // In a shorter run, a step that was harmless may be enough to push a figure past its threshold.
+  if (traitsOfCheck(trials.failure.check)?.property === 'performance') yield* fewerSteps(trials);
   if (trials.smallest.expect.some(({ check }) => check === 'recovers')) {
     // Other nodes, clients or settings would change the capacity, and show a different outage.
     yield* untilStable([shorter, fewerSteps, rounderTimes], trials);
@@ -131,7 +133,14 @@ function* oneEpisode(trials: Trials): Task<void> {
   if (!isEnough) yield* fewerOperations(trials);
   const faults = trials.smallest.faults.filter(({ id }) => trials.result.idle?.has(id) !== true);
   yield* trials.attempt(() => ({ ...trials.smallest, faults }));
-  yield* trials.attempt(() => withDefaultMembership(trials.smallest));
+  yield* ownMembership(trials);
+}
+
+/** Restores the user's membership settings. The short intervals of a search can double a run's events. */
+function* ownMembership(trials: Trials): Task<void> {
+  const { smallest, written } = trials;
+  const cluster = { ...smallest.cluster, membership: written.cluster.membership };
+  yield* trials.attempt(() => ({ ...smallest, cluster }));
 }
 
 /**
@@ -164,7 +173,7 @@ function* cheaperRuns(trials: Trials): Task<void> {
   const { smallest } = trials;
   if (smallest.cluster.preset === undefined || workloadClientsOf(smallest) === undefined) return;
   for (const pass of [fewerActions, fewerClients, shorter]) {
-    yield* trials.attempt(() => withDefaultMembership(trials.smallest));
+    yield* ownMembership(trials);
     yield* pass(trials);
   }
 }
@@ -287,16 +296,6 @@ export function* fewerOperations(trials: Trials): Task<void> {
   yield* trials.search(minimize(left), (operations) => {
     return { ...smallest, workload: { ...workload, announcements: [], operations } };
   });
-}
-
-function* fewerNodes(trials: Trials): Task<void> {
-  const whole = trials.smallest;
-  yield* trials.search(minimize(allNodes(whole.cluster.nodes)), (kept) => withNodes(whole, kept));
-}
-
-function* fewerSettings(trials: Trials): Task<void> {
-  const { explicit, without } = settingsOf(trials.smallest);
-  yield* trials.search(minimize(explicit), without);
 }
 
 export function* rounderTimes(

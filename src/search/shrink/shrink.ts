@@ -10,7 +10,7 @@ import { allPasses } from './passes';
 import { sizeOf } from './size';
 import { type TrialOptions, Trials } from './trials';
 
-export interface ShrinkOptions {
+export interface ShrinkOptions extends Pick<TrialOptions, 'written'> {
   /** The `Effort` after which to stop. Default: no limit. */
   readonly effortMax?: number;
   /** Stops the shrinking after the current candidate. */
@@ -23,12 +23,13 @@ class StoppedError extends Error {}
 /**
  * Returns the smallest scenario found that fails in the same way, or undefined if the original does
  * not reproduce the failure. The result lists only the failing check, under `expectFailure`. Unless
- * shrinking stopped early, no single step, operation or node can be removed from it.
+ * shrinking stopped early, no single step, operation or node can be removed from it
+ * without changing the cause.
  */
 export function* shrink(
   { scenario, seed }: SeededScenario,
   failure: FailureIdentity,
-  { effortMax = Infinity, signal }: ShrinkOptions = {},
+  { effortMax = Infinity, signal, written = scenario }: ShrinkOptions = {},
 ): Task<ShrunkFailure | undefined> {
   // Every attempt to reproduce it would run up to the limit.
   if (failure.code === HANG) return undefined;
@@ -59,7 +60,7 @@ export function* shrink(
 
   try {
     // Strict trials never have to start again, which would double the effort.
-    const options = { effortMax, checkpoint, isStrict: makesSystemCalls(scenario) };
+    const options = { written, effortMax, checkpoint, isStrict: makesSystemCalls(scenario) };
     first = firstFailing(isolateFailingCheck(scenario, failure), seed, failure, options);
     if (first === undefined) return undefined;
     yield* allPasses(first);

@@ -52,7 +52,12 @@ export interface Trial {
   readonly idle?: ReadonlySet<string>;
 }
 
+/** A run has passed if it does not reproduce the failure. A timeout shows nothing. */
+type Outcome = 'failed' | 'passed' | 'timed out';
+
 export interface TrialOptions {
+  /** The scenario before a search changed it. Default: the scenario to shrink. */
+  readonly written?: Scenario | undefined;
   /** The `Effort` after which no more candidates run. */
   readonly effortMax?: number;
   /** Whether to reject a candidate in which another problem precedes the failure. Default: true. */
@@ -71,10 +76,13 @@ export class Trials {
   private readonly timeoutsBefore = timeLimit.timeouts;
   private readonly eventsMax: number;
   readonly effort: Effort;
+  readonly written: Scenario;
   /** The indexes of the steps of `smallest` without which a run did not fail. */
   private readonly needed = new Set<number>();
-  /** Whether each rejected candidate ended in time, by its digest. A timeout shows nothing. */
-  private readonly rejected = new Map<string, boolean>();
+  /** The outcome of each scenario that has run, by its digest. */
+  private readonly outcomes = new Map<string, Outcome>();
+  /** Whether a limit has left the cause of a candidate untested. */
+  private hasSkippedControl = false;
   private readonly evaluate: (candidate: Scenario) => Trial;
 
   constructor(
@@ -85,6 +93,7 @@ export class Trials {
   ) {
     this.evaluate = options.evaluate ?? ((candidate) => runTrial(candidate, seed));
     this.effort = new Effort(scenario, options.effortMax ?? Infinity);
+    this.written = options.written ?? scenario;
     this.smallest = scenario;
     this.result = this.evaluate(scenario);
     this.eventsMax = eventsMax(this.result.events);
@@ -111,19 +120,82 @@ export class Trials {
   }
 
   /**
-   * Runs the candidate scenario that `make` builds. If it is valid and reproduces the failure, it
-   * becomes the new smallest scenario and the result is true.
+   * Runs the candidate scenario that `make` builds. If it is valid and reproduces the failure for the
+   * same cause, it becomes the new smallest scenario and the result is true.
+   * @param keepsCause a further test for a candidate that reproduces the failure
    */
-  *attempt(make: () => Scenario): Task<boolean> {
-    if (this.isExhausted) return false;
-    const scenario = validated(make);
-    if (scenario === undefined || guaranteesLess(scenario, this.smallest)) return false;
+  *attempt(
+    make: () => Scenario,
+    keepsCause?: (candidate: Scenario) => Task<boolean>,
+  ): Task<boolean> {
+    const scenario = this.candidate(make);
+    if (scenario === undefined) return false;
     const digest = digestOf(scenario);
-    if (this.rejected.has(digest)) {
-      if (this.rejected.get(digest)) this.noteRejected(scenario);
-      return false;
-    }
     if (digest === digestOf(this.smallest)) return true;
+    const known = this.outcomes.get(digest);
+    if (known === 'passed') this.noteRejected(scenario);
+    if (known === 'passed' || known === 'timed out') return false;
+    const { trial, outcome } = this.run(scenario, digest);
+    if (outcome === 'passed') this.noteRejected(scenario);
+    const isKept =
+      outcome === 'failed' &&
+      (yield* this.needsFaultsAsBefore(scenario)) &&
+      (keepsCause === undefined || (yield* keepsCause(scenario))) &&
+      !this.hasSkippedControl;
+    if (isKept) {
+      if (scenario.faults.length !== this.smallest.faults.length) this.needed.clear();
+      [this.smallest, this.result] = [scenario, trial];
+    }
+    yield* this.checkpoint();
+    return isKept;
+  }
+
+  /**
+   * Runs a control: returns whether a scenario reproduces the failure, and never keeps it. The result
+   * is undefined if the scenario is invalid, or a limit prevents an answer.
+   */
+  *fails(make: () => Scenario): Task<boolean | undefined> {
+    this.hasSkippedControl ||= this.isExhausted;
+    const scenario = this.candidate(make);
+    if (scenario === undefined) return undefined;
+    const digest = digestOf(scenario);
+    let outcome = this.outcomes.get(digest);
+    if (outcome === undefined) {
+      ({ outcome } = this.run(scenario, digest));
+      yield* this.checkpoint();
+    }
+    return outcome === 'timed out' ? undefined : outcome === 'failed';
+  }
+
+  /** Lets the caller report progress or stop. */
+  *checkpoint(): Task<void> {
+    if (this.options.checkpoint) yield* this.options.checkpoint(this);
+  }
+
+  /**
+   * Runs a search such as `minimize` or `bisect`: builds a scenario from each value that it yields,
+   * and passes back whether that scenario reproduces the failure.
+   */
+  *search<T>(
+    search: Generator<T, T, boolean>,
+    make: (found: T) => Scenario,
+    keepsCause?: (found: T, candidate: Scenario) => Task<boolean>,
+  ): Task<void> {
+    let asked = search.next();
+    while (asked.done !== true && !this.isExhausted) {
+      const { value } = asked;
+      asked = search.next(
+        yield* this.attempt(() => make(value), keepsCause?.bind(undefined, value)),
+      );
+    }
+  }
+
+  private candidate(make: () => Scenario): Scenario | undefined {
+    const scenario = this.isExhausted ? undefined : validated(make);
+    return scenario === undefined || guaranteesLess(scenario, this.smallest) ? undefined : scenario;
+  }
+
+  private run(scenario: Scenario, digest: string): { trial: Trial; outcome: Outcome } {
     this.runs++;
     const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
     const [{ exceeded }, { timeouts }] = [runLimits, timeLimit];
@@ -136,42 +208,27 @@ export class Trials {
     const reproduces =
       (this.options.isStrict === false ? index >= 0 : index === 0) &&
       this.trivialCauses(trial) <= this.trivialCauses(this.result);
-    if (reproduces) {
-      if (scenario.faults.length !== this.smallest.faults.length) this.needed.clear();
-      [this.smallest, this.result] = [scenario, trial];
-    } else {
-      this.rejected.set(digest, timeLimit.timeouts === timeouts);
-      if (this.rejected.get(digest)) this.noteRejected(scenario);
-    }
-    yield* this.checkpoint();
-    return reproduces;
+    const otherwise = timeLimit.timeouts === timeouts ? 'passed' : 'timed out';
+    const outcome = reproduces ? 'failed' : otherwise;
+    this.outcomes.set(digest, outcome);
+    return { trial, outcome };
   }
 
-  /** Lets the caller report progress or stop. */
-  *checkpoint(): Task<void> {
-    if (this.options.checkpoint) yield* this.options.checkpoint(this);
-  }
-
-  /**
-   * Runs a search such as `minimize` or `bisect`: builds a scenario from each value that it yields,
-   * and passes back whether that scenario reproduces the failure.
-   */
-  *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): Task<void> {
-    let asked = search.next();
-    while (asked.done !== true && !this.isExhausted) {
-      const { value } = asked;
-      asked = search.next(yield* this.attempt(() => make(value)));
-    }
+  /** Another workload or length may fail by itself, for example before the nodes have joined. */
+  private *needsFaultsAsBefore(candidate: Scenario): Task<boolean> {
+    const { smallest } = this;
+    if (differsOnlyInFaults(candidate, smallest) || smallest.faults.length === 0) return true;
+    if ((yield* this.fails(() => ({ ...candidate, faults: [] }))) !== true) return true;
+    return (yield* this.fails(() => ({ ...smallest, faults: [] }))) !== false;
   }
 
   /** A step is needed if a candidate that lacks only this step does not fail. */
-  private noteRejected({ faults, ...others }: Scenario): void {
-    const { smallest } = this;
+  private noteRejected(candidate: Scenario): void {
+    const [{ smallest }, { faults }] = [this, candidate];
     const [index, second] = smallest.faults.flatMap((step, i) => (faults.includes(step) ? [] : i));
     if (index === undefined || second !== undefined || faults.length === smallest.faults.length)
       return;
-    if (Object.entries(others).every(([key, value]) => value === Reflect.get(smallest, key)))
-      this.needed.add(index);
+    if (differsOnlyInFaults(candidate, smallest)) this.needed.add(index);
   }
 
   private indexIn({ failures }: Trial): number {
@@ -181,6 +238,10 @@ export class Trials {
   private trivialCauses({ run }: Trial): number {
     return run === undefined ? 0 : trivialCauses(this.failure.check, run.plan);
   }
+}
+
+function differsOnlyInFaults({ faults: _faults, ...others }: Scenario, from: Scenario): boolean {
+  return Object.entries(others).every(([key, value]) => value === Reflect.get(from, key));
 }
 
 /**
@@ -237,7 +298,7 @@ function runCandidate(scenario: Scenario, evaluate: (scenario: Scenario) => Tria
   }
 }
 
-function validated(make: () => Scenario): Scenario | undefined {
+export function validated(make: () => Scenario): Scenario | undefined {
   try {
     const scenario = make();
     validateScenario(scenario);

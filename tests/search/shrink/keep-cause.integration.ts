@@ -1,0 +1,69 @@
+import { toFileObject } from '../../../src/scenario/formats/yaml/write';
+import { shrinkFailure } from '../../support/shrink-helpers';
+import { scenarioOf } from '../../support/yaml-files';
+
+const shrunk = (yaml: string) =>
+  toFileObject(shrinkFailure(scenarioOf(`name: cause\n${yaml}`), '1').smallest);
+
+/** A put takes 600 ms on the network, which exceeds the default timeout but not this one. */
+const SLOW_PUT = `duration: 20s
+cluster: { nodes: 3, replication: { timeout: 1s } }
+network: { latency: 300ms }
+workload: { operations: [{ at: 12s, operation: put, key: k, value: b, coordinator: n1 }] }
+expect: [{ availability: { atLeast: 99% } }]`;
+const TIMEOUT = { cluster: { replication: { timeout: '1s' } } };
+
+test('a shorter timeout does not replace the only fault', () => {
+  const faults = 'faults: [{ at: 10s, disk: { nodes: [n1, n2, n3], slow: 450ms } }]';
+  expect(shrunk(`${SLOW_PUT}\n${faults}`)).toMatchObject({ ...TIMEOUT, faults: [{ disk: {} }] });
+});
+
+test('a shorter timeout does not replace one of two faults', () => {
+  const faults = `faults:
+  - { at: 10s, disk: { nodes: [n1, n2, n3], slow: 600ms } }
+  - { at: 10s, link: { from: n1, latency: 450ms } }`;
+  const { faults: left } = shrunk(`${SLOW_PUT.replace('300ms', '5ms')}\n${faults}`) as {
+    faults: unknown[];
+  };
+  expect(left).toHaveLength(2);
+});
+
+test('a shorter timeout does not replace a setting', () => {
+  const disk = { latency: '450ms' };
+  expect(shrunk(`${SLOW_PUT}\ndisk: { latency: 450ms }`)).toMatchObject({ ...TIMEOUT, disk });
+});
+
+test('fewer nodes do not replace a fault', () => {
+  // Gossip about n1 reaches n2 until both of its paths are cut.
+  const { faults, cluster } = shrunk(`duration: 40s
+cluster: { nodes: 3, membership: heartbeat }
+faults:
+  - { at: 10s, link: { from: n1, to: n2, cut: true } }
+  - { at: 10s, link: { from: [n2, n3], to: [n2, n3], cut: true } }
+expect: [noFalseRemovals]`) as { faults: unknown[]; cluster: object };
+  expect([faults.length, cluster]).toMatchObject([2, { nodes: 3 }]);
+});
+
+test('a shorter run does not let a harmless step push a figure past its threshold', () => {
+  expect(
+    shrunk(`duration: 30s
+cluster: { nodes: 3, replication: {} }
+workload: { clients: 1, ratePerClient: 2/s, keys: 1, retries: 0, from: 3s, mix: { put: 100% } }
+faults:
+  - { at: 3s, pause: { nodes: [n1, n2, n3], for: 2s } }
+  - { at: 15s, crash: [n2, n3] }
+expect: [{ availability: { atLeast: 70% } }]`),
+  ).toMatchObject({ faults: [{ crash: {} }] });
+});
+
+test('a smaller workload does not leave an operation that fails without the fault', () => {
+  const put = (at: string, node: string) =>
+    `{ at: ${at}, operation: put, key: k, value: v${at}, coordinator: ${node} }`;
+  expect(
+    shrunk(`duration: 9s
+cluster: { nodes: 4, replication: {}, later: [n4] }
+workload: { operations: [${put('2s', 'n4')}, ${put('3s', 'n1')}, ${put('6s', 'n1')}] }
+faults: [{ at: 5s, crash: [n2, n3] }]
+expect: [{ availability: { atLeast: 60% } }]`),
+  ).toMatchObject({ faults: [{ crash: {} }] });
+});
