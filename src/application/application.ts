@@ -7,12 +7,14 @@
 import type { SentCount } from '../analysis/measures/message-load';
 import type { CourseTimeline } from '../course/timeline';
 import { type RunRecord, RUN_VERSION } from '../history/run';
+import { allNodes } from '../host/base/address';
 import type { Catalog } from '../host/base/message';
 import type { PluginSink } from '../plugins/running/property-monitor';
 import type { Lan } from '../runtime/machine/lan';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
+import type { UnfinishedService } from '../simulation/cpu';
 import type { Kernel } from '../simulation/kernel';
 import type { Apps } from './apps/apps';
 import type { IdleStep } from './faults/idle-steps';
@@ -156,6 +158,15 @@ export class Application {
   /** Returns the number of messages that each node has sent, starting with n1. */
   sentByNode(): number[] {
     return [...this.kernel.net.sentByNode];
+  }
+
+  /** Returns the CPU time that the nodes spent on messages which they never handled. */
+  unfinishedServices(): UnfinishedService[] {
+    const { cluster, durationTicks } = this.scenario;
+    const end = this.kernel.isOver ? this.now + 1 : durationTicks;
+    return allNodes(cluster.nodes).flatMap(
+      (node) => this.kernel.cpuOf(node)?.unfinished(end) ?? [],
+    );
   }
 
   /** Returns the run so far as plain data, without its events. */

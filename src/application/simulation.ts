@@ -282,7 +282,11 @@ export class Simulation implements Observation {
     const record = this.application.run();
     const { verdicts, expected } = this.checks.finish(record);
     const measures = withKeyValueMeasures(
-      this.measuring.finish(this.application.sentByKind()),
+      this.measuring.finish(
+        this.application.sentByKind(),
+        record.counts.ticks,
+        this.application.unfinishedServices(),
+      ),
       record,
       this.events,
       this.application.sentByNode(),

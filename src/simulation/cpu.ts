@@ -40,6 +40,15 @@ interface Job {
   readonly arrivalTick: number;
 }
 
+/** The service of a message that a node never handled. Times are in ticks. */
+export interface UnfinishedService {
+  readonly node: Address;
+  /** When the node went down or was paused, or the run ended. */
+  readonly time: number;
+  readonly serviceTicks: number;
+  readonly waitTicks: number;
+}
+
 export class Cpu {
   /** The number of messages whose service has begun. */
   begun = 0;
@@ -54,6 +63,7 @@ export class Cpu {
   private endParts = 0;
   private completion = 0;
   private pausedAt: number | undefined;
+  private readonly interrupted: UnfinishedService[] = [];
 
   constructor(
     private readonly node: Address,
@@ -108,11 +118,29 @@ export class Cpu {
   clear(): void {
     const { net, scheduler } = this.world;
     scheduler.cancel(this.completion);
+    this.interrupted.push(...this.serviceUntil(scheduler.now));
     for (let job = this.current ?? this.takeNext(); job !== undefined; job = this.takeNext())
       net.drop('nobody there', job.from, this.node, job.type, job.sentId);
     this.current = undefined;
     this.pausedAt = undefined;
     this.endParts = 0;
+  }
+
+  /** Returns the services that a stop of the node cut short, and the one in progress. No event shows them. */
+  unfinished(now: number): UnfinishedService[] {
+    return [...this.interrupted, ...this.serviceUntil(now)];
+  }
+
+  private serviceUntil(now: number): UnfinishedService[] {
+    if (this.current === undefined) return [];
+    const time = this.pausedAt ?? now;
+    const served = Math.max(0, this.serviceParts - Math.max(0, this.endParts - time * PARTS));
+    const [serviceTicks, waitTicks] = [served / PARTS, this.waitOf(this.current)];
+    return [{ node: this.node, time, serviceTicks, waitTicks }];
+  }
+
+  private waitOf({ arrivalTick }: Job): number {
+    return (this.endParts - this.serviceParts - arrivalTick * PARTS) / PARTS;
   }
 
   private takeNext(): Job | undefined {
@@ -141,9 +169,9 @@ export class Cpu {
   }
 
   private readonly complete = (): void => {
-    const { from, type, sentId, message, arrivalTick } = this.current!;
+    const { from, type, sentId, message } = this.current!;
     const service = {
-      waitTicks: (this.endParts - this.serviceParts - arrivalTick * PARTS) / PARTS,
+      waitTicks: this.waitOf(this.current!),
       serviceTicks: this.serviceParts / PARTS,
       queued: this.length - 1,
     };

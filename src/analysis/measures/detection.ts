@@ -22,6 +22,8 @@ export interface MeasuredFailure {
   readonly observers: number;
   /** The tick at which the node restarted, which ends the measurement. */
   readonly returnedAt?: number;
+  /** Set if the run ended before all had removed the node, and within the protocol's time for that. */
+  readonly isUnfinished?: true;
   /** When other nodes suspected the crashed node. */
   readonly suspected: DetectionTimes;
   /** When other nodes removed the crashed node from their views. */
@@ -94,6 +96,8 @@ export class DetectionTracker implements EventSink {
    * restarted.
    */
   falseRemovals = 0;
+  /** Number of those late removals. */
+  lateRemovals = 0;
   /** Whether at least two nodes were ever up at the same time. */
   hadTwoLiveNodes = false;
   /** Number of crashes left untracked because the tracking limit was reached. */
@@ -128,9 +132,16 @@ export class DetectionTracker implements EventSink {
     this.standing.on(event);
   }
 
-  /** The tracked crashes, in chronological order. */
-  failures(): MeasuredFailure[] {
-    return this.crashes.map((failure) => failure.measured());
+  /**
+   * The tracked crashes, in chronological order.
+   * @param lastDue the last tick of a crash that the nodes have had enough time to detect
+   */
+  failures(lastDue = Infinity): MeasuredFailure[] {
+    return this.crashes.map((crash) => {
+      const failure = crash.measured();
+      const isOpen = failure.returnedAt === undefined && failure.removed.missing > 0;
+      return isOpen && failure.at > lastDue ? { ...failure, isUnfinished: true } : failure;
+    });
   }
 
   private onStart(node: Address, time: number): void {
@@ -178,7 +189,7 @@ export class DetectionTracker implements EventSink {
       const since = time - this.lateTicks;
       if (kind === 'left' && (this.isRecorded || this.standing.hasRestarted(member, since))) return;
       if (this.standing.hasMissedRestart(observer, member, since))
-        this.lateSuspicions += Number(kind === 'suspected');
+        this[kind === 'suspected' ? 'lateSuspicions' : 'lateRemovals']++;
       else if (kind === 'suspected') this.falseSuspicions++;
       else this.falseRemovals++;
     }

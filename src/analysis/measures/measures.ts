@@ -11,6 +11,8 @@ import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 import type { KeyValueMeasures } from './key-value-measures';
 import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { CustomMeasureCollector, type Measurement } from './custom-measures';
+import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
+import type { UnfinishedService } from '../../simulation/cpu';
 import { Distortions } from './distortions';
 import { workloadClientsOf } from '../../scenario/model/machines';
 
@@ -27,6 +29,13 @@ export interface Measures {
   readonly falseSuspicions: number;
   /** Number of times that a node removed a live node from its view. */
   readonly falseRemovals: number;
+  /**
+   * Suspicions of a node that had just restarted, by nodes that had not learned of that. They may
+   * concern its crash, so `falseSuspicions` excludes them.
+   */
+  readonly excusedSuspicions: number;
+  /** The same for removals, which `falseRemovals` excludes. */
+  readonly excusedRemovals: number;
   /**
    * How often a node wrongly suspects one given peer, per hour in which both are up. Unlike the
    * count, it can be compared between cluster sizes. A tick without a length counts as a second.
@@ -96,21 +105,27 @@ export class MeasureCollector {
    * @param sent message counts by kind
    * @param now the tick at which the run ended (exclusive)
    */
-  finish(sent: readonly SentCount[], now = this.scenario.durationTicks): Measures {
+  finish(
+    sent: readonly SentCount[],
+    now = this.scenario.durationTicks,
+    unfinished: readonly UnfinishedService[] = [],
+  ): Measures {
     const { detection, upTime, store, scenario } = this;
     const custom = this.custom.finish();
     const notes = this.distortions?.notes() ?? [];
     const pairHours = (upTime.pairTicks(now) * (scenario.tickMicros ?? 1e6)) / MICROS_PER_HOUR;
     const rateOf = (count: number) => (pairHours === 0 ? 0 : count / pairHours);
     return {
-      failures: detection.failures(),
+      failures: detection.failures(now - 1 - noticeTicksOf(scenario)),
       failuresLeftOut: detection.untracked,
       falseSuspicions: detection.falseSuspicions,
       falseRemovals: detection.falseRemovals,
+      excusedSuspicions: detection.lateSuspicions,
+      excusedRemovals: detection.lateRemovals,
       falseSuspicionRate: rateOf(detection.falseSuspicions),
       falseRemovalRate: rateOf(detection.falseRemovals),
       load: computeMessageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
-      ...this.overload.finish(now),
+      ...this.overload.finish(now, unfinished),
       ...(store && { store: store.finish() }),
       ...(this.cache && { cache: this.cache.finish() }),
       ...(custom && { custom }),

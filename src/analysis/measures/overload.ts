@@ -7,6 +7,7 @@ import { CLIENT_RETRY } from '../../node/client/retry-loop';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { UnfinishedService } from '../../simulation/cpu';
 
 /** The operations of the workload's clients, from their first request until `workload.to`. */
 export interface Throughput {
@@ -23,8 +24,10 @@ export interface BusiestNode {
   readonly node: Address;
   /** The share of the time that it spent on messages, from 0 to 1. */
   readonly utilization: number;
-  /** How long the messages that it handled had waited in its queue, in ticks. */
+  /** How long the messages that it worked on had waited in its queue, in ticks. */
   readonly queueingTicks: { readonly mean: number; readonly max: number };
+  /** The time that it spent on messages which it never finished, in ticks. */
+  readonly unfinishedTicks: number;
 }
 
 class NodeWork {
@@ -32,6 +35,7 @@ class NodeWork {
   serviceTicks = 0;
   waitTicks = 0;
   longestTicks = 0;
+  unfinishedTicks = 0;
 }
 
 export class OverloadCollector implements EventSink {
@@ -52,16 +56,13 @@ export class OverloadCollector implements EventSink {
   }
 
   on({ kind, node, time, data }: EventView): void {
-    if (time > this.lastTick) return;
     if (kind === 'delivered') {
-      if (data === undefined || this.from === undefined) return;
-      let work = this.nodes.get(node);
-      if (work === undefined) this.nodes.set(node, (work = new NodeWork()));
-      work.messages++;
-      work.serviceTicks += data.serviceTicks;
-      work.waitTicks += data.waitTicks;
-      work.longestTicks = Math.max(work.longestTicks, data.waitTicks);
-    } else if (isClient(node) && clientNumber(node) <= this.clients!.count) {
+      if (data !== undefined) this.addService(node, time, data, true);
+    } else if (
+      time <= this.lastTick &&
+      isClient(node) &&
+      clientNumber(node) <= this.clients!.count
+    ) {
       if (kind === 'asked') {
         this.from ??= time;
         this.counts.asked++;
@@ -71,7 +72,11 @@ export class OverloadCollector implements EventSink {
   }
 
   /** @param now the tick at which the run ended (exclusive) */
-  finish(now: number): { throughput?: Throughput; busiestNode?: BusiestNode } {
+  finish(
+    now: number,
+    unfinished: readonly UnfinishedService[],
+  ): { throughput?: Throughput; busiestNode?: BusiestNode } {
+    for (const service of unfinished) this.addService(service.node, service.time, service, false);
     const { asked, answered, retries } = this.counts;
     const ticks = Math.max(1, Math.min(now, this.lastTick + 1) - (this.from ?? 0));
     const seconds = (ticks * (this.scenario.tickMicros ?? 1e6)) / 1e6;
@@ -82,12 +87,32 @@ export class OverloadCollector implements EventSink {
     };
     const [busiestNode] = [...this.nodes]
       .sort(([a, ofA], [b, ofB]) => ofB.serviceTicks - ofA.serviceTicks || a - b)
-      .map(([node, { messages, serviceTicks, waitTicks, longestTicks }]) => ({
+      .map(([node, { messages, serviceTicks, waitTicks, longestTicks, unfinishedTicks }]) => ({
         node,
-        // The first message's service may have begun before the period.
+        // Events give the end of a service only to the tick.
         utilization: Math.min(1, serviceTicks / ticks),
         queueingTicks: { mean: waitTicks / messages, max: longestTicks },
+        unfinishedTicks,
       }));
     return { ...(asked > 0 && { throughput }), ...(busiestNode && { busiestNode }) };
+  }
+
+  /** Counts the part of a service that lies in the measured period. */
+  private addService(
+    node: Address,
+    end: number,
+    { serviceTicks, waitTicks }: Pick<UnfinishedService, 'serviceTicks' | 'waitTicks'>,
+    isFinished: boolean,
+  ): void {
+    const { from = Infinity, lastTick } = this;
+    if (end < from || end - serviceTicks >= lastTick + 1) return;
+    const ticks = Math.min(end, lastTick + 1) - Math.max(end - serviceTicks, from);
+    let work = this.nodes.get(node);
+    if (work === undefined) this.nodes.set(node, (work = new NodeWork()));
+    work.messages++;
+    work.serviceTicks += ticks;
+    work.waitTicks += waitTicks;
+    work.longestTicks = Math.max(work.longestTicks, waitTicks);
+    if (!isFinished) work.unfinishedTicks += ticks;
   }
 }

@@ -158,7 +158,7 @@ export function disseminationTicks({ removed }: MeasuredFailure): number | undef
 
 /**
  * Defines a metric as the median of `ticksOf` over a run's crashes. Ignores a crash if the node
- * restarted before the crash was detected, or if no node was left to detect it.
+ * restarted or the run ended too soon for its detection, or if no node was left to detect it.
  */
 function failureMetric<const Name extends string>(
   name: Name,
@@ -168,7 +168,9 @@ function failureMetric<const Name extends string>(
     const measurable = failures.filter(
       (failure) =>
         ticksOf(failure) !== undefined ||
-        (failure.returnedAt === undefined && hasObservers(failure)),
+        (failure.returnedAt === undefined &&
+          failure.isUnfinished !== true &&
+          hasObservers(failure)),
     );
     if (measurable.length === 0) return undefined;
     const ticks = measurable.map((failure) => ticksOf(failure) ?? Infinity);

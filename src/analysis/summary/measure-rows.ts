@@ -42,13 +42,15 @@ function overloadRows(
   tickMicros: number | undefined,
 ): Row[] {
   if (busiestNode === undefined) return [];
-  const { node, utilization, queueingTicks } = busiestNode;
-  const [mean, max] = [queueingTicks.mean, queueingTicks.max].map((ticks) =>
-    formatDuration(Number(ticks.toPrecision(3)), tickMicros),
+  const { node, utilization, queueingTicks, unfinishedTicks } = busiestNode;
+  const [mean, max, unfinished] = [queueingTicks.mean, queueingTicks.max, unfinishedTicks].map(
+    (ticks) => formatDuration(Number(ticks.toPrecision(3)), tickMicros),
   );
+  // The messages behind an unfinished one may have waited longer than any that was measured.
+  const stuck = unfinishedTicks > queueingTicks.max ? `; ${unfinished!} in unfinished work` : '';
   const busiest: Row = [
     'busiest CPU',
-    `${nodeName(node)}, ${(100 * utilization).toFixed(1)}% busy; queueing delay ${mean!}, max ${max!}`,
+    `${nodeName(node)}, ${(100 * utilization).toFixed(1)}% busy; queueing delay ${mean!}, max ${max!}${stuck}`,
   ];
   if (throughput === undefined) return [busiest];
   const { answeredPerSecond, offeredPerSecond, attemptsPerOperation } = throughput;
@@ -65,37 +67,37 @@ function customRows({ custom = {} }: Measures): Row[] {
   });
 }
 
-/**
- * Returns the summary rows for crash detection times. With several crashes, the rows show medians.
- */
+/** With several crashes, the times are medians. A crash without a complete time is counted apart. */
 function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
-  const { length } = measures.failures;
+  const { failures, failuresLeftOut } = measures;
+  const { length } = failures;
   if (length === 0) return [];
-  if (
-    metric('first suspicion', measures) === undefined &&
-    metric('first removal', measures) === undefined
-  ) {
-    const why = measures.failures.some(hasObservers)
-      ? `${length === 1 ? 'not' : 'none'} detected before the node restarted`
-      : 'with no member left to notice';
-    return [['crashes', `${length}, ${why}`]];
-  }
-  const span = (what: string, firstName: RunMetricName, lastName: RunMetricName): string => {
-    const first = metric(firstName, measures);
-    const last = metric(lastName, measures);
-    if (first === undefined) return `restarted before being ${what}`;
-    if (first === Infinity) return `not ${what}`;
-    if (last === 0) return `already ${what} at the crash`;
+  const spans = [
+    span('suspected', 'first suspicion', 'all suspect'),
+    span('declared dead', 'first removal', 'all removed'),
+  ].flat();
+  const open = failures.filter((each) => each.removed.missing > 0);
+  const apart = Object.entries({
+    'too near the end for all nodes to notice': open.filter((each) => each.isUnfinished).length,
+    'restarted before all nodes noticed': open.filter((each) => each.returnedAt !== undefined)
+      .length,
+    'with no member left to notice': failures.filter((each) => !hasObservers(each)).length,
+    'beyond the tracking limit': failuresLeftOut,
+  }).flatMap(([why, count]) => (count === 0 ? [] : `${count} ${why}`));
+  if (spans.length === 0 && apart.length === 1) return [['crashes', apart[0]!]];
+  const times = spans.length === 0 ? [] : [spans.join('; ') + (length === 1 ? '' : ' (medians)')];
+  return [['crashes', `${length + failuresLeftOut}: ${[...times, ...apart].join('; ')}`]];
+
+  function span(what: string, firstName: RunMetricName, lastName: RunMetricName): string[] {
+    const [first, last] = [metric(firstName, measures), metric(lastName, measures)];
+    if (first === undefined) return [];
+    if (first === Infinity) return [`not ${what}`];
+    if (last === 0) return [`already ${what} at the crash`];
     const after = `${what} after ${formatDuration(first, tickMicros)}`;
-    if (last === undefined || last === Infinity) return `${after}, but not by all nodes`;
-    return last === first
-      ? after
-      : `${after}, by all nodes after ${formatDuration(last, tickMicros)}`;
-  };
-  const suspected = span('suspected', 'first suspicion', 'all suspect');
-  const dead = span('declared dead', 'first removal', 'all removed');
-  const medians = length === 1 ? '' : ' (medians)';
-  return [['crashes', `${length}: ${suspected}; ${dead}${medians}`]];
+    if (last === Infinity) return [`${after}, but not by all nodes`];
+    if (last === undefined || last === first) return [after];
+    return [`${after}, by all nodes after ${formatDuration(last, tickMicros)}`];
+  }
 }
 
 function metric(name: RunMetricName, measures: Measures): number | undefined {
@@ -103,19 +105,27 @@ function metric(name: RunMetricName, measures: Measures): number | undefined {
 }
 
 function falseAlarmRows(measures: Measures): Row[] {
-  const { falseSuspicions, falseRemovals, falseSuspicionRate, falseRemovalRate } = measures;
-  if (falseSuspicions + falseRemovals === 0) return [];
-  const rest =
-    falseRemovals === 0
-      ? ' of live nodes (normal: none led to a removal)'
-      : `, ${pluralize(falseRemovals, 'removal')} of live nodes`;
-  const [suspicions, removals] = [falseSuspicionRate, falseRemovalRate].map((rate) =>
-    Number(rate.toPrecision(3)),
-  );
-  return [
-    ['false alarms', pluralize(falseSuspicions, 'suspicion') + rest],
-    ['alarm rate', `${suspicions!} suspicions, ${removals!} removals per pair of nodes per hour`],
-  ];
+  const { falseSuspicions, falseRemovals, excusedSuspicions, excusedRemovals } = measures;
+  const counts = (suspicions: number, removals: number) =>
+    pluralize(suspicions, 'suspicion') +
+    (removals > 0 ? `, ${pluralize(removals, 'removal')}` : '');
+  const rows: Row[] = [];
+  if (falseSuspicions + falseRemovals > 0) {
+    const normal = falseRemovals + excusedRemovals === 0 ? ' (normal: none led to a removal)' : '';
+    const [suspicions, removals] = [measures.falseSuspicionRate, measures.falseRemovalRate].map(
+      (rate) => Number(rate.toPrecision(3)),
+    );
+    const ofRemovals = falseRemovals === 0 && excusedRemovals > 0 ? '' : `, ${removals!} removals`;
+    rows.push(
+      ['false alarms', `${counts(falseSuspicions, falseRemovals)} of live nodes${normal}`],
+      ['alarm rate', `${suspicions!} suspicions${ofRemovals} per pair of nodes per hour`],
+    );
+  }
+  if (excusedSuspicions + excusedRemovals > 0) {
+    const late = counts(excusedSuspicions, excusedRemovals);
+    rows.push(['late alarms', `${late} of live nodes that had just restarted`]);
+  }
+  return rows;
 }
 
 /**

@@ -70,7 +70,9 @@ test('several failures yield the median, and an undetected failure yields Infini
   const firsts = measures.failures.map(({ removed }) => removed.first);
   expect(firsts[2]).toBeUndefined();
   expect(figures(measures)['first removal']).toBe(Math.max(firsts[0]!, firsts[1]!));
-  expect(figures(run([crash('c', 290, 6)]).measures)['all removed']).toBe(Infinity);
+  const asleep: FaultStep = { id: 'asleep', at: 99, pause: { nodes: [2] } };
+  expect(figures(run([asleep, crash('c', 100, 6)]).measures)['all removed']).toBe(Infinity);
+  expect(figures(run([crash('c', 290, 6)]).measures)['all removed']).toBeUndefined();
 });
 
 test('a node that restarts before detection has no detection time', () => {
@@ -110,9 +112,26 @@ describe('in a summary', () => {
     expect(rows([crash('a', 276, 4), crash('b', 276, 5)])['crashes']).toMatch(
       /^2: .*; declared dead after 21 ticks, (but not by all nodes|by all nodes after .*) \(medians\)$/,
     );
-    expect(rows([crash('a', 297, 4)])['crashes']).toBe('1: not suspected; not declared dead');
+    expect(rows([crash('a', 297, 4)])['crashes']).toBe(
+      '1 too near the end for all nodes to notice',
+    );
+    const early = rows([crash('c', 100, 4)])['crashes']!.slice('1: '.length);
+    expect(rows([crash('c', 100, 4), crash('late', 297, 5)])['crashes']).toBe(
+      `2: ${early} (medians); 1 too near the end for all nodes to notice`,
+    );
     const back: FaultStep = { id: 'c', at: 100, crash: { nodes: [4] }, restartAfter: 2 };
-    expect(rows([back])['crashes']).toBe('1, not detected before the node restarted');
+    expect(rows([back])['crashes']).toBe('1 restarted before all nodes noticed');
+  });
+
+  test('removals of a node that had just restarted are counted apart', () => {
+    const found = rows([
+      { id: 'c', at: 100, crash: { nodes: [4] }, restartAfter: 2 },
+      { id: 'mute', at: 100, from: { nodes: [4] }, link: { cut: true } },
+    ]);
+    expect(found['late alarms']).toBe(
+      '9 suspicions, 9 removals of live nodes that had just restarted',
+    );
+    expect(Object.values(found).join()).not.toMatch(/ 0 removals|none led/);
   });
 
   test('false alarms and load appear only if they are nonzero', () => {

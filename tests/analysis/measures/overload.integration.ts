@@ -37,21 +37,22 @@ test.each(SEEDS)('seed %i agrees with the plain calculation', (seed) => {
         outcome === 'ok' || (outcome === 'fail' && ['no such key', 'exists'].includes(reason)),
     );
   const requests = events.where({ kind: 'sent', type: 'operation', time });
+  const ticksIn = ({ time: end }: { time: number }) =>
+    Math.min(end, LAST + 1) - Math.max(end - SERVICE, time.from);
   const [handled = []] = ['n1', 'n2', 'n3', 'n4']
     .map((node) =>
-      events.where({ kind: 'delivered', node, time }).filter(({ id }) => id > asked[0]!.id),
+      events
+        .where({ kind: 'delivered', node, time: { from: time.from, to: LAST + SERVICE } })
+        .filter(({ id }) => id > asked[0]!.id),
     )
-    .sort((a, b) => b.length - a.length);
+    .sort((a, b) => sum(b, ticksIn) - sum(a, ticksIn));
   const waits = handled.map(
     (each) => each.time - events.at(each.cause - 1)!.time - LATENCY - SERVICE,
   );
   expect(metrics['offered load']).toBeCloseTo((1000 * asked.length) / ticks, 9);
   expect(metrics['throughput']).toBeCloseTo((1000 * answered.length) / ticks, 9);
   expect(metrics['attempts']).toBeCloseTo(requests.length / asked.length, 9);
-  expect(metrics['utilization']).toBeCloseTo(
-    Math.min(100, (100 * SERVICE * handled.length) / ticks),
-    9,
-  );
+  expect(metrics['utilization']).toBeCloseTo((100 * sum(handled, ticksIn)) / ticks, 9);
   expect(metrics['queueing delay']).toBeCloseTo(sum(waits) / waits.length, 9);
   expect(measures.busiestNode!.queueingTicks.max).toBe(Math.max(...waits));
   expect(`n${measures.busiestNode!.node}`).toBe(handled[0]!.node);
@@ -59,10 +60,27 @@ test.each(SEEDS)('seed %i agrees with the plain calculation', (seed) => {
 
 test('without clients, the utilization covers the whole run', () => {
   const { events, measures } = run(`cpu: { perMessage: ${SERVICE}ms }`, '');
-  const { node, utilization } = measures.busiestNode!;
+  const { node, utilization, unfinishedTicks } = measures.busiestNode!;
   const handled = events.where({ kind: 'delivered', node: `n${node}` });
-  expect(utilization).toBeCloseTo((SERVICE * handled.length) / 12_000, 9);
+  expect(utilization).toBeCloseTo((SERVICE * handled.length + unfinishedTicks) / 12_000, 9);
   expect(measures.throughput).toBeUndefined();
+});
+
+test.each([
+  ['the run ends', '', 12_000],
+  ['it crashes', ', { at: 9s, crash: n3 }', 9000],
+  ['it is paused', ', { at: 9s, pause: n3 }', 9000],
+])('a node is busy with one message until %s', (_, end, until) => {
+  const faults = `faults: [{ at: 5s, slow: { nodes: n3, by: 10000 } }${end}]`;
+  const { events, measures } = run(`cpu: { perMessage: ${SERVICE}ms }`, faults);
+  const sent = events.where({ kind: 'sent' }).filter(({ to }) => to === 'n3');
+  const handled = events.where({ kind: 'delivered', node: 'n3' });
+  const began = Math.max(sent[handled.length]!.time + LATENCY, handled.at(-1)!.time);
+  expect(measures.busiestNode).toMatchObject({
+    node: 3,
+    unfinishedTicks: until - began,
+    utilization: expect.closeTo((SERVICE * handled.length + until - began) / 12_000, 9) as number,
+  });
 });
 
 test('without a CPU, there is a throughput but no busiest node', () => {

@@ -115,6 +115,7 @@ test.each([
       { at: '30s..50s', crash: { nodes: ['n2'], restartAfter: '1s..5s' } },
       { at: '55s..60s', crash: 'n4' },
       { at: '62s', leave: 'n6' },
+      { at: '89800ms', crash: 'n3' },
     ],
   });
   let alreadyRemoved = 0;
@@ -133,6 +134,7 @@ test.each([
         at: crash.time,
         observers: upBefore(log, crash.id + 1).length,
         returnedAt: log.find((each) => each.id > crash.id && each.node === crash.node)?.time,
+        ...(crash.node === 'n3' && removal.times.missing > 0 && { isUnfinished: true }),
         suspected: detection(log, crash, ['suspected', 'removed', 'left']).times,
         removed: removal.times,
       };
@@ -141,7 +143,10 @@ test.each([
 
     const overCrashes = (of: (failure: (typeof failures)[number]) => number | undefined) =>
       median(
-        failures.flatMap((each) => of(each) ?? (each.returnedAt === undefined ? Infinity : [])),
+        failures.flatMap(
+          (each) =>
+            of(each) ?? (each.returnedAt === undefined && !each.isUnfinished ? Infinity : []),
+        ),
       );
     const [suspicions, removals] = [falseAlarms(log, 'suspected'), falseAlarms(log, 'removed')];
     const pairHours = integrate(log, (up) => up * (up - 1)) / 3600;
@@ -163,6 +168,13 @@ test.each([
         6,
       ) as number,
     });
+    const ofLive = (kind: string) =>
+      log.filter((each) => each.kind === kind && upBefore(log, each.id).includes(memberOf(each)!))
+        .length;
+    expect([measures.excusedSuspicions, measures.excusedRemovals]).toEqual([
+      ofLive('suspected') - suspicions,
+      ofLive('removed') - removals,
+    ]);
     // This check has a tracker of its own.
     expect(run).noFalseRemovals({ atMost: removals });
     expect(run).not.noFalseRemovals({ atMost: removals - 1 });

@@ -43,7 +43,7 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
   const { run, application, evaluate } = await driveCommand(task);
   const sent = application.sentByKind();
   const measures = {
-    ...measuring.finish(sent),
+    ...measuring.finish(sent, run.counts.ticks, application.unfinishedServices()),
     keyValue: keyValue?.finish(run, sent, application.sentByNode()),
   };
   const { expected = [], result, unmet } = evaluate();

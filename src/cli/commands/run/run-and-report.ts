@@ -267,7 +267,7 @@ async function record(
     run,
     operations: operations.finish(run),
     measures: {
-      ...measuring.finish(sent),
+      ...measuring.finish(sent, run.counts.ticks, application.unfinishedServices()),
       keyValue: keyValue?.finish(run, sent, application.sentByNode()),
     },
     idleSteps: application.idleSteps(),

@@ -164,18 +164,25 @@ test('a long table has a column of medians for each value of the x axis', async 
   expect(lines[at + 1]!.trim().split(/ +/)).toEqual(['swim', ...medians]);
 });
 
-test('reports an event that never occurs as "never", and its check as undecided', async () => {
+test('a run that ends too soon has no detection time, and its check is undecided', async () => {
   const { code, stdout, lastLine } = await compare('--vary', 'duration=20s,50s', '--seeds', '6');
-  expect(stdout).toMatch(/^first removal, s +20s +never +never +19 to 21$/m);
+  expect(stdout).not.toContain('never');
   expect(code).toBe(3);
   expect(lastLine).toMatch(
     /^6 of 12 runs are undecided\. Replay the first: \.\/Application compare five\.yaml --vary duration=20s --seeds 1\.\.1$/,
   );
   const [, again = ''] = lastLine.split('Replay the first: ');
   expect((await runCliCommand(a.here, again)).lastLine).toMatch(/^1 of 1 runs is undecided\./);
-  const rows = await rowsOf('--vary', 'duration=20s', '--seeds', '6');
-  const never = { median: 'never', interval: ['never', 'never'] };
-  expect(rows.find(({ measure }) => measure === 'first removal')).toMatchObject(never);
+});
+
+test('reports an event that does not occur in enough time as "never"', async () => {
+  const asleep = SCENARIO.replace('faults: [', 'faults: [{ at: 9s, pause: [n1, n2, n4, n5] }, ');
+  a.here.write('asleep.yaml', asleep.replace(/expect.*/, ''));
+  const command = 'compare asleep.yaml --vary duration=50s,60s --seeds 6';
+  const { stdout } = await runCliCommand(a.here, `./Application ${command}`);
+  expect(stdout).toMatch(/^first removal, s +50s +never +never /m);
+  const { stdout: json } = await runCliCommand(a.here, `./Application ${command} --json`);
+  expect(json.replace(/\s/g, '')).toContain('"median":"never","interval":["never","never"]');
 });
 
 test('exits with 1 if an expectation fails', async () => {
