@@ -8,7 +8,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import { type Detection, MemberStanding } from './member-standing';
+import { type Detection, MemberStanding } from '../state/member-standing';
 import { NodeSet } from '../state/node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 

@@ -2,7 +2,7 @@
 
 import type { Address } from '../../../host/base/address';
 import type { EventSink, ViewFor } from '../../../host/base/events';
-import { InitialViews } from './initial-views';
+import { InitialViews } from '../../state/initial-views';
 
 /** A period for which the subject was up, or down. */
 export interface Episode {

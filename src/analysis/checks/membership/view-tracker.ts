@@ -1,26 +1,9 @@
-/** Tracks which nodes are up and what each node's membership view contains. */
+/** Tracks the removals from membership views: which were false, and how long the others took. */
 
 import { EVIDENCE_MAX } from '../../../history/verdict';
-import { isClient } from '../../../host/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
-import { isBackup, type Moment } from '../last-fault';
-import { InitialViews } from './initial-views';
-
-/** The state of a node since its most recent start. */
-export interface NodeBoot {
-  readonly startedAt: number;
-  readonly isRestart: boolean;
-  /** The tick at which the node went down; undefined while it is up. */
-  failedAt: number | undefined;
-  /** The node's pauses, oldest first. One that still lasts ends at Infinity. */
-  readonly pauses: { readonly from: number; to: number }[];
-  /** ID of the node's latest start or failure event. */
-  changedBy: number;
-  /** Maps each member of the view to the tick at which it was added. */
-  readonly view: Map<number, number>;
-  /** The members that the node has ever removed from this view. */
-  readonly removed: Set<number>;
-}
+import type { EventView, ViewFor } from '../../../host/base/events';
+import { type NodeBoot, Views } from '../../state/views';
+import { isBackup } from '../last-fault';
 
 /** The removal of a live node from an observer's view. */
 export interface FalseRemoval {
@@ -49,22 +32,7 @@ export interface SlowestRemoval {
 /** Maximum number of false removals kept. The rest are only counted. */
 const FALSE_REMOVALS_MAX = 1000;
 
-export class ViewTracker implements EventSink {
-  readonly kinds = [
-    'started',
-    'crashed',
-    'stopped',
-    'paused',
-    'resumed',
-    'changed',
-    'knewAll',
-    'joined',
-    'returned',
-    'removed',
-    'left',
-  ] as const;
-  /** Every node that ever started. */
-  readonly boots = new Map<number, NodeBoot>();
+export class ViewTracker extends Views {
   readonly falseRemovals: FalseRemoval[] = [];
   falseRemovalCount = 0;
   /** Removals of live nodes that are not false, by reason. */
@@ -75,16 +43,11 @@ export class ViewTracker implements EventSink {
   readonly cutShortTicks: number[] = [];
   /** The time of each removal during which the observer was paused, without and with the pauses. */
   readonly pausedRemovals: (readonly [number, number])[] = [];
-  /** When a view last gained or lost a member. */
-  lastViewChange: Moment = { time: 0, event: 0 };
-  /** Whether any node has had another node in its view. */
-  hasSeenPeer = false;
   /** For each failed node, the longest time that a live observer kept it in view. */
   readonly slowestRemovals = new Map<number, SlowestRemoval>();
   /** The tick of the latest start, failure, pause, resume, false removal or other fault. */
   lastChange = 0;
   private readonly talliesByMember = new Map<number, FalseRemovalTally>();
-  private readonly first = new InitialViews();
 
   /**
    * @param lateTicks how long after a restart a removal may still concern the earlier boot
@@ -93,62 +56,21 @@ export class ViewTracker implements EventSink {
   constructor(
     private readonly lateTicks = Infinity,
     private readonly isRecorded = false,
-  ) {}
-
-  on(event: ViewFor<ViewTracker>): void {
-    const { kind, node, time, id } = event;
-    if (kind === 'paused' || kind === 'resumed' || kind === 'changed') {
-      if (!isBackup(event)) this.lastChange = time;
-      if (kind !== 'changed' && !isClient(node)) this.onPauseOrResume(event);
-      return;
-    }
-    if (kind === 'started') {
-      for (const observer of this.up()) this.recordRemovalTime(event, observer, node);
-      const view = new Map<number, number>();
-      this.boots.set(node, {
-        startedAt: time,
-        isRestart: event.boot > 1 || this.boots.has(node),
-        failedAt: undefined,
-        pauses: [],
-        removed: new Set(),
-        changedBy: id,
-        view,
-      });
-      this.lastChange = time;
-      return;
-    }
-    const boot = this.boots.get(node)!;
-    if (kind === 'crashed' || kind === 'stopped') {
-      for (const member of boot.view.keys()) this.recordRemovalTime(event, node, member);
-      boot.failedAt = time;
-      for (const { failedAt, removed, view } of this.boots.values())
-        if (failedAt === undefined && removed.has(node) && !view.has(node)) this.failuresResolved++;
-      boot.changedBy = id;
-      this.lastChange = time;
-      return;
-    }
-    if (kind === 'knewAll') {
-      this.onKnewAll(node, boot, time);
-      return;
-    }
-    const { member } = event.data;
-    const isRemoval = kind === 'removed' || kind === 'left';
-    if (isRemoval === boot.view.has(member)) this.lastViewChange = { time, event: id };
-    if (isRemoval) {
-      this.checkAccuracy(event, boot, member);
-      this.recordRemovalTime(event, node, member);
-      boot.view.delete(member);
-      boot.removed.add(member);
-    } else {
-      this.hasSeenPeer ||= member !== node;
-      boot.view.set(member, time);
-    }
+  ) {
+    super();
   }
 
-  /** The live nodes, in ascending order. */
-  up(): number[] {
-    const all = [...this.boots].filter(([, { failedAt }]) => failedAt === undefined);
-    return all.map(([node]) => node).sort((a, b) => a - b);
+  override on(event: ViewFor<Views>): void {
+    const { kind, node, time } = event;
+    if (kind === 'removed' || kind === 'left') {
+      this.checkAccuracy(event, this.boots.get(node)!, event.data.member);
+      this.recordRemovalTime(event, node, event.data.member);
+    } else if (kind !== 'joined' && kind !== 'returned' && kind !== 'knewAll' && !isBackup(event))
+      this.lastChange = time;
+    if (kind === 'started')
+      for (const observer of this.up()) this.recordRemovalTime(event, observer, node);
+    super.on(event);
+    if (kind === 'crashed' || kind === 'stopped') this.onFailure(event);
   }
 
   /**
@@ -175,30 +97,12 @@ export class ViewTracker implements EventSink {
     };
   }
 
-  /** Returns for how long a node was not paused between two ticks. */
-  runningTicks(node: number, start: number, end: number): number {
-    return this.boots
-      .get(node)!
-      .pauses.reduce(
-        (ticks, { from, to }) => ticks - Math.max(0, Math.min(to, end) - Math.max(from, start)),
-        end - start,
-      );
-  }
-
-  private onPauseOrResume({ kind, node, time }: EventView): void {
-    const { pauses } = this.boots.get(node)!;
-    const last = pauses.at(-1);
-    if (last?.to === Infinity) last.to = time;
-    if (kind === 'paused') pauses.push({ from: time, to: Infinity });
-  }
-
-  private onKnewAll(node: number, { view }: NodeBoot, time: number): void {
-    for (const other of this.first.add(node)) {
-      this.hasSeenPeer = true;
-      view.set(other, time);
-      this.boots.get(other)!.view.set(node, time);
-    }
-    view.set(node, time);
+  private onFailure(event: EventView): void {
+    const { node } = event;
+    for (const member of this.boots.get(node)!.view.keys())
+      if (member !== node) this.recordRemovalTime(event, node, member);
+    for (const { failedAt, removed, view } of this.boots.values())
+      if (failedAt === undefined && removed.has(node) && !view.has(node)) this.failuresResolved++;
   }
 
   /** Counts the removal of a live member as false or as excused. */

@@ -16,7 +16,7 @@ import { ViewTracker } from '../../checks/membership/view-tracker';
 import { settleTicksOf } from '../../measures/settle-time';
 import { SinkRegistry } from '../../checks/sink-registry';
 import { DetectionTracker } from '../../measures/detection';
-import { MemberStanding } from '../../measures/member-standing';
+import { MemberStanding } from '../../state/member-standing';
 import { explainWith, firstPass } from '../explain-event';
 import type { Passes } from '../passes';
 import type { Explanation } from '../types';

@@ -5,7 +5,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import { NodeSet } from '../state/node-set';
+import { NodeSet } from './node-set';
 
 /** What detecting a failure means. */
 export type Detection = 'suspicion' | 'removal';

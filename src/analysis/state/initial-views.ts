@@ -3,7 +3,7 @@
  * `knewAll` event instead of one `joined` event per member.
  */
 
-import type { Address } from '../../../host/base/address';
+import type { Address } from '../../host/base/address';
 
 export class InitialViews {
   private readonly nodes = new Set<Address>();
