@@ -9,7 +9,8 @@
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { type Detection, MemberStanding } from '../state/member-standing';
-import { NodeSet } from '../state/node-set';
+import { Hosts } from '../state/hosts';
+import type { NodeSet } from '../state/node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 
 /** A node crash and the times at which other nodes detected it. */
@@ -103,7 +104,8 @@ export class DetectionTracker implements EventSink {
   /** Number of crashes left untracked because the tracking limit was reached. */
   untracked = 0;
   readonly crashes: TrackedFailure[] = [];
-  private readonly up = new NodeSet();
+  private readonly hosts = new Hosts();
+  private readonly up = this.hosts.up;
   /** The failure of each node that is down. */
   private readonly latest = new Map<Address, TrackedFailure>();
   /** How many of the `crashes` preceded each node's latest start. */
@@ -123,6 +125,7 @@ export class DetectionTracker implements EventSink {
 
   on(event: ViewFor<DetectionTracker>): void {
     const { kind, node, time, data } = event;
+    if (kind === 'started' || kind === 'crashed' || kind === 'stopped') this.hosts.on(event);
     if (kind === 'started') this.onStart(node, time);
     else if (kind === 'crashed' || kind === 'stopped') this.onEnd(node, time, kind === 'crashed');
     else if (kind === 'suspected' || kind === 'removed' || kind === 'left')
@@ -145,7 +148,6 @@ export class DetectionTracker implements EventSink {
   }
 
   private onStart(node: Address, time: number): void {
-    this.up.add(node);
     if (this.crashes.length > 0) this.missed.set(node, this.crashes.length);
     this.hadTwoLiveNodes ||= this.up.size > 1;
     const failure = this.latest.get(node);
@@ -156,7 +158,6 @@ export class DetectionTracker implements EventSink {
   }
 
   private onEnd(node: Address, time: number, isCrash: boolean): void {
-    this.up.delete(node);
     for (const failure of this.open) {
       failure.dropObserver(node, time);
       this.closeIfComplete(failure);
