@@ -1,5 +1,7 @@
 /** Turns what is known about each of several nodes into a few sentences. */
 
+import { type Address, nodeName } from '../../../host/base/address';
+import { formatOrigin } from '../format/describe-event';
 import { formatStepName } from '../../state/fault-steps';
 import { joinWithAnd } from '../format/join-with-and';
 import type { ExplainContext } from '../types';
@@ -47,6 +49,18 @@ export function describeFindings(findings: readonly Finding[], context: ExplainC
     );
     return `${joinWithAnd(clauses)}, but ${clauses.length > 1 ? 'they ' : ''}${predicate(context)}.`;
   });
+}
+
+/** Says since when each of some nodes that was down or paused at the end of the replay had been so. */
+export function describeOutages(nodes: readonly Address[], context: ExplainContext): string[] {
+  const findings = nodes.flatMap((node): Finding[] => {
+    const start = context.trace.lifecycles.outageAt(node, Infinity)?.start;
+    if (start === undefined) return [];
+    const state = start.kind === 'paused' ? 'paused' : 'down';
+    const predicate: Phrase = (style) => `had been ${state} since ${formatOrigin(start, style)}`;
+    return [{ node: nodeName(node), predicate }];
+  });
+  return describeFindings(findings, context);
 }
 
 function namesOf(findings: readonly Finding[]): string {

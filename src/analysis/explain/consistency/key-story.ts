@@ -12,9 +12,9 @@ import { abridge } from '../format/abridge';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { describeLoss } from '../format/record-loss';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
-import { describeStuckRingChange } from '../operations/cluster-state';
+import { describeOutdatedRings, describeStuckRingChange } from '../operations/cluster-state';
 import type { KeyHistory, RecordChange } from '../../state/key-history';
-import { describeFindings, withoutInnocent } from './findings';
+import { describeFindings, describeOutages, withoutInnocent } from './findings';
 
 const LINES_MAX = 14;
 /** Maximum number of changes kept. Later ones replace the newer half. */
@@ -66,7 +66,7 @@ export class KeyStory implements Explainer {
       predicate: (style: ExplainContext) => describeLoss(loss, history!, style),
     }));
     const why = [
-      ...(key === undefined ? withoutInnocent(describeStuckRingChange, context) : []),
+      ...(key === undefined ? explainRing(context) : []),
       ...(cited.length === 0 ? [] : [`Earlier, ${cited.join('; ')}.`]),
       ...describeFindings(findings, context),
     ];
@@ -83,6 +83,17 @@ export class KeyStory implements Explainer {
       events: events.map(({ id }) => id),
     };
   }
+}
+
+/** Says what blocks the unfinished ring change or, if there is none, the spread of the newest ring. */
+function explainRing(context: ExplainContext): string[] {
+  const change = context.trace.ring.unfinished();
+  if (change === undefined) return withoutInnocent(describeOutdatedRings, context);
+  const blockers = change.blockers.flatMap(({ nodes }) => nodes);
+  return [
+    ...withoutInnocent(describeStuckRingChange, context),
+    ...describeOutages(blockers, context),
+  ];
 }
 
 /** Returns the changes from an event on in which a node lost its version, oldest first. */

@@ -12,12 +12,11 @@ import { describeStuckRingChange } from '../operations/cluster-state';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import { joinWithAnd } from '../format/join-with-and';
-import { describeFindings, type Finding, withoutInnocent } from './findings';
+import { describeFindings, describeOutages, withoutInnocent } from './findings';
 import type { MissedWrite } from './missed-write';
 import { describeValue } from '../format/record-loss';
 import { eventTimeOf, type Moment, timeOf } from '../times';
-import { formatOrigin, quoteValue } from '../format/describe-event';
-import { lifecycleOf } from '../node-state';
+import { quoteValue } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
 
 export class ReplicaDivergenceExplainer implements Explainer {
@@ -91,16 +90,10 @@ export class ReplicaDivergenceExplainer implements Explainer {
       .filter((node) => (this.heldSince(node)?.id ?? Infinity) > this.acknowledged.id);
     // Some requests are always in flight when a quorum is complete, so they are the last resort.
     const repaired = late.filter((node) => this.heldSince(node)?.kind !== 'served');
-    const down = replicas.flatMap((address): Finding[] => {
-      const exit = lifecycleOf(nodeName(address), context).at(-1);
-      if (exit === undefined || copies.up.has(address)) return [];
-      const predicate = (style: ExplainContext) =>
-        `went down at ${formatOrigin(exit, style)} and did not restart`;
-      return [{ node: nodeName(address), predicate }];
-    });
+    const down = replicas.filter((node) => !copies.up.has(node));
     const candidates = [
       this.explainLacks(repaired, context),
-      describeFindings(down, context),
+      describeOutages(down, context),
       this.explainLacks(late, context),
     ];
     return candidates.find((sentences) => sentences.length > 0) ?? [];
@@ -116,7 +109,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
     const reasons = describeFindings(findings, context);
     const [last] = nodes.flatMap((node) => this.heldSince(node) ?? []).sort((a, b) => b.id - a.id);
     if (last === undefined || reasons.length === 0) return reasons;
-    return [...reasons, `It reached ${nodeName(last.node)} only at ${eventTimeOf(last, context)}.`];
+    return [...reasons, `${nodeName(last.node)} caught up only at ${eventTimeOf(last, context)}.`];
   }
 
   /** Returns the change since which a node has had the write, unless it lacks it at the end. */

@@ -5,7 +5,6 @@ import type { Version } from '../../../host/stored-record';
 import { formatStepName, machinesOf } from '../../state/fault-steps';
 import type { KeyHistory } from '../../state/key-history';
 import { describeFault } from '../format/describe-fault';
-import { joinWithAnd } from '../format/join-with-and';
 import { timeOf } from '../times';
 import type { ExplainContext } from '../types';
 
@@ -41,8 +40,8 @@ export function explainTimestamps(
     if (blamed.length === 0) return [];
     const faults = blamed.map(
       (step) =>
-        `the ${describeFault(step, context.tickMicros)} at ${timeOf(step.at, context)} (${formatStepName(step)})`,
+        `${formatStepName(step)} at ${timeOf(step.at, context)}: ${describeFault(step, context.tickMicros)}`,
     );
-    return `${nodeName(node)} stamped the ${role} at ${timeOf(time, context)}, after ${joinWithAnd(faults)}.`;
+    return `${nodeName(node)} stamped the ${role} at ${timeOf(time, context)} with a wrong time (${faults.join('; ')}).`;
   });
 }

@@ -47,7 +47,7 @@ function ringLines(context: ExplainContext): string[] {
 }
 
 /** Names the link faults that keep the newest ring from running nodes. */
-function describeOutdatedRings(context: ExplainContext): string[] {
+export function describeOutdatedRings(context: ExplainContext): string[] {
   const { ringTraffic, nodes } = context.trace;
   const epochs = ringTraffic?.epochs ?? new Map<Address, number>();
   const newest = Math.max(0, ...epochs.values());

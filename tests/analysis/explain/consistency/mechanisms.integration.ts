@@ -73,7 +73,7 @@ const CASES: readonly Case[] = [
       'id: decoy, at: 9s, clock: { nodes: n1, step: -100ms }',
     ],
     check: STALE,
-    why: /n2 stamped the winner at 8 s, after the clock on n2 was set 5 s ahead at 7 s \(step "real"\)\.$/,
+    why: /n2 stamped the winner at 8 s with a wrong time \(step "real" at 7 s: clock on n2 was set 5 s ahead\)\.$/,
   },
   {
     name: 'a slow clock',
@@ -84,7 +84,7 @@ const CASES: readonly Case[] = [
       'id: real, at: 9s, clock: { nodes: n1, step: -4s }',
     ],
     check: STALE,
-    why: /\)\. n1 stamped the loser at 10 s, after the clock on n1 was set 4 s back at 9 s \(step "real"\)\.$/,
+    why: /\)\. n1 stamped the loser at 10 s with a wrong time \(step "real" at 9 s: clock on n1 was set 4 s back\)\.$/,
   },
   {
     name: 'a hint that was lost with its disk',
@@ -107,7 +107,7 @@ const CASES: readonly Case[] = [
       'id: real, at: 15s, crash: n3',
     ],
     check: 'replicated: { copies: 3, within: 3s }',
-    why: /^n3 went down at 15 s \(event \d+, step "real"\) and did not restart\.$/,
+    why: /^n3 had been down since 15 s \(event \d+, step "real"\)\.$/,
   },
   {
     name: 'a replica that was repaired too late',
@@ -118,7 +118,31 @@ const CASES: readonly Case[] = [
       'id: decoy, at: 9s, link: { to: n2, latency: 20ms, for: 3s }',
     ],
     check: 'quorumsKeepAcknowledged',
-    why: /^n3 had not received the write: .* \(link cut by step "real"\)\. It reached n3 only at 12/,
+    why: /^n3 had not received the write: .* \(link cut by step "real"\)\. n3 caught up only at 12/,
+  },
+  {
+    name: 'a ring change without a majority',
+    cluster: 'ring: { policy: operator }, replication: { n: 2 }',
+    operations: [PUT],
+    faults: [
+      'id: decoy, at: 6s, pause: { nodes: n3, for: 500ms }',
+      'id: real, at: 7s, crash: [n2, n3]',
+      'at: 8s, removeOwner: { node: n2, by: n1 }',
+    ],
+    check: 'ringChangesFinish: { within: 5s }',
+    why: /no majority .* n2 and n3 had been down since 7 s \(event \d+, step "real"\)\./,
+  },
+  {
+    name: 'a ring that does not reach a node',
+    cluster: 'ring: { policy: operator }, replication: { n: 2 }',
+    operations: [PUT],
+    faults: [
+      'id: real, at: 7s, link: { to: n3, cut: true }',
+      'id: decoy, at: 8s, pause: { nodes: n3, for: 1s }',
+      'at: 8s, removeOwner: { node: n2, by: n1 }',
+    ],
+    check: 'ringChangesFinish: { within: 5s }',
+    why: /has not reached every node.* step "real"/,
   },
   {
     name: 'a power failure, not an earlier crash',
