@@ -4,7 +4,9 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome'];
+/** The headless shell comes first, because a full browser spends CPU time on its own windows. */
+const NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
+const FOLDERS = (process.env['PATH'] ?? '').split(delimiter);
 /** Flags that disable the browser's background network traffic. */
 const QUIET = [
   '--disable-background-networking',
@@ -17,10 +19,9 @@ const QUIET = [
 /** The browser's path, from `RINGSIM_BROWSER` or `PATH`. Undefined if none is installed. */
 export const BROWSER =
   process.env['RINGSIM_BROWSER'] ??
-  (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .flatMap((folder) => NAMES.map((name) => join(folder, name)))
-    .find((path) => existsSync(path));
+  NAMES.flatMap((name) => FOLDERS.map((folder) => join(folder, name))).find((path) =>
+    existsSync(path),
+  );
 
 /** Launches the browser with a temporary profile. */
 export function startBrowser(): Promise<Browser> {
