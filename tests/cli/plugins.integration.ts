@@ -1,7 +1,7 @@
 /** Plug-ins in the outputs that load them again: the viewer and the test that `shrink` writes. */
 
 import { runCli } from '../support/run-cli';
-import { symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { spawnSync } from 'node:child_process';
@@ -33,52 +33,57 @@ expect: [failedRemoved]
   { flag: '--store', source: LOSES_UPDATES, scenario: STORE_SCENARIO },
 ];
 
-describe.each(BROKEN)('$flag', ({ flag, source, scenario }) => {
-  beforeEach(() => {
-    a.here.write('x.yaml', scenario);
-    a.here.write('mine.ts', source);
-  });
+test.each(BROKEN)('the viewer reproduces a run with $flag', async ({ flag, source, scenario }) => {
+  a.here.write('x.yaml', scenario);
+  a.here.write('mine.ts', source);
+  const { code, fingerprint } = await runCli(a.here, 'run', 'x.yaml', flag, 'mine.ts');
+  expect(code).toBe(1);
+  await runCli(a.here, 'view', 'x.yaml', flag, 'mine.ts', '--no-open');
+  const page = await openPage(browser);
+  const errors: Error[] = [];
+  page.on('pageerror', (error) => errors.push(error));
+  await page.goto(pathToFileURL(a.here.at('x.run.html')).href);
+  await page.getByText(/The run failed|Simulation error/).waitFor();
+  expect(await page.innerText('body')).toContain(`fingerprint ${fingerprint}`);
+  expect(errors).toEqual([]);
+});
 
-  test('the viewer reproduces the run', async () => {
-    const { code, fingerprint } = await runCli(a.here, 'run', 'x.yaml', flag, 'mine.ts');
-    expect(code).toBe(1);
-    await runCli(a.here, 'view', 'x.yaml', flag, 'mine.ts', '--no-open');
-    const page = await openPage(browser);
-    const errors: Error[] = [];
-    page.on('pageerror', (error) => errors.push(error));
-    await page.goto(pathToFileURL(a.here.at('x.run.html')).href);
-    await page.getByText(/The run failed|Simulation error/).waitFor();
-    expect(await page.innerText('body')).toContain(`fingerprint ${fingerprint}`);
-    expect(errors).toEqual([]);
-  });
-
-  test('shrink writes a page, and a Jest test that loads the module', async () => {
-    expect((await runCli(a.here, 'shrink', 'x.yaml', flag, 'mine.ts')).code).toBe(0);
-    expect(a.here.list('shrunk')).toContain('shrunk.html');
-    symlinkSync(join(ROOT, 'node_modules'), a.here.at('node_modules'));
-    const config = {
-      transform: {
-        '\\.ts$': [
-          'ts-jest',
-          { diagnostics: false, tsconfig: { target: 'ES2022', isolatedModules: true } },
-        ],
-      },
-      moduleNameMapper: {
-        '^ringsim$': `${ROOT}/dist/index.js`,
-        '^ringsim/jest$': `${ROOT}/dist/jest.js`,
-      },
-    };
-    a.here.write('jest.config.json', JSON.stringify(config));
+test('shrink writes a page, and a Jest test that loads the module of either flag', async () => {
+  for (const { flag, source, scenario } of BROKEN) {
+    const folder = flag.slice(2);
+    mkdirSync(a.here.at(folder));
+    a.here.write(`${folder}/x.yaml`, scenario);
+    a.here.write(`${folder}/mine.ts`, source);
+    const { code } = await runCli({ path: a.here.at(folder) }, 'shrink', 'x.yaml', flag, 'mine.ts');
+    expect(code).toBe(0);
+    expect(a.here.list(folder, 'shrunk')).toContain('shrunk.html');
     // Without `.failing`, the output shows that the test fails for the right reason.
-    const test = 'shrunk/shrunk.test.js';
+    const test = `${folder}/shrunk/shrunk.test.js`;
     a.here.write(test, a.here.read(test).replace('test.failing', 'test'));
-    const { stderr } = spawnSync('node_modules/.bin/jest', ['-i'], {
-      cwd: a.here.path,
-      env: ENVIRONMENT,
-      encoding: 'utf8',
-    });
-    expect(stderr).toMatch(/Expected: \w+ to pass/);
+  }
+  symlinkSync(join(ROOT, 'node_modules'), a.here.at('node_modules'));
+  const config = {
+    transform: {
+      '\\.ts$': [
+        'ts-jest',
+        { diagnostics: false, tsconfig: { target: 'ES2022', isolatedModules: true } },
+      ],
+    },
+    moduleNameMapper: {
+      '^ringsim$': `${ROOT}/dist/index.js`,
+      '^ringsim/jest$': `${ROOT}/dist/jest.js`,
+    },
+  };
+  a.here.write('jest.config.json', JSON.stringify(config));
+  const { stderr } = spawnSync('node_modules/.bin/jest', ['-i'], {
+    cwd: a.here.path,
+    env: ENVIRONMENT,
+    encoding: 'utf8',
   });
+  const [, ...reports] = stderr.split(/^FAIL /m);
+  expect(reports).toEqual(
+    BROKEN.map(() => expect.stringMatching(/Expected: \w+ to pass/) as unknown),
+  );
 });
 
 test.each([

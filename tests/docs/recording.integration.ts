@@ -12,7 +12,7 @@ import { APPLICATION, tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf, transcriptsOf } from '../support/documents';
 import { freePorts } from '../support/free-port';
 import { staleReadIncident } from '../support/recorded-cluster';
-import { runCli } from '../support/run-cli';
+import { runCli, runCliCommand } from '../support/run-cli';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const BLOCKS = codeBlocksOf('docs/operations/recording.md');
@@ -57,8 +57,12 @@ test('the guide explains a stale read, and its regression test fails', async () 
     if (info === 'yaml') a.here.write(file!, content);
     if (info === 'sh') await startServer(withPorts(content));
     for (const { command, output } of info === 'console' ? transcriptsOf(content) : []) {
-      if (!command.startsWith('redis-cli')) await stopServer();
-      expectExcerpts(output, a.here.shell(withPorts(command)).stdout);
+      if (command.startsWith('redis-cli')) {
+        expectExcerpts(output, a.here.shell(withPorts(command)).stdout);
+      } else {
+        await stopServer();
+        expectExcerpts(output, (await runCliCommand(a.here, command)).stdout);
+      }
     }
   }
 

@@ -2,8 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { openPage, startBrowser } from '../support/browser';
-import { describeInBrowser } from '../support/tab';
+import { describeInBrowser, tabPerTest } from '../support/tab';
 import { codeBlocksOf, DOCUMENTS } from '../support/documents';
 import { ROOT } from '../support/cli-program';
 
@@ -36,21 +35,16 @@ test('the site contains every page, and all of its links resolve', () => {
 });
 
 describeInBrowser('in a browser', () => {
+  const tab = tabPerTest();
   const diagramsIn = (page: string) => codeBlocksOf(page).filter(({ info }) => info === 'mermaid');
 
   test.each(DOCUMENTS.filter((page) => diagramsIn(page).length > 0))(
     'the diagrams of %s are drawn',
     async (page) => {
-      const browser = await startBrowser();
-      try {
-        const tab = await openPage(browser);
-        await tab.goto(pathToFileURL(join(SITE, page.replace(/md$/, 'html'))).href);
-        const drawn = tab.locator('.language-mermaid svg[aria-roledescription]');
-        await drawn.nth(diagramsIn(page).length - 1).waitFor();
-        expect(await tab.locator('svg[aria-roledescription=error]').count()).toBe(0);
-      } finally {
-        await browser.close();
-      }
+      await tab.page.goto(pathToFileURL(join(SITE, page.replace(/md$/, 'html'))).href);
+      const drawn = tab.page.locator('.language-mermaid svg[aria-roledescription]');
+      await drawn.nth(diagramsIn(page).length - 1).waitFor();
+      expect(await tab.page.locator('svg[aria-roledescription=error]').count()).toBe(0);
     },
   );
 });

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf } from '../support/documents';
 import { GOSSIP } from '../support/examples';
+import { runCli } from '../support/run-cli';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = tempDirectoryPerTest();
@@ -39,7 +40,7 @@ describeInBrowser('a failure of user code', () => {
     ...flags: string[]
   ): Promise<void> {
     const [flag, file] = command === 'view' ? ['--out', 'x.html'] : ['--svg', 'x.svg'];
-    expect(a.here.run(command, scenario, ...flags, flag, file).stderr).toBe('');
+    expect((await runCli(a.here, command, scenario, ...flags, flag, file)).stderr).toBe('');
     await tab.page.setViewportSize({ width: 1440, height: 900 });
     await tab.page.goto(pathToFileURL(a.here.at(file)).href);
     await tab.page.locator('.steps').waitFor();
@@ -144,7 +145,7 @@ faults: [{ at: 0s, interrupt: { with: reset, call: send, apps: [store] } }]`,
   ])('numbers the steps of %s as the terminal does', async (_, code) => {
     a.here.write('election.js', code);
     a.here.write('x.yaml', TWO_LEADERS.replace('expectFailure', 'expect'));
-    const { stdout, stderr } = a.here.run('run', 'x.yaml', '--no-logs');
+    const { stdout, stderr } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
     const pattern = /^ +(\d+) +n\d +(timer|vote|reply|restart)(?:.*(election.js:\d+))?/gm;
     const steps = [...(stdout + stderr).matchAll(pattern)];
     const printed = steps.map(
