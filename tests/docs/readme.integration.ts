@@ -1,8 +1,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf, missingExcerpts, transcriptsOf } from '../support/documents';
-import { runCli, runCliCommand } from '../support/run-cli';
+import { runCliCommand } from '../support/run-cli';
+import { sweep } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -25,18 +25,14 @@ describe('in a project with ringsim installed', () => {
     expect([code, missingExcerpts(search!.output, stdout)]).toEqual([1, []]);
   });
 
-  test("the README's simulated test finds a repeated ID", () => {
-    a.here.write('jest.config.json', '{ "transform": {} }');
-    const { stdout } = a.here.shell(`'${ROOT}/node_modules/.bin/jest' 2>&1`);
-    expect(stdout).toMatch(/ids\.test\.js:8.*^Tests: +1 failed/ms);
-    const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
-    expect(saved).toMatch(/with: (crash|disk-error).*line: ids\.js:5/s);
-  });
-});
-
-test('the example rate limiter fails by a crash between INCR and EXPIRE', async () => {
-  symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
-  const file = 'examples/apps/rate-limit/bug.yaml';
-  const { stdout } = await runCli(a.here, 'search', file, '--faults', '--fail-fast');
-  expect(stdout).toMatch(/^Minimal scenario.*^! [^\n]*before (the reply to INCR|[^\n]*EXPIRE)/ms);
+  test.each(sweep(['RINGSIM_SEED=14 jest'], ['jest']))(
+    "the README's simulated test finds a repeated ID: %s",
+    (command) => {
+      a.here.write('jest.config.json', '{ "transform": {} }');
+      const { stdout } = a.here.shell(`PATH='${ROOT}/node_modules/.bin':$PATH ${command} 2>&1`);
+      expect(stdout).toMatch(/ids\.test\.js:8.*^Tests: +1 failed/ms);
+      const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
+      expect(saved).toMatch(/with: (crash|disk-error).*line: ids\.js:5/s);
+    },
+  );
 });

@@ -4,6 +4,7 @@ import { scenarioOf } from '../support/yaml-files';
 import { verdictsOf } from '../support/anomalies';
 import { runScenario } from '../../src/index';
 import { range } from '../support/course-logs';
+import { sweep } from '../support/trials';
 
 const SETTINGS = 'quorum: strict, clock: hybrid';
 const RING = 'hash: murmur3, streamFrom: replaced, epochCheck: on';
@@ -90,16 +91,22 @@ expect: [acknowledgedWritesSurvive, quorumsMeet, replicasAgree]
 
 const LOG = 'kind: log, fsync: always';
 
-test.each([
-  [false, 2, 2, LOG],
-  [false, 1, 3, LOG],
-  [false, 2, 2, 'kind: memory'],
-  [true, 2, 2, LOG],
-  [true, 1, 3, LOG],
-])(
+test.each(
+  sweep<Parameters<typeof restarted>>(
+    [
+      [false, 2, 2, 'kind: memory'],
+      [true, 2, 2, LOG],
+    ],
+    [
+      [false, 2, 2, LOG],
+      [false, 1, 3, LOG],
+      [true, 1, 3, LOG],
+    ],
+  ),
+)(
   'a restarted node does not fall back to an older ring: replaced %s, R = %i, W = %i, %s',
   (...of) => {
-    for (const seed of ['1', '2']) {
+    for (const seed of sweep(['1'], ['2'])) {
       expect(verdictsOf(restarted(...of), seed)).toEqual([
         'acknowledgedWritesSurvive: pass',
         'quorumsMeet: pass',

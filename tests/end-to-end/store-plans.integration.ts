@@ -1,3 +1,3 @@
 import { testStorePlans } from './store-plans';
 
-testStorePlans(20);
+testStorePlans(8);

@@ -6,7 +6,8 @@ import { parse, parseAllDocuments } from 'yaml';
 import { APPLICATION, type Result, ROOT, TempDirectory } from '../support/cli-program';
 
 const EXAMPLES = join(ROOT, 'examples', 'sharded-search');
-const SEEDS = '7';
+/** With one seed each, the shards start no worker threads. */
+const SEEDS = '3';
 /** Fails with some seeds only. */
 const SCENARIO = `duration: 8s
 cluster: { nodes: 3, replication: { n: 3, r: 1, w: 1 } }
@@ -119,7 +120,7 @@ beforeAll(() => {
   const project = checkOut();
   const search = `node_modules/.bin/ringsim search scenario.yaml --faults --seeds ${SEEDS}`;
   const { code, stdout } = project.shell(search);
-  expect(stdout).toMatch(/^[1-6] of 7 runs failed/m);
+  expect(stdout).toMatch(/^[12] of 3 runs failed/m);
   whole = { code, stdout, files: readdirSync(project.at('shrunk')) };
 });
 

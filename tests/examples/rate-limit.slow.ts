@@ -1,0 +1,15 @@
+/** Shrinks the failure that `tests/search/app-examples.integration.ts` pins. */
+
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+test('the example rate limiter fails by a crash between INCR and EXPIRE', async () => {
+  symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
+  const file = 'examples/apps/rate-limit/bug.yaml';
+  const { stdout } = await runCli(a.here, 'search', file, '--faults', '--fail-fast');
+  expect(stdout).toMatch(/^Minimal scenario.*^! [^\n]*before (the reply to INCR|[^\n]*EXPIRE)/ms);
+});
