@@ -1,13 +1,21 @@
+import { basename } from 'node:path';
 import { differences } from './support/differences';
+import { DOCUMENTS, readDocument } from '../support/documents';
 import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../support/yaml-files';
 import { unmet } from '../support/shipped-runs';
+
+const DOCS = DOCUMENTS.map(readDocument).join('\n');
+
+/** Keeps the scenarios that the docs name, and their twins. shipped-yaml.slow.ts runs them all. */
+function documented(shipped: typeof SHIPPED_YAML): typeof SHIPPED_YAML {
+  return shipped.filter(([name]) => new RegExp(`(testcases/|\`)${basename(name)}`).test(DOCS));
+}
 
 test('at least 12 scenarios are shipped', () => {
   expect(SHIPPED_YAML.length).toBeGreaterThanOrEqual(12);
 });
 
-// shipped-yaml.slow.ts runs 200 seeds.
-test.each(SHIPPED_YAML)('%s meets its expectations', (_, text) => {
+test.each(documented(SHIPPED_YAML))('%s meets its expectations', (_, text) => {
   expect(unmet(text, '1')).toEqual([]);
 });
 
@@ -37,8 +45,8 @@ describe.each(SHIPPED_TWINS)('the twin %s', (name, text) => {
     expect(wrong.expectFailure).toHaveLength(1);
     for (const expectation of both) expect(right.expect).toContainEqual(expectation);
   });
+});
 
-  test('fails that check and no other', () => {
-    expect(unmet(text, '1')).toEqual([]);
-  });
+test.each(documented(SHIPPED_TWINS))('%s fails that check and no other', (_, text) => {
+  expect(unmet(text, '1')).toEqual([]);
 });
