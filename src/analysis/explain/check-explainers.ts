@@ -15,9 +15,9 @@ import {
   explainDetectionTime,
   explainUnjoinedReplica,
   explainViews,
-  findFalseSuspicion,
+  findFalseAlarm,
 } from './membership/explain-membership';
-import { MessageLoadCounter } from './network/message-load';
+import { explainLoad } from './membership/explain-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { trackDelays } from './overload/delays';
@@ -47,12 +47,12 @@ type CheckExplainer<Expected extends Expectation> = (
 const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Named<Check>> } = {
   viewsAgree: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
   failedRemoved: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
-  noFalseRemovals: byEvidence,
+  noFalseRemovals: explainFalseRemoval,
   newerIncarnations: byEvidence,
   detectionTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
   disseminationTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
   falseSuspicions: explainFalseSuspicion,
-  messageLoad: explainMessageLoad,
+  messageLoad: ({ run, verdict }) => explainLoad(run, verdict.reason),
 
   oneRingPerEpoch: byEvidence,
   ringChangesFinish: explainRingChange,
@@ -115,14 +115,20 @@ export function* explainEvidence(
   return 'events' in found ? undefined : found;
 }
 
-function* explainFalseSuspicion({ scenario }: Subject): Passes<Explanation | undefined> {
-  return yield* explainEvidence(scenario, yield* findFalseSuspicion(scenario));
+function* explainFalseSuspicion({ scenario, run }: Subject): Passes<Explanation | undefined> {
+  return yield* explainEvidence(scenario, yield* findFalseAlarm(run, 'falseSuspicions'));
 }
 
-function* explainMessageLoad(): Passes<Explanation> {
-  const senders = new MessageLoadCounter();
-  yield { sinks: [senders], isEnough: () => false };
-  return [{ lines: senders.lines() }];
+function* explainFalseRemoval(
+  subject: Subject<Named<'noFalseRemovals'>>,
+): Passes<Explanation | undefined> {
+  const { scenario, run, expectation, told } = subject;
+  // Without an allowance, the first false removal is the failure.
+  if (!expectation.atMost || told !== undefined) return undefined;
+  return yield* explainEvidence(
+    scenario,
+    yield* findFalseAlarm(run, 'falseRemovals', expectation.except),
+  );
 }
 
 function* explainRingChange(subject: Subject): Passes<Explanation> {

@@ -78,7 +78,7 @@ faults:
 test('a late detection names the heartbeats that arrived after the crash', () => {
   const yaml = `${LATE_HEARTBEATS}expect: [{ detectionTime: { first: 25s, of: suspicion } }]`;
   expect(explanationOf(yaml, 'detectionTime')).toMatch(
-    /n1 suspected n3 at .* later\. \d+ heartbeats that n3 had sent earlier arrived after it went down\. The last .*\(delayed by step "slow"\)/,
+    /n1 suspected n3 at .* later\. n3 still seemed alive, because \d+ messages from n3 to n1 were late \(delayed by step "slow"\)/,
   );
 });
 

@@ -62,7 +62,7 @@ test('a removal after a crash names the step that crashed the member', () => {
   const id = idOf(scenario, '1', 'removed', { member: 'n2' });
   const text = textOf(scenario, '1', id);
   expect(text).toMatch(/n2 crashed at tick 60 \(event \d+, step "the crash"\)\./);
-  expect(text).toContain('No messages were sent directly from n2 to');
+  expect(text).not.toContain('"another"');
   // The diagram shows the crash even if it precedes the timeout window.
   const removed = runScenario(scenario, { seed: '1' }).events.where({ kind: 'removed' });
   const late = removed.findLast(({ member }) => member === 'n2')!;
@@ -80,7 +80,7 @@ test('a removal across a partition names the partition and counts the blocked me
     /network partition n1 n2 \| n3 n4 n5, since tick 60 \(event \d+, step "split"\)/,
   );
   expect(text).toMatch(
-    /sent directly from n4 to n1: (all|\d+) blocked \(link cut by step "split"\)/,
+    /\d+ messages from n3, n4 and n5 to n1 and n2 were blocked \(link cut by step "split"\)/,
   );
   expect(explained(scenario, '1', id).join('\n')).toMatch(/^60 +CUT .*CUT/m);
 });

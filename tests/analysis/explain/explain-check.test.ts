@@ -107,13 +107,13 @@ test.each(['failedRemoved', 'viewsAgree'])(
     const crash: Scenario['faults'] = [{ id: 'late', at: 100, crash: { nodes: [3] } }];
     const [text] = textOf(scenarioOf(crash, []), name);
     expect(text).toMatch(
-      /^At tick 100 \(event \d+, step "late"\), n3 crashed\. .* n3 was still in n1's view/,
+      /^At tick 100 \(event \d+, step "late"\), n3 crashed\. .* n3 was still in n1's view/m,
     );
     expect(text).toMatch(
       /is within the protocol's declared limit of 21 ticks\. n1 suspected n3 at tick 10\d \(event \d+\)/,
     );
     expect(text).toContain(
-      'A member is suspected after 5 ticks without a new heartbeat and removed after 20 ticks.',
+      'A member is suspected after 5 ticks without a new heartbeat (`fail`) and removed after 20 ticks (`remove`).',
     );
   },
 );
@@ -124,6 +124,6 @@ test('viewsAgree: traces a missing member to its removal', () => {
   ];
   const [text] = textOf(scenarioOf(split, []), 'viewsAgree');
   expect(text).toMatch(
-    /^At tick 8\d \(event \d+\), n1 removed n[34]\..*all blocked \(link cut by step "split"\)/s,
+    /^At tick 8\d \(event \d+\), n1 removed n[34]\..*all blocked \(link cut by step "split"\)/ms,
   );
 });

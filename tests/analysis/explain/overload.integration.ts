@@ -81,9 +81,7 @@ faults: [{ at: 7s, leave: n4 }]
 expect: [noFalseRemovals]`;
     const text = explanationOf(yaml, 'noFalseRemovals');
     expect(numberIn(text, /and repair (\d+)%/)).toBeGreaterThan(70);
-    expect(text).toMatch(
-      /In the probe that failed, n\d's (ping|ack) to (n\d) \(event \d+\) .{0,40} in \2's queue/,
-    );
+    expect(text).toMatch(/In the probe that failed, .{0,60} late \(waiting in n\d's queue/);
   });
 
   test('a full queue, during a surge', () => {

@@ -47,6 +47,11 @@ export class RemovableSteps {
     return this.run.plan.faults.filter((step) => ids.includes(this.ownerOf(step)));
   }
 
+  /** Returns the steps that executed something other than the given steps of the plan. */
+  except(executed: ReadonlySet<string>): string[] {
+    return this.ids.filter((id) => this.executed([id]).some((step) => !executed.has(step.id)));
+  }
+
   /** Returns the ID of the step that this one repeats or ends, or else its own. */
   private ownerOf(step: FaultStep): string {
     const isEnd = 'start' in step || isRecovery(step);

@@ -11,7 +11,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { durationOf } from '../times';
 
 export interface DetectorTraits {
-  /** Whether the protocol gossips heartbeats or refutations in a known format. */
+  /** Whether the protocol sends heartbeats or refutations in a known format. */
   readonly hasKnownGossip: boolean;
   /** Message types that can show that a member is alive. */
   readonly carriers: readonly string[];
@@ -24,11 +24,10 @@ export interface DetectorTraits {
   readonly usesRefutation: boolean;
   /** True if a node may restart without a higher incarnation. */
   readonly mayRestartStale: boolean;
-  /**
-   * A sentence that states the protocol's suspicion and removal timeouts. Empty for protocols other
-   * than heartbeat gossip and phi accrual.
-   */
+  /** A sentence that states the protocol's timeouts and their settings. Empty for a plug-in. */
   readonly limits: string;
+  /** The wait above which a message is late even if no fault delayed it. */
+  readonly longTicks: number;
   /** Present if the detector learns its timeouts. */
   readonly accrual?: AccrualOptions;
 }
@@ -44,20 +43,22 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
       usesDirectHeartbeats: false,
       usesRefutation: false,
       mayRestartStale: heartbeat.incarnations !== 'kept',
-      limits: `A member is suspected after ${durationOf(failTicks, scenario)} without a new heartbeat and removed after ${durationOf(removeTicks, scenario)}.`,
+      limits: `A member is suspected after ${durationOf(failTicks, scenario)} without a new heartbeat (\`fail\`) and removed after ${durationOf(removeTicks, scenario)} (\`remove\`).`,
+      longTicks: heartbeat.periodTicks,
     };
   }
   const known = membership as BuiltInMembershipOptions;
   if (known.protocol === 'phi') {
     const { threshold, removeTicks } = known;
     return {
-      hasKnownGossip: false,
+      hasKnownGossip: true,
       carriers: ['beat'],
       accrual: known,
       usesDirectHeartbeats: true,
       usesRefutation: false,
       mayRestartStale: false,
-      limits: `A member is suspected when its phi value reaches ${threshold} and removed ${durationOf(removeTicks, scenario)} later.`,
+      limits: `A member is suspected when its phi value reaches ${threshold} (\`threshold\`) and removed ${durationOf(removeTicks, scenario)} later (\`remove\`).`,
+      longTicks: known.periodTicks / 2,
     };
   }
   const carriers = protocolOf(membership)
@@ -70,6 +71,11 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
     usesRefutation: hasProbes(membership),
     mayRestartStale: false,
     limits: '',
+    longTicks: Infinity,
+    ...((known.protocol === 'swim' || known.protocol === 'lifeguard') && {
+      limits: `Each node probes one member every ${durationOf(known.probeIntervalTicks, scenario)} (\`probeInterval\`), and \`suspicionMult: ${known.suspicionMult}\` sets the length of a suspicion.`,
+      longTicks: known.probeTimeoutTicks / 2,
+    }),
   };
 }
 

@@ -1,11 +1,13 @@
 /** Explains the verdicts of the membership checks. */
 
+import { maxBy } from '../../../common/max-by';
 import {
   type LifecycleEvent,
   type MemberEvent,
   type SimulationEvent,
   toSimulationEvent,
 } from '../../../history/event';
+import type { RunRecord } from '../../../history/run';
 import type { Verdict } from '../../../history/verdict';
 import { type Address, nodeName, parseAddress } from '../../../host/base/address';
 import type { EventName, ViewFor } from '../../../host/base/events';
@@ -17,9 +19,11 @@ import { settleTicksOf } from '../../measures/settle-time';
 import { SinkRegistry } from '../../checks/sink-registry';
 import { DetectionTracker } from '../../measures/detection';
 import { MemberStanding } from '../../state/member-standing';
-import { explainWith, firstPass } from '../explain-event';
+import { RemovableSteps } from '../cause/removable-steps';
+import { explainEvent, explainWith, firstPass } from '../explain-event';
 import type { Passes } from '../passes';
-import type { Explanation } from '../types';
+import type { Innocence, Moment } from '../times';
+import { type Explanation, sectionOf } from '../types';
 import { detectorTraitsOf } from './detector-traits';
 import { MissingMemberExplainer } from './missing-member';
 import { RumorExplainer } from './rumor';
@@ -88,7 +92,15 @@ function* explainMissing(
   const ancestry = yield* firstPass(scenario, views.missingSince(observer, member), []);
   const event = ancestry.event as LifecycleEvent | MemberEvent;
   const traits = detectorTraitsOf(scenario);
-  const missing = new MissingMemberExplainer(event, nodeName(observer), nodeName(member), traits);
+  const removal = event.kind === 'removed' ? yield* explainEvent(scenario, event.id) : [];
+  const why = 'events' in removal ? '' : (sectionOf(removal, 'headline')?.why ?? '');
+  const missing = new MissingMemberExplainer(
+    event,
+    nodeName(observer),
+    nodeName(member),
+    traits,
+    why,
+  );
   return yield* explainWith(scenario, event, ancestry, missing, { last });
 }
 
@@ -106,16 +118,55 @@ export function* explainDetectionTime(
   return yield* explainSlowDetection(scenario, missed.node, missed.at, { kinds, at: missed.metAt });
 }
 
-/** Returns the ID of the first suspicion of a live node. */
-export function* findFalseSuspicion(scenario: Scenario): Passes<number | undefined> {
-  const detection = new DetectionTracker(settleTicksOf(scenario));
-  let first: number | undefined;
-  const on = (event: ViewFor<DetectionTracker>) => {
-    detection.on(event);
-    if (detection.falseSuspicions > 0) first ??= event.id;
-  };
-  yield { sinks: [{ kinds: detection.kinds, on }], isEnough: () => first !== undefined };
-  return first;
+type Alarms = 'falseSuspicions' | 'falseRemovals';
+type Alarm = Moment & { readonly member: Address };
+
+/**
+ * Returns the ID of a false alarm that shows the cause: one of those that the needed steps add, about
+ * the member for which they add most. If the failure needs no step, no step may have caused it.
+ */
+export function* findFalseAlarm(
+  run: RunRecord,
+  kind: Alarms,
+  except: readonly Address[] = [],
+): Passes<number | undefined> {
+  const steps = new RemovableSteps(run);
+  function* alarmsIn(variant?: Scenario): Passes<Innocence & { alarms: Alarm[] }> {
+    const detection = new DetectionTracker(settleTicksOf(run.scenario));
+    const alarms: Alarm[] = [];
+    const on = (event: ViewFor<DetectionTracker>) => {
+      const before = detection[kind];
+      detection.on(event);
+      const { member } = (event.data ?? {}) as { readonly member: Address };
+      if (detection[kind] > before && !except.includes(member))
+        alarms.push({ id: event.id, time: event.time, member });
+    };
+    const other = variant && { variant: { scenario: variant, seed: run.seed } };
+    const { innocent } = yield {
+      sinks: [{ kinds: detection.kinds, on }],
+      isEnough: () => false,
+      ...other,
+    };
+    return { alarms, innocent };
+  }
+  const { alarms, innocent } = yield* alarmsIn();
+  if (innocent === undefined || steps.ids.length === 0) return alarms[0]?.id;
+  const needed = steps.except(innocent);
+  const others = steps.ids.filter((id) => !needed.includes(id));
+  const caused = others.length === 0 ? alarms : (yield* alarmsIn(steps.without(others))).alarms;
+  const usual = needed.length === 0 ? [] : (yield* alarmsIn(steps.without(steps.ids))).alarms;
+  const keyOf = ({ member, time }: Alarm) => `${member} ${time}`;
+  const known = new Set(usual.map(keyOf));
+  const added = caused.filter((alarm) => !known.has(keyOf(alarm)));
+  const excess = new Map<Address, number>();
+  for (const [list, change] of [
+    [caused, 1],
+    [usual, -1],
+  ] as const)
+    for (const { member } of list) excess.set(member, (excess.get(member) ?? 0) + change);
+  const typical = maxBy(added, ({ member }) => excess.get(member)!);
+  const same = alarms.filter(({ member }) => member === typical?.member);
+  return (maxBy(same, ({ time }) => -Math.abs(time - typical!.time)) ?? alarms[0])?.id;
 }
 
 /** The kinds of event that count as a detection, and its tick, which is undefined if none came. */

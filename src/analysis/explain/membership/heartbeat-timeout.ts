@@ -10,7 +10,7 @@ import {
   type SuspicionEvent,
   messageTypeOf,
 } from '../../../history/event';
-import { parseAddress } from '../../../host/base/address';
+import { type NodeName, parseAddress } from '../../../host/base/address';
 import { type EventView, hasKind } from '../../../host/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
@@ -18,6 +18,7 @@ import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { LearnedTimeout } from './learned-timeout';
+import { describeDrift, describeOutage, describeSetbacks, notableSetbacks } from './setbacks';
 import { SignsOfLife } from './signs-of-life';
 import { StaleRestart } from './stale-restart';
 import { lastLifecycleMark, describeNodeState } from '../node-state';
@@ -53,8 +54,8 @@ export class LivenessTracker {
    * arrives restarts the tracking
    */
   constructor(
-    readonly observer: string,
-    readonly member: string,
+    readonly observer: NodeName,
+    readonly member: NodeName,
     from: number,
     private readonly traits: DetectorTraits,
   ) {
@@ -68,7 +69,8 @@ export class LivenessTracker {
 
   on(event: EventView, sendOrder: () => number): void {
     const { kind, time, node } = event;
-    if (this.traits.hasKnownGossip) this.signs.on(event);
+    const mayHaveNews = kind !== 'sent' || this.traits.carriers.includes(messageTypeOf(event));
+    if (this.traits.hasKnownGossip && mayHaveNews) this.signs.on(event, sendOrder);
     this.timeout?.on(event);
     if (time < this.since) return;
     if (kind === 'sent') {
@@ -85,39 +87,61 @@ export class LivenessTracker {
       this.onStatusChange(event);
   }
 
-  /** Reports what happened to the tracked messages. */
-  report(context: ExplainContext): Omit<EventAnalysis, 'why'> {
+  /**
+   * Describes what held up the messages with news about the member.
+   * @param node the node that lacked the news
+   */
+  describeWithheld(
+    start: string,
+    node: string,
+    isAlive: boolean,
+    context: ExplainContext,
+  ): string[] {
+    const { usesDirectHeartbeats, longTicks } = this.traits;
+    const messages = this.signs
+      .withheldFrom(parseAddress(node)!, isAlive)
+      .filter(({ to }) => to === node || !usesDirectHeartbeats);
+    return describeSetbacks(start, notableSetbacks(messages, context, longTicks), context);
+  }
+
+  describeTimeouts(context: ExplainContext): string[] {
+    return [this.traits.limits, ...(this.timeout?.describe(context) ?? [])].filter(Boolean);
+  }
+
+  /**
+   * Reports what happened to the tracked messages.
+   * @param why the sentences that the headline has, and that the report therefore omits
+   */
+  report(context: ExplainContext, why: readonly string[]): Omit<EventAnalysis, 'why'> {
     const { since, observer, member } = this;
     const all = [...this.messages.all.values()];
     const toObserver = all.filter(({ to }) => to === observer);
-    const ofMember = all.filter(({ from }) => from === member);
     const toMember = all.filter(({ to }) => to === member);
     const direct = toObserver.filter(({ from }) => from === member);
     const span = `since ${timeOf(since, context)}`;
     const summarize = (some: readonly TrackedMessage[], what: string) =>
       formatMessageCount(some.length, what, summarizeFates(some, context));
-    const { usesDirectHeartbeats, usesRefutation, limits } = this.traits;
+    const { usesDirectHeartbeats, usesRefutation } = this.traits;
     const statusChanges = this.statusChanges.map(
       (event) => `${describeEventWithTime(event, context)}.`,
     );
     const lines = [
-      describeNodeState(member, context, since),
-      describeNodeState(observer, context, since),
+      // The list of disruptions covers a node that was not up all the time.
+      ...[member, observer]
+        .filter(
+          (node) => describeOutage(node, since, { ...context, innocent: undefined }).length === 0,
+        )
+        .map((node) => describeNodeState(node, context, since)),
       ...(usesRefutation ? [`${summarize(toMember, `to ${member} ${span}`)}.`] : []),
-      ...(usesDirectHeartbeats
-        ? []
-        : [
-            `${summarize(toObserver, `to ${observer} ${span}`)}.${this.describeUnhelpfulArrivals(toObserver)}`,
-            `${summarize(ofMember, `by ${member} ${span}`)}.`,
-          ]),
-      `${summarize(direct, `directly from ${member} to ${observer}${usesDirectHeartbeats ? ` ${span}` : ''}`)}.`,
+      usesDirectHeartbeats
+        ? `${summarize(direct, `directly from ${member} to ${observer} ${span}`)}.`
+        : `${summarize(toObserver, `to ${observer} ${span}`)}.`,
       ...statusChanges,
-      ...(limits === '' ? [] : [limits]),
-      ...(this.timeout?.describe(context) ?? []),
+      ...this.describeTimeouts(context),
       ...(this.messages.leftOut > 0
         ? [`${this.messages.leftOut} further messages were not tracked.`]
         : []),
-    ];
+    ].filter((line) => !why.includes(line));
     return {
       parts: [{ title: 'Failure detection', lines }],
       marks: [
@@ -141,16 +165,9 @@ export class LivenessTracker {
   }
 
   /** Restarts tracking at `time` and discards the messages tracked so far. */
-  private beginAt(time: number): void {
+  beginAt(time: number): void {
     this.since = time;
     this.messages = new MessageTracker();
-  }
-
-  private describeUnhelpfulArrivals(messages: readonly TrackedMessage[]): string {
-    const { traits, signs, since } = this;
-    if (!traits.hasKnownGossip || !messages.some(({ fate }) => fate === 'arrived')) return '';
-    if (traits.usesRefutation) return signs.hasRefutation ? '' : ' None carried a refutation.';
-    return signs.newestAt > since ? '' : ` None carried a newer heartbeat for ${this.member}.`;
   }
 
   private onStatusChange(event: EventView<(typeof STATUS_KINDS)[number]>): void {
@@ -188,17 +205,31 @@ export class HeartbeatTimeoutExplainer implements Explainer {
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const { since, signs } = this.liveness;
+    const { liveness } = this;
+    const { since, signs } = liveness;
     const { node, member } = this.event;
-    const silentSince = Math.max(since, signs.newestAt);
-    const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(silentSince, context)}.`;
+    const silentSince = Math.max(since, signs.newest?.fateAt ?? 0);
     const restarts = this.restarts.flatMap((restart) => restart.describe(since, context));
     // A removal during the silence is more likely its effect than its cause.
     const exclusions = [...this.exclusions.byNode.values()]
       .filter(({ kind, time }) => kind === 'left' || time <= silentSince)
       .slice(0, EXCLUSIONS_MAX)
       .map((event) => describeExclusion(event, context));
-    return { why: [why, ...exclusions, ...restarts].join(' '), ...this.liveness.report(context) };
+    const withheld = liveness.describeWithheld('Newer ones did not reach it:', node, true, context);
+    const causes = [
+      ...describeOutage(member, silentSince, context),
+      ...withheld,
+      // A message may not show the pause, if none was sent or the observer has just received it.
+      ...(withheld.length > 0 ? [] : describeOutage(node, silentSince, context)),
+      ...exclusions,
+      ...restarts,
+      ...describeDrift([node, member], silentSince, context),
+    ];
+    const why = [
+      `${node} had seen no new heartbeat from ${member} since ${timeOf(silentSince, context)}.`,
+      ...(causes.length > 0 ? causes : liveness.describeTimeouts(context)),
+    ];
+    return { why: why.join(' '), ...liveness.report(context, why) };
   }
 }
 

@@ -11,11 +11,11 @@ import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { lastLifecycleMark } from '../node-state';
-import { formatStepName } from '../../state/fault-steps';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
+import { describeSetbacks, notableSetbacks, type Setback } from './setbacks';
 import { StaleRestart } from './stale-restart';
-import { idSuffix, timeOf } from '../times';
+import { timeOf } from '../times';
 import { joinWithAnd } from '../format/join-with-and';
 import type { DiagramMark } from '../diagram/model';
 
@@ -30,12 +30,16 @@ export class MissingMemberExplainer implements Explainer {
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
-  /** @param event the member's removal, or a later restart of the member or the observer */
+  /**
+   * @param event the member's removal, or a later restart of the member or the observer
+   * @param removalReason the sentences that explain that removal, or an empty string
+   */
   constructor(
     private readonly event: MemberEvent | LifecycleEvent,
     private readonly observer: NodeName,
     private readonly member: NodeName,
     { mayRestartStale }: DetectorTraits,
+    private readonly removalReason: string,
   ) {
     if (mayRestartStale) this.restart = new StaleRestart(member);
     this.ofMember = new Exclusions(member);
@@ -68,20 +72,40 @@ export class MissingMemberExplainer implements Explainer {
       const why = `${missing} its own view. ${this.describeOwnAbsence(context)}`;
       return { why, parts: [], marks: [], nodes: [member] };
     }
-    const { prefix, since } = this.findReconnectTime(context);
-    const all = [...this.messages.all.values()];
-    const later = all.filter(({ sentAt }) => sentAt >= since);
+    const since = event.time;
+    const later = [...this.messages.all.values()];
     const between = (from: string, to: string) =>
       later.filter((message) => message.from === from && message.to === to);
     const heard = between(member, observer);
     const asked = between(observer, member);
+    const [isHeard, isAsked] = [heard, asked].map((all) =>
+      all.some(({ fate }) => fate === 'arrived'),
+    );
+    const setbacks = [...finalSetbacks(heard, context), ...finalSetbacks(asked, context)];
+    const isBlocked = setbacks.some(({ steps }) => steps.length > 0);
+    const last = Math.max(0, ...setbacks.map(({ message }) => message.sentAt));
+    const reason = this.reason(isHeard!, isAsked!, heard.length + asked.length === 0);
     return {
       why: [
         ...this.describeFailedJoin(context),
-        `${missing} ${observer}'s view. ${prefix}${this.reason(heard, asked, context)}.`,
-        ...this.describeObstacles(heard.length + asked.length === 0, context),
-      ].join(' '),
+        ...(isBlocked ? [] : [this.removalReason]),
+        `${missing} ${observer}'s view.`,
+        ...(isBlocked && isHeard! ? [] : [`${reason}.`]),
+        ...describeSetbacks(
+          `In their last attempts, until ${timeOf(last, context)},`,
+          setbacks,
+          context,
+        ),
+        ...this.describeObstacles(isHeard! && !isBlocked, context),
+      ]
+        .filter(Boolean)
+        .join(' '),
       parts: [
+        {
+          role: 'origin',
+          title: 'The removal',
+          lines: isBlocked && this.removalReason ? [this.removalReason] : [],
+        },
         { title: 'Incarnations', lines: this.restart?.describe(since, context) ?? [] },
         {
           title: `Messages since ${timeOf(since, context)}`,
@@ -119,7 +143,9 @@ export class MissingMemberExplainer implements Explainer {
     const names: string[] = Array.from(introducers, nodeName);
     const sent = [...this.messages.all.values()].filter(({ to }) => names.includes(to));
     const whom = `its introducer${names.length === 1 ? '' : 's'} ${joinWithAnd(names)}`;
-    return ['It never joined the cluster.', formatTraffic(`Messages to ${whom}`, sent, context)];
+    const setbacks = notableSetbacks(sent, context, Infinity);
+    const found = describeSetbacks(`It asked ${whom}, but`, setbacks, context);
+    return ['It never joined the cluster.', ...found];
   }
 
   private removalMarks(): DiagramMark[] {
@@ -138,7 +164,7 @@ export class MissingMemberExplainer implements Explainer {
   }
 
   /** Describes the removals between the two nodes, and the settings that keep them apart. */
-  private describeObstacles(isSilent: boolean, context: ExplainContext): string[] {
+  private describeObstacles(areInContact: boolean, context: ExplainContext): string[] {
     const { observer, member, event } = this;
     const { membership, preset } = context.scenario.cluster;
     const { introducers, protocol } = membership;
@@ -146,9 +172,11 @@ export class MissingMemberExplainer implements Explainer {
       this.ofMember.byNode.get(observer),
       this.ofObserver.byNode.get(member),
     ].flatMap((each) => each ?? []);
-    const facts = removals.map((removal) => describeExclusion(removal, context));
-    if (!isSilent)
-      return facts.length === 0
+    const facts = removals
+      .filter(({ id }) => id !== event.id)
+      .map((removal) => describeExclusion(removal, context));
+    if (areInContact)
+      return removals.length === 0
         ? []
         : [...facts, 'A member can rejoin only with a higher incarnation.'];
     const isFinal = PROTOCOLS.has(protocol) && 'heal' in membership && membership.heal === false;
@@ -161,51 +189,19 @@ export class MissingMemberExplainer implements Explainer {
     return facts;
   }
 
-  /**
-   * Returns the first tick at which the observer and the member could have reconnected. Normally
-   * this is the tick of the event being explained. If a partition separated them and healed later,
-   * it is the tick of the heal, and `prefix` is a phrase that says so.
-   */
-  private findReconnectTime(context: ExplainContext): {
-    readonly prefix: string;
-    readonly since: number;
-  } {
-    const { event } = this;
-    const { changes } = context;
-    const step = this.cutAt(event.id, changes);
-    const healed = step && changes.healOf(step);
-    if (healed === undefined || healed.time < event.time) return { prefix: '', since: event.time };
-    const prefix = `After the partition${idSuffix(formatStepName(step!), context)} healed at ${timeOf(healed.time, context)}, `;
-    return { prefix, since: healed.time };
-  }
-
-  /**
-   * Returns the injected fault, if any, that was blocking messages from the member to the observer
-   * at the time of the given event.
-   */
-  private cutAt(event: number, changes: ExplainContext['changes']) {
-    const link = { from: this.memberAddress, to: this.observerAddress };
-    const cut = changes.findLinkRule('cut', link, event);
-    return cut?.rule.cut === true ? cut.step : undefined;
-  }
-
-  private reason(
-    heard: readonly TrackedMessage[],
-    asked: readonly TrackedMessage[],
-    context: ExplainContext,
-  ): string {
+  private reason(isHeard: boolean, isAsked: boolean, isSilent: boolean): string {
     const { observer, member, messages } = this;
-    const cut = this.cutAt(Infinity, context.changes);
-    if (cut !== undefined)
-      return `${member} was still partitioned from ${observer}${idSuffix(formatStepName(cut), context)}`;
     if (messages.leftOut > 0) return `${messages.leftOut} later messages were not tracked`;
-    const isHeard = heard.some(({ fate }) => fate === 'arrived');
-    const isAsked = asked.some(({ fate }) => fate === 'arrived');
-    if (heard.length + asked.length === 0)
-      return `${observer} and ${member} did not try to contact each other`;
+    if (isSilent) return `${observer} and ${member} did not try to contact each other`;
     if (!isHeard) return `${observer} received no messages from ${member}`;
     return `${observer} heard from ${member}${isAsked ? ' but did not add it' : `, but ${member} received no messages from ${observer}`}`;
   }
+}
+
+/** Returns the setbacks of the messages since the last one that arrived. */
+function finalSetbacks(messages: readonly TrackedMessage[], context: ExplainContext): Setback[] {
+  const last = messages.findLastIndex(({ fate }) => fate === 'arrived');
+  return notableSetbacks(messages.slice(last + 1), context, Infinity);
 }
 
 function formatTraffic(

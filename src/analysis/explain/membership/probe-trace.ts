@@ -3,14 +3,17 @@
  * nodes. A message belongs to the probe if its causal chain leads back to the probe's timer.
  */
 
+import { maxBy } from '../../../common/max-by';
 import { messageTypeOf } from '../../../history/event';
 import { type Address, nodeName } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { ExplainContext } from '../types';
-import { describeFate, wasQueued } from '../network/message-fates';
+import { describeFate } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
-import { idSuffix, timeOf } from '../times';
+import { isInnocent } from '../network/obstacles';
+import { idSuffix, type Moment, timeOf } from '../times';
+import { describeSetbacks, setbacksOf } from './setbacks';
 
 /** A sequence of messages, each sent in response to the previous one. */
 type Trail = TrackedMessage[];
@@ -61,14 +64,26 @@ export class ProbeTrace {
     }
   }
 
-  /** Returns a sentence about the probe's first message that a queue held up, if there is one. */
-  describeQueueing(context: ExplainContext): string[] {
-    const message = this.all.find((each) => wasQueued(each, context));
-    if (message === undefined) return [];
-    const { from, to, type, id } = message;
-    return [
-      `In the probe that failed, ${from}'s ${type} to ${to}${idSuffix(`event ${id}`, context)} ${describeFate(message, context)}.`,
-    ];
+  /**
+   * Describes what lost or delayed each of the probe's paths.
+   * @param failure the suspicion, after which nothing is a reason for it
+   */
+  describeFailure(failure: Moment, context: ExplainContext): string[] {
+    const setbacks = this.trails.flatMap((trail) => {
+      const all = trail
+        .filter(({ id }) => id < failure.id)
+        .flatMap((message) => setbacksOf(message, failure.time));
+      // A path that an innocent step has ended says nothing about its other hops.
+      const isLost = all.some(({ ticks }) => ticks === Infinity);
+      const own = isLost ? all : all.filter((each) => !isInnocent(each, context));
+      const longest = maxBy(own, ({ ticks }) => ticks);
+      const injected = maxBy(
+        own.filter(({ steps }) => steps.length > 0),
+        ({ ticks }) => ticks,
+      );
+      return (isLost ? longest : (injected ?? longest)) ?? [];
+    });
+    return describeSetbacks('In the probe that failed,', setbacks, context);
   }
 
   /** Describes the direct ping and each indirect ping on a line of its own. */

@@ -6,10 +6,8 @@ import { type EventView, hasKind } from '../../../host/base/events';
 import { ALIVE } from '../../../membership/swim/table/members';
 import { UPDATE_WORDS, updateAt, type Updates } from '../../../membership/swim/table/updates';
 import { describeEventWithTime } from '../format/describe-event';
-import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
-import { idSuffix, eventTimeOf, type Moment } from '../times';
-import { formatStepName } from '../../state/fault-steps';
+import { eventTimeOf, type Moment } from '../times';
 import type { Line, EventAnalysis, ExplainContext, Explainer } from '../types';
 
 /** A change in one node's opinion of the member. */
@@ -81,19 +79,12 @@ export class RumorExplainer implements Explainer {
   /** Describes the suspicion or removal that started a rumor, and how the rumor spread. */
   private describeAccusation(path: readonly Opinion[], context: ExplainContext): Line[] {
     const { event: origin } = path[0]!;
-    const nodes = [origin.node, this.member].map((node) => parseAddress(node)!);
-    const active = context.changes.before(Infinity);
-    const faults = context.changes.affecting(origin.id, nodes).map((step) => {
-      const ended = active.includes(step) ? '' : ', which has since ended';
-      return `Active at that time: ${describeFault(step, context.tickMicros)}${idSuffix(formatStepName(step), context)}${ended}.`;
-    });
     return [
       {
         before: `${describeEventWithTime(origin, context)}. Use `,
         event: origin.id,
         after: ' for the reason.',
       },
-      ...faults,
       `The rumor traveled from ${origin.node} to ${this.observer}${describeRelays(path.slice(1, -1))}.`,
     ];
   }

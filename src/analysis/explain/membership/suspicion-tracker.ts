@@ -40,7 +40,6 @@ export class SuspicionTracker {
   private readonly accusers = new Map<Address, SuspicionRecord>();
   /** Unanswered probes of the member, by probing node. */
   private readonly probes = new Map<Address, ProbeTrace>();
-  private hasQueues = false;
   /** The timer or message currently being handled. */
   private handled: { readonly id: number; readonly timer?: string; readonly from?: NodeName } = {
     id: 0,
@@ -74,9 +73,8 @@ export class SuspicionTracker {
       probe.on(event, sendOrder);
       if (probe.isAnswered) this.probes.delete(probe.observer);
     }
-    // A message's time in a queue is known only when it leaves, which may be after its probe failed.
-    this.hasQueues ||= kind === 'delivered' && event.data !== undefined;
-    if (!this.hasQueues) return;
+    // A late message still arrives after its probe has failed.
+    if (kind !== 'sent' && kind !== 'delivered' && kind !== 'lost' && kind !== 'dropped') return;
     for (const failed of new Set([...this.accusers.values(), this.first]))
       failed?.probe?.on(event, sendOrder);
   }

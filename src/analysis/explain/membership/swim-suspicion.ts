@@ -10,6 +10,7 @@ import { LivenessTracker } from './heartbeat-timeout';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { marksOf } from '../network/message-fates';
 import type { DetectorTraits } from './detector-traits';
+import { describeDrift } from './setbacks';
 import { type SuspicionRecord, SuspicionTracker } from './suspicion-tracker';
 import { durationOf } from '../times';
 import { describeEventWithTime } from '../format/describe-event';
@@ -17,20 +18,18 @@ import type { DiagramMark } from '../diagram/model';
 
 export class SwimSuspicionExplainer implements Explainer {
   private readonly suspicions: SuspicionTracker;
-  /**
-   * Tracks the messages sent since the observer began suspecting the member; undefined while the
-   * observer has no such suspicion.
-   */
-  private liveness: LivenessTracker | undefined;
+  /** Reports on the messages since the observer began suspecting the member. */
+  private readonly liveness: LivenessTracker;
   /** The sender of the message that triggered the event; undefined if a timer triggered it. */
   private informant: NodeName | undefined;
 
   constructor(
     private readonly event: SuspicionEvent | MemberEvent,
-    private readonly traits: DetectorTraits,
+    traits: DetectorTraits,
   ) {
     const { node, member } = event;
     this.suspicions = new SuspicionTracker(parseAddress(node)!, parseAddress(member)!);
+    this.liveness = new LivenessTracker(node, member, Infinity, traits);
   }
 
   on(event: EventView, sendOrder: () => number): void {
@@ -41,57 +40,60 @@ export class SwimSuspicionExplainer implements Explainer {
     const before = suspicions.own;
     suspicions.on(event, sendOrder);
     const { own } = suspicions;
-    if (own === before) this.liveness?.on(event, sendOrder);
-    else {
-      const { node, member } = this.event;
-      this.liveness = own && new LivenessTracker(node, member, own.event.time, this.traits);
-    }
+    if (own === before) this.liveness.on(event, sendOrder);
+    else this.liveness.beginAt(own?.event.time ?? Infinity);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const analysis =
-      this.event.kind === 'removed' ? this.explainRemoval(context) : this.explainSuspicion(context);
-    const { own, first } = this.suspicions;
-    const queueing = (own?.probe ?? first?.probe)?.describeQueueing(context) ?? [];
-    return { ...analysis, why: [analysis.why, ...queueing].join(' ') };
-  }
-
-  private explainSuspicion(context: ExplainContext): EventAnalysis {
-    const { informant, suspicions } = this;
-    const { member } = this.event;
-    const own = informant === undefined;
-    return {
-      why: own
-        ? `${member} did not answer its probe in time.`
-        : `It learned of the suspicion from ${informant}.`,
-      parts: probeSections(own ? suspicions.own : suspicions.first, own, member, context),
-      ...drawProbe(own ? suspicions.own : suspicions.first),
-    };
-  }
-
-  private explainRemoval(context: ExplainContext): EventAnalysis {
-    const { suspicions, event, liveness, informant } = this;
-    const { own, first } = suspicions;
-    const suspicion = own?.probe === undefined ? first : own;
-    const livenessReport = liveness?.report(context) ?? { parts: [], marks: [], nodes: [] };
-    const drawing = drawProbe(suspicion);
+    const { suspicions, event, informant, liveness } = this;
+    const { node, member } = event;
+    const { own } = suspicions;
+    const origin = own?.probe === undefined ? (suspicions.first ?? suspicions.firstAccuser) : own;
+    const began = origin?.probe?.all[0]?.sentAt ?? event.time;
+    const causes = [
+      ...(origin?.probe?.describeFailure(origin.event, context) ?? []),
+      ...describeDrift([origin?.event.node ?? node], began, context),
+    ];
+    const parts = probeSections(origin, origin === own, member, context);
+    const drawing = drawProbe(origin);
+    const isRemoval = event.kind === 'removed';
+    const learned = `It learned of the ${isRemoval ? 'removal' : 'suspicion'} from ${informant!}.`;
+    if (!isRemoval) {
+      const what = informant ? learned : `${member} did not answer its probe in time.`;
+      return { why: [what, ...causes].join(' '), parts, ...drawing };
+    }
+    const ticks = durationOf(event.time - (own?.event.time ?? event.time), context);
+    const timedOut = `No refutation reached ${node} during the ${ticks} that it suspected ${member}.`;
+    const why = [informant ? learned : timedOut, ...causes, ...this.describeSilence(context)];
+    const report = own ? liveness.report(context, why) : { parts: [], marks: [], nodes: [] };
     const lines = [
       ...this.describeSuspicion(own, context),
       ...this.describeRefutations(own, context),
-      ...livenessReport.parts.flatMap((part) => part.lines),
+      ...report.parts.flatMap((part) => part.lines),
     ];
-    const ticks = event.time - (own?.event.time ?? event.time);
-    const refutation = liveness?.signs.hasRefutation === true ? 'A' : 'No';
-    const timedOut = `${refutation} refutation reached ${event.node} during the ${durationOf(ticks, context)} that it suspected ${event.member}.`;
     return {
-      why: informant === undefined ? timedOut : `It learned of the removal from ${informant}.`,
-      parts: [
-        { title: 'Failure detection', lines },
-        ...probeSections(suspicion, suspicion === own, event.member, context),
-      ],
-      marks: [...drawing.marks, ...livenessReport.marks.filter(({ weight }) => weight > 1)],
-      nodes: [...drawing.nodes, ...livenessReport.nodes],
+      why: why.join(' '),
+      parts: [{ title: 'Failure detection', lines }, ...parts],
+      marks: [...drawing.marks, ...report.marks.filter(({ weight }) => weight > 1)],
+      nodes: [...drawing.nodes, ...report.nodes],
     };
+  }
+
+  /** Says why the member's refutation did not spread, or why it made none. */
+  private describeSilence(context: ExplainContext): string[] {
+    const { liveness, event } = this;
+    const { node, member } = event;
+    if (!liveness.signs.isRefuted)
+      return liveness.describeWithheld(
+        `${member} did not learn of the suspicion:`,
+        member,
+        false,
+        context,
+      );
+    const withheld = liveness.describeWithheld(`${member} refuted it, but`, node, true, context);
+    return withheld.length > 0
+      ? withheld
+      : [`${member} refuted it, but gossip had not brought that to ${node}.`];
   }
 
   private describeSuspicion(own: SuspicionRecord | undefined, context: ExplainContext): string[] {

@@ -2,7 +2,7 @@
 
 import { type LifecycleEvent, messageTypeOf, type SimulationEvent } from '../../../history/event';
 import type { EventView } from '../../../host/base/events';
-import { parseAddress } from '../../../host/base/address';
+import { type NodeName, parseAddress } from '../../../host/base/address';
 import { protocolOf } from '../../../membership/protocols';
 import { LivenessTracker } from './heartbeat-timeout';
 import { probeSections } from './swim-suspicion';
@@ -11,9 +11,15 @@ import type { DetectorTraits } from './detector-traits';
 import { SuspicionTracker } from './suspicion-tracker';
 import { durationOf, timeOf } from '../times';
 import { describeEventWithTime } from '../format/describe-event';
-import { describeDelay, marksOf } from '../network/message-fates';
-import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
-import { pluralize } from '../../../common/pluralize';
+import { marksOf } from '../network/message-fates';
+import { MessageTracker } from '../trace/message-tracker';
+import {
+  describeDrift,
+  describeOutage,
+  describeSetbacks,
+  notableSetbacks,
+  type Setback,
+} from './setbacks';
 
 export class UndetectedFailureExplainer implements Explainer {
   private readonly liveness: LivenessTracker;
@@ -29,7 +35,7 @@ export class UndetectedFailureExplainer implements Explainer {
    */
   constructor(
     private readonly event: LifecycleEvent,
-    private readonly observer: string,
+    private readonly observer: NodeName,
     private readonly traits: DetectorTraits,
     private readonly detection?: SimulationEvent,
   ) {
@@ -54,27 +60,56 @@ export class UndetectedFailureExplainer implements Explainer {
 
   analyze(context: ExplainContext): EventAnalysis {
     const { observer, event, liveness, detection } = this;
-    const report = liveness.report(context);
     const first = this.suspicions?.firstAccuser;
     const late = this.lateArrivals(context);
+    const withheld = liveness.describeWithheld(
+      'News of the failure was held up:',
+      observer,
+      false,
+      context,
+    );
+    const causes = [
+      ...describeSetbacks(`${event.node} still seemed alive, because`, late, context),
+      ...withheld,
+      ...(withheld.length + late.length > 0 ? [] : describeOutage(observer, event.time, context)),
+      ...describeDrift([observer], event.time, context),
+    ];
+    const why = [
+      ...this.describeOutcome(context),
+      ...(first && detection && first.event.id !== detection.id
+        ? [
+            `The first probe of ${event.node} failed after ${durationOf(Math.max(0, first.event.time - event.time), context)}.`,
+          ]
+        : []),
+      ...(causes.length > 0 ? causes : liveness.describeTimeouts(context)),
+    ];
+    const report = liveness.report(context, why);
     return {
-      why: [this.describeOutcome(context), ...this.describeLateArrivals(late, context)].join(' '),
+      why: why.join(' '),
       parts: [
         ...report.parts,
         ...probeSections(first, first?.event.node === observer, event.node, context),
       ],
-      marks: [...marksOf(late, { arrived: 3, failed: 3 }), ...report.marks],
+      marks: [
+        ...marksOf(
+          late.map(({ message }) => message),
+          { arrived: 3, failed: 3 },
+        ),
+        ...report.marks,
+      ],
       nodes: report.nodes,
       events: [...liveness.statusChanges, ...(detection ? [detection] : [])].map(({ id }) => id),
     };
   }
 
-  private describeOutcome(context: ExplainContext): string {
+  private describeOutcome(context: ExplainContext): string[] {
     const { observer, event, detection } = this;
     const { membership, nodes } = context.scenario.cluster;
     const now = detection?.time ?? context.trace.now;
     if (detection !== undefined)
-      return `${describeEventWithTime(detection, context)}, ${durationOf(now - event.time, context)} later.`;
+      return [
+        `${describeEventWithTime(detection, context)}, ${durationOf(now - event.time, context)} later.`,
+      ];
     const isEnd = context.trace.lifecycles.of(this.member).at(-1)?.id === event.id;
     const end = isEnd ? context.scenario.durationTicks : now;
     const moment = `${isEnd ? 'When the run ended' : 'When it restarted'} at ${timeOf(end, context)}`;
@@ -90,27 +125,17 @@ export class UndetectedFailureExplainer implements Explainer {
       noticed === undefined
         ? `${observer} had not suspected ${event.node} since the failure.`
         : `${describeEventWithTime(noticed, context)}.`,
-    ].join(' ');
-  }
-
-  /** Returns the delayed messages of the failed node that arrived after the failure, in order. */
-  private lateArrivals(context: ExplainContext): TrackedMessage[] {
-    return [...this.stragglers.all.values()]
-      .filter(({ fate, to }) => {
-        return fate === 'arrived' && (to === this.observer || !this.traits.usesDirectHeartbeats);
-      })
-      .filter((message) => describeDelay(message, context) !== '')
-      .sort((a, b) => a.fateId - b.fateId);
-  }
-
-  private describeLateArrivals(late: readonly TrackedMessage[], context: ExplainContext): string[] {
-    const last = late.at(-1);
-    if (last === undefined) return [];
-    const noun = this.traits.usesDirectHeartbeats ? 'heartbeat' : 'message';
-    const { from, to, sentAt, fateAt } = last;
-    return [
-      `${pluralize(late.length, noun)} that ${from} had sent earlier arrived after it went down.`,
-      `The last was sent at ${timeOf(sentAt, context)} and reached ${to} at ${timeOf(fateAt, context)} (${describeDelay(last, context)}).`,
     ];
+  }
+
+  /** Returns the delays of the signs of life that arrived after the failure. */
+  private lateArrivals(context: ExplainContext): Setback[] {
+    const { observer, event, traits } = this;
+    const { newest } = this.liveness.signs;
+    const isRelayed = newest !== undefined && newest.id > event.id && !traits.usesRefutation;
+    const messages = [...this.stragglers.all.values(), ...(isRelayed ? [newest] : [])].filter(
+      ({ fate, to }) => fate === 'arrived' && (to === observer || !traits.usesDirectHeartbeats),
+    );
+    return notableSetbacks(messages, context, traits.longTicks);
   }
 }

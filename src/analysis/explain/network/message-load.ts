@@ -12,7 +12,7 @@ const NAMED_MAX = 5;
 export class MessageLoadCounter implements EventSink {
   readonly kinds = ['sent'] as const;
   private count = 0;
-  private readonly byType = new Map<string, number>();
+  readonly byType = new Map<string, number>();
   private readonly byNode = new Map<string, number>();
 
   on(event: EventView<'sent'>): void {

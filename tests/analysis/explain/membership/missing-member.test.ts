@@ -5,8 +5,11 @@ import { scenarioOf } from '../../../support/yaml-files';
 
 function textOf(cluster: string, faults: string, duration = '3min'): string {
   const file = `duration: ${duration}\ncluster: ${cluster}\nfaults: [${faults}]\nexpect: [viewsAgree]\n`;
-  const [{ lines } = { lines: [] }] = explainedCheck(scenarioOf(file), '1', 'viewsAgree');
-  return lines.join('\n').replace(/\n +(?=\S)/g, ' ');
+  const { lines } = explainedCheck(scenarioOf(file), '1', 'viewsAgree')[0]!;
+  return lines
+    .slice(lines.indexOf('') + 1)
+    .join('\n')
+    .replace(/\n +(?=\S)/g, ' ');
 }
 
 test('the member restarted with an incarnation that was already removed', () => {
@@ -31,10 +34,10 @@ test.each(['swim', 'lifeguard'])(
     expect(text).toMatch(
       /^At [\d.]+ s \(event \d+\), n1 removed n3\. .* n3 was missing from n1's view/,
     );
-    expect(text).toContain(
-      'After the partition (step "split") healed at 100 s, n1 and n3 did not try to contact each other.',
+    expect(text).toMatch(
+      /In their last attempts, until [23]\d\.\d+ s, .* blocked \(link cut by step "split"\).*heal: false/,
     );
-    expect(text).toMatch(/n3 to n1: none sent\. n1 to n3: none sent\. n3 to any node: \d+ sent/);
+    expect(text).toMatch(/The removal: No refutation reached n1 /);
     expect(text).toMatch(/Use --event \d+ to explain the removal\./);
   },
 );
@@ -46,8 +49,8 @@ test('the member is still partitioned, or cannot learn of its removal', () => {
       `{ id: cut, at: 30s, link: { ${link}, cut: true } }`,
       '20min',
     );
-  expect(cut('from: n3')).toContain('n3 was still partitioned from n1 (step "cut")');
-  expect(cut('to: n3')).toContain('n1 heard from n3, but n3 received no messages from n1.');
+  expect(cut('from: n3')).toMatch(/from n3 to n1 were blocked \(link cut by step "cut"\)/);
+  expect(cut('to: n3')).toMatch(/from n1 to n3 were blocked \(link cut by step "cut"\)/);
 });
 
 test("the member's only introducer is down", () => {
@@ -86,7 +89,7 @@ faults:
 workload: { operations: [{ at: 7s, operation: put, key: k, value: A, coordinator: n1 }] }
 expect: [{ replicated: { within: 10s } }]`;
     expect(explanationOf(yaml, 'replicated')).toMatch(
-      /n4 started\. It never joined the cluster\. Messages to its introducer n1: \d+ sent, all dropped \(n1 crashed/,
+      /n4 started\. It never joined the cluster\. It asked its introducer n1, but \d+ messages from n4 to n1 were dropped \(n1 crashed/,
     );
   },
 );

@@ -76,8 +76,9 @@ function removal(faults: string, node: string | undefined, member: string): stri
 test('traces a removal through its relays to a fault that has since ended', () => {
   const text = removal('{ id: mute, at: 10s, link: { from: n6, cut: true, for: 7s } }', 'n5', 'n1');
   expect(text).toMatch(
-    /Source of the rumor: n6 removed n1 at .* \(step "mute"\), which has since ended\. The rumor traveled from n6 to n5 through n2\./,
+    /Source of the rumor: n6 removed n1 at .* The rumor traveled from n6 to n5 through n2\./,
   );
+  expect(text).toMatch(/In the probe that failed, .* from n6 .* \(link cut by step "mute"\)/);
   expect(text).not.toContain('stale');
 });
 
