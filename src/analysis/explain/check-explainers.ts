@@ -20,7 +20,6 @@ import {
 import { explainLoad } from './membership/explain-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
-import { trackDelays } from './overload/delays';
 import { explainSlowRingChange } from './overload/slow-ring-change';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Telling } from './story/story';
@@ -140,7 +139,7 @@ function* explainAvailability(
   scenario: Scenario,
   options: CheckOptions['availability'],
 ): Passes<Explanation> {
-  const operations = new UnansweredOperations(scenario, options, yield* trackDelays(scenario));
+  const operations = new UnansweredOperations(scenario, options);
   operations.finish(yield { sinks: [operations], isEnough: () => false });
   return [
     ...operations.sections(),

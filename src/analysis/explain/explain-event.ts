@@ -146,7 +146,7 @@ function* explainWrongRead(
     if (stale === undefined) return undefined;
     const cited = stale.failedWrite ?? stale.supersededBy;
     const write = cited === 0 ? undefined : yield* findOperationEnd(scenario, cited);
-    return new CustomStoreExplainer(event, write, stale);
+    return new CustomStoreExplainer(scenario, event, write, stale);
   }
   const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, event.id) : undefined;
   if (store?.atomic === true && hit === undefined) return undefined;
@@ -171,7 +171,7 @@ function* explainWrongRead(
         new MissedWrite(write, new KeyHistory(event.key, scenario.cluster), hints),
         hints,
       )
-    : outcomeExplainer(event, hints);
+    : outcomeExplainer(scenario, event, hints);
   if (earlier === undefined) return missed;
   const read = yield* findOperationEnd(scenario, earlier.event);
   return new ReadRegressionExplainer(read, missed, hints);
@@ -211,11 +211,11 @@ function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Passes<Explain
     const latest = new LatestWriteFinder(event);
     // An earlier write has no bearing on a timeout.
     if (event.outcome !== 'unknown') yield* firstPass(scenario, event.id, [latest]);
-    return new CustomStoreExplainer(event, latest.write, undefined);
+    return new CustomStoreExplainer(scenario, event, latest.write, undefined);
   }
   if (store?.atomic === true) {
     const end = isOperationEnd(event) ? event : yield* findResponse(scenario, event);
-    if (end !== undefined) return new AtomicOutcomeExplainer(end);
+    if (end !== undefined) return new AtomicOutcomeExplainer(scenario, end);
   }
   const key = keyOf(event);
   const hints = key === undefined ? undefined : yield* collectHints(scenario, key);

@@ -64,7 +64,7 @@ export function explainerFor(
       );
     case 'answered':
     case 'completed':
-      return outcomeExplainer(event, hintTracker);
+      return outcomeExplainer(scenario, event, hintTracker);
     case 'hinted':
     case 'hintDelivered':
     case 'hintExpired': {
@@ -87,12 +87,13 @@ export function explainerFor(
 
 /** Returns the explainer for the end of an operation in the built-in store, without consensus. */
 export function outcomeExplainer(
+  scenario: Scenario,
   event: AnsweredEvent | OutcomeEvent,
   hintTracker: HintTracker | undefined,
 ): Explainer {
   return event.kind === 'answered'
-    ? new ClientOutcomeExplainer(event, hintTracker)
-    : new CoordinatorOutcomeExplainer(event, hintTracker);
+    ? new ClientOutcomeExplainer(scenario, event, hintTracker)
+    : new CoordinatorOutcomeExplainer(scenario, event, hintTracker);
 }
 
 /** Returns the explainer for a suspicion or removal under the scenario's membership protocol. */

@@ -1,6 +1,5 @@
 /** Formats a run's measurements as summary rows. */
 
-import type { RunRecord } from '../../history/run';
 import { nodeName } from '../../host/base/address';
 import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import { hasObservers } from '../measures/detection';
@@ -18,16 +17,12 @@ type Row = [name: string, value: string];
  * Returns the summary rows for a run's measurements. Rows must avoid the words that the course's
  * grading scripts grep for: joined, removed, failed, success, operation.
  */
-export function measureRows(
-  measures: Measures,
-  { tickMicros }: Scenario,
-  faults: RunRecord['plan']['faults'] = [],
-): Row[] {
+export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[] {
   return [
     ...keyValueRows(measures, tickMicros),
     ...crashRows(measures, tickMicros),
     ...falseAlarmRows(measures),
-    ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros, faults)),
+    ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros)),
     ...cacheRows(measures.cache, tickMicros),
     ...antiEntropyRows(measures),
     ...loadRows(measures, tickMicros),

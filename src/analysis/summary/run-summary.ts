@@ -34,9 +34,7 @@ export function summaryLines(
   operations: OperationCounts,
   wallSeconds: number,
   measures?: Measures,
-  idleSteps: readonly { readonly id: string }[] = [],
 ): string[] {
-  const faults = run.plan.faults.filter(({ id }) => !idleSteps.some((idle) => idle.id === id));
   const { scenario, seed, counts, fingerprint } = run;
   const { cluster, durationTicks } = scenario;
   const rows: [string, string][] = [
@@ -52,7 +50,7 @@ export function summaryLines(
     ]),
     ...operationRows(operations, scenario),
     ...availabilityRows(operations),
-    ...(measures === undefined ? [] : measureRows(measures, scenario, faults)),
+    ...(measures === undefined ? [] : measureRows(measures, scenario)),
     ['events', `${counts.events}`],
     ['wall time', `${wallSeconds.toFixed(3)} s`],
     ['seed', seed],

@@ -1,6 +1,5 @@
 /** Formats a run's store measurements as summary rows, omitting rows with nothing to report. */
 
-import type { RunRecord } from '../../history/run';
 import type { Damage, DamagedFile } from '../measures/storage-damage';
 import type { HintCounts } from '../measures/hint-counts';
 import type { RefusedMove } from '../measures/refused-moves';
@@ -8,9 +7,6 @@ import type { StoreMeasures } from '../measures/store-measures';
 import { type Address, nodeName } from '../../host/base/address';
 import { FILES } from '../../hash-table/storage/file-names';
 import { formatTime } from '../../common/time-format';
-import { formatStepName } from '../state/fault-steps';
-import { mayAffectRing } from '../explain/trace/ring-traffic';
-import { ActiveFaults } from '../explain/trace/active-faults';
 import type { UnfinishedRingChange } from '../state/ring-progress';
 import {
   describeBlocker,
@@ -29,13 +25,12 @@ type Row = [name: string, value: string];
 export function storeRows(
   { damage, refusedMoves, pendingMoves, unfinishedRingChange, hints }: StoreMeasures,
   tickMicros?: number,
-  faults: RunRecord['plan']['faults'] = [],
 ): Row[] {
   return [
     ...damageRows(damage),
     ...rejectionRows(refusedMoves, tickMicros),
     ...pendingRows(pendingMoves),
-    ...stuckRows(unfinishedRingChange, faults, tickMicros),
+    ...stuckRows(unfinishedRingChange, tickMicros),
     ...hintRows(hints),
   ];
 }
@@ -83,16 +78,11 @@ function pendingRows(moving: readonly Address[]): Row[] {
 
 function stuckRows(
   change: UnfinishedRingChange | undefined,
-  faults: RunRecord['plan']['faults'],
   tickMicros: number | undefined,
 ): Row[] {
   if (change === undefined) return [];
   const what = describeRingChange(change, tickMicros);
-  const cuts = ActiveFaults.atEndOf({ faults }).cutsAmong(change.participants, mayAffectRing);
-  const blockers = [
-    ...change.blockers.map(describeBlocker),
-    ...cuts.map((step) => `${formatStepName(step)} cuts links between the nodes involved`),
-  ];
+  const blockers = change.blockers.map(describeBlocker);
   if (blockers.length === 0) return change.isStarted ? [] : [['unfinished', what]];
   return [['stuck', what], ...blockers.map((blocker): Row => ['because', blocker])];
 }

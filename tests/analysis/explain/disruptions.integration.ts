@@ -22,7 +22,7 @@ faults:
 expect: [{ availability: { atLeast: 99% } }]`,
     'availability',
   );
-  expect(text).toContain('n4: the request was still in flight (n4 was paused).');
+  expect(text).toContain('n4: the request was still in flight (n4 was paused by step');
   expect(text).toContain('Blocked: n4 is paused, so');
   expect(text).not.toMatch(/(is|are) down/);
 });
@@ -48,8 +48,7 @@ expect: [linearizable]`,
     'Disruptions from 2 s to 8.002 s: ' +
       'Messages held from all nodes to n3, from 2 s to 3 s (step "hold"). ' +
       'n2 was paused at 3.5 s (step "nap") and resumed at 3.6 s. ' +
-      'n1, n2 and n3 crashed at 4 s (step "all") and restarted at 5 s with an empty disk. ' +
-      'The step "hold" held 1 message (replicaRequest) for up to 1.001 s.',
+      'n1, n2 and n3 crashed at 4 s (step "all") and restarted at 5 s with an empty disk.',
   );
 });
 
@@ -119,7 +118,7 @@ faults: [{ at: 2s, pause: { nodes: [n2, n3] } }]`);
     .where({})
     .find((event) => event.kind === 'sent' && event.type === 'answer')!;
   expect(unwrap(explained(scenario, '1', response.id))).toMatch(
-    /reported reason was "no quorum".* No node heard from n2 and n3 about the key/,
+    /reported reason was "no quorum".* to n[23], sent at .* was paused by step .*; likewise for n[23]/,
   );
 });
 
@@ -198,14 +197,14 @@ expect: [noFalseRemovals]`,
 });
 
 test.each([
-  ['cut: true', '{ hash: murmur3, tokens: 4, pending: slot }', 'Blocked:'],
-  ['loss: 100%', '{ hash: murmur3, tokens: 4, pending: slot }', 'Blocked:'],
-  ['cut: true', '{ policy: operator }', 'has not reached every node:'],
+  ['cut: true', '{ hash: murmur3, tokens: 4, pending: slot }', 'had not finished'],
+  ['loss: 100%', '{ hash: murmur3, tokens: 4, pending: slot }', 'had not finished'],
+  ['cut: true', '{ policy: operator }', 'has not reached every node.'],
 ])('blames only the step that blocked ring messages: %s, ring %s', (fault, ring, start) => {
   const text = explanationOf(
-    `duration: 60s
+    `duration: 20s
 cluster: { nodes: 4, membership: swim, replication: {}, ring: ${ring} }
-workload: { clients: 1, ratePerClient: 1/s }
+workload: { clients: 1, ratePerClient: 1/s, to: 12s }
 faults:
   - { id: guilty, at: 9s, link: { to: n1, messages: [ringState], ${fault} } }
   - { id: unused, at: 9s, link: { from: n1, messages: [ringForceVeto], cut: true } }
@@ -214,8 +213,9 @@ faults:
 expect: [ringChangesFinish]`,
     'ringChangesFinish',
   );
-  expect(text).toContain(`${start} step "guilty" blocks ringState messages to n1.`);
-  expect(text).not.toMatch(/step "un\w+" blocks/);
+  expect(text).toContain(start);
+  expect(text).toMatch(/ringState messages to n1 had not arrived \([^)]* by step "guilty"\)/);
+  expect(text).not.toMatch(/by step "un/);
 });
 
 test('says that a fallback node answered a stale read', () => {

@@ -122,7 +122,7 @@ describe('an operation', () => {
   test('whose replicas are paused', () => {
     const scenario = store([{ id: 'still', at: 79, pause: { nodes: [2, 3, 4, 5] } }]);
     const text = textOf(scenario, '1', idOf(scenario, '1', 'completed', {}));
-    expect(text).toMatch(/n\d: the request was still in flight \(n\d was paused\)\./);
+    expect(text).toMatch(/n\d: the request was still in flight \(n\d was paused by step /);
   });
 
   test('that succeeds', () => {
@@ -155,7 +155,7 @@ test('a client operation with an unknown outcome lists every attempt', () => {
   });
   const text = textOf(scenario, '1', idOf(scenario, '1', 'answered', { outcome: 'unknown' }));
   expect(text).toMatch(
-    /client 1's create of "k1" .* ended with outcome unknown\. It needed 2 acknowledgments but received 1\. The coordinator contacted n1, n2 and n3 at tick 74\./,
+    /client 1's create of "k1" .* ended with outcome unknown\. Attempt 2 needed 2 acknowledgments but received 1\. The coordinator contacted n1, n2 and n3 at tick 74\. n2's replicaRequest to n1 was blocked .*; likewise for n3\./,
   );
   expect(text).toMatch(
     /Attempt 1: n1 began coordinating at tick 61 \(event \d+\) and finished with outcome unknown at tick 71 \(event \d+\)/,

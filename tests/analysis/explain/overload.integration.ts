@@ -26,7 +26,7 @@ describe('what kept a node busy', () => {
     const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S26'))!;
     const yaml = fault.replace('35s', '22s').replace('25s', '15s');
     const text = explanationOf(yaml, 'availability');
-    expect(text).toContain('by a factor of 10. That trigger had already ended at 14 s');
+    expect(text).toContain('by a factor of 10. That had already ended at 14 s');
     expect(text).not.toContain('was hot');
 
     const { events } = runScenario(scenarioOf(yaml), { seed: '1', events: 'messages' });
@@ -70,7 +70,7 @@ describe('what kept a node busy', () => {
     });
     expect(text).toMatch(/The key "k[01]" was hot/);
     expect(text).toContain('Retries made up 0% of that work');
-    expect(text).toContain('No fault was active when the overload began.');
+    expect(text).toContain('The load exceeded the capacity that cluster.cpu sets.');
   });
 
   test('repair, and the probe that waited behind it', () => {
@@ -89,8 +89,8 @@ expect: [noFalseRemovals]`;
       cluster: 'cpu: { perMessage: 10ms, queue: 8 }',
       faults: '{ at: 10s, surge: { by: 5, for: 5s } }',
     });
-    expect(text).toMatch(/overload: .*a full queue dropped messages/);
-    expect(text).toMatch(/its queue dropped \d+ messages.* That fault was still active/);
+    expect(text).toMatch(/overload: .*a full queue dropped its messages/);
+    expect(text).toMatch(/its queue dropped \d+ messages.* followed a step at 10 s: surge/);
     expect(text).toContain('Active faults:');
   });
 
@@ -101,10 +101,8 @@ expect: [noFalseRemovals]`;
   { at: 9010ms, pause: { nodes: n1, for: 2ms } },
   { at: 9020ms, slow: { nodes: n1, by: 2, for: 10ms } }`,
     });
-    expect(text).toContain(
-      'n2 and n3 slowed down by a factor of 1000. That fault was still active',
-    );
-    expect(text).toContain('Other faults at that time: n1 was paused and n1 slowed down');
+    expect(text).toContain('waited because of a step at 9 s: n2 and n3 slowed down');
+    expect(text).not.toContain('overload followed');
   });
 
   test("a custom store's messages, of which the share of repair is unknown", () => {
@@ -120,6 +118,26 @@ expect: [noFalseRemovals]`;
     );
     const last = runScenario(scenario, { seed: '1' }).events.where({ kind: 'answered' }).at(-1)!;
     expect(unwrap(explained(scenario, '1', last.id))).toContain('% of that work.');
+  });
+
+  test('no retries, if the network duplicated the messages', () => {
+    const text = explain('availability', {
+      cluster: 'cpu: { perMessage: 20ms }',
+      faults: '{ at: 6s, link: { duplicate: 100% } }',
+    });
+    expect(text).toContain('Retries made up 0% of that work');
+  });
+
+  test('a ring change, and the pages of its streams that were sent again', () => {
+    const yaml = `duration: 12s
+cluster: { nodes: 4, later: [n4], replication: {}, ring: { hash: murmur3, pending: slot },
+  cpu: { perMessage: 1ms, perKilobyte: 30ms, membershipFirst: true } }
+workload: { clients: 1, ratePerClient: 1/s, keys: { count: 100, preload: true } }
+faults: [{ at: 6s, start: n4 }, { at: 6s, slow: { nodes: n4, by: 10 } }, { at: 8s, addOwner: n4 }]
+expect: [{ ringChangesFinish: { within: 1s } }]`;
+    expect(
+      numberIn(explanationOf(yaml, 'ringChangesFinish'), /Retries made up (\d+)%/),
+    ).toBeGreaterThan(0);
   });
 
   test('nothing, if the messages waited only for a pause', () => {
@@ -138,12 +156,14 @@ faults: [{ at: 6s, pause: { nodes: [n2, n3], for: 2s } }]`);
 describe('unanswered operations', () => {
   const thin = '{ at: 1s, link: { from: [n1, n2, n3], to: [n1, n2, n3], bandwidth: 2500B } }';
 
-  test('retries keep a link full, and the example comes from that larger cause', () => {
+  test('retries keep a link full, and the example is the last operation', () => {
     const faults = `${thin}, { at: 5s, pause: { nodes: [n2, n3], for: 2s } }`;
     const text = explain('availability', { workload: 'keys: 100, retries: 3', faults });
-    expect(text).toMatch(/overload: \d+, .* no quorum: \d+/);
+    expect(text).toMatch(/overload: \d+, .* waited for a limited link/);
     expect(numberIn(text, /issued the put .*? at ([\d.]+) s/)).toBeGreaterThan(7);
-    expect(text).toMatch(/What kept n\d's link busy.*attempts per operation.*already ended at 7 s/);
+    expect(text).toMatch(
+      /What kept n\d's link busy.*attempts per operation.*because of a step at 1 s/,
+    );
   });
 
   test('replies after the end of an attempt are late', () => {
@@ -157,18 +177,18 @@ describe('unanswered operations', () => {
 
   test.each([
     [
-      'latency: .* a round trip took up to 600 ms',
+      'latency: .* one message took up to 300 ms .*network.zoneLatency',
       { cluster: 'zones: 3', more: 'network: { zoneLatency: 300ms }' },
     ],
     [
-      'latency: .* a round trip took up to 1.6',
+      'latency: .* one message took up to 800 ms',
       {
         cluster: 'cpu: { perMessage: 1ms }',
         faults: '{ at: 6s, link: { latency: 800ms, bandwidth: 1MB } }',
       },
     ],
     [
-      'slow disk: .* a disk write took up to 2',
+      'slow disk: .* one disk operation took up to 2',
       {
         cluster: 'storage: { kind: log }',
         faults: '{ at: 6s, disk: { nodes: [n1, n2, n3], slow: 2s } }',
@@ -178,7 +198,7 @@ describe('unanswered operations', () => {
   ])('the largest cause is %s', (cause, parts) => {
     const text = explain('availability', parts);
     expect(text).toMatch(new RegExp(`^\\d+ operations were not answered \\(.*?\\): ${cause}`));
-    expect(text).not.toContain('up and connected');
+    expect(text).not.toContain('none of its messages');
   });
 });
 
@@ -196,7 +216,9 @@ expect: [{ ringChangesFinish: { within: 500ms } }]`,
     );
 
   test('is slowed by long round trips', () => {
-    expect(join('', 'zoneLatency: 300ms')).toMatch(/a round trip took up to 600 ms \(n\d and n7\)/);
+    expect(join('', 'zoneLatency: 300ms')).toMatch(
+      /in sequence, and .*n7.* was delayed by 300 ms of network.zoneLatency/,
+    );
   });
 
   test('is blocked by the memory limit of the joining node, and not by that of the others', () => {

@@ -8,10 +8,10 @@ const a = tempDirectoryPerTest();
 async function explain(fault: string, clients = '', cluster = 'nodes: 6, preset: production') {
   a.here.write(
     'x.yaml',
-    `duration: 24s
+    `duration: 11s
 cluster: { ${cluster} }
-workload: { clients: 2, ${clients} ratePerClient: 5/s, keys: 40, mix: { read: 50%, put: 50% }, to: 16s }
-faults: [{ at: 10s, ${fault} }]`,
+workload: { clients: 2, ${clients} ratePerClient: 8/s, keys: 40, mix: { read: 50%, put: 50% }, from: 3s, to: 6s }
+faults: [{ at: 4s, ${fault} }]`,
   );
   const { stdout } = await runCli(a.here, 'explain', 'x.yaml');
   const counts = [...stdout.matchAll(/^ {2}([a-z ]+): (\d+), (?:from|at) /gm)];
@@ -41,7 +41,7 @@ test('separates keys without a quorum from clients that chose a dead node', asyn
   const answered = operations.length - lost.length;
   expect(sum(rows.map(({ counts }) => counts[0]!))).toBe(answered);
   const failures = (some: typeof rows) => sum(some.flatMap(({ counts }) => counts.slice(1)));
-  expect([failures(rows.filter(({ from }) => from < 9)), failures(rows)]).toEqual([0, lost.length]);
+  expect([failures(rows.filter(({ from }) => from < 3)), failures(rows)]).toEqual([0, lost.length]);
 
   const summary = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
   const percent = Math.floor((1000 * answered) / operations.length) / 10;
@@ -52,7 +52,7 @@ test('separates keys without a quorum from clients that chose a dead node', asyn
 
 test.each([
   ['no quorum', 'crash: [n1, n2]', 'libraryClients: 2,'],
-  ['no quorum', 'pause: { nodes: [n1, n2], for: 13s }', 'libraryClients: 2,'],
+  ['no quorum', 'pause: [n1, n2]', 'libraryClients: 2,'],
   ['dead node', 'crash: n1', ''],
   ['partition', 'partition: { groups: [[n1, n2], [n3, n4, n5, n6]] }', ''],
   ['loss', 'link: { loss: 60% }', ''],
@@ -62,13 +62,17 @@ test.each([
 });
 
 test('a replica that cannot finish its rebuild does not count toward a quorum', async () => {
-  const fault = 'crash: n3 }, { at: 10s, crash: { nodes: n2, wipe: true, restartAfter: 10ms }';
+  const fault = 'crash: n3 }, { at: 4s, crash: { nodes: n2, wipe: true, restartAfter: 10ms }';
   const { causes } = await explain(fault, 'libraryClients: 2,', 'nodes: 3, preset: production');
   expect(Object.keys(causes)).toEqual(['no quorum']);
 });
 
 test('uses the replicas that a coordinator chose if the ring follows its view', async () => {
-  const { causes } = await explain('crash: [n4, n5]', '', 'nodes: 5, replication: { r: 3, w: 3 }');
+  const { causes } = await explain(
+    'crash: [n4, n5]',
+    '',
+    'nodes: 5, membership: swim, start: converged, replication: { r: 3, w: 3 }',
+  );
   expect(causes['no quorum']).toBeGreaterThan(0);
 });
 
@@ -77,7 +81,7 @@ describe.each(['retries: 9', 'libraryClients: 2'])(
   (clients) => {
     const file = (faults: string) => `duration: 8s
 cluster: { nodes: 3, preset: production }
-workload: { clients: 2, ${clients}, ratePerClient: 20/s, keys: 400, from: 2s }
+workload: { clients: 2, ${clients}, ratePerClient: 5/s, keys: 400, from: 4s }
 network: { latency: 30ms }
 faults: [${faults}]`;
     const limit = '\nexpect: [{ availability: { atLeast: 100% } }]';
@@ -90,7 +94,9 @@ faults: [${faults}]`;
         ({ outcome, invokedAt }) => outcome === 'unknown' && invokedAt < 7000,
       ).length;
       expect(late).toBeGreaterThan(0);
-      expect((await runCli(a.here, 'explain', 'x.yaml')).stdout).toContain(`no quorum: ${late}, `);
+      expect((await runCli(a.here, 'explain', 'x.yaml')).stdout).toContain(
+        `${late} operations were not answered`,
+      );
 
       a.here.write('x.yaml', file('{ at: 5s, crash: [n2, n3] }') + limit);
       const { code, stdout } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');

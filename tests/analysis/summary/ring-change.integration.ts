@@ -16,8 +16,8 @@ cluster:
   ${settings}
 faults: [{ at: 500ms, start: n6 }, ${faults}]`);
   const measures = new MeasureCollector(scenario);
-  const { plan } = runToEnd(scenario, '1', measures.sinks);
-  return measureRows(measures.finish([]), scenario, plan.faults)
+  runToEnd(scenario, '1', measures.sinks);
+  return measureRows(measures.finish([]), scenario)
     .filter(([name]) => ['unfinished', 'stuck', 'because'].includes(name))
     .map((row) => row.join(' ').replace(/\.\d+ s/, ' s'));
 }
@@ -39,16 +39,18 @@ test.each([
     'requested',
     'n2, n3 and n5 have lost the ring state, so no majority of the owners can vote',
   ],
-  [
-    'id: split, partition: { groups: [[n1, n2], [n3, n4, n5]] }',
-    'requested',
-    'step "split" cuts links between the nodes involved',
-  ],
 ])('names what blocks a ring change after %s', (fault, state, blocker) => {
   expect(rows(`{ at: 2s, ${fault} }, ${REMOVE}`).slice(-2)).toEqual([
     `stuck the removal of n4 from the ring, ${state} at 3 s`,
     `because ${blocker}`,
   ]);
+});
+
+test('does not guess that a cut link blocks a ring change', () => {
+  const split = '{ at: 2s, partition: { groups: [[n1, n2], [n3, n4, n5]] } }';
+  expect(rows(`${split}, ${REMOVE}`).at(-1)).toBe(
+    'unfinished the removal of n4 from the ring, requested at 3 s',
+  );
 });
 
 test('does not call a node down while it waits to pass its startup checks', () => {

@@ -55,7 +55,11 @@ export function* findDisruptions(
   ].sort((a, b) => a.id - b.id);
   // A delayed message can outlive its fault, so faults that ended before the interval count too.
   const held = new HeldMessages(context, isInvolved, key, since);
-  if (touching.some(({ step }) => 'link' in step && (step.link.hold ?? step.link.delay)))
+  if (
+    touching.some(
+      ({ step }) => 'link' in step && (step.link.hold ?? step.link.delay ?? step.link.bandwidth),
+    )
+  )
     yield { sinks: [held], isEnough: () => held.isOver };
   return {
     outages,

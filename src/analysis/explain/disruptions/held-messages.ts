@@ -1,37 +1,39 @@
 /** Counts the messages between some nodes that a fault step held or delayed during an interval. */
 
+import { pluralize } from '../../../common/pluralize';
 import { messageTypeOf } from '../../../history/event';
 import type { Address } from '../../../host/base/address';
 import { type EventSink, type EventView, type ViewFor, eventKey } from '../../../host/base/events';
+import type { Transit } from '../../../host/base/transit';
 import { protocolOf } from '../../../membership/protocols';
-import type { ResolvedFault } from '../../../scenario/model/fault-plan';
-import { joinWithAnd } from '../format/join-with-and';
-import { durationOf } from '../times';
 import { formatStepName } from '../../state/fault-steps';
+import { joinWithAnd } from '../format/join-with-and';
+import { blamedStep, isInnocent, totalsOf } from '../network/obstacles';
+import { durationOf } from '../times';
 import type { ExplainContext } from '../types';
-import { pluralize } from '../../../common/pluralize';
 
 interface InFlight {
   /** The message's key or, for a reply, the key of its request. */
   readonly key: string | undefined;
   readonly type: string;
-  readonly sentAt: number;
-  /** The step that holds or delays the message, if the message is relevant. */
-  readonly step: ResolvedFault | undefined;
+  /** Undefined if the message is irrelevant. */
+  readonly transit: Transit | undefined;
 }
 
-interface Tally {
-  readonly types: Set<string>;
-  count: number;
-  inFlight: number;
-  longestTicks: number;
+class Tally {
+  readonly types = new Set<string>();
+  count = 0;
+  inFlight = 0;
+  longestTicks = 0;
 }
 
 export class HeldMessages implements EventSink {
   readonly kinds = ['sent', 'delivered', 'lost', 'dropped'] as const;
+  readonly needsTransits = true;
   isOver = false;
   private readonly inFlight = new Map<number, InFlight>();
-  private readonly tallies = new Map<ResolvedFault, Tally>();
+  /** By the words for what a step did. */
+  private readonly tallies = new Map<string, Tally>();
   private delivery: { readonly id: number; readonly key: string | undefined } | undefined;
   private readonly ignoredTypes: readonly string[];
 
@@ -64,42 +66,38 @@ export class HeldMessages implements EventSink {
   finish(): string[] {
     const { context } = this;
     for (const message of this.inFlight.values()) this.count(message, context.trace.now, true);
-    return [...this.tallies].map(([step, { types, count, inFlight, longestTicks }]) => {
-      const verb = 'link' in step && step.link.hold === true ? 'held' : 'delayed';
+    return [...this.tallies].map(([action, { types, count, inFlight, longestTicks }]) => {
       const what = `${pluralize(count, 'message')} (${joinWithAnd([...types])})`;
       const end =
         inFlight === 0
           ? ` for up to ${durationOf(longestTicks, context)}`
           : `, of which ${inFlight === count ? 'none had' : `${inFlight} had not`} arrived`;
-      return `The ${formatStepName(step)} ${verb} ${what}${end}.`;
+      return `The ${action} ${what}${end}.`;
     });
   }
 
   private onSent(event: EventView<'sent'>): void {
-    const { id, node: from, to, time, cause } = event;
+    const { id, node: from, to, cause, transit } = event;
     const type = messageTypeOf(event);
     if (this.ignoredTypes.includes(type)) return;
     const key = eventKey(event) ?? (cause === this.delivery?.id ? this.delivery.key : undefined);
     const isOnKey = this.key === undefined || (key ?? this.key) === this.key;
     const isRelevant = isOnKey && this.isInvolved(from) && this.isInvolved(to);
-    const step = isRelevant
-      ? this.context.changes.findHoldOrDelay({ from, to, kind: type }, id)
-      : undefined;
-    this.inFlight.set(id, { key, type, sentAt: time, step });
+    this.inFlight.set(id, { key, type, transit: isRelevant ? transit : undefined });
   }
 
-  private count({ step, type, sentAt }: InFlight, now: number, isInFlight: boolean): void {
-    if (step === undefined) return;
-    const tally = this.tallies.get(step) ?? {
-      types: new Set(),
-      count: 0,
-      inFlight: 0,
-      longestTicks: 0,
-    };
-    this.tallies.set(step, tally);
+  private count({ transit, type }: InFlight, now: number, isInFlight: boolean): void {
+    const [wait] = totalsOf(transit?.waitsUntil(now) ?? []);
+    const id = blamedStep(wait, this.context);
+    if (!wait || id === undefined || isInnocent(wait, this.context)) return;
+    // The outages and the section on overload cover the waits at a node.
+    if (wait.place === 'pause' || wait.place === 'cpu') return;
+    const action = `${formatStepName({ id })} ${wait.place === 'hold' ? 'held' : 'delayed'}`;
+    const tally = this.tallies.get(action) ?? new Tally();
+    this.tallies.set(action, tally);
     tally.types.add(type);
     tally.count++;
     tally.inFlight += Number(isInFlight);
-    tally.longestTicks = Math.max(tally.longestTicks, now - sentAt);
+    tally.longestTicks = Math.max(tally.longestTicks, wait.ticks);
   }
 }

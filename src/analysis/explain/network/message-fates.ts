@@ -10,7 +10,7 @@ import type { TrackedMessage } from '../trace/message-tracker';
 import { stateAfter } from '../../state/lifecycles';
 import { markOf } from '../diagram/marks';
 import { formatStepName, stepOf } from '../../state/fault-steps';
-import { durationOf, timeOf } from '../times';
+import { durationOf, type Innocence, type TickLength, timeOf } from '../times';
 import { describeEvent, describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
 import { pluralize } from '../../../common/pluralize';
@@ -46,7 +46,7 @@ function describeArrival(message: TrackedMessage, context: ExplainContext): stri
 }
 
 /** Returns the event that ended the boot to which a dropped message was sent, if that had begun. */
-export function exitOf({ id, to }: Pick<TrackedMessage, 'id' | 'to'>, { trace }: ExplainContext) {
+function exitOf({ id, to }: Pick<TrackedMessage, 'id' | 'to'>, { trace }: ExplainContext) {
   const events = trace.lifecycles.of(parseAddress(to)!);
   const before = events.findLastIndex((event) => event.id < id);
   return before < 0
@@ -73,7 +73,10 @@ export function wasQueued(message: TrackedMessage, context: ExplainContext): boo
 }
 
 /** Returns the message's longest wait, if that took a good part of a timeout. */
-function longDelayOf(message: TrackedMessage, context: ExplainContext): Obstacle | undefined {
+export function longDelayOf(
+  message: TrackedMessage,
+  context: ExplainContext,
+): Obstacle | undefined {
   const [delay] = delaysOf(message, context.trace.now);
   return delay && delay.ticks >= LONG_SHARE * timeoutOf(context.scenario) ? delay : undefined;
 }
@@ -174,11 +177,30 @@ export function describeDelay(message: TrackedMessage, context: ExplainContext):
   return delay?.steps.length ? describeWait(delay, message, context) : '';
 }
 
+export function nameOf({ from, type, to }: TrackedMessage): string {
+  return `${from}'s ${type} to ${to}`;
+}
+
+/** Returns a clause such as `n1's copy to n2, sent at 3 s, waited 2 s (held by step "hold")`. */
+export function describeLongWait(
+  message: TrackedMessage,
+  wait: Obstacle,
+  style: Innocence & TickLength,
+): string {
+  const subject = `${nameOf(message)}, sent at ${timeOf(message.sentAt, style)},`;
+  const [time, why] = [durationOf(wait.ticks, style), describeWait(wait, message, style)];
+  const hasStep = wait.steps.length > 0;
+  if (wait.place === 'cpu')
+    return `${subject} waited ${time} in ${message.to}'s queue (${hasStep ? describeSlowdown(wait, style) : 'cluster.cpu'})`;
+  if (!wait.place.endsWith('latency')) return `${subject} had to wait ${time} (${why})`;
+  return `${subject} ${hasStep ? `needed ${time} to arrive (${why})` : `was delayed by ${why}`}`;
+}
+
 /** Says where a message waited and why: `held by step "hold"`. */
 export function describeWait(
   wait: Obstacle,
   { to }: Pick<TrackedMessage, 'to'>,
-  context: ExplainContext,
+  context: Innocence & TickLength,
 ): string {
   const id = blamedStep(wait, context);
   const by = id === undefined ? '' : ` by ${formatStepName({ id })}`;
@@ -201,7 +223,7 @@ export function describeWait(
   }
 }
 
-function describeSlowdown(wait: Obstacle, context: ExplainContext): string {
+function describeSlowdown(wait: Obstacle, context: Innocence): string {
   return `slowed by ${formatStepName({ id: blamedStep(wait, context)! })}`;
 }
 

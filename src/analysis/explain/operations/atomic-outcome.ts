@@ -16,13 +16,9 @@ import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
 import { describeConditions } from '../format/node-condition';
-import {
-  describeFate,
-  describeFateCause,
-  faultMarksOf,
-  marksOf,
-  summarizeFates,
-} from '../network/message-fates';
+import { faultMarksOf, marksOf, nameOf, summarizeFates } from '../network/message-fates';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { OperationBlockers } from './deciding-blockers';
 import { type References, requestOf } from '../trace/message-references';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
@@ -74,13 +70,21 @@ export class AtomicOutcomeExplainer implements Explainer {
   /** The value that a compare-and-set requires, quoted and preceded by a space. */
   private expected = '';
 
-  constructor(private readonly event: AnsweredEvent | OutcomeEvent) {}
+  private readonly blockers: OperationBlockers;
+
+  constructor(
+    scenario: Scenario,
+    private readonly event: AnsweredEvent | OutcomeEvent,
+  ) {
+    this.blockers = new OperationBlockers(scenario, event);
+  }
 
   on(view: EventView, sendOrder: () => number): void {
     const { kind, id } = view;
     const data = (view.data ?? {}) as References;
     const isOwn = data.client === this.event.client && data.request === this.event.request;
     if (id > this.event.id) return;
+    this.blockers.on(view);
     if (id === this.event.cause) this.isTimeout = kind === 'timer' && isClient(view.node);
     if (isOwn && (kind === 'asked' || kind === 'invoked')) this.start ??= toSimulationEvent(view);
     const isOnKey = data.key === this.event.key;
@@ -106,16 +110,17 @@ export class AtomicOutcomeExplainer implements Explainer {
     const lost = messages.filter(({ fate }) => fate !== 'arrived' && fate !== 'under way');
     const nodes = [...new Set([event.node, ...messages.flatMap(({ from, to }) => [from, to])])];
     const stepLines = steps.map((step) => `${describeEventWithTime(step, context)}.`);
-    const lostLines = lost.map(
-      (each) => `${each.from}'s ${each.type} to ${each.to} ${describeFate(each, context)}.`,
-    );
+    const lostLines = [...new Set(lost.map(nameOf))].map((name) => {
+      const copies = lost.filter((each) => nameOf(each) === name);
+      return `${name}: ${summarizeFates(copies, context)}.`;
+    });
     return {
       why: [this.reason(context.scenario.cluster.store!.replicas), ...this.details(context)].join(
         ' ',
       ),
       parts: [
         { title: 'Latest steps on this key, oldest first', lines: stepLines.slice(-LISTED_MAX) },
-        { title: 'Latest messages that did not arrive', lines: lostLines.slice(-LISTED_MAX) },
+        { title: 'Messages that did not arrive', lines: lostLines.slice(-LISTED_MAX) },
         {
           title: 'State of the nodes',
           lines: nodes.flatMap((node) => describeConditions(node, event.id, context)),
@@ -186,7 +191,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     return new Set([...this.messages.all.values()].filter(isHeard).map(({ from }) => from));
   }
 
-  /** Describes failed rounds of consensus, unresponsive nodes and undelivered messages. */
+  /** Describes failed rounds of consensus, and what blocked the operation. */
   private describeObstacles(context: ExplainContext): string[] {
     const failed = this.steps.flatMap((step) => {
       return step.kind === 'roundEnded' && step.reason !== '' ? step : [];
@@ -194,25 +199,9 @@ export class AtomicOutcomeExplainer implements Explainer {
     const coordinators = joinWithAnd([...new Set(failed.map(({ node }) => node))].sort());
     const reasons = joinWithAnd([...new Set(failed.map(({ reason }) => reason))]);
     const rounds = `${pluralize(failed.length, 'round')} of consensus on the key`;
-    const heard = this.nodesHeardFrom();
-    const messages = [...this.messages.all.values()];
-    const silent = [...new Set(messages.map(({ to }) => to))].filter((node) => {
-      return !heard.has(node) && !isClientName(node) && node !== this.event.node;
-    });
-    const undelivered = messages.filter(({ fate }) => fate !== 'arrived');
-    const blocked = undelivered.filter((message) => describeFateCause(message, context) !== '');
-    const types = joinWithAnd([...new Set(blocked.map(({ type }) => type))]);
-    return [
-      ...(failed.length === 0
-        ? []
-        : [`Meanwhile, ${rounds} failed on ${coordinators} (${reasons}).`]),
-      ...(silent.length === 0
-        ? []
-        : [`No node heard from ${joinWithAnd(silent.sort())} about the key.`]),
-      ...(blocked.length === 0
-        ? []
-        : [`Messages that did not arrive (${types}): ${summarizeFates(blocked, context)}.`]),
-    ];
+    const blocked = this.blockers.describe(context);
+    if (blocked.length > 0 || failed.length === 0) return blocked;
+    return [`Meanwhile, ${rounds} failed on ${coordinators} (${reasons}).`];
   }
 
   private progress(): string {

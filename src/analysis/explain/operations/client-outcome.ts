@@ -8,6 +8,8 @@ import {
   describeReplicaExchange,
   explainAttemptOutcome,
 } from './describe-attempt';
+import { OperationBlockers } from './deciding-blockers';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { RESULTS } from './atomic-outcome';
 import { describeFate, wasQueued } from '../network/message-fates';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
@@ -15,7 +17,6 @@ import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import { type ClientExchange, type Attempt, OperationTrace } from './operation-trace';
 import { describeConditions } from '../format/node-condition';
-import { describeNodeState, lifecycleOf } from '../node-state';
 import { eventTimeOf, timeOf } from '../times';
 import { describeOperation } from '../format/describe-event';
 import { resultMark } from '../diagram/marks';
@@ -26,16 +27,20 @@ const LAST_ATTEMPTS_SHOWN = 4;
 
 export class ClientOutcomeExplainer implements Explainer {
   private readonly operationTrace: OperationTrace;
+  private readonly blockers: OperationBlockers;
 
   constructor(
+    scenario: Scenario,
     private readonly event: AnsweredEvent,
     hintTracker: HintTracker | undefined,
   ) {
     this.operationTrace = new OperationTrace(event, hintTracker);
+    this.blockers = new OperationBlockers(scenario, event);
   }
 
   on(event: EventView, sendOrder: () => number): void {
     this.operationTrace.on(event, sendOrder);
+    this.blockers.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
@@ -65,21 +70,21 @@ export class ClientOutcomeExplainer implements Explainer {
   private reason(last: Attempt | undefined, context: ExplainContext): string {
     if (this.event.reason === 'wrong cluster') return RESULTS['wrong cluster']!;
     const { outcome } = this.event;
-    const { operationTrace } = this;
-    const exchange = operationTrace.clientExchanges.at(-1);
-    if (exchange !== undefined && exchange.request.fate !== 'arrived') {
-      const lost = `request to ${exchange.request.to} ${describeFate(exchange.request, context)}.`;
-      if (last?.end?.outcome !== 'unknown') return `The client's ${lost}`;
-      // The client retried only because a coordinator found no quorum, so that is the root cause.
-      const subject = `Attempt ${this.numberOf(last)}`;
-      return `${explainAttemptOutcome(last, 'unknown', operationTrace, context, subject)} The client's last ${lost}`;
+    const { operationTrace, blockers } = this;
+    const [decider] = blockers.deciders(context);
+    if (outcome === 'unknown' && decider !== undefined) {
+      const isUnmet = last && decider.leg !== 'route' && (last.end?.outcome ?? outcome) === outcome;
+      const subject =
+        last && operationTrace.clientExchanges.length > 1 ? `Attempt ${this.numberOf(last)}` : 'It';
+      const what =
+        isUnmet && last.exchanges.length > 0
+          ? explainAttemptOutcome(last, outcome, operationTrace, context, subject)
+          : 'The client got no result in time.';
+      return [what, ...blockers.describe(context)].join(' ');
     }
     if (last === undefined) return 'No node coordinated the operation.';
-    const answer = exchange?.answer;
-    if (outcome === 'unknown' && answer !== undefined && answer.fate !== 'arrived') {
-      return `The response from ${answer.from} ${describeFate(answer, context)}.`;
-    }
-    if (last.end === undefined) return this.explainSilentCoordinator(last, context);
+    if (last.end === undefined)
+      return `Coordinator ${last.coordinator} was still waiting when the client timed out.`;
     const reason = explainAttemptOutcome(last, last.end.outcome, operationTrace, context);
     if (last.end.outcome === outcome) return reason;
     return last.end.outcome === 'fail'
@@ -92,7 +97,7 @@ export class ClientOutcomeExplainer implements Explainer {
     const { asked, clientExchanges, attempts } = operationTrace;
     const descriptions =
       clientExchanges.length === 0
-        ? attempts.map((attempt) => summarizeAttempt(attempt, context))
+        ? attempts.map((attempt) => this.summarize(attempt, context))
         : clientExchanges.map((exchange) => this.describeClientExchange(exchange, context));
     const numbered = descriptions.map((way, i) => `Attempt ${i + 1}: ${way}`);
     const between = numbered.length - 1 - LAST_ATTEMPTS_SHOWN;
@@ -113,14 +118,8 @@ export class ClientOutcomeExplainer implements Explainer {
     return { title: 'Attempts', lines: [...began, ...shown] };
   }
 
-  /** Explains an attempt that was unfinished when the client timed out. */
-  private explainSilentCoordinator(last: Attempt, context: ExplainContext): string {
-    const { coordinator, time } = last;
-    if (lifecycleOf(coordinator, context).some((event) => event.time > time))
-      return `Coordinator ${coordinator} had not responded. ${describeNodeState(coordinator, context, time)}`;
-    const waiting = `Coordinator ${coordinator} was still waiting when the client timed out.`;
-    if (last.exchanges.length === 0) return waiting;
-    return `${waiting} ${explainAttemptOutcome(last, 'unknown', this.operationTrace, context)}`;
+  private summarize(attempt: Attempt, context: ExplainContext): string {
+    return summarizeAttempt(attempt, context, attempt === this.operationTrace.attempts.at(-1));
   }
 
   private describeClientExchange(exchange: ClientExchange, context: ExplainContext): string {
@@ -134,7 +133,7 @@ export class ClientOutcomeExplainer implements Explainer {
     );
     const took = [
       ...(attempts[0]?.coordinator === to ? [] : this.describeReceipt(request, attempts, context)),
-      ...attempts.map((attempt) => summarizeAttempt(attempt, context)),
+      ...attempts.map((attempt) => this.summarize(attempt, context)),
     ].join(' ');
     if (answer === undefined || answer.fate === 'arrived') return took;
     return `${took} The response to the client ${describeFate(answer, context)}.`;

@@ -1,10 +1,10 @@
 /** Describes the state of the ring and of the replicas at the end of the replay. */
 
-import { type Address, isClient, parseAddress } from '../../../host/base/address';
-import { formatStepName } from '../../state/fault-steps';
+import { type Address, parseAddress } from '../../../host/base/address';
 import type { UnfinishedRingChange } from '../../state/ring-progress';
 import { joinWithAnd } from '../format/join-with-and';
-import type { SentMessage } from '../trace/ring-traffic';
+import { describeFateCause, longDelayOf } from '../network/message-fates';
+import { isInnocent, lossOf } from '../network/obstacles';
 import { describeBlocker, describeRingChange, formatNodes } from '../format/describe-ring-change';
 import { describeConditions } from '../format/node-condition';
 import { timeOf } from '../times';
@@ -15,9 +15,9 @@ export function describeStuckRingChange(context: ExplainContext): string[] {
   const change = context.trace.ring.unfinished();
   if (change === undefined) return [];
   const what = describeRingChange(change, context.tickMicros);
-  const blockers = describeBlockers(change, context);
-  if (blockers.length === 0) return [`A ring change had not finished (${what}).`];
-  return [`A ring change was stuck (${what}): ${blockers.join('; ')}.`];
+  const blockers = change.blockers.map(describeBlocker);
+  if (blockers.length > 0) return [`A ring change was stuck (${what}): ${blockers.join('; ')}.`];
+  return [`A ring change had not finished (${what}).`, ...describeMessagesOf(change, context)];
 }
 
 /** Builds the section about unfinished ring changes, and about nodes that could not serve requests. */
@@ -41,42 +41,49 @@ function ringLines(context: ExplainContext): string[] {
   const queued = trace.ring.moving.slice(1);
   return [
     `Unfinished: ${describeRingChange(change, tickMicros)}.`,
-    ...describeBlockers(change, context).map((blocker) => `Blocked: ${blocker}.`),
+    ...change.blockers.map((blocker) => `Blocked: ${describeBlocker(blocker)}.`),
+    ...(change.blockers.length > 0 ? [] : describeMessagesOf(change, context)),
     ...(queued.length === 0 ? [] : [`Also waiting to join or leave: ${formatNodes(queued)}.`]),
   ];
 }
 
-/** Names the link faults that keep the newest ring from running nodes. */
+/** Says what kept the newest ring from running nodes. */
 export function describeOutdatedRings(context: ExplainContext): string[] {
   const { ringTraffic, nodes } = context.trace;
   const epochs = ringTraffic?.epochs ?? new Map<Address, number>();
   const newest = Math.max(0, ...epochs.values());
-  const isBehind = ({ from, to }: SentMessage) =>
-    epochs.get(from) === newest && epochs.get(to) !== newest && !isClient(to) && nodes.isUp(to);
-  return describeBlockedMessages(isBehind, context).map(
-    (blocker) => `Ring epoch ${newest} has not reached every node: ${blocker}.`,
-  );
+  const isBehind = (from: Address, to: Address) =>
+    epochs.get(from) === newest && epochs.get(to) !== newest && nodes.isUp(to);
+  const lines = describeUndelivered(isBehind, context.trace.epochs.get(newest)?.time ?? 0, context);
+  return lines.length === 0 ? [] : [`Ring epoch ${newest} has not reached every node.`, ...lines];
 }
 
-function describeBlockers(change: UnfinishedRingChange, context: ExplainContext): string[] {
-  const isInvolved = ({ from, to }: SentMessage) =>
-    change.participants.includes(from) && change.participants.includes(to);
-  return [...change.blockers.map(describeBlocker), ...describeBlockedMessages(isInvolved, context)];
+function describeMessagesOf(change: UnfinishedRingChange, context: ExplainContext): string[] {
+  const isInvolved = (...ends: Address[]) => ends.every((end) => change.participants.includes(end));
+  return describeUndelivered(isInvolved, change.since, context);
 }
 
-/** Returns a clause for each unhealed fault step that blocked some of the selected messages. */
-function describeBlockedMessages(
-  isSelected: (message: SentMessage) => boolean,
-  { trace, changes }: ExplainContext,
+/** Returns a sentence for each cause that has kept the latest ring messages on some links from arriving. */
+function describeUndelivered(
+  isSelected: (from: Address, to: Address) => boolean,
+  since: number,
+  context: ExplainContext,
 ): string[] {
-  const byStep = new Map<string, SentMessage[]>();
-  for (const message of trace.ringTraffic?.latest.values() ?? []) {
-    const step = isSelected(message) && changes.findBlocker(message, message.id);
-    if (step) byStep.set(step.id, [...(byStep.get(step.id) ?? []), message]);
+  const byCause = new Map<string, { types: Set<string>; receivers: Address[] }>();
+  for (const message of context.trace.ringTraffic?.latest.values() ?? []) {
+    const { fate, type, sentAt } = message;
+    const [from, to] = [parseAddress(message.from)!, parseAddress(message.to)!];
+    if (fate === 'arrived' || fate === 'nobody there' || sentAt < since) continue;
+    const obstacle = lossOf(message) ?? longDelayOf(message, context);
+    if (!obstacle || isInnocent(obstacle, context) || !isSelected(from, to)) continue;
+    const cause = describeFateCause(message, context);
+    const group = byCause.get(cause) ?? { types: new Set(), receivers: [] };
+    byCause.set(cause, group);
+    group.types.add(type);
+    group.receivers.push(to);
   }
-  return Array.from(byStep, ([id, messages]) => {
-    const kinds = joinWithAnd([...new Set(messages.map(({ kind }) => kind))]);
-    const receivers = formatNodes(messages.map(({ to }) => to).sort((a, b) => a - b));
-    return `${formatStepName({ id })} blocks ${kinds} messages to ${receivers}`;
+  return Array.from(byCause, ([cause, { types, receivers }]) => {
+    const names = formatNodes(receivers.sort((a, b) => a - b));
+    return `The latest ${joinWithAnd([...types])} messages to ${names} had not arrived (${cause}).`;
   });
 }

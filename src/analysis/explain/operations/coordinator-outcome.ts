@@ -14,24 +14,30 @@ import {
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { OperationBlockers } from './deciding-blockers';
 import { OperationTrace } from './operation-trace';
 
 export class CoordinatorOutcomeExplainer implements Explainer {
   private readonly operationTrace: OperationTrace;
+  private readonly blockers: OperationBlockers;
 
   /**
    * @param event the event in which the coordinator completed the operation
    * @param hintTracker hints for the operation's key, if hinted handoff is enabled
    */
   constructor(
+    scenario: Scenario,
     private readonly event: OutcomeEvent,
     hintTracker: HintTracker | undefined,
   ) {
     this.operationTrace = new OperationTrace(event, hintTracker);
+    this.blockers = new OperationBlockers(scenario, event);
   }
 
   on(event: EventView, sendOrder: () => number): void {
     this.operationTrace.on(event, sendOrder);
+    this.blockers.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
@@ -44,7 +50,10 @@ export class CoordinatorOutcomeExplainer implements Explainer {
       why:
         attempt === undefined
           ? ''
-          : explainAttemptOutcome(attempt, event.outcome, operationTrace, context),
+          : [
+              explainAttemptOutcome(attempt, event.outcome, operationTrace, context),
+              ...(event.outcome === 'unknown' ? this.blockers.describe(context) : []),
+            ].join(' '),
       parts: [
         {
           title: 'Replica responses',

@@ -14,6 +14,8 @@ import { formatNodes } from '../format/describe-ring-change';
 import { eventTimeOf } from '../times';
 import { isSameOperation } from '../story/threads';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { OperationBlockers } from './deciding-blockers';
 import { RepeatedReplies } from './repeated-replies';
 import { StoreEventLog } from './store-events';
 import { resultMark } from '../diagram/marks';
@@ -30,6 +32,7 @@ export class CustomStoreExplainer implements Explainer {
   private readonly applied: OutcomeEvent[] = [];
   private readonly storeEvents: StoreEventLog;
   private readonly replies = new RepeatedReplies();
+  private readonly blockers: OperationBlockers;
   private repeat: string | undefined;
   /** The tick at which the first of the two operations began. */
   private since: number | undefined;
@@ -40,11 +43,13 @@ export class CustomStoreExplainer implements Explainer {
    * @param stale set if the event is a stale read
    */
   constructor(
+    scenario: Scenario,
     private readonly event: ResultEvent,
     readonly write: ResultEvent | undefined,
     private readonly stale: StaleRead | undefined,
   ) {
     this.storeEvents = new StoreEventLog(event.key);
+    this.blockers = new OperationBlockers(scenario, event);
   }
 
   on(view: EventView): void {
@@ -52,6 +57,7 @@ export class CustomStoreExplainer implements Explainer {
     const isOwn = (data: object) =>
       [this.event, this.write].some((end) => isSameOperation(data, end));
     this.replies.on(view);
+    this.blockers.on(view);
     if (view.kind === 'invoked' && isOwn(view.data)) this.replies.follow(view);
     if (view.kind === 'completed' && isOwn(view.data)) this.repeat ??= this.replies.describe(view);
     if (view.id === this.event.id) return;
@@ -74,6 +80,7 @@ export class CustomStoreExplainer implements Explainer {
     const lines = this.recent.map((each) => describeEventWithTime(each, context));
     const recorded = this.storeEvents.report(this.since ?? ends[0]!.time, context);
     const why = [
+      ...this.blockers.describe(context),
       ...this.describeWrite(context),
       ...(this.repeat === undefined ? [] : [this.repeat]),
       ...this.describeOutages(context),

@@ -5,10 +5,12 @@ import type { ExplainContext } from '../types';
 import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
 import { marksOfHints } from '../hints/describe-hints';
+import { blamedStep, totalsOf } from '../network/obstacles';
+import { formatStepName } from '../../state/fault-steps';
 import { describeUnpairedReplies, requiredQuorumOf } from './required-quorum';
 import { describeConditions } from '../format/node-condition';
 import { describeStuckRingChange } from './cluster-state';
-import { describeNodeState, lifecycleOf } from '../node-state';
+import { describeNodeState } from '../node-state';
 import {
   type Attempt,
   hasAnswered,
@@ -17,7 +19,7 @@ import {
   type ReplicaResult,
 } from './operation-trace';
 import { eventTimeOf, timeOf } from '../times';
-import { describeEventWithTime, quoteValue } from '../format/describe-event';
+import { quoteValue } from '../format/describe-event';
 import type { OperationResultEvent } from '../../state/write-versions';
 import type { DiagramMark } from '../diagram/model';
 
@@ -91,17 +93,10 @@ export function explainAttemptOutcome(
   const contacted = `The coordinator contacted ${names(exchanges)} at ${timeOf(time, context)}`;
   return [
     `${needs} but received ${confirmed.length}${halves}. ${contacted}${asHints}${others}.`,
-    ...exchanges.flatMap((part) => explainIgnoredRequest(part, operationTrace, context)),
-    ...exchanges.flatMap((part) => describePause(part, attempt, context)),
-    ...describeStuckRingChange(context),
+    ...(needed.remark + halves !== '' || answered.some(isEpochMismatch)
+      ? describeStuckRingChange(context)
+      : []),
   ].join(' ');
-}
-
-/** Describes a replica that had not answered because it was paused. */
-function describePause(part: ReplicaExchange, attempt: Attempt, context: ExplainContext): string[] {
-  const last = lifecycleOf(part.request.to, context).at(-1);
-  if (last?.kind !== 'paused' || hasAnswered(part, attempt)) return [];
-  return [`${describeEventWithTime(last, context)} and had not resumed.`];
 }
 
 /** Whether a replica received a request but neither executed nor answered it. */
@@ -109,16 +104,6 @@ function isIgnored(part: ReplicaExchange, operationTrace: OperationTrace): boole
   const { request, reply } = part;
   if (request.fate !== 'arrived' || reply !== undefined) return false;
   return !operationTrace.resultOf(part) && operationTrace.hintAt(part) === undefined;
-}
-
-/** If a replica ignored a request because of its own state, describes that state. */
-function explainIgnoredRequest(
-  part: ReplicaExchange,
-  operationTrace: OperationTrace,
-  context: ExplainContext,
-): string[] {
-  const { to, fateId } = part.request;
-  return isIgnored(part, operationTrace) ? describeConditions(to, fateId, context) : [];
 }
 
 /** Gives the reason why a replica rejected a request. */
@@ -162,7 +147,11 @@ export function describeReplicaExchange(
   const served = operationTrace.resultOf(part);
   const hint = operationTrace.hintAt(part);
   if (isIgnored(part, operationTrace)) {
-    const why = explainIgnoredRequest(part, operationTrace, context).join(' ');
+    const why = describeConditions(to, request.fateId, context).join(' ');
+    const [disk] = totalsOf(request.transit?.diskWaits(request.fateAt, context.trace.now) ?? []);
+    const id = blamedStep(disk, context);
+    if (why === '' && disk?.ticks === context.trace.now - request.fateAt)
+      return `${received} and was waiting for its disk${id ? ` (${formatStepName({ id })})` : ''}.`;
     return `${received} but did not process it. ${why || describeNodeState(to, context, attempt.time)}`;
   }
   const hinted =
@@ -215,8 +204,13 @@ export function describeSupersedingWrite({
 /**
  * Summarizes an attempt in one line: when it started, its outcome, and what happened to its
  * messages.
+ * @param isDetailed whether another section lists those messages
  */
-export function summarizeAttempt(attempt: Attempt, context: ExplainContext): string {
+export function summarizeAttempt(
+  attempt: Attempt,
+  context: ExplainContext,
+  isDetailed = false,
+): string {
   const { coordinator, time, end, exchanges } = attempt;
   const ended =
     end === undefined
@@ -228,7 +222,7 @@ export function summarizeAttempt(attempt: Attempt, context: ExplainContext): str
   const answered =
     replies.length === 0 ? '' : ` Replies: ${summarizeFates(replies, context, deadline)}.`;
   const messages =
-    exchanges.length === 0
+    exchanges.length === 0 || isDetailed
       ? ''
       : ` Replica requests: ${summarizeFates(requests, context, deadline)}.${answered}`;
   return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;

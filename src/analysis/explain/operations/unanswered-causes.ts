@@ -1,42 +1,32 @@
-/** Decides why an operation was not answered, from what happened to its nodes while it ran. */
+/** Names the cause under which an unanswered operation is counted. */
 
-import type { Reason, ReplicaReply, RequestId } from '../../../hash-table/messages/store-messages';
-import { requestKey, type RequestKey } from '../../../history/request-key';
-import { type Address, isClient } from '../../../host/base/address';
-import type { EventName, EventView } from '../../../host/base/events';
-import { addressesOf, ringPlan, type Scenario } from '../../../scenario/model/scenario';
-import { NodeConditions } from '../../state/node-conditions';
-import { ReplicaPlacement } from '../../state/replica-placement';
-import { type Delay, type Delays, describeDelay } from '../overload/delays';
-import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
-import { durationOf } from '../times';
+import type { Reason } from '../../../hash-table/messages/store-messages';
+import type { Address } from '../../../host/base/address';
+import { formatStepName } from '../../state/fault-steps';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { blamedStep } from '../network/obstacles';
+import { timeoutOf } from '../overload/queue-waits';
+import { durationOf, type TimedPlan } from '../times';
+import type { Blockage, Blocker } from './blockers';
+import { type Decider, decidersOf } from './deciding-blockers';
+import type { OpenOperation } from './operation-messages';
 
 export interface Cause {
   /** A column heading. */
   readonly name: string;
   readonly text: string;
-  /** The nodes that were down, or at the ends of the faulty links. */
+  /** The nodes whose replies were missing. */
   readonly nodes: readonly Address[];
+  /** The steps or settings behind it. */
+  readonly sources: readonly string[];
   /** The delay that the text states, if any. */
   readonly ticks?: number;
+  readonly isInnocent?: boolean;
 }
 
-/** An operation in progress. */
-export interface OpenOperation {
-  readonly start: number;
-  /** ID of the event that began the operation. */
-  readonly event: number;
-  readonly key: string;
-  readonly quorum: number;
-  /** The client, or the node to which the scenario submitted the operation. */
-  readonly origin: Address;
-  /** The node that the client asked last. */
-  contact: Address | undefined;
-  coordinator: Address | undefined;
-  /** The nodes to which that coordinator sent the operation. */
-  asked: Address[];
-  /** Why each replica that refused the latest attempt of a write did so. Undefined for a read. */
-  readonly refusals: Map<Address, Reason> | undefined;
+export interface Unanswered extends Pick<OpenOperation, 'quorum' | 'coordinator' | 'refusals'> {
+  readonly blockage: Blockage;
+  readonly reason: Reason;
 }
 
 /** Reasons that only report a timeout, and so say nothing about its cause. */
@@ -46,210 +36,81 @@ const REFUSALS: Partial<Record<Reason, string>> = {
   'wrong epoch': 'outdated ring',
   stale: 'outdated version',
 };
+const ABSENCES = {
+  quorum: ['no quorum', 'too many replicas of the key were down, paused or recovering'],
+  route: ['dead node', 'the request went to a node that was down, paused or recovering'],
+  spare: ['failover', 'it timed out while other nodes were down, paused or recovering'],
+} as const;
+const LOSS = ['loss', 'the network lost or dropped its messages'] as const;
+const HOLD = ['hold', 'its messages were held'] as const;
+/** The name and text of each cause, and the setting behind it if no step is. */
+const CAUSES: Partial<Record<Blocker['place'], readonly [string, string, string?]>> = {
+  cut: ['partition', 'a cut link blocked its messages'],
+  lost: [...LOSS, 'network.loss'],
+  'link full': LOSS,
+  'network full': LOSS,
+  'too large': LOSS,
+  'unknown kind': LOSS,
+  hold: HOLD,
+  order: HOLD,
+  schedule: HOLD,
+  latency: ['latency', 'one message took up to', 'network.latency'],
+  'zone latency': ['latency', 'one message took up to', 'network.zoneLatency'],
+  bandwidth: ['overload', 'its messages waited for a limited link'],
+  cpu: ['overload', 'its messages waited for a busy node', 'cluster.cpu'],
+  'queue full': ['overload', 'a full queue dropped its messages', 'cluster.cpu'],
+  disk: ['slow disk', 'one disk operation took up to', 'disk.latency'],
+};
 
-export class UnansweredCauses {
-  readonly kinds: readonly EventName[];
-  private readonly conditions: NodeConditions;
-  private readonly open = new Map<RequestKey, OpenOperation>();
-  /** When each running node last started or resumed. */
-  private readonly upSince = new Map<Address, number>();
-  /** When each link last failed to carry a message, by the kind of failure and the link's ends. */
-  private readonly failedAt = new Map<string, number>();
-  /** Undefined unless all coordinators use the same replicas for a key, whether or not they are up. */
-  private readonly placement: ReplicaPlacement | undefined;
-  private readonly cluster: Scenario['cluster'];
-
-  constructor(
-    private readonly scenario: Scenario,
-    private readonly delays: Delays,
+export function causeOf(operation: Unanswered, scenario: Scenario, plan: TimedPlan): Cause {
+  const { blockage, quorum, coordinator } = operation;
+  const { customStore, store } = scenario.cluster;
+  const refusals = [...(operation.refusals?.values() ?? [])];
+  const deciders = decidersOf({ ...blockage, missing: blockage.missing + refusals.length }, plan);
+  if (blockage.missing > 0 && !deciders[0]!.isInnocent)
+    return causeOfDeciders(deciders, scenario, plan);
+  // A coordinator also reports `no quorum` if refusals left too few replicas.
+  const hasGone = blockage.route.some(
+    ({ place, node }) => place === 'absent' && node === coordinator,
+  );
+  const isRefused =
+    !hasGone && refusals.length > 0 && (store?.replicas ?? 0) - refusals.length < quorum;
+  const reason = TIMEOUTS.includes(operation.reason) && isRefused ? refusals[0]! : operation.reason;
+  const none = { nodes: [], sources: [] };
+  if (!TIMEOUTS.includes(reason))
+    return { name: REFUSALS[reason] ?? reason, text: 'the store refused the operation', ...none };
+  // With vector clocks, a write can time out before it is sent to its replicas.
+  const sendsAtOnce = !customStore && (store?.clock !== 'vector' || !operation.refusals);
+  if (
+    reason === 'no quorum' &&
+    !blockage.hasAsked &&
+    sendsAtOnce &&
+    !store?.atomic &&
+    blockage.missing <= 0
   ) {
-    const { cluster } = scenario;
-    this.cluster = cluster;
-    const { store, customStore, ring } = cluster;
-    this.conditions = new NodeConditions(cluster);
-    this.kinds = [
-      ...this.conditions.kinds,
-      ...delays.kinds,
-      'asked',
-      'invoked',
-      'sent',
-      'lost',
-      'dropped',
-      'ringChanged',
-    ];
-    if (store && !customStore && ring.policy !== 'auto' && store.quorum !== 'sloppy')
-      this.placement = new ReplicaPlacement(store.replicas, ringPlan(cluster));
+    const text = "the coordinator's ring had too few nodes for a quorum";
+    return { name: 'small ring', text, nodes: coordinator ? [coordinator] : [], sources: [] };
   }
+  if (deciders.length > 0) return causeOfDeciders(deciders, scenario, plan);
+  const text = scenario.cluster.recorded
+    ? 'it timed out, and a recording does not show where messages wait'
+    : 'it timed out, although none of its messages was lost or waited long';
+  return { name: 'timeout', text, ...none };
+}
 
-  on(event: EventView): void {
-    const { kind, node, time } = event;
-    this.conditions.on(event);
-    this.delays.on(event);
-    if (kind === 'started' || kind === 'resumed') this.upSince.set(node, time);
-    else if (kind === 'crashed' || kind === 'stopped' || kind === 'paused')
-      this.upSince.delete(node);
-    else if (kind === 'ringChanged') this.placement?.onRingChanged(event.data);
-    else if (kind === 'asked' || kind === 'invoked') this.onBegin(event);
-    else if (kind === 'sent') this.onSent(event);
-    else if (kind === 'lost' || (kind === 'dropped' && event.reason !== 'nobody there')) {
-      const failure = kind === 'dropped' && event.reason === 'cut' ? 'cut' : 'lost';
-      this.failedAt.set(`${failure} ${node} ${event.to}`, time);
-    }
-  }
-
-  /** Returns an operation that has just ended, and forgets it. */
-  take(id: RequestKey): OpenOperation {
-    const operation = this.open.get(id)!;
-    this.open.delete(id);
-    return operation;
-  }
-
-  /**
-   * Returns the first cause that applies to an operation that has just ended. A missing quorum
-   * comes first, because no choice of the client would have helped.
-   */
-  causeOf(operation: OpenOperation, reported: Reason): Cause {
-    const { start, origin, contact = origin, coordinator = contact } = operation;
-    const wasDown = (node: Address) =>
-      !isClient(node) && (this.upSince.get(node) ?? Infinity) > start;
-    const wasAbsent = (node: Address) => wasDown(node) || this.wasRecovering(node, operation);
-    const replicas = this.placement?.replicasOf(operation.key) ?? operation.asked;
-    const down = replicas.filter(wasAbsent);
-    if (
-      down.length > 0 &&
-      replicas.length - down.length < Math.min(operation.quorum, replicas.length)
-    )
-      return {
-        name: 'no quorum',
-        text: 'too many replicas of the key were down or recovering',
-        nodes: down,
-      };
-    // A coordinator also reports `no quorum` if refusals left too few replicas.
-    const refusals = [...(operation.refusals?.values() ?? [])];
-    const isRefused =
-      TIMEOUTS.includes(reported) &&
-      !wasDown(coordinator) &&
-      replicas.length - refusals.length < operation.quorum;
-    const reason = isRefused ? (refusals[0] ?? reported) : reported;
-    if (!TIMEOUTS.includes(reason))
-      return {
-        name: REFUSALS[reason] ?? reason,
-        text: 'the store refused the operation',
-        nodes: [],
-      };
-    const { customStore, store } = this.cluster;
-    // With vector clocks, a write can time out before it is sent to its replicas.
-    const sendsAtOnce = !customStore && (store?.clock !== 'vector' || !operation.refusals);
-    if (reason === 'no quorum' && replicas.length === 0 && sendsAtOnce)
-      return {
-        name: 'small ring',
-        text: "the coordinator's ring had too few nodes for a quorum",
-        nodes: [coordinator],
-      };
-    if (wasDown(contact))
-      return {
-        name: 'dead node',
-        text: 'the client chose a node that was down or went down',
-        nodes: [contact],
-      };
-    const peers = this.cluster.customStore ? addressesOf(this.cluster) : replicas;
-    const links = [
-      [origin, contact] as const,
-      ...[contact, ...peers].map((peer) => [coordinator, peer] as const),
-    ];
-    const [cut, lost] = [this.endsOf('cut', links, start), this.endsOf('lost', links, start)];
-    if (cut.length > 0)
-      return {
-        name: 'partition',
-        text: 'a link to the coordinator or a replica was cut',
-        nodes: cut,
-      };
-    const delay = this.delays.longest(
-      links.filter((ends) => !ends.some(wasAbsent)),
-      start,
-    );
-    const timeout = timeoutOf(this.scenario);
-    if (delay && delay.ticks >= timeout) return this.causeOfDelay(delay);
-    if (lost.length > 0)
-      return {
-        name: 'loss',
-        text: 'a link to the coordinator or a replica lost messages',
-        nodes: lost,
-      };
-    const absent = [coordinator, ...peers].filter(wasAbsent);
-    if (absent.length > 0)
-      return {
-        name: 'failover',
-        text: 'it timed out while other nodes were down or recovering',
-        nodes: absent,
-      };
-    if (delay && delay.ticks >= LONG_SHARE * timeout) return this.causeOfDelay(delay);
-    return {
-      name: 'timeout',
-      text: 'it timed out, although its nodes were up and connected',
-      nodes: [],
-    };
-  }
-
-  private causeOfDelay(delay: Delay): Cause {
-    const { scenario } = this;
-    const timeout = `the timeout is ${durationOf(timeoutOf(scenario), scenario)}, and `;
-    return {
-      ...delay,
-      text: (delay.ticks < Infinity ? timeout : '') + describeDelay(delay, scenario),
-    };
-  }
-
-  /** Whether a node had restarted, and was not ready to serve when the operation began. */
-  private wasRecovering(node: Address, { event }: OpenOperation): boolean {
-    const { conditions } = this;
-    return conditions.of(node, event).length > 0 && conditions.lifecycles.of(node).length > 1;
-  }
-
-  /** Returns the hosts at the ends of those links that have failed since a tick. */
-  private endsOf(
-    failure: 'cut' | 'lost',
-    links: readonly (readonly [Address, Address])[],
-    since: number,
-  ): Address[] {
-    const hasFailed = (from: Address, to: Address) =>
-      (this.failedAt.get(`${failure} ${from} ${to}`) ?? -1) >= since;
-    return links.filter(([a, b]) => hasFailed(a, b) || hasFailed(b, a)).flat();
-  }
-
-  private onBegin({ id: event, kind, node, time, data }: EventView<'asked' | 'invoked'>): void {
-    const id = requestKey(data);
-    if (kind === 'asked' || data.client <= 0) {
-      const { readQuorum = 0, writeQuorum = 0 } = this.cluster.store ?? {};
-      const usual = data.operation === 'read' ? readQuorum : writeQuorum;
-      const { quorum = 0 } = data.options ?? {};
-      this.open.set(id, {
-        start: time,
-        event,
-        key: data.key,
-        quorum: quorum === 0 ? usual : quorum,
-        origin: node,
-        contact: undefined,
-        coordinator: undefined,
-        asked: [],
-        refusals: data.operation === 'read' ? undefined : new Map(),
-      });
-    }
-    const operation = this.open.get(id);
-    if (kind !== 'invoked' || operation === undefined) return;
-    [operation.coordinator, operation.asked] = [node, []];
-    operation.refusals?.clear();
-  }
-
-  private onSent({ node, to, data }: EventView<'sent'>): void {
-    if (data === undefined || !('client' in data && 'request' in data)) return;
-    const operation = this.open.get(requestKey(data as RequestId));
-    if (operation === undefined) return;
-    if (data.kind === 'replicaRequest') {
-      if (node === operation.coordinator && !operation.asked.includes(to)) operation.asked.push(to);
-    } else if (data.kind === 'replicaReply') {
-      const { ok, reason } = data as ReplicaReply;
-      if (!ok) operation.refusals?.set(node, reason);
-    } else if (node === operation.origin && isClient(node)) operation.contact = to;
-  }
+function causeOfDeciders(deciders: readonly Decider[], scenario: Scenario, plan: TimedPlan): Cause {
+  const wordsOf = ({ blockers, leg }: Decider) => CAUSES[blockers[0].place] ?? ABSENCES[leg];
+  const [name, words] = wordsOf(deciders[0]!);
+  const alike = deciders.filter((each) => wordsOf(each)[0] === name);
+  const sources = alike.flatMap((each) => {
+    const id = blamedStep(each.blockers[0], plan);
+    return id === undefined ? (CAUSES[each.blockers[0].place]?.[2] ?? []) : formatStepName({ id });
+  });
+  const nodes = alike.flatMap(({ blockers }) => blockers.map(({ node }) => node));
+  const { blockers, isInnocent } = deciders[0]!;
+  const cause = { name, text: words, nodes, sources, isInnocent };
+  if (name !== 'latency' && name !== 'slow disk') return cause;
+  const ticks = Math.max(...blockers.map(({ singleTicks }) => singleTicks!));
+  const [timeout, time] = [timeoutOf(scenario), ticks].map((each) => durationOf(each, scenario));
+  return { ...cause, ticks, text: `the timeout is ${timeout!}, and ${words} ${time!}` };
 }

@@ -8,13 +8,13 @@ import { type EventSink, type EventView, hasKind } from '../../../host/base/even
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { AvailabilityCheck } from '../../checks/store/availability';
-import type { RunRecord } from '../../../history/run';
 import { overdueAtEndOf } from '../../measures/overdue';
 import { joinWithAnd } from '../format/join-with-and';
-import type { Delays } from '../overload/delays';
-import { durationOf, timeOf } from '../times';
+import type { PassResult } from '../passes';
+import { durationOf, timedPlanOf, timeOf } from '../times';
 import type { Section } from '../types';
-import { type Cause, type OpenOperation, UnansweredCauses } from './unanswered-causes';
+import { Blockers } from './blockers';
+import { type Cause, causeOf, type Unanswered } from './unanswered-causes';
 
 /** Maximum number of hosts that a list names. */
 const NAMED_MAX = 6;
@@ -27,6 +27,7 @@ interface Tally {
   /** The cause with the longest delay, or else the first one. */
   worst: Cause;
   readonly nodes: Set<Address>;
+  readonly sources: Set<string>;
   /** ID of the event that ended the first such operation, or that began it if it never ended. */
   readonly event: number;
   /** ID of the event that ended the last such operation. */
@@ -35,10 +36,19 @@ interface Tally {
   readonly starts: number[];
 }
 
+interface Failure extends Unanswered {
+  readonly start: number;
+  /** The event that ended the operation, or that began it if it never ended. */
+  readonly event: Pick<EventView, 'id' | 'node'>;
+  readonly hasEnded: boolean;
+}
+
 export class UnansweredOperations implements EventSink {
   readonly kinds: EventSink['kinds'];
+  readonly needsTransits = true;
   private readonly check: AvailabilityCheck;
-  private readonly causes: UnansweredCauses;
+  private readonly blockers: Blockers;
+  private readonly failures: Failure[] = [];
   private readonly tallies = new Map<string, Tally>();
   private readonly byHost = new Map<Address, number>();
   /** When each answered operation began. */
@@ -49,13 +59,12 @@ export class UnansweredOperations implements EventSink {
   constructor(
     private readonly scenario: Scenario,
     options: CheckOptions['availability'],
-    delays: Delays,
   ) {
-    this.causes = new UnansweredCauses(scenario, delays);
+    this.blockers = new Blockers(scenario);
     this.check = new AvailabilityCheck(options, undefined, (id, event, isAnswered) => {
       this.onEnd(id, event, isAnswered);
     });
-    this.kinds = [...new Set([...this.causes.kinds, ...this.check.kinds])];
+    this.kinds = [...new Set([...this.blockers.kinds, ...this.check.kinds])];
   }
 
   /**
@@ -68,18 +77,17 @@ export class UnansweredOperations implements EventSink {
   }
 
   on(event: EventView): void {
-    this.causes.on(event);
+    this.blockers.on(event);
     if (hasKind(event, this.check.kinds)) this.check.on(event);
   }
 
   /** Adds the operations that are overdue. Call it once, after the last event. */
-  finish(run: RunRecord): void {
+  finish(run: PassResult): void {
     const isOverdue = overdueAtEndOf(run);
     this.unreceived = this.check.unreceived(run.plan.operations, isOverdue).map(({ id }) => id);
-    for (const [id] of this.check.overdue(isOverdue)) {
-      const operation = this.causes.take(id);
-      this.count(operation, '', { id: operation.event, node: operation.origin });
-    }
+    for (const [id] of this.check.overdue(isOverdue)) this.fail(id, '');
+    const plan = { ...timedPlanOf(run), innocent: run.innocent };
+    for (const failure of this.failures) this.count(failure, causeOf(failure, this.scenario, plan));
   }
 
   sections(): Section[] {
@@ -93,7 +101,10 @@ export class UnansweredOperations implements EventSink {
   }
 
   private ranked(): Tally[] {
-    return [...this.tallies.values()].sort((a, b) => b.starts.length - a.starts.length);
+    const isInnocent = ({ worst }: Tally) => Number(worst.isInnocent === true);
+    return [...this.tallies.values()].sort(
+      (a, b) => isInnocent(a) - isInnocent(b) || b.starts.length - a.starts.length,
+    );
   }
 
   private sectionsByCause(): Section[] {
@@ -106,9 +117,11 @@ export class UnansweredOperations implements EventSink {
       'the rest at other hosts',
     );
     const title = `${pluralize(count, 'operation')} ${count === 1 ? 'was' : 'were'} not answered (${where})`;
-    const lines = tallies.map(({ name, worst: { text }, nodes, event, starts }) => {
+    const lineOf = ({ name, worst: { text }, nodes, sources, event, starts }: Tally) => {
       const names = [...nodes].sort((a, b) => a - b).map(nodeName);
-      const which = names.length === 0 ? '' : ` (${abridge(names, 'others')})`;
+      const lists = [names, [...sources]].filter(({ length }) => length > 0);
+      const which =
+        lists.length === 0 ? '' : ` (${lists.map((each) => abridge(each, 'others')).join('; ')})`;
       const [from, to] = rangeOf(starts).map((tick) => timeOf(tick, this.scenario));
       const when = from === to ? `at ${from!}` : `from ${from!} to ${to!}`;
       return {
@@ -116,45 +129,62 @@ export class UnansweredOperations implements EventSink {
         event,
         after: '',
       };
-    });
-    return [{ role: 'cause', title, lines }, this.timeline(tallies)];
+    };
+    const innocent = tallies.filter(({ worst }) => worst.isInnocent);
+    const needed = tallies.filter((tally) => !innocent.includes(tally));
+    const besides = needed.length === 0 ? title : 'Of those, the ones that other faults decided';
+    return [
+      { role: 'cause', title, lines: needed.map(lineOf) },
+      { title: besides, lines: innocent.map(lineOf) },
+      this.timeline(needed, innocent),
+    ];
   }
 
   private onEnd(id: RequestKey, event: EventView, isAnswered: boolean): void {
-    const operation = this.causes.take(id);
-    if (isAnswered) {
-      this.answered.push(operation.start);
-      return;
-    }
+    const { operations } = this.blockers;
     const reason = hasKind(event, ['answered', 'completed']) ? event.data.reason : '';
-    this.count(operation, reason, event);
+    if (isAnswered) this.answered.push(operations.open.get(id)!.start);
+    else this.fail(id, reason, { id: event.id, node: event.node });
+    operations.close(id, isAnswered);
   }
 
-  private count(
-    operation: OpenOperation,
-    reason: Reason,
-    event: Pick<EventView, 'id' | 'node'>,
-  ): void {
-    const cause = this.causes.causeOf(operation, reason);
-    const { name, nodes, ticks = 0 } = cause;
-    const tally: Tally = this.tallies.get(name) ?? {
+  private fail(id: RequestKey, reason: Reason, end?: Failure['event']): void {
+    const operation = this.blockers.operations.open.get(id)!;
+    const { start, quorum, coordinator, refusals, origin } = operation;
+    this.failures.push({
+      ...{ start, quorum, coordinator, refusals, reason },
+      blockage: this.blockers.of(operation),
+      event: end ?? { id: operation.event, node: origin },
+      hasEnded: end !== undefined,
+    });
+  }
+
+  private count({ start, event, hasEnded }: Failure, cause: Cause): void {
+    const { name, nodes, sources, ticks = 0, isInnocent = false } = cause;
+    const key = `${name} ${isInnocent}`;
+    const tally: Tally = this.tallies.get(key) ?? {
       name,
       worst: cause,
       nodes: new Set(),
+      sources: new Set(),
       event: event.id,
       starts: [],
     };
-    this.tallies.set(name, tally);
+    this.tallies.set(key, tally);
     if (ticks > (tally.worst.ticks ?? 0)) tally.worst = cause;
-    if (event.id !== operation.event) tally.lastEnd = event.id;
-    tally.starts.push(operation.start);
+    if (hasEnded) tally.lastEnd = event.id;
+    tally.starts.push(start);
     for (const node of nodes) tally.nodes.add(node);
+    for (const source of sources) tally.sources.add(source);
     this.byHost.set(event.node, (this.byHost.get(event.node) ?? 0) + 1);
   }
 
   /** Returns a table with a row for each period in which an operation began. */
-  private timeline(tallies: readonly Tally[]): Section {
-    const [shown, others] = [tallies.slice(0, COLUMNS_MAX), tallies.slice(COLUMNS_MAX)];
+  private timeline(tallies: readonly Tally[], innocent: readonly Tally[]): Section {
+    const [shown, others] = [
+      tallies.slice(0, COLUMNS_MAX),
+      [...tallies.slice(COLUMNS_MAX), ...innocent],
+    ];
     const columns = [{ name: 'answered', starts: this.answered }, ...shown];
     if (others.length > 0)
       columns.push({ name: 'other', starts: others.flatMap(({ starts }) => starts) });

@@ -1,20 +1,23 @@
 /** Says what kept a node or a link busy, and whether the fault that started it had ended. */
 
 import { pluralize } from '../../../common/pluralize';
-import { isClient, nodeName } from '../../../host/base/address';
-import type { ResolvedFault } from '../../../scenario/model/fault-plan';
-import { nodesIn } from '../../state/fault-steps';
+import { isClient } from '../../../host/base/address';
+import { hasEffect } from '../../../scenario/model/fault-traits';
+import { stepOf } from '../../state/fault-steps';
 import type { Subject } from '../disruptions/disruptions';
 import { describeEvent, quoteValue } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../format/describe-ring-change';
 import { joinWithAnd } from '../format/join-with-and';
+import { isInnocent } from '../network/obstacles';
+import { REPAIR_TYPES } from './message-purposes';
 import type { Passes } from '../passes';
-import { durationOf, type Moment, timeOf } from '../times';
+import { durationOf, timeOf } from '../times';
 import type { ExplainContext, Section } from '../types';
-import { type BusyQueue, type Overload, Overloads } from './overloads';
+import { type BusyQueue, Overloads } from './overloads';
 
 const NAMED_MAX = 4;
+const TRIGGERS_MAX = 3;
 /** A key is hot if it takes this share of a queue's work, and clearly more than the average key. */
 const HOT_SHARE = 0.1;
 const HOT_RATIO = 2;
@@ -22,11 +25,10 @@ const HOT_RATIO = 2;
 const HOT_OPERATIONS = 20;
 
 interface Disruption {
-  readonly start: Moment;
-  readonly end: Moment | undefined;
+  readonly step: string | undefined;
+  readonly start: number;
+  readonly end: number | undefined;
   readonly text: string;
-  /** The factor of a surge or a slowdown; 0 if the slow nodes kept up, and 1 for any other fault. */
-  readonly factor: number;
 }
 
 /** Returns a section about the subject's queue with the longest wait, if any wait was long. */
@@ -40,9 +42,15 @@ export function* explainOverload(
   yield { sinks: [overloads], isEnough: () => overloads.isOver };
   // An operation that never ended names only its client.
   const among = nodes?.every(isClient) ? undefined : nodes;
+  const isNeededSurge = (step: { readonly id: string }) =>
+    'surge' in step && !context.innocent?.has(step.id);
   const [queue] = overloads.all
     .flatMap(({ queues }) => [...queues.values()])
     .filter(({ node, until }) => until >= since && (among?.includes(node) ?? true))
+    .filter(
+      ({ steps }) =>
+        !isInnocent({ steps: [...steps] }, context) || context.faults.some(isNeededSurge),
+    )
     .sort((a, b) => b.longestTicks - a.longestTicks || b.dropped - a.dropped);
   if (queue === undefined) return [];
   const { operations, retries } = queue.overload;
@@ -51,7 +59,7 @@ export function* explainOverload(
     describeWaits(queue, context),
     ...describeWork(queue, context),
     ...(operations > 0 && retries > 0 ? [attempts] : []),
-    ...describeTrigger(queue.overload, overloads.calmTicks, context),
+    ...describeTrigger(queue, overloads.calmTicks, context),
   ];
   return [{ role: 'cause', title: `What kept ${queue.name} busy`, lines }];
 }
@@ -84,7 +92,8 @@ function describeWork({ work, workTicks, overload }: BusyQueue, context: Explain
     keyTicks * rest.length >= HOT_RATIO * restTicks;
   // Only a plug-in knows which of its messages are repair.
   const { store, customStore } = context.scenario.cluster;
-  const repair = store && !customStore ? `, and repair ${share(work.use.get('repair'))}` : '';
+  const repairTicks = REPAIR_TYPES.reduce((sum, type) => sum + (work.type.get(type) ?? 0), 0);
+  const repair = store && !customStore ? `, and repair ${share(repairTicks)}` : '';
   return [
     `It spent its time on ${joinWithAnd(named)} messages.`,
     `Retries made up ${share(work.use.get('retries'))} of that work${repair}.`,
@@ -95,55 +104,52 @@ function describeWork({ work, workTicks, overload }: BusyQueue, context: Explain
 }
 
 /**
- * The trigger is the strongest slowdown or surge that had just begun. Without one, it is the
- * disruption that began or ended most recently. Timing is no proof, so the others are named too.
+ * Names the faults that the record shows to have slowed the queue. A fault that only adds work is not
+ * in the record, so it is named if reruns need it, or if nothing better is known.
  */
-function describeTrigger(overload: Overload, calmTicks: number, context: ExplainContext): string[] {
-  const { from, until } = overload;
-  const disruptions = disruptionsOf(overload, context);
+function describeTrigger(queue: BusyQueue, calmTicks: number, context: ExplainContext): string[] {
+  const { innocent, trace } = context;
+  const { from, until } = queue.overload;
+  const all = disruptionsOf(context).filter(({ step }) => !innocent?.has(step ?? ''));
+  const recorded = all.filter(({ step }) => queue.steps.has(step ?? ''));
   // The first message that waited long may have arrived just before the fault.
   const [earliest, latest] = [from - calmTicks, from + calmTicks / 8];
-  const strengthOf = ({ start, factor }: Disruption) => (start.time >= earliest ? factor : 1);
-  const changedAt = ({ start, end }: Disruption) =>
-    end !== undefined && end.time <= latest ? end.time : start.time;
-  const candidates = disruptions
-    .filter(({ start, end }) => start.time <= latest && (end?.time ?? from) >= earliest)
-    .sort((a, b) => strengthOf(b) - strengthOf(a) || changedAt(b) - changedAt(a));
-  if (candidates[0] === undefined) return ['No fault was active when the overload began.'];
-  const { start, end } = candidates[0];
-  const together = candidates.filter(
-    (each) => each.start.time === start.time && each.end?.time === end?.time,
-  );
-  const others = candidates.filter((each) => !together.includes(each));
-  const list = (some: Disruption[]) =>
-    joinWithAnd(some.slice(0, NAMED_MAX).map(({ text }) => text));
-  const began = `The overload followed a fault at ${timeOf(start.time, context)}: ${list(together)}.`;
-  const also = others.length > 0 ? [`Other faults at that time: ${list(others)}.`] : [];
-  if (end === undefined) return [`${began} That fault was still active.`, ...also];
-  const ticks = Math.min(Math.ceil(until), context.trace.now) - end.time;
-  if (ticks <= 0) return [began, ...also];
-  const isAnyActive = disruptions.some((each) => each.end === undefined);
-  return [
-    `${began} That trigger had already ended at ${timeOf(end.time, context)}, but the queues were still long ${durationOf(ticks, context)} later.${isAnyActive ? ' Another fault was still active.' : ''}`,
-    ...also,
-  ];
+  const recent = all.filter(({ start, end = from }) => start <= latest && end >= earliest);
+  const named =
+    recorded.length > 0 && !innocent ? recorded : [...new Set([...recorded, ...recent])];
+  if (named.length === 0)
+    return all.some(({ start }) => start <= latest)
+      ? []
+      : ['The load exceeded the capacity that cluster.cpu sets.'];
+  return named.slice(0, TRIGGERS_MAX).map((each) => {
+    const { start, end, text } = each;
+    const verb = recorded.includes(each)
+      ? 'Its messages waited because of'
+      : 'The overload followed';
+    const began = `${verb} a step at ${timeOf(start, context)}: ${text}.`;
+    const ticks = Math.min(Math.ceil(until), trace.now) - (end ?? Infinity);
+    if (ticks <= 0) return began;
+    return `${began} That had already ended at ${timeOf(end!, context)}, but the queues were still long ${durationOf(ticks, context)} later.`;
+  });
 }
 
-function disruptionsOf({ queues }: Overload, context: ExplainContext): Disruption[] {
+function disruptionsOf(context: ExplainContext): Disruption[] {
   const { changes, trace, tickMicros } = context;
-  const factorOf = (step: ResolvedFault) => {
-    if ('surge' in step) return step.surge;
-    if (!('slow' in step)) return 1;
-    return nodesIn(step.slow).some((node) => queues.has(nodeName(node))) ? step.factor : 0;
-  };
-  const faults = changes.spansAffecting(undefined).map(({ step, start, end }) => ({
-    start,
-    end,
-    text: describeFault(step, tickMicros),
-    factor: factorOf(step),
-  }));
-  const outages = trace.lifecycles
-    .outagesSince(0)
-    .map(({ start, end }) => ({ start, end, text: describeEvent(start, context), factor: 1 }));
-  return [...faults, ...outages];
+  const faults = changes.spansAffecting(undefined).map(({ step, start, end }) => {
+    return {
+      step: step.id,
+      start: start.time,
+      end: end?.time,
+      text: describeFault(step, tickMicros),
+    };
+  });
+  const outages = trace.lifecycles.outagesSince(0).map(({ start, end }) => {
+    const text = describeEvent(start, context);
+    return { step: stepOf(start, context)?.id, start: start.time, end: end?.time, text };
+  });
+  const end = trace.ring.unfinished() ? undefined : [...trace.epochs.values()].at(-1)?.time;
+  const ringChanges = context.faults
+    .filter((step) => hasEffect(step, 'ring') && step.at <= (end ?? trace.now))
+    .map((step) => ({ step: step.id, start: step.at, end, text: describeFault(step, tickMicros) }));
+  return [...faults, ...outages, ...ringChanges].sort((a, b) => b.start - a.start);
 }

@@ -27,6 +27,8 @@ export class BusyQueue {
   longestTicks = 0;
   dropped = 0;
   workTicks = 0;
+  /** The fault steps that made its messages wait long. */
+  readonly steps = new Set<string>();
   readonly work = {
     type: new Map<string, number>(),
     key: new Map<string, number>(),
@@ -42,6 +44,7 @@ export class BusyQueue {
 
 export class Overloads implements EventSink {
   readonly kinds: EventSink['kinds'];
+  readonly needsTransits = true;
   readonly all: Overload[] = [];
   readonly calmTicks: number;
   isOver = false;
@@ -52,7 +55,7 @@ export class Overloads implements EventSink {
   constructor(private readonly context: ExplainContext) {
     this.longTicks = LONG_SHARE * timeoutOf(context.scenario);
     this.calmTicks = CALM_TIMEOUTS * timeoutOf(context.scenario);
-    this.waits = new QueueWaits(context.changes, (wait) => {
+    this.waits = new QueueWaits((wait) => {
       this.onWait(wait);
     });
     this.kinds = [...new Set([...this.waits.kinds, ...this.purposes.kinds]), 'asked', 'invoked'];
@@ -84,7 +87,7 @@ export class Overloads implements EventSink {
     }
   }
 
-  private onLongWait({ node, queue: name, until, ticks }: QueueWait): void {
+  private onLongWait({ node, queue: name, until, ticks, steps }: QueueWait): void {
     const from = ticks === Infinity ? until : Math.round(until - ticks);
     if (from > (this.all.at(-1)?.until ?? -Infinity) + this.calmTicks)
       this.all.push({
@@ -100,6 +103,7 @@ export class Overloads implements EventSink {
     overload.queues.set(name, queue);
     overload.until = Math.max(overload.until, until);
     queue.until = until;
+    for (const step of steps) queue.steps.add(step);
     if (ticks === Infinity) queue.dropped++;
     else queue.longestTicks = Math.max(queue.longestTicks, ticks);
   }

@@ -1,15 +1,13 @@
 /** Reports how long messages spend in the two kinds of queue: a node's CPU and a sender's link. */
 
-import { messageTypeOf } from '../../../history/event';
 import { type Address, nodeName } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import { parameterOf } from '../../../membership/core/parameters';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { typicalLinkTicks } from '../../../simulation/network/delay';
-import type { ActiveFaults } from '../trace/active-faults';
+import type { Transit } from '../../../host/base/transit';
+import { totalsOf } from '../network/obstacles';
 
-/** `LinkSettings.bandwidth` is in bytes per this many ticks. */
-const BANDWIDTH_TICKS = 1000;
 /** The timeout that is assumed for a plug-in, in typical latencies. */
 const TIMEOUT_LATENCIES = 40;
 /** A delay of this share of a timeout is long, because a request meets several in sequence. */
@@ -26,6 +24,8 @@ export interface QueueWait {
   /** Its time in the queue, including `workTicks`; Infinity if a full queue dropped it. */
   readonly ticks: number;
   readonly workTicks: number;
+  /** The fault steps that made it wait. */
+  readonly steps: readonly string[];
 }
 
 /** Returns the shortest timeout of the store and its clients, or else that of a probe. */
@@ -42,46 +42,52 @@ export function timeoutOf({ cluster, workload, network }: Scenario): number {
 }
 
 export class QueueWaits {
-  readonly kinds = ['sent', 'delivered', 'lost', 'dropped', 'resumed'] as const;
-  private readonly sendsUntil = new Map<Address, number>();
-  private readonly resumedAt = new Map<Address, number>();
-  /** The latest message on a limited link. It takes no bandwidth if the next event discards it. */
-  private sending: QueueWait | undefined;
+  readonly kinds = ['sent', 'delivered', 'lost', 'dropped'] as const;
+  private readonly inFlight = new Map<number, Transit>();
+  /** The network decides about a message only after its `sent` event. */
+  private lastSent: EventView<'sent'> | undefined;
 
-  constructor(
-    private readonly changes: ActiveFaults,
-    private readonly onWait: (wait: QueueWait) => void,
-  ) {}
+  constructor(private readonly onWait: (wait: QueueWait) => void) {}
 
   on(event: EventView): void {
-    const { kind, node, time, cause: message, data } = event;
-    const { sending } = this;
-    this.sending = undefined;
-    if (sending && (message !== sending.message || kind === 'delivered')) {
-      this.sendsUntil.set(sending.node, sending.until);
-      this.onWait(sending);
-    }
-    const inCpu = (at: Address, ticks: number, workTicks: number) => {
-      this.onWait({ node: at, queue: nodeName(at), message, until: time, ticks, workTicks });
+    const { kind, id, time, cause: message } = event;
+    if (this.lastSent !== undefined) this.onLeft(this.lastSent);
+    this.lastSent = kind === 'sent' ? event.copy() : undefined;
+    if (kind === 'sent' && event.transit !== undefined) this.inFlight.set(id, event.transit);
+    if (kind !== 'delivered' && kind !== 'lost' && kind !== 'dropped') return;
+    const transit = this.inFlight.get(message);
+    this.inFlight.delete(message);
+    const inCpu = (
+      node: Address,
+      ticks: number,
+      workTicks: number,
+      steps: readonly string[] = [],
+    ) => {
+      this.onWait({ node, queue: nodeName(node), message, until: time, ticks, workTicks, steps });
     };
-    if (kind === 'sent') this.onSent(event);
-    else if (kind === 'resumed') this.resumedAt.set(node, time);
-    else if (kind === 'dropped' && event.reason === 'queue full') inCpu(event.to, Infinity, 0);
-    else if (kind === 'delivered' && data !== undefined) {
-      // A paused node is not busy.
-      const running = time - (this.resumedAt.get(node) ?? -Infinity);
-      inCpu(node, Math.min(running, data.waitTicks + data.serviceTicks), data.serviceTicks);
+    if (kind === 'dropped' && event.reason === 'queue full')
+      inCpu(event.to, Infinity, 0, transit?.stepsBehind('queue full', time));
+    else if (kind === 'delivered' && event.data !== undefined) {
+      const waits = totalsOf(transit?.waitsUntil(time) ?? []).filter(
+        ({ place }) => place === 'cpu',
+      );
+      const ticks = waits.reduce((sum, each) => sum + each.ticks, 0);
+      inCpu(
+        event.node,
+        ticks,
+        event.data.serviceTicks,
+        waits.flatMap(({ steps }) => steps),
+      );
     }
   }
 
-  private onSent(event: EventView<'sent'>): void {
-    const { id, node, to, time, bytes } = event;
-    const link = { from: node, to, kind: messageTypeOf(event) };
-    const bandwidth = this.changes.findLinkRule('bandwidth', link, id)?.rule.bandwidth;
-    if (bandwidth === undefined || node === to) return;
-    const workTicks = (BANDWIDTH_TICKS * bytes) / bandwidth;
-    const until = Math.max(time, this.sendsUntil.get(node) ?? 0) + workTicks;
-    const queue = `${nodeName(node)}'s link`;
-    this.sending = { node, queue, message: id, until, ticks: until - time, workTicks };
+  private onLeft({ id, node, time, transit }: EventView<'sent'>): void {
+    if (transit?.transmission === undefined) return;
+    const { until, ticks: workTicks } = transit.transmission;
+    const waits = transit
+      .waitsUntil(Math.floor(until))
+      .filter(({ place }) => place === 'bandwidth');
+    const [queue, steps] = [`${nodeName(node)}'s link`, waits.flatMap((wait) => wait.steps)];
+    this.onWait({ node, queue, message: id, until, ticks: until - time, workTicks, steps });
   }
 }

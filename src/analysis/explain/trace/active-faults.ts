@@ -38,12 +38,6 @@ export class ActiveFaults {
     });
   }
 
-  /** Returns the faults of a finished run, for callers that know no event IDs. */
-  static atEndOf(plan: Pick<RunRecord['plan'], 'faults'>): ActiveFaults {
-    const starts = plan.faults.map(({ id, at }) => [id, { id: 0, time: at }] as const);
-    return new ActiveFaults(plan, new Map(starts));
-  }
-
   /** Returns when a fault step took effect, or undefined if it had not by the end of the replay. */
   changeOf(step: ResolvedFault): Moment | undefined {
     return this.changes.get(step.id);
@@ -73,39 +67,6 @@ export class ActiveFaults {
    */
   spansAffecting(nodes: readonly number[] | undefined): StepSpan[] {
     return this.spans.filter((span) => nodes === undefined || affects(span, nodes));
-  }
-
-  /** Returns the step that held a message or, failing that, the one that set its latency. */
-  findHoldOrDelay(link: Link, message: number): ResolvedFault | undefined {
-    // A message that survives a cut is on a reliable link.
-    const cutting = this.findLinkRule('cut', link, message);
-    if (cutting?.rule.cut === true) return cutting.step;
-    const holding = this.findLinkRule('hold', link, message);
-    return (holding?.rule.hold === true ? holding : this.findLinkRule('delay', link, message))
-      ?.step;
-  }
-
-  /**
-   * Returns the unhealed steps that cut a link between two of the nodes.
-   * @param matters whether a kind of message counts
-   */
-  cutsAmong(nodes: readonly number[], matters: (kind: string) => boolean): ResolvedFault[] {
-    const isEnd = (end: LinkRule['from']) =>
-      end === 'all' || end.some((each) => nodes.includes(each));
-    const isCut = ({ cut, from, to, messages }: LinkRule) =>
-      cut === true && isEnd(from) && isEnd(to) && (messages?.some(matters) ?? true);
-    return this.activeAt(Infinity)
-      .filter(({ rules }) => rules.some(isCut))
-      .map(({ step }) => step);
-  }
-
-  /** Returns the unhealed step that was certain to drop or hold a message, if there is one. */
-  findBlocker(link: Link, message: number): ResolvedFault | undefined {
-    return (['cut', 'loss', 'hold'] as const).flatMap((setting) => {
-      const found = this.findLinkRule(setting, link, message);
-      const value = found?.rule[setting];
-      return (value === true || value === 1) && !this.healOf(found!.step) ? found!.step : [];
-    })[0];
   }
 
   /**

@@ -14,6 +14,13 @@ export interface References {
   readonly options?: { readonly expected?: string };
 }
 
+/** Whether a type of the built-in store's messages answers a request. */
+export function isReply(type: string): boolean {
+  return /Reply$|^(answer|streamKeys|clientRing|key(Response|Promise|Accepted|Refusal))$/.test(
+    type,
+  );
+}
+
 /** Returns what a request and its replies have in common. */
 export function requestOf(data: References): string | undefined {
   const ballot = data.kind === 'keyAccept' ? data.record?.version : (data.ballot ?? data.stamp);

@@ -1,39 +1,29 @@
-/** Tracks the links that ring changes depend on, to tell which link faults obstruct them. */
+/** Tracks the latest messages that carry the ring or its data. */
 
-import { atomicMessages } from '../../../hash-table/requests/linearizable/messages';
 import { messageTypeOf } from '../../../history/event';
 import type { Address } from '../../../host/base/address';
-import type { EventView } from '../../../host/base/events';
+import { type EventView, hasKind } from '../../../host/base/events';
+import { MessageTracker, type TrackedMessage } from './message-tracker';
 
-export interface SentMessage {
-  readonly id: number;
-  readonly from: Address;
-  readonly to: Address;
-  readonly kind: string;
-}
-
-/** Messages that only serve clients. Any other may carry the ring, its data or node liveness. */
-const REQUEST_KINDS = new Set([
-  ...['operation', 'answer', 'replicaRequest', 'replicaReply'],
-  ...['siblingsRequest', 'siblingsReply', 'dotRequest', 'dotReply'],
-  ...atomicMessages.kinds().map(({ name }) => name),
-]);
-
-export function mayAffectRing(kind: string): boolean {
-  return !REQUEST_KINDS.has(kind);
+export function isRingMessage(event: EventView<'sent'>): boolean {
+  return /^(ring|stream|want$|copy$)/.test(messageTypeOf(event));
 }
 
 export class RingTraffic {
-  /** The latest message of each kind on each link. */
-  readonly latest = new Map<string, SentMessage>();
+  /** For each link and type, the oldest message that is under way, or else the latest one. */
+  readonly latest = new Map<string, TrackedMessage>();
   /** The ring epoch that each node last adopted. */
   readonly epochs = new Map<Address, number>();
+  private readonly tracker = new MessageTracker(Infinity);
 
   on(event: EventView): void {
     if (event.kind === 'ringChanged') this.epochs.set(event.node, event.data.epoch);
-    if (event.kind !== 'sent') return;
-    const { id, node: from, to } = event;
-    const kind = messageTypeOf(event);
-    if (mayAffectRing(kind)) this.latest.set(`${from} ${to} ${kind}`, { id, from, to, kind });
+    if (hasKind(event, ['delivered', 'lost', 'dropped'])) this.tracker.recordFate(event);
+    if (event.kind !== 'sent' || !isRingMessage(event)) return;
+    const name = `${event.node} ${event.to} ${event.messageType}`;
+    const earlier = this.latest.get(name);
+    if (earlier?.fate === 'under way') return;
+    this.tracker.all.delete(earlier?.id ?? 0);
+    this.latest.set(name, this.tracker.track(event, 0)!);
   }
 }

@@ -284,7 +284,7 @@ function figureLines(report: Report, written: readonly string[]): string[] {
     return hasLimits && isPass ? `${verdict.check}: passed: ${verdict.reason}` : [];
   });
   return [
-    ...summaryLines(run, operations, wallSeconds, measures, report.idleSteps),
+    ...summaryLines(run, operations, wallSeconds, measures),
     ...randomValueLines(report.drawn),
     ...written,
     ...(measures.notes ?? []).map((note) => `note: ${note}`),

@@ -64,7 +64,7 @@ expect: [{ availability: { atLeast: 100%, from: ${from} } }]`,
   );
 }
 
-test('a stuck ring change is blamed, not the last retry', () => {
+test('the missing quorum is blamed, not the last retry', () => {
   const text = availability(
     '{ nodes: 5, replication: {}, ring: { hash: murmur3, tokens: 16, pending: slot } }',
     `{ at: 4s, crash: [n4, n5] }, { at: 5s, removeOwner: n4 }, { at: 6s, removeOwner: n5 },
@@ -72,8 +72,10 @@ test('a stuck ring change is blamed, not the last retry', () => {
     '7s',
   );
   expect(headline(text)).toMatch(
-    /unknown\. Attempt \d needed 2 .* A ring change was stuck \(the removal of n4 from the ring, started at 5[.\d]* s\): n4 and n5 are down.* The client's last request/,
+    /unknown\. Attempt \d needed 2 .* was dropped at .* because n[45] crashed at 4 s/,
   );
+  expect(headline(text)).not.toContain('link cut');
+  expect(text).toContain('Blocked: n4 and n5 are down');
   expect(text).toContain('Also waiting to join or leave: n5.');
 });
 
@@ -95,7 +97,7 @@ faults: [{ at: 2s, ${fault} }]
 expect: [{ availability: { atLeast: 99% } }]`,
       'availability',
     );
-  expect(withFault('crash: [n1, n2, n3]')).toMatch(/No node had started.* was dropped .* crashed/s);
+  expect(withFault('crash: [n1, n2, n3]')).toMatch(/No node had started.* n1 crashed at 2 s/s);
   expect(withFault('link: { loss: 100%, messages: [keyPromise] }')).toMatch(
     /had not finished it\. .* keyPromise to n\d was lost/s,
   );
@@ -112,7 +114,7 @@ faults:
 expect: [{ availability: { atLeast: 99% } }]`,
     'availability',
   );
-  expect(headline(text)).toMatch(/still waiting when the client timed out.* n2 was wiped/);
+  expect(headline(text)).toMatch(/needed 2 .* n2 was wiped/);
   expect(text).toMatch(/and forwarded it\. n\d began coordinating/);
   expect(text).not.toMatch(/duplicate|held a hint/);
 });

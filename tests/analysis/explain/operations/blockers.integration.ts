@@ -1,0 +1,102 @@
+/** An unanswered operation is blamed on what happened to its own messages, and not on a nearby fault. */
+
+import { explainEvidence } from '../../../../src/analysis/explain/check-explainers';
+import { formatLine } from '../../../../src/analysis/explain/format-explanation';
+import { UnansweredOperations } from '../../../../src/analysis/explain/operations/unanswered-operations';
+import { listsOf, sectionOf } from '../../../../src/analysis/explain/types';
+import { runWith } from '../../../support/random-plans';
+import { scenarioOf } from '../../../support/yaml-files';
+
+const PLAIN = 'membership: swim, start: converged, replication: { n: 3, r: 2, w: 2 }';
+const PRODUCTION = 'preset: production';
+const NODES = 'from: [n1, n2, n3], to: [n1, n2, n3]';
+
+/** Returns the text of the causes and the reason for the example. */
+function explain(cluster: string, faults: string, innocent?: Set<string>, network = '') {
+  const scenario = scenarioOf(`duration: 6s
+cluster: { nodes: 3, ${cluster} }
+network: { ${network} }
+workload: { clients: 2, ratePerClient: 4/s, keys: 3, from: 2500ms, to: 4500ms, retries: 0, mix: { put: 100% } }
+faults: [${faults}]`);
+  const operations = new UnansweredOperations(scenario, { atLeast: 1 });
+  operations.finish({ ...runWith(scenario, '1', [operations]), innocent });
+  const passes = explainEvidence(scenario, operations.example);
+  let pass = passes.next();
+  while (pass.done !== true)
+    pass = passes.next({ ...runWith(scenario, '1', pass.value.sinks), innocent });
+  const explanation = [...operations.sections(), ...pass.value!];
+  const lines = listsOf(explanation, 'cause').flatMap((section) => section.lines);
+  const causes = lines.map((line) => formatLine(line, scenario)).join('\n');
+  return { causes, why: sectionOf(explanation, 'headline')!.why };
+}
+
+const both = (real: string, decoy: string) =>
+  `{ id: real, at: 3s, ${real} }, { id: decoy, at: 3s, ${decoy} }`;
+
+test.each([
+  [
+    'slow disk',
+    PLAIN,
+    'disk: { nodes: [n1, n2, n3], slow: 2s }',
+    'link: { from: n1, to: n3, cut: true }',
+  ],
+  [
+    'latency',
+    PLAIN,
+    `link: { ${NODES}, latency: 2s }`,
+    'link: { from: n1, messages: [ping], cut: true }',
+  ],
+  ['overload', PLAIN, `link: { ${NODES}, bandwidth: 50B }`, 'link: { latency: 2ms }'],
+  [
+    'partition',
+    PLAIN,
+    'link: { messages: [replicaReply], cut: true }',
+    'disk: { nodes: n2, slow: 20ms }',
+  ],
+  [
+    'hold',
+    PLAIN,
+    'link: { to: [c1, c2], hold: true }',
+    'link: { from: [n1, n2], to: n3, cut: true, messages: [ack] }',
+  ],
+  ['slow disk', PRODUCTION, 'disk: { nodes: [n1, n2], slowSync: 3s }', 'link: { latency: 5ms }'],
+])('the record alone finds "%s" with %s, after %s', (name, cluster, real, decoy) => {
+  const { causes, why } = explain(cluster, both(real, decoy));
+  expect(causes).toMatch(new RegExp(`^${name}: .*step "real"`));
+  expect(why).toContain('step "real"');
+  expect(causes + why).not.toMatch(/decoy|timeout: /);
+});
+
+test.each([
+  [PLAIN, `link: { ${NODES}, hold: true }`, 'crash: n3'],
+  [PLAIN, `link: { ${NODES}, cut: true }`, 'link: { to: n1, from: [n1, n2, n3], cut: true }'],
+  [PLAIN, 'pause: { nodes: [n1, n2] }', 'link: { from: c1, loss: 30% }'],
+  [
+    PRODUCTION,
+    'link: { messages: [keyPromise, keyAccepted, replicaReply], loss: 100% }',
+    'pause: n3',
+  ],
+])('an innocent step is not named with %s, after %s', (cluster, real, decoy) => {
+  const { causes, why } = explain(cluster, both(real, decoy), new Set(['decoy']));
+  expect([causes, why]).toEqual([
+    expect.stringContaining('"real"'),
+    expect.stringContaining('"real"'),
+  ]);
+  expect(causes + why).not.toContain('decoy');
+});
+
+test.each([
+  ['network.zoneLatency', 'replication: { n: 3 }, zones: 3', 'zoneLatency: 300ms'],
+  ['network loss', PLAIN, 'loss: 60%'],
+  ['cluster.cpu', `${PLAIN}, cpu: { perMessage: 200ms }`, ''],
+])('without a fault, the reason is %s', (setting, cluster, network) => {
+  expect(explain(cluster, '', undefined, network).why).toContain(setting);
+});
+
+test('a replica that crashed before it replied is named, although no message was lost', () => {
+  const faults = `{ id: slow, at: 2s, disk: { nodes: [n2, n3], slow: 100ms } },
+    { id: real, when: { event: invoked }, from: 3s, after: 50ms, times: 1, crash: [n2, n3] }`;
+  const { causes } = explain(PLAIN, faults);
+  expect(causes).toMatch(/^no quorum: .*step "real/m);
+  expect(causes).not.toMatch(/timeout: |"slow"/);
+});
