@@ -97,11 +97,17 @@ export class OperationBlockers {
   /** Returns a sentence for each deciding obstacle that is not innocent. */
   describe(context: ExplainContext): string[] {
     const named = this.deciders(context).filter((each) => !each.isInnocent);
-    return named.slice(0, NAMED_MAX).map(({ blockers: [first, ...rest] }) => {
+    const change = context.trace.ring.unfinished();
+    const joiner = change?.action === 'add' && change.isStarted ? change.member : undefined;
+    return named.slice(0, NAMED_MAX).map(({ blockers: [first, ...rest], leg }) => {
       const others = rest.map(({ node }) => node).filter((node) => node !== first.node);
       const likewise =
         others.length === 0 ? '' : `; likewise for ${formatNodes(others.sort((a, b) => a - b))}`;
-      return `${describeBlocker(first, this.end.id, context)}${likewise}.`;
+      const isJoiner = leg === 'quorum' && first.node === joiner;
+      const role = isJoiner
+        ? ` ${nodeName(joiner)} was still joining the ring, so it was a pending replica.`
+        : '';
+      return `${describeBlocker(first, this.end.id, context)}${likewise}.${role}`;
     });
   }
 }
