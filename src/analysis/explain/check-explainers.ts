@@ -19,6 +19,7 @@ import {
 } from './membership/explain-membership';
 import { explainLoad } from './membership/explain-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
+import { explainOverdue } from './operations/overdue-operation';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { explainSlowRingChange } from './overload/slow-ring-change';
 import { NO_EXPLAINER } from './select-explainer';
@@ -140,11 +141,13 @@ function* explainAvailability(
   options: CheckOptions['availability'],
 ): Passes<Explanation> {
   const operations = new UnansweredOperations(scenario, options);
-  operations.finish(yield { sinks: [operations], isEnough: () => false });
-  return [
-    ...operations.sections(),
-    ...((yield* explainEvidence(scenario, operations.example)) ?? []),
-  ];
+  const run = yield { sinks: [operations], isEnough: () => false };
+  operations.finish(run);
+  const { example, isExampleOverdue } = operations;
+  const found = isExampleOverdue
+    ? yield* explainOverdue(scenario, example!, run.counts.events)
+    : yield* explainEvidence(scenario, example);
+  return [...operations.sections(), ...(found ?? [])];
 }
 
 function* explainOutage({ scenario, verdict }: Subject): Passes<Explanation | undefined> {

@@ -6,10 +6,10 @@ import { scenarioOf } from '../../support/yaml-files';
 
 function explain(
   check: string,
-  { cluster = '', workload = 'keys: 100, retries: 0', faults = '', more = '' },
+  { cluster = '', workload = 'keys: 100, retries: 0', faults = '', more = '', nodes = 3 },
 ): string {
   const yaml = `duration: 12s
-cluster: { nodes: 3, replication: { n: 3 }, ${cluster} }
+cluster: { nodes: ${nodes}, replication: { n: 3 }, ${cluster} }
 workload: { clients: 3, ratePerClient: 6/s, mix: { put: 100% }, ${workload} }
 faults: [${faults}]
 ${more}`;
@@ -128,7 +128,7 @@ expect: [noFalseRemovals]`;
     expect(text).toContain('Retries made up 0% of that work');
   });
 
-  test('a ring change, and the pages of its streams that were sent again', () => {
+  test('the pages of a stream that were sent again', () => {
     const yaml = `duration: 12s
 cluster: { nodes: 4, later: [n4], replication: {}, ring: { hash: murmur3, pending: slot },
   cpu: { perMessage: 1ms, perKilobyte: 30ms, membershipFirst: true } }
@@ -138,6 +138,17 @@ expect: [{ ringChangesFinish: { within: 1s } }]`;
     expect(
       numberIn(explanationOf(yaml, 'ringChangesFinish'), /Retries made up (\d+)%/),
     ).toBeGreaterThan(0);
+  });
+
+  test('a ring change', () => {
+    const text = explain('availability', {
+      cluster:
+        'ring: { hash: murmur3, pending: slot }, cpu: { perMessage: 1ms, perKilobyte: 400ms }',
+      workload: 'keys: { count: 300, preload: true }, retries: 0',
+      faults: '{ id: shrink, at: 9s, removeOwner: n3 }',
+      nodes: 4,
+    });
+    expect(text).toContain('followed a step at 9 s: a ring change (step "shrink").');
   });
 
   test('nothing, if the messages waited only for a pause', () => {

@@ -12,6 +12,7 @@ import { formatNodes } from '../format/describe-ring-change';
 import { describeConditions } from '../format/node-condition';
 import { describeFate, describeLongWait, nameOf } from '../network/message-fates';
 import { blamedStep, causeOf, isInnocent } from '../network/obstacles';
+import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
 import { durationOf, type TimedPlan, timeOf } from '../times';
 import type { ExplainContext } from '../types';
 import { type Blockage, type Blocker, Blockers } from './blockers';
@@ -64,8 +65,18 @@ export function decidersOf({ replicas, missing, route }: Blockage, plan: TimedPl
 }
 
 function withSteps(blocker: Blocker, plan: TimedPlan): Blocker {
+  if (blocker.place === 'cpu')
+    return isLongAnyway(blocker, plan) ? { ...blocker, steps: [] } : blocker;
   const steps = blocker.outages?.flatMap((outage) => stepOf(outage, plan)?.id ?? []);
   return steps === undefined ? blocker : { ...blocker, steps };
+}
+
+/** Whether a queue was long apart from the slowdown that the record names, if that is slight or innocent. */
+function isLongAnyway(blocker: Blocker, plan: TimedPlan): boolean {
+  const step = plan.faults.find(({ id }) => id === blamedStep(blocker, plan));
+  if (step === undefined || !('slow' in step)) return false;
+  const isMinor = plan.innocent?.has(step.id) ?? step.factor < 2;
+  return isMinor && blocker.ticks / step.factor >= LONG_SHARE * timeoutOf(plan.scenario!);
 }
 
 /** Follows one operation, to say what kept it from being answered. */

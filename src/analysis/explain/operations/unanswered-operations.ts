@@ -76,6 +76,12 @@ export class UnansweredOperations implements EventSink {
     return largest?.name === 'overload' ? (largest.lastEnd ?? largest.event) : largest?.event;
   }
 
+  /** Whether the example had not ended when the run did. */
+  get isExampleOverdue(): boolean {
+    const { example } = this;
+    return this.failures.some(({ event, hasEnded }) => !hasEnded && event.id === example);
+  }
+
   on(event: EventView): void {
     this.blockers.on(event);
     if (hasKind(event, this.check.kinds)) this.check.on(event);

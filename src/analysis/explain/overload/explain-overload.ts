@@ -3,7 +3,7 @@
 import { pluralize } from '../../../common/pluralize';
 import { isClient } from '../../../host/base/address';
 import { hasEffect } from '../../../scenario/model/fault-traits';
-import { stepOf } from '../../state/fault-steps';
+import { formatStepName, stepOf } from '../../state/fault-steps';
 import type { Subject } from '../disruptions/disruptions';
 import { describeEvent, quoteValue } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
@@ -150,6 +150,11 @@ function disruptionsOf(context: ExplainContext): Disruption[] {
   const end = trace.ring.unfinished() ? undefined : [...trace.epochs.values()].at(-1)?.time;
   const ringChanges = context.faults
     .filter((step) => hasEffect(step, 'ring') && step.at <= (end ?? trace.now))
-    .map((step) => ({ step: step.id, start: step.at, end, text: describeFault(step, tickMicros) }));
+    .map((step) => ({
+      step: step.id,
+      start: step.at,
+      end,
+      text: `a ring change (${formatStepName(step)})`,
+    }));
   return [...faults, ...outages, ...ringChanges].sort((a, b) => b.start - a.start);
 }

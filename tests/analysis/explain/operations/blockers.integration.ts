@@ -4,6 +4,7 @@ import { explainEvidence } from '../../../../src/analysis/explain/check-explaine
 import { formatLine } from '../../../../src/analysis/explain/format-explanation';
 import { UnansweredOperations } from '../../../../src/analysis/explain/operations/unanswered-operations';
 import { listsOf, sectionOf } from '../../../../src/analysis/explain/types';
+import { explanationOf } from '../../../support/explained-runs';
 import { runWith } from '../../../support/random-plans';
 import { scenarioOf } from '../../../support/yaml-files';
 
@@ -91,6 +92,27 @@ test.each([
   ['cluster.cpu', `${PLAIN}, cpu: { perMessage: 200ms }`, ''],
 ])('without a fault, the reason is %s', (setting, cluster, network) => {
   expect(explain(cluster, '', undefined, network).why).toContain(setting);
+});
+
+test('a slight slowdown does not take the blame for the queues of a surge', () => {
+  const faults = both('surge: { by: 30, for: 1s }', 'slow: { nodes: [n1, n2, n3], by: 1.1 }');
+  const { causes, why } = explain(`${PLAIN}, cpu: { perMessage: 5ms }`, faults, new Set(['decoy']));
+  expect(why).toContain('queue (cluster.cpu)');
+  expect(causes).toMatch(/^overload: .*followed a step at 3 s: surge/s);
+});
+
+test('an operation that never ends is followed to the end of the run', () => {
+  const text = explanationOf(
+    `duration: 6s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 1, libraryClients: 1, ratePerClient: 2/s, keys: 3, from: 2500ms }
+faults: [{ id: real, at: 3s, link: { from: c1, hold: true } }]
+expect: [{ availability: { atLeast: 99% } }]`,
+    'availability',
+  );
+  expect(text).toMatch(
+    /It had not ended when the run did\. c1's \w+ to n\d, .*held by step "real"/,
+  );
 });
 
 test('a replica that crashed before it replied is named, although no message was lost', () => {
