@@ -143,8 +143,8 @@ expect: [{ ringChangesFinish: { within: 1s } }]`;
   test('a ring change', () => {
     const text = explain('availability', {
       cluster:
-        'ring: { hash: murmur3, pending: slot }, cpu: { perMessage: 1ms, perKilobyte: 400ms }',
-      workload: 'keys: { count: 300, preload: true }, retries: 0',
+        'ring: { hash: murmur3, pending: slot }, cpu: { perMessage: 1ms, perKilobyte: 60ms }',
+      workload: 'keys: { count: 1500, preload: true }, retries: 0',
       faults: '{ id: shrink, at: 9s, removeOwner: n3 }',
       nodes: 4,
     });

@@ -41,6 +41,7 @@ export function isLiveness(check: string): boolean {
 
 export class StuckWatcher implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
+  readonly needsTransits = true;
   private readonly changes = new Map<string, NodeStep>();
   private readonly deliveries = new Map<string, NodeStep>();
   private readonly boots = new Map<string, Boot>();

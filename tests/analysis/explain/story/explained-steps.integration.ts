@@ -219,7 +219,7 @@ describe('a node that times out while messages wait', () => {
     const text = explainWith('faults: [{ at: 5ms, partition: { groups: [[n2], [n3]] } }]');
     expect(text).toMatch(/3 11 ms n1 go from n2 4 61 ms n1 timer \(set in step 3\)/);
     expect(text).toContain(
-      'work {n: 1} from n2 to n3, sent at 10 ms (delayed by step "partition at 5ms"), and 2 later ones',
+      'work {n: 1} from n2 to n3, sent at 10 ms (held by step "partition at 5ms"), and 2 later ones',
     );
   });
 
