@@ -80,11 +80,11 @@ const view = <K extends EventName>(kind: K, id: number, cause: number, time: num
 
 test('a delivered message stays delivered when its duplicate is dropped', () => {
   const messages = new MessageTracker();
-  const message = messages.track(view('sent', 5, 0, 1), 0)!;
+  const message = messages.track(view('sent', 5, 0, 1))!;
   expect(messages.recordFate(view('delivered', 6, 5, 3))).toBe(message);
   expect(messages.recordFate(view('dropped', 7, 5, 9))).toBeUndefined();
   expect(message).toMatchObject({ from: 'n1', to: 'n2', fate: 'arrived', fateAt: 3 });
-  messages.track(view('sent', 8, 0, 1), 0);
+  messages.track(view('sent', 8, 0, 1));
   expect(messages.recordFate(view('dropped', 9, 8, 1))).toMatchObject({ fate: 'cut' });
 });
 

@@ -331,8 +331,8 @@ class CombinedExplainer implements Explainer {
   /** @param explainers the most relevant explainer first */
   constructor(private readonly explainers: readonly Explainer[]) {}
 
-  on(event: EventView, sendOrder: () => number): void {
-    for (const explainer of this.explainers) explainer.on(event, sendOrder);
+  on(event: EventView): void {
+    for (const explainer of this.explainers) explainer.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {

@@ -65,10 +65,10 @@ export class ExplanationBuilder {
     private readonly scope: Scope,
   ) {
     this.key = scope.key ?? keyOf(event);
-    const on = (view: EventView, sendOrder: () => number) => {
+    const on = (view: EventView) => {
       const isHeld = view.kind === 'served' || view.kind === 'copied';
       if (isHeld && view.data.key === this.key) this.keyHolders.add(view.node);
-      explainer.on(view, sendOrder);
+      explainer.on(view);
     };
     this.trace = new EventTrace(scenario, chain, { on }, scope.last ?? event.id);
   }

@@ -24,8 +24,8 @@ export class LostUpdateExplainer implements Explainer {
     this.traces = [lost, winner, read].map((end) => new OperationTrace(end, undefined));
   }
 
-  on(event: EventView, sendOrder: () => number): void {
-    for (const trace of this.traces) trace.on(event, sendOrder);
+  on(event: EventView): void {
+    for (const trace of this.traces) trace.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {

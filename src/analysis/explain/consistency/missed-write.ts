@@ -42,16 +42,16 @@ export class MissedWrite {
     this.operationTrace = new OperationTrace(of, hintTracker);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind } = event;
-    this.operationTrace.on(event, sendOrder);
+    this.operationTrace.on(event);
     this.history.on(event);
     if (kind === 'delivered') this.transfers.all.delete(event.cause);
     else if (kind === 'lost' || kind === 'dropped') this.transfers.recordFate(event);
     else if (kind === 'sent') {
       const { key, record } = (event.data ?? {}) as References;
       if (key !== this.history.key || record === undefined) return;
-      const message = this.transfers.track(event, sendOrder());
+      const message = this.transfers.track(event);
       if (message !== undefined) this.carried.set(message, record.version);
     }
   }

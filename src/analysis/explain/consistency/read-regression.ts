@@ -28,9 +28,9 @@ export class ReadRegressionExplainer implements Explainer {
     this.earlierRead = new OperationTrace(earlier, hintTracker);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
-    this.earlierRead.on(event, sendOrder);
-    this.laterRead.on(event, sendOrder);
+  on(event: EventView): void {
+    this.earlierRead.on(event);
+    this.laterRead.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {

@@ -30,8 +30,8 @@ export class ReplicaDivergenceExplainer implements Explainer {
     private readonly keys?: number,
   ) {}
 
-  on(event: EventView, sendOrder: () => number): void {
-    this.missed.on(event, sendOrder);
+  on(event: EventView): void {
+    this.missed.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {

@@ -51,9 +51,9 @@ export class StaleReadExplainer implements Explainer {
     this.read = new OperationTrace(event, hintTracker);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
-    this.read.on(event, sendOrder);
-    this.write.on(event, sendOrder);
+  on(event: EventView): void {
+    this.read.on(event);
+    this.write.on(event);
     this.rings.on(event);
   }
 

@@ -31,13 +31,13 @@ export class HintExplainer implements Explainer {
     this.replica = parseAddress(hint.home)!;
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, id, node } = event;
     if (kind !== 'sent') {
       if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
         this.copies.recordFate(event);
     } else if (id > this.hint.id && node === this.holder && event.to === this.replica) {
-      if (messageTypeOf(event) === 'copy') this.copies.track(event, sendOrder());
+      if (messageTypeOf(event) === 'copy') this.copies.track(event);
     }
   }
 

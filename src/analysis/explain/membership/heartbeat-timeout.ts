@@ -67,14 +67,14 @@ export class LivenessTracker {
     this.timeout = accrual && new LearnedTimeout(this.observerAddress, this.memberAddress, accrual);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, time, node } = event;
     const mayHaveNews = kind !== 'sent' || this.traits.carriers.includes(messageTypeOf(event));
-    if (this.traits.hasKnownGossip && mayHaveNews) this.signs.on(event, sendOrder);
+    if (this.traits.hasKnownGossip && mayHaveNews) this.signs.on(event);
     this.timeout?.on(event);
     if (time < this.since) return;
     if (kind === 'sent') {
-      if (this.isCarrier(event)) this.messages.track(event, sendOrder());
+      if (this.isCarrier(event)) this.messages.track(event);
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       this.messages.recordFate(event);
       // A delayed heartbeat counts too, although it was sent before the tracking began.
@@ -198,8 +198,8 @@ export class HeartbeatTimeoutExplainer implements Explainer {
     this.restarts = nodes.map((node) => new StaleRestart(node));
   }
 
-  on(event: EventView, sendOrder: () => number): void {
-    if (event.id !== this.event.id) this.liveness.on(event, sendOrder);
+  on(event: EventView): void {
+    if (event.id !== this.event.id) this.liveness.on(event);
     this.exclusions.on(event);
     for (const restart of this.restarts) restart.on(event);
   }

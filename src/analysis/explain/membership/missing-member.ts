@@ -48,14 +48,14 @@ export class MissingMemberExplainer implements Explainer {
     this.memberAddress = parseAddress(member)!;
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, id, node } = event;
     for (const tracker of [this.restart, this.ofMember, this.ofObserver]) tracker?.on(event);
     if (kind === 'sent') {
       const isRelevant =
         node === this.memberAddress ||
         (node === this.observerAddress && event.to === this.memberAddress);
-      if (isRelevant && id > this.event.id) this.messages.track(event, sendOrder());
+      if (isRelevant && id > this.event.id) this.messages.track(event);
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       this.messages.recordFate(event);
     } else if (node === this.memberAddress) {

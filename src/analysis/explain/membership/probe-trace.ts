@@ -48,11 +48,11 @@ export class ProbeTrace {
     return this.trails.flat();
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, id, cause } = event;
     if (kind === 'timer') {
       if (event.data === 'help' && cause === this.root) this.helpId = id;
-    } else if (kind === 'sent') this.onSent(event, sendOrder);
+    } else if (kind === 'sent') this.onSent(event);
     else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       const message = this.messages.recordFate(event);
       if (message?.fate !== 'arrived') return;
@@ -106,10 +106,10 @@ export class ProbeTrace {
     ];
   }
 
-  private onSent(event: EventView<'sent'>, sendOrder: () => number): void {
+  private onSent(event: EventView<'sent'>): void {
     const trail = this.trailOf(event);
     if (trail === undefined) return;
-    const message = this.messages.track(event, sendOrder());
+    const message = this.messages.track(event);
     if (message !== undefined) trail.push(message);
   }
 

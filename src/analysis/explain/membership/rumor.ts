@@ -44,8 +44,8 @@ export class RumorExplainer implements Explainer {
     this.address = parseAddress(member)!;
   }
 
-  on(event: EventView, sendOrder: () => number): void {
-    this.inner.on(event, sendOrder);
+  on(event: EventView): void {
+    this.inner.on(event);
     const { kind, id, node } = event;
     if (kind === 'delivered') this.delivery = { id, from: event.from, sent: event.cause };
     else if (hasKind(event, OPINIONS)) {

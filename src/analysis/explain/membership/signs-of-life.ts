@@ -34,7 +34,7 @@ export class SignsOfLife {
     private readonly member: Address,
   ) {}
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, id, node } = event;
     if (kind === 'timer' || kind === 'delivered') this.applyArrival();
     if (kind === 'sent') {
@@ -42,7 +42,7 @@ export class SignsOfLife {
       if (claim === undefined) return;
       this.learn(node, claim);
       if (!isNewer(claim, this.known.get(event.to))) return;
-      if (this.messages.track(event, sendOrder())) this.claims.set(id, claim);
+      if (this.messages.track(event)) this.claims.set(id, claim);
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       const message = this.messages.recordFate(event);
       if (message?.fate === 'arrived') this.arrival = message;

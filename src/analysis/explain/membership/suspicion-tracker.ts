@@ -60,7 +60,7 @@ export class SuspicionTracker {
     return [...this.accusers.values()][0];
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, id, node } = event;
     if (kind === 'timer') this.handled = { id, timer: event.data };
     else if (kind === 'delivered') this.handled = { id, from: nodeName(event.from) };
@@ -70,13 +70,12 @@ export class SuspicionTracker {
       if (event.to === this.member) this.probes.set(node, new ProbeTrace(node, event.cause));
     } else if (hasKind(event, STATUS_KINDS)) this.onStatusChange(event);
     for (const probe of this.probes.values()) {
-      probe.on(event, sendOrder);
+      probe.on(event);
       if (probe.isAnswered) this.probes.delete(probe.observer);
     }
     // A late message still arrives after its probe has failed.
     if (kind !== 'sent' && kind !== 'delivered' && kind !== 'lost' && kind !== 'dropped') return;
-    for (const failed of new Set([...this.accusers.values(), this.first]))
-      failed?.probe?.on(event, sendOrder);
+    for (const failed of new Set([...this.accusers.values(), this.first])) failed?.probe?.on(event);
   }
 
   private beginsProbe({ cause }: EventView): boolean {

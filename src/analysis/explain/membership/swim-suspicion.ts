@@ -32,15 +32,15 @@ export class SwimSuspicionExplainer implements Explainer {
     this.liveness = new LivenessTracker(node, member, Infinity, traits);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { suspicions } = this;
     const isTarget = event.id === this.event.id;
     if (isTarget) this.informant = suspicions.informant;
     if (isTarget && this.event.kind === 'removed') return;
     const before = suspicions.own;
-    suspicions.on(event, sendOrder);
+    suspicions.on(event);
     const { own } = suspicions;
-    if (own === before) this.liveness.on(event, sendOrder);
+    if (own === before) this.liveness.on(event);
     else this.liveness.beginAt(own?.event.time ?? Infinity);
   }
 

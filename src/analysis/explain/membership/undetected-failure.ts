@@ -45,13 +45,12 @@ export class UndetectedFailureExplainer implements Explainer {
       this.suspicions = new SuspicionTracker(parseAddress(observer)!, this.member);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     const { kind, id, node, cause } = event;
-    this.liveness.on(event, sendOrder);
-    this.suspicions?.on(event, sendOrder);
+    this.liveness.on(event);
+    this.suspicions?.on(event);
     if (kind === 'sent' && node === this.member && id < this.event.id) {
-      if (this.traits.carriers.includes(messageTypeOf(event)))
-        this.stragglers.track(event, sendOrder());
+      if (this.traits.carriers.includes(messageTypeOf(event))) this.stragglers.track(event);
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       if (id < this.event.id) this.stragglers.all.delete(cause);
       else this.stragglers.recordFate(event);

@@ -12,9 +12,8 @@ export class MessageLossExplainer implements Explainer {
 
   constructor(private readonly event: LostEvent | DroppedEvent) {}
 
-  on(event: EventView, sendOrder: () => number): void {
-    if (event.kind === 'sent' && event.id === this.event.cause)
-      this.messages.track(event, sendOrder());
+  on(event: EventView): void {
+    if (event.kind === 'sent' && event.id === this.event.cause) this.messages.track(event);
     else if (event.id === this.event.id && hasKind(event, ['delivered', 'lost', 'dropped']))
       this.messages.recordFate(event);
   }

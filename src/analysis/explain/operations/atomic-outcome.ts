@@ -79,7 +79,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     this.blockers = new OperationBlockers(scenario, event);
   }
 
-  on(view: EventView, sendOrder: () => number): void {
+  on(view: EventView): void {
     const { kind, id } = view;
     const data = (view.data ?? {}) as References;
     const isOwn = data.client === this.event.client && data.request === this.event.request;
@@ -96,7 +96,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     if (kind === 'sent') {
       const request = requestOf(data);
       if (isOnKey && request !== undefined) this.requests.add(request);
-      if (isOnKey || this.requests.has(request)) this.messages.track(view, sendOrder());
+      if (isOnKey || this.requests.has(request)) this.messages.track(view);
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
       this.messages.recordFate(view);
     else if (kind === 'completed' && isOwn) this.end = toSimulationEvent(view);

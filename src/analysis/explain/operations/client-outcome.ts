@@ -38,8 +38,8 @@ export class ClientOutcomeExplainer implements Explainer {
     this.blockers = new OperationBlockers(scenario, event);
   }
 
-  on(event: EventView, sendOrder: () => number): void {
-    this.operationTrace.on(event, sendOrder);
+  on(event: EventView): void {
+    this.operationTrace.on(event);
     this.blockers.on(event);
   }
 

@@ -169,7 +169,7 @@ export class OperationMessages {
     if (conversation === undefined) return;
     this.assign(id, conversation);
     if (request !== undefined) this.assign(request, conversation);
-    const message = this.tracker.track(event, 0)!;
+    const message = this.tracker.track(event)!;
     const name = `${node} ${to} ${message.type}`;
     const earlier = conversation.copies.get(name) ?? [];
     const arrived = earlier.find(({ fate }) => fate === 'arrived');

@@ -162,7 +162,7 @@ export class OperationTrace {
     return isOwn ? undefined : write;
   }
 
-  on(event: EventView, sendOrder: () => number): void {
+  on(event: EventView): void {
     this.rings.on(event);
     switch (event.kind) {
       case 'timer':
@@ -171,7 +171,7 @@ export class OperationTrace {
           this.onClientRetry(event);
         return;
       case 'sent':
-        if (this.asked !== undefined || this.attempts.length > 0) this.onSent(event, sendOrder);
+        if (this.asked !== undefined || this.attempts.length > 0) this.onSent(event);
         return;
       case 'delivered':
       case 'lost':
@@ -244,37 +244,37 @@ export class OperationTrace {
     if (part !== undefined && part.reply?.fate !== 'arrived') part.reply = message;
   }
 
-  private onSent(event: EventView<'sent'>, sendOrder: () => number): void {
+  private onSent(event: EventView<'sent'>): void {
     const node = nodeName(event.node);
     const type = messageTypeOf(event);
     if (type === 'operation' && this.requestCauses.has(event.cause)) {
-      const request = this.messages.track(event, sendOrder());
+      const request = this.messages.track(event);
       if (request !== undefined) this.clientExchanges.push({ request, answer: undefined });
     } else if (type === 'answer' && this.ends.has(event.cause)) {
       // Ignore a coordinator's response to a node that forwarded the request.
       if (nodeName(event.to) !== this.asked?.node) return;
       const exchange = this.clientExchanges.findLast(({ request }) => request.to === node);
       if (exchange === undefined || exchange.answer?.fate === 'arrived') return;
-      exchange.answer = this.messages.track(event, sendOrder());
-    } else if (type === 'replicaRequest') this.onReplicaRequest(event, sendOrder);
+      exchange.answer = this.messages.track(event);
+    } else if (type === 'replicaRequest') this.onReplicaRequest(event);
     else if (type === 'replicaReply' && this.causes.has(event.cause)) {
       const part = this.latestOf(nodeName(event.to))?.exchanges.find(({ request }) => {
         return request.to === node;
       });
       if (part === undefined || part.reply?.fate === 'arrived') return;
-      part.reply = this.messages.track(event, sendOrder());
+      part.reply = this.messages.track(event);
       this.replies.set(event.id, part);
     }
   }
 
-  private onReplicaRequest(event: EventView<'sent'>, sendOrder: () => number): void {
+  private onReplicaRequest(event: EventView<'sent'>): void {
     const { of } = this;
     const attempt = this.latestOf(nodeName(event.node));
     const { client, request: number, options } = event.data as ReplicaRequest;
     // A coordinator may ask further replicas later, or the same ones again.
     const hasOwnId = client === of.client && number === of.request;
     if (attempt === undefined || (attempt.cause !== event.cause && !hasOwnId)) return;
-    const request = this.messages.track(event, sendOrder());
+    const request = this.messages.track(event);
     if (request === undefined) return;
     const earlier = attempt.exchanges.find((each) => each.request.to === request.to);
     const isFallback = (options?.home ?? 0) !== 0;

@@ -29,7 +29,7 @@ export function* explainSlowRingChange(scenario: Scenario): Passes<Section[]> {
     if (isRunning) now = event.time;
     if (hasKind(event, ['delivered', 'lost', 'dropped'])) messages.recordFate(event);
     else if (event.kind === 'sent') {
-      if (isRunning && isRingMessage(event)) messages.track(event, 0);
+      if (isRunning && isRingMessage(event)) messages.track(event);
     } else if (event.kind !== 'command' || event.data.kind !== 'operation') {
       const next = ring.unfinished();
       if (next && !isRunning) messages = new MessageTracker();

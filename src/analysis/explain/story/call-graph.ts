@@ -43,7 +43,7 @@ export class CallGraph {
   /** @param anchors event IDs */
   constructor(private readonly anchors: readonly number[]) {}
 
-  on(view: EventView, sendOrder: () => number): void {
+  on(view: EventView): void {
     const { id, kind, cause, node, data } = view;
     if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
       this.tracker.recordFate(view);
@@ -61,7 +61,7 @@ export class CallGraph {
     if (isEffect) call.effects.push(event);
     this.callOf.set(id, call);
     if (kind === 'stored') this.diskOperations.set(id, data);
-    else if (kind === 'sent') this.send(call, view.copy(), sendOrder());
+    else if (kind === 'sent') this.send(call, view.copy());
   }
 
   isNear(id: number): boolean {
@@ -84,9 +84,9 @@ export class CallGraph {
     return call;
   }
 
-  private send(sender: Call, view: EventView<'sent'>, order: number): void {
+  private send(sender: Call, view: EventView<'sent'>): void {
     const fields = () => toSimulationEvent(view).message ?? {};
-    const tracked = this.tracker.track(view, order)!;
+    const tracked = this.tracker.track(view)!;
     const message = Object.assign(tracked, { sender, receivers: [], fields });
     this.messages.set(view.id, message);
     sender.outputs.push(message);

@@ -120,15 +120,15 @@ function* recordCalls(
     ...origin,
     Math.min(last, eventCount),
   ]);
-  const on = (view: EventView, sendOrder: () => number) => {
-    graph.on(view, sendOrder);
+  const on = (view: EventView) => {
+    graph.on(view);
     if (view.id < last && !graph.isNear(view.id) && isFault(view))
       graph.begin(toSimulationEvent(view));
   };
   const trace = new EventTrace(scenario, [], { on }, last);
   // The handler of the last event still has its effects.
   const onLater = (view: EventView) => {
-    if (view.cause === last) graph.on(view, () => 0);
+    if (view.cause === last) graph.on(view);
   };
   const changes = new Map<number, readonly Change[]>();
   const watching = watchChanges(

@@ -58,8 +58,8 @@ export class StuckWatcher implements PluginSink {
   ) {
     const lateTicks = LATE_FACTOR * Math.ceil(typicalLinkTicks(scenario.network));
     const kinds = pluginMessagesOf(scenario.cluster);
-    const on = (event: EventView, sendOrder: () => number) => {
-      if (event.kind === 'sent') this.messages.track(event, sendOrder());
+    const on = (event: EventView) => {
+      if (event.kind === 'sent') this.messages.track(event);
       if (!hasKind(event, ['delivered', 'lost', 'dropped'])) return;
       const message = this.messages.recordFate(event);
       if (message?.fate !== 'arrived') return;

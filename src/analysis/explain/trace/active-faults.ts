@@ -3,12 +3,8 @@
 import type { RunRecord } from '../../../history/run';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
 import { hasEffect } from '../../../scenario/model/fault-traits';
-import { cutBetween, type LinkRule, type LinkSettings } from '../../../simulation/network/links';
-import {
-  type FilteredMessage,
-  filterOf,
-  matchesFilter,
-} from '../../../simulation/network/message-filter';
+import { cutBetween, type LinkRule } from '../../../simulation/network/links';
+import { filterOf } from '../../../simulation/network/message-filter';
 import { machinesOf, nodesIn } from '../../state/fault-steps';
 import { faultTimeline } from '../../state/fault-timeline';
 import type { Moment } from '../times';
@@ -20,8 +16,6 @@ interface StepSpan {
   readonly start: Moment;
   readonly end: Moment | undefined;
 }
-
-type Link = { readonly from: number; readonly to: number } & Partial<FilteredMessage>;
 
 export class ActiveFaults {
   private readonly spans: readonly StepSpan[];
@@ -67,31 +61,6 @@ export class ActiveFaults {
    */
   spansAffecting(nodes: readonly number[] | undefined): StepSpan[] {
     return this.spans.filter((span) => nodes === undefined || affects(span, nodes));
-  }
-
-  /**
-   * Finds the injected fault and link rule that set a link property, such as loss or delay, for a
-   * message. If several active rules match, the last one wins.
-   */
-  findLinkRule(
-    setting: keyof LinkSettings,
-    link: Link,
-    message: number,
-  ): { readonly step: ResolvedFault; readonly rule: LinkRule } | undefined {
-    const has = (end: LinkRule['from'], node: number) => end === 'all' || end.includes(node);
-    const deciding = this.activeAt(message).flatMap(({ step, rules }) =>
-      rules
-        .filter((rule) => rule[setting] !== undefined)
-        .filter(({ from, to }) => has(from, link.from) && has(to, link.to))
-        .filter((rule) => matchesFilter(link, rule))
-        .map((rule) => ({ step, rule })),
-    );
-    return deciding.at(-1);
-  }
-
-  /** Returns when a network fault was healed, or undefined if it never was. */
-  healOf(step: ResolvedFault): Moment | undefined {
-    return this.spans.find((span) => span.step === step)?.end;
   }
 
   private activeAt(event: number): StepSpan[] {

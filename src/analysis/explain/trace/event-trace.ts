@@ -6,7 +6,6 @@
 import { toSimulationEvent, type SimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
 import type { EventSink, EventView } from '../../../host/base/events';
-import { SendOrder } from '../../../simulation/network/send-order';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
@@ -16,12 +15,7 @@ import { RingTraffic } from './ring-traffic';
 
 /** Receives every event of the final replay of the run. */
 export interface TraceObserver {
-  /**
-   * Handles one event.
-   * @param sendOrder for a `sent` event, returns the message's 0-based index on its link in that
-   * tick
-   */
-  on(event: EventView, sendOrder: () => number): void;
+  on(event: EventView): void;
 }
 
 /** Number of most recent events to keep when a causal chain is too long to keep in full. */
@@ -45,8 +39,6 @@ export class EventTrace implements EventSink {
   /** The tick of the latest event. */
   now = 0;
   private readonly wanted: ReadonlySet<number>;
-  private readonly order = new SendOrder();
-  private readonly sendOrder = () => this.order.ofLast();
 
   /**
    * @param chain ids of the event and its causes, latest first
@@ -74,10 +66,9 @@ export class EventTrace implements EventSink {
 
   on(event: EventView): void {
     if (this.isComplete) return;
-    const { id, kind, node, time } = event;
+    const { id, kind, time } = event;
     if (this.wanted.has(id)) this.causes.set(id, toSimulationEvent(event));
-    if (kind === 'sent') this.order.add(node, event.to, time);
-    else if (kind === 'ringChanged') {
+    if (kind === 'ringChanged') {
       const { epoch } = event.data;
       if (!this.epochs.has(epoch)) this.epochs.set(epoch, toSimulationEvent(event));
     } else if (kind === 'changed') {
@@ -89,7 +80,7 @@ export class EventTrace implements EventSink {
     this.nodes.on(event);
     this.ring.on(event);
     this.ringTraffic?.on(event);
-    this.watcher.on(event, this.sendOrder);
+    this.watcher.on(event);
     this.isComplete = id === this.last;
   }
 }

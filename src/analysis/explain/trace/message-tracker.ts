@@ -14,8 +14,6 @@ export interface TrackedMessage {
   readonly to: NodeName;
   readonly type: string;
   readonly sentAt: number;
-  /** 0-based index among the messages sent on the same link in the same tick. */
-  readonly order: number;
   fate: 'under way' | 'arrived' | 'lost' | DropReason;
   /** The tick at which the message was delivered, lost or dropped. */
   fateAt: number;
@@ -34,7 +32,7 @@ export class MessageTracker {
   constructor(private readonly trackedMax = TRACKED_MAX) {}
 
   /** Starts tracking the message of a `sent` event. Returns undefined if the limit is reached. */
-  track(event: EventView<'sent'>, order: number): TrackedMessage | undefined {
+  track(event: EventView<'sent'>): TrackedMessage | undefined {
     const { id, node, to, time } = event;
     if (this.all.size >= this.trackedMax) {
       this.leftOut++;
@@ -45,7 +43,6 @@ export class MessageTracker {
       from: nodeName(node),
       to: nodeName(to),
       type: event.data && isSegment(event.data) ? messageName(event.data) : messageTypeOf(event),
-      order,
       sentAt: time,
       fate: 'under way',
       fateAt: time,

@@ -24,6 +24,6 @@ export class RingTraffic {
     const earlier = this.latest.get(name);
     if (earlier?.fate === 'under way') return;
     this.tracker.all.delete(earlier?.id ?? 0);
-    this.latest.set(name, this.tracker.track(event, 0)!);
+    this.latest.set(name, this.tracker.track(event)!);
   }
 }

@@ -30,7 +30,7 @@ function reason(
   quorum?: number,
 ): string {
   const story = new OperationTrace({ client: 1, request: 1, operation, key: 'k' }, undefined);
-  const base = { sentAt: 5, order: 0, fate: 'arrived', fateAt: 6, fateId: 7 } as const;
+  const base = { sentAt: 5, fate: 'arrived', fateAt: 6, fateId: 7 } as const;
   const exchanges = said.map((each, i): ReplicaExchange => {
     const node = `n${i + 1}` as const;
     const outcome = each === '' ? 'ok' : 'fail';
