@@ -22,6 +22,26 @@ export function* minimize<T>(items: readonly T[]): Generator<readonly T[], reado
 }
 
 /**
+ * Like `minimize`, but tries no item, then each item alone from the last to the first, and then
+ * removes one at a time. An item that never changes the answer does not change the result.
+ */
+export function* minimizeSingly<T>(
+  items: readonly T[],
+): Generator<readonly T[], readonly T[], boolean> {
+  for (const few of [[], ...items.map((item) => [item]).reverse()])
+    if (few.length === items.length || (yield few)) return few;
+  let kept = items;
+  for (let before = Infinity; kept.length < before;) {
+    before = kept.length;
+    for (const item of kept) {
+      const rest = kept.filter((other) => other !== item);
+      if (yield rest) kept = rest;
+    }
+  }
+  return kept;
+}
+
+/**
  * Finds the smallest integer that reproduces the failure by binary search. Yields each candidate;
  * the caller passes back whether it reproduces the failure.
  */

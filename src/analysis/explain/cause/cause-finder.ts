@@ -1,6 +1,6 @@
 /** Finds the fault steps that a failure needs, by rerunning its seed with subsets of them. */
 
-import { minimize } from '../../../common/delta-debugging';
+import { minimize, minimizeSingly } from '../../../common/delta-debugging';
 import { isExplainable, type Verdict } from '../../../history/verdict';
 import { Expectations } from '../../checks/expectations';
 import type { JudgedCheck } from '../judge-check';
@@ -11,6 +11,8 @@ import { RemovableSteps } from './removable-steps';
 const EVENTS_MAX = 10_000_000;
 /** The number of reruns that even the longest run gets, and that even the shortest stays within. */
 const RERUNS = { min: 12, max: 100 };
+/** Up to this many steps, trying each in turn takes about as many reruns as halving does. */
+const FEW_STEPS = 8;
 /** These checks compare a figure with a limit, and their reason states that figure. */
 const WITH_FIGURE = [
   'availability',
@@ -121,15 +123,20 @@ export class CauseFinder {
 
   /** Later steps go first, because an explanation is about the earliest problem of a check. */
   private *minimalSubset(failing: readonly string[]): Passes<readonly string[]> {
-    const search = minimize(failing.toReversed());
+    const startOf = (id: string) => this.steps.executed([id])[0]?.at ?? Number.MAX_VALUE;
+    const latestFirst = failing.toSorted((a, b) => startOf(a) - startOf(b)).reverse();
+    const inOrder = (ids: readonly string[]) => failing.filter((id) => ids.includes(id));
+    // Where a fault can mask another, the result of halving depends on the innocent steps too.
+    const isFew = failing.length <= Math.min(FEW_STEPS, this.budget / 3);
+    const search = (isFew ? minimizeSingly : minimize)(latestFirst);
     let asked = search.next();
     while (asked.done !== true) {
-      const kept = asked.value.toReversed();
+      const kept = inOrder(asked.value);
       const fails = yield* this.fails(kept);
       if (fails) this.smallest = kept;
       asked = search.next(fails);
     }
-    return asked.value.toReversed();
+    return inOrder(asked.value);
   }
 
   /** Returns a set of steps that gives the failure, although it contains none of the known causes. */

@@ -121,7 +121,7 @@ test('a long run gets few reruns, and claims nothing about the steps that they l
   const scenario = store([...clocks('a'), crash('x', 'n2'), ...clocks('b'), crash('y', 'n3')]);
   const { cause, title, lines, finder } = find(scenario, 1e9);
   expect(title).toContain('stopped early');
-  expect(lines.at(-1)).toMatch(/^Not tested: steps /);
+  expect(lines.at(-1)).toMatch(/^Not tested: step/);
   expect([...cause.steps, ...cause.untested]).toEqual(expect.arrayContaining(['x', 'y']));
   expect(cause.steps.length + cause.untested.length + cause.notNeeded.length).toBe(42);
   expect(finder.innocent).toBeUndefined();
