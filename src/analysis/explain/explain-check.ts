@@ -8,6 +8,7 @@ import { type Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, costSection } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
+import { fitFirstScreen } from './first-screen';
 import { judgeCheck, type JudgedCheck } from './judge-check';
 import { type Passes, withResults } from './passes';
 import { hasStory, tell, type Telling } from './story/story';
@@ -71,11 +72,12 @@ export function* explainVerdict(
   const isSummary = ({ role }: AnySection) => role === 'headline' || role === 'cause';
   const summary = found.filter(isSummary);
   const isRecorded = run.scenario.cluster.recorded !== undefined;
+  const needs: AnySection = finder
+    ? causeSection(finder, run.scenario)
+    : { role: 'needs', lines: isRecorded ? [NOT_RERUN] : [] };
+  if (summary.length === 0) summary.push(headline(`${verdict.check}: ${verdict.reason}.`, ''));
   const explanation: Explanation = [
-    finder
-      ? causeSection(finder, run.scenario)
-      : { role: 'needs', lines: isRecorded ? [NOT_RERUN] : [] },
-    ...(summary.length > 0 ? summary : [headline(`${verdict.check}: ${verdict.reason}.`, '')]),
+    ...fitFirstScreen(needs, summary, run.scenario),
     ...(finder ? [costSection(finder)] : []),
     ...found.filter((section) => !isSummary(section)),
   ];
