@@ -143,10 +143,11 @@ function* explainAvailability(
   const operations = new UnansweredOperations(scenario, options);
   const run = yield { sinks: [operations], isEnough: () => false };
   operations.finish(run);
-  const { example, isExampleOverdue } = operations;
-  const found = isExampleOverdue
-    ? yield* explainOverdue(scenario, example!, run.counts.events)
-    : yield* explainEvidence(scenario, example);
+  const { example, exampleWaitedUntil: last } = operations;
+  const found =
+    last === undefined
+      ? yield* explainEvidence(scenario, example)
+      : yield* explainOverdue(scenario, example!, last, last === run.counts.events);
   return [...operations.sections(), ...(found ?? [])];
 }
 

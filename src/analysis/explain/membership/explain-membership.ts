@@ -175,14 +175,18 @@ interface WantedDetection {
   readonly at: number | undefined;
 }
 
-/** @param wanted the ID of the event that detected the failure, or how to recognize that event */
+/**
+ * @param wanted the ID of the event in which an observer detected the failure or went down, or how
+ * to recognize a detection
+ */
 function* explainSlowDetection(
   scenario: Scenario,
   member: Address,
   failedAt: number,
   wanted: number | WantedDetection,
 ): Explained {
-  const found: { failure?: number; restart?: number; detection?: SimulationEvent } = {};
+  const found: { failure?: number; restart?: number; down?: Address; detection?: SimulationEvent } =
+    {};
   const standing = new MemberStanding();
   const what =
     typeof wanted !== 'number' && wanted.kinds.includes('suspected') ? 'suspicion' : 'removal';
@@ -196,6 +200,7 @@ function* explainSlowDetection(
     } else if (kind === 'crashed' || kind === 'stopped') {
       if (found.restart === undefined) silent.delete(node);
       if (node === member && time === failedAt) found.failure = id;
+      if (id === wanted) found.down = node;
     } else if (found.failure !== undefined && kind !== 'knewAll' && data.member === member) {
       const isWanted = typeof wanted === 'number' ? id === wanted : wanted.kinds.includes(kind);
       if (isWanted && (typeof wanted === 'number' || time === wanted.at))
@@ -206,7 +211,9 @@ function* explainSlowDetection(
   };
   const { counts } = yield { sinks: [{ kinds: standing.kinds, on }], isEnough: () => false };
   const unaware = [...silent].filter((node) => standing.hasDetected(node, member, what) === false);
-  const { failure, restart, detection } = found;
+  const { failure, restart, down, detection } = found;
+  if (failure !== undefined && down !== undefined)
+    return yield* explainFailure(scenario, failure, down, wanted as number);
   const [observer] = detection === undefined ? unaware : [parseAddress(detection.node!)!];
   if (failure === undefined || observer === undefined) return undefined;
   const last = detection?.id ?? restart ?? counts.events;

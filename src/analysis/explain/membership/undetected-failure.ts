@@ -109,9 +109,10 @@ export class UndetectedFailureExplainer implements Explainer {
       return [
         `${describeEventWithTime(detection, context)}, ${durationOf(now - event.time, context)} later.`,
       ];
-    const isEnd = context.trace.lifecycles.of(this.member).at(-1)?.id === event.id;
+    const isDown = context.trace.lifecycles.of(this.member).at(-1)?.id === event.id;
+    const isEnd = isDown && context.trace.nodes.isUp(parseAddress(observer)!);
     const end = isEnd ? context.scenario.durationTicks : now;
-    const moment = `${isEnd ? 'When the run ended' : 'When it restarted'} at ${timeOf(end, context)}`;
+    const moment = `${isEnd ? 'When the run ended at' : isDown ? 'At' : 'When it restarted at'} ${timeOf(end, context)}`;
     const limitTicks = protocolOf(membership).noticeTicks(membership, nodes);
     const elapsed = `${durationOf(end - event.time, context)} had passed`;
     const limit = `the protocol's declared limit of ${durationOf(limitTicks, context)}`;

@@ -40,7 +40,8 @@ interface Failure extends Unanswered {
   readonly start: number;
   /** The event that ended the operation, or that began it if it never ended. */
   readonly event: Pick<EventView, 'id' | 'node'>;
-  readonly hasEnded: boolean;
+  /** If it never ended, the ID of the run's last event, or of the one in which its host went down. */
+  readonly waitedUntil: number | undefined;
 }
 
 export class UnansweredOperations implements EventSink {
@@ -76,10 +77,10 @@ export class UnansweredOperations implements EventSink {
     return largest?.name === 'overload' ? (largest.lastEnd ?? largest.event) : largest?.event;
   }
 
-  /** Whether the example had not ended when the run did. */
-  get isExampleOverdue(): boolean {
+  /** If the example never ended, the ID of the event until which it waited. */
+  get exampleWaitedUntil(): number | undefined {
     const { example } = this;
-    return this.failures.some(({ event, hasEnded }) => !hasEnded && event.id === example);
+    return this.failures.find(({ event }) => event.id === example)?.waitedUntil;
   }
 
   on(event: EventView): void {
@@ -91,7 +92,7 @@ export class UnansweredOperations implements EventSink {
   finish(run: PassResult): void {
     const isOverdue = overdueAtEndOf(run);
     this.unreceived = this.check.unreceived(run.plan.operations, isOverdue).map(({ id }) => id);
-    for (const [id] of this.check.overdue(isOverdue)) this.fail(id, '');
+    for (const [id] of this.check.overdue(isOverdue)) this.fail(id, '', run.counts.events);
     const plan = { ...timedPlanOf(run), innocent: run.innocent };
     for (const failure of this.failures) this.count(failure, causeOf(failure, this.scenario, plan));
   }
@@ -148,24 +149,26 @@ export class UnansweredOperations implements EventSink {
 
   private onEnd(id: RequestKey, event: EventView, isAnswered: boolean): void {
     const { operations } = this.blockers;
-    const reason = hasKind(event, ['answered', 'completed']) ? event.data.reason : '';
     if (isAnswered) this.answered.push(operations.open.get(id)!.start);
-    else this.fail(id, reason, { id: event.id, node: event.node });
+    else if (!hasKind(event, ['answered', 'completed'])) this.fail(id, '', event.id);
+    else this.fail(id, event.data.reason, { id: event.id, node: event.node });
     operations.close(id, isAnswered);
   }
 
-  private fail(id: RequestKey, reason: Reason, end?: Failure['event']): void {
+  /** @param end the event that ended the operation, or else `waitedUntil` */
+  private fail(id: RequestKey, reason: Reason, end: Failure['event'] | number): void {
     const operation = this.blockers.operations.open.get(id)!;
     const { start, quorum, coordinator, refusals, origin } = operation;
     this.failures.push({
       ...{ start, quorum, coordinator, refusals, reason },
       blockage: this.blockers.of(operation),
-      event: end ?? { id: operation.event, node: origin },
-      hasEnded: end !== undefined,
+      ...(typeof end === 'number'
+        ? { event: { id: operation.event, node: origin }, waitedUntil: end }
+        : { event: end, waitedUntil: undefined }),
     });
   }
 
-  private count({ start, event, hasEnded }: Failure, cause: Cause): void {
+  private count({ start, event, waitedUntil }: Failure, cause: Cause): void {
     const { name, nodes, sources, ticks = 0, isInnocent = false } = cause;
     const key = `${name} ${isInnocent}`;
     const tally: Tally = this.tallies.get(key) ?? {
@@ -178,7 +181,7 @@ export class UnansweredOperations implements EventSink {
     };
     this.tallies.set(key, tally);
     if (ticks > (tally.worst.ticks ?? 0)) tally.worst = cause;
-    if (hasEnded) tally.lastEnd = event.id;
+    if (waitedUntil === undefined) tally.lastEnd = event.id;
     tally.starts.push(start);
     for (const node of nodes) tally.nodes.add(node);
     for (const source of sources) tally.sources.add(source);
