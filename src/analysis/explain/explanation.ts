@@ -19,7 +19,7 @@ import {
 import { lifecycleOf } from './node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
-import { formatStepName } from '../state/fault-steps';
+import { formatStepName, stepOf } from '../state/fault-steps';
 import { eventTimeOf, idSuffix, timeOf } from './times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
@@ -100,15 +100,17 @@ export class ExplanationBuilder {
     const why = isLasting
       ? `It still did not hold at ${eventTimeOf({ id: trace.last, time: trace.now }, context)}.`
       : analysis.why;
-    const sections: Explanation = [
-      headline(formatHeadline(event, context), why),
+    // An innocent restart may only mark the start of the interval that the reason is about.
+    const isIncidental = why !== '' && context.innocent?.has(stepOf(event, context)?.id ?? '');
+    const sections = withoutRepeats([
+      isIncidental ? headline('', why) : headline(formatHeadline(event, context), why),
       ...(yield* explainOverload({ nodes: hosts, since }, context)),
       ...(customStore === undefined ? [...parts, ...steps] : [...steps, ...parts]),
       { role: 'faults', title: `Disruptions ${interval}`, lines: isAlone ? [] : disruptions.lines },
       ...(store === undefined || isMembership ? [] : [clusterStateSection(nodes, context)]),
       { role: 'faults', title: 'Active faults', lines: this.describeActiveFaults(context, nodes) },
       { role: 'chain', title: 'Causal chain, latest first', lines },
-    ];
+    ]);
     if (nodes.length === 0) return sections;
     const earlier = this.scope.earlier?.map(({ id }) => id) ?? [];
     return sections.concat({
@@ -215,6 +217,20 @@ export function* explainWholeRun(scenario: Scenario, events: number): Passes<Exp
     { role: 'faults', title: 'Disruptions during the run', lines: found.lines },
     { role: 'faults', title: 'Active faults', lines: active },
   ];
+}
+
+/** Omits each line of evidence that the headline or an earlier section has stated. */
+function withoutRepeats(sections: Explanation): Explanation {
+  let stated = '';
+  return sections.map((section) => {
+    if (section.role === 'headline') stated += ` ${section.text}`;
+    if (!('lines' in section)) return section;
+    const lines = section.lines.filter(
+      (line) => typeof line !== 'string' || !/[^.]\.$/.test(line) || !stated.includes(` ${line}`),
+    );
+    for (const line of lines) if (typeof line === 'string') stated += ` ${line}`;
+    return { ...section, lines };
+  });
 }
 
 export function keyOf(event: object | undefined): string | undefined {

@@ -78,7 +78,7 @@ export interface Diagram extends Drawing {
 }
 
 export function headline(what: string, why: string): Headline {
-  return { role: 'headline', text: `${what} ${why}`.trimEnd(), why };
+  return { role: 'headline', text: `${what} ${why}`.trim(), why };
 }
 
 /** Returns the first section that has this role. */

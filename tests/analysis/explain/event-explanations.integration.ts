@@ -161,7 +161,7 @@ test('a client operation with an unknown outcome lists every attempt', () => {
     /Attempt 1: n1 began coordinating at tick 61 \(event \d+\) and finished with outcome unknown at tick 71 \(event \d+\)/,
   );
   expect(text).toMatch(
-    /Replica requests: 2 blocked \(link cut by step "alone"\) and 1 arrived\. Replies: 1 arrived/,
+    /replica requests: 2 blocked \(link cut by step "alone"\) and 1 arrived; replies: 1 arrived/,
   );
   expect(text).toMatch(/Attempt 2: n2 began coordinating at tick 74/);
   expect(text).toMatch(/Use --event \d+ for the coordinator's side/);

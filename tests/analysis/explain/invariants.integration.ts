@@ -70,7 +70,9 @@ afterEach(() => {
 
 test('quorumsMeet: shows the stale read and the write that it missed', () => {
   const text = textOf('quorumsMeet', { operations: [WRITE, UPDATE, READ], faults: [CUT] });
-  expect(text).toMatch(/^At tick 8\d \(event \d+\), n3's read of "k" \(request 3\) returned "old"/);
+  expect(text).toMatch(
+    /\nAt tick 8\d \(event \d+\), n3's read of "k" \(request 3\) returned "old"/,
+  );
   expect(text).toContain('it missed n1\'s update of "k" (request 2) with value "new"');
   expect(text).toContain('n3 had not received the write: the request was blocked');
 });
@@ -81,13 +83,15 @@ test('readsAreMonotone: shows the read that returned the older value', () => {
     operations: [WRITE, UPDATE, first, READ],
     faults: [CUT],
   });
-  expect(text).toMatch(/^At tick 8\d \(event \d+\), n3's read of "k" \(request 4\) returned "old"/);
+  expect(text).toMatch(
+    /\nAt tick 8\d \(event \d+\), n3's read of "k" \(request 4\) returned "old"/,
+  );
   expect(text).toMatch(/Related event: \d+\. Use --event ID for details\./);
 });
 
 test('replicasAgree: shows the write that a replica lacks', () => {
   const text = textOf('replicasAgree', { operations: [WRITE, UPDATE], faults: [CUT] });
-  expect(text).toMatch(/^At tick 6\d \(event \d+\), n1's update of "k" \(request 2\) succeeded/);
+  expect(text).toMatch(/\nAt tick 6\d \(event \d+\), n1's update of "k" \(request 2\) succeeded/);
   expect(text).toContain('was blocked at tick 65 (link cut by step "cut")');
 });
 
@@ -105,7 +109,7 @@ test('readsWereWritten: shows the read and where each replica got its value', ()
   );
   const text = textOf('readsWereWritten', { operations: [WRITE, READ] });
   expect(text).toMatch(
-    /^At tick 8\d \(event \d+\), n3's read of "k" \(request 2\) returned "invented"/,
+    /\nAt tick 8\d \(event \d+\), n3's read of "k" \(request 2\) returned "invented"/,
   );
   expect(text).toContain('Causal chain, latest first:');
   expect(text).toMatch(
@@ -125,7 +129,7 @@ test('readsWereWritten: traces a corrupt value to a recovery from disk', () => {
 test('writesReachQuorum: shows the acknowledged write', () => {
   patchMethod(Replica, 'store', () => () => undefined);
   const text = textOf('writesReachQuorum', { operations: [WRITE] });
-  expect(text).toMatch(/^At tick 5\d \(event \d+\), n1's create of "k" \(request 1\) succeeded/);
+  expect(text).toMatch(/\nAt tick 5\d \(event \d+\), n1's create of "k" \(request 1\) succeeded/);
   expect(text).toContain('Causal chain, latest first:');
 });
 
@@ -148,7 +152,7 @@ test('versionsNeverFall: shows the write that stored the older version', () => {
     faults: late,
   });
   expect(text).toMatch(
-    /^At tick 7\d \(event \d+\), n\d executed the put of "k" \(request 1\), which succeeded/,
+    /\nAt tick 7\d \(event \d+\), n\d executed the put of "k" \(request 1\), which succeeded/,
   );
 });
 
@@ -166,7 +170,7 @@ test('storageKeepsAcknowledged: shows the recovery and the restart that caused i
       { id: 'power', at: 90, crash: { nodes: [1, 2, 3] }, restartAfter: 20, unsynced: 'lost' },
     ],
   });
-  expect(text).toMatch(/^At tick 110 \(event \d+\), n\d recovered 0 records/);
+  expect(text).toMatch(/\nAt tick 110 \(event \d+\), n\d recovered 0 records/);
   expect(text).toContain('n1  power failure, restart (boot 2)');
 });
 
@@ -179,7 +183,7 @@ test('oneVersionPerRequest: shows the conflicting attempt and the earlier one', 
   );
   const text = lines.join('\n').replace(/\n +(?=\S)/g, ' ');
   expect(text).toMatch(
-    /^At [\d.]+ s \(event \d+\), n\d's put of "k1" \(request \d+\) succeeded, replacing "v1.\d+"/,
+    /\nAt [\d.]+ s \(event \d+\), n\d's put of "k1" \(request \d+\) succeeded, replacing "v1.\d+"/,
   );
   expect(text).toMatch(
     /Other attempts: n2 began coordinating at [\d.]+ s \(event \d+\) and finished with outcome ok at/,

@@ -183,7 +183,7 @@ describe('unanswered operations', () => {
       workload: 'retries: 1',
       more: 'network: { zoneLatency: 300ms }',
     };
-    expect(explain('availability', parts)).toContain('Replies: 2 arrived too late and 1 arrived.');
+    expect(explain('availability', parts)).toContain('replies: 2 arrived too late and 1 arrived.');
   });
 
   test.each([

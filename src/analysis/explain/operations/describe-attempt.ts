@@ -214,18 +214,19 @@ export function summarizeAttempt(
   const { coordinator, time, end, exchanges } = attempt;
   const ended =
     end === undefined
-      ? `had not finished. ${describeNodeState(coordinator, context, time)}`
-      : `finished with outcome ${end.outcome} at ${eventTimeOf(end, context)}.`;
+      ? 'had not finished'
+      : `finished with outcome ${end.outcome} at ${eventTimeOf(end, context)}`;
+  const state = end === undefined ? ` ${describeNodeState(coordinator, context, time)}` : '';
   const replies = exchanges.flatMap(({ reply }) => reply ?? []);
   const requests = exchanges.map(({ request }) => request);
   const deadline = end?.outcome === 'unknown' ? end.id : Infinity;
   const answered =
-    replies.length === 0 ? '' : ` Replies: ${summarizeFates(replies, context, deadline)}.`;
+    replies.length === 0 ? '' : `; replies: ${summarizeFates(replies, context, deadline)}`;
   const messages =
     exchanges.length === 0 || isDetailed
       ? ''
-      : ` Replica requests: ${summarizeFates(requests, context, deadline)}.${answered}`;
-  return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;
+      : `; replica requests: ${summarizeFates(requests, context, deadline)}${answered}`;
+  return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}.${state}`;
 }
 
 /** Returns the diagram entries for an operation. */
