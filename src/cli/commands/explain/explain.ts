@@ -1,6 +1,6 @@
 /** `explain`: shows the causes of an event or of a check's result. */
 
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import type { Argv } from 'yargs';
 import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
@@ -113,7 +113,7 @@ export const explain = command({
       );
     }
     const styleOf = (seeded: SeededScenario) => {
-      return { scenario: seeded.scenario, isJson, run: `${file!}: ${describeRun(seeded)}`, again };
+      return { scenario: seeded.scenario, isJson, run: describeFile(file!, seeded), again };
     };
     if (kept !== undefined && !(await isReproducible(kept.saved))) {
       if (svg !== undefined) {
@@ -183,6 +183,13 @@ function reportSavedEvents(
     throw new InputError(CLI_NAME, 'the explain command requires --event or --check');
   const flag = ` ${formatFlag('check', check)}`;
   return { what: check, flag, opening: [notice], parts: [explainSavedCheck(kept, check)] };
+}
+
+/** Omits the scenario's name if it is only that of the file. */
+function describeFile(file: string, seeded: SeededScenario): string {
+  const { name } = seeded.scenario;
+  const title = describeRun(seeded);
+  return parse(file).name === name ? file + title.slice(name.length) : `${file}: ${title}`;
 }
 
 function describeRun({ scenario, seed }: SeededScenario): string {
