@@ -26,8 +26,8 @@ import type { FilteredMessage } from './message-filter';
 import { isRandomized, MessageRandomness } from './message-randomness';
 import type { RandomRoot } from '../random';
 import { SendOrder } from './send-order';
-import { HostWaits } from '../transits/host-waits';
-import { MessageTransit } from '../transits/message-transit';
+import { HostWaits } from './transits/host-waits';
+import { MessageTransit } from './transits/message-transit';
 
 /** Network settings for all links. */
 export interface NetworkOptions {

@@ -2,7 +2,7 @@
 
 import { parseAddress } from '../../../host/base/address';
 import { blamedStep, type Obstacle, obstacleOf, delaysOf } from './obstacles';
-import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
+import { LONG_SHARE, timeoutOf } from './timeouts';
 import { formatPercent } from '../format/describe-fault';
 import type { ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';

@@ -13,7 +13,7 @@ import { stateAfter } from '../../state/lifecycles';
 import { NodeConditions } from '../../state/node-conditions';
 import { ReplicaPlacement } from '../../state/replica-placement';
 import { causeOf, delaysOf, lossOf, type Obstacle, totalsOf } from '../network/obstacles';
-import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
+import { LONG_SHARE, timeoutOf } from '../network/timeouts';
 import { isReply } from '../trace/message-references';
 import type { TrackedMessage } from '../trace/message-tracker';
 import {

@@ -12,7 +12,7 @@ import { formatNodes } from '../format/describe-ring-change';
 import { describeConditions } from '../format/node-condition';
 import { describeFate, describeLongWait, nameOf } from '../network/message-fates';
 import { blamedStep, causeOf, isInnocent } from '../network/obstacles';
-import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
+import { LONG_SHARE, timeoutOf } from '../network/timeouts';
 import { durationOf, type TimedPlan, timeOf } from '../times';
 import type { ExplainContext } from '../types';
 import { type Blockage, type Blocker, Blockers } from './blockers';

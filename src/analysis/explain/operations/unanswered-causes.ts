@@ -5,7 +5,7 @@ import type { Address } from '../../../host/base/address';
 import { formatStepName } from '../../state/fault-steps';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { blamedStep } from '../network/obstacles';
-import { timeoutOf } from '../overload/queue-waits';
+import { timeoutOf } from '../network/timeouts';
 import { durationOf, type TimedPlan } from '../times';
 import type { Blockage, Blocker } from './blockers';
 import { type Decider, decidersOf } from './deciding-blockers';

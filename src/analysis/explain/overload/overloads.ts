@@ -5,7 +5,8 @@ import type { EventSink, EventView } from '../../../host/base/events';
 import { CLIENT_RETRY } from '../../../node/client/retry-loop';
 import type { ExplainContext } from '../types';
 import { MessagePurposes } from './message-purposes';
-import { LONG_SHARE, type QueueWait, QueueWaits, timeoutOf } from './queue-waits';
+import { type QueueWait, QueueWaits } from './queue-waits';
+import { LONG_SHARE, timeoutOf } from '../network/timeouts';
 import { isPreload } from '../../../hash-table/messages/request-numbers';
 
 /** An overload has ended once all waits have been short for this many timeouts. */

@@ -1,8 +1,8 @@
 /** Records the network's decisions about one message. */
 
-import type { DropReason } from '../../host/base/events';
-import type { Place, Transit, Wait } from '../../host/base/transit';
-import type { LinkSettings } from '../network/links';
+import type { DropReason } from '../../../host/base/events';
+import type { Place, Transit, Wait } from '../../../host/base/transit';
+import type { LinkSettings } from '../links';
 import type { HostWaits } from './host-waits';
 
 /** Returns the rules that give a setting of the message's link its current value, latest first. */

@@ -1,7 +1,7 @@
 /** The periods in which one resource of a host, such as its disk, made work wait. */
 
-import { binarySearch } from '../../common/binary-search';
-import type { Place, Wait } from '../../host/base/transit';
+import { binarySearch } from '../../../common/binary-search';
+import type { Place, Wait } from '../../../host/base/transit';
 
 /** The oldest half is discarded at this limit. */
 const PERIODS_MAX = 200_000;
