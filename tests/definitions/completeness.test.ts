@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { matchers } from '../../src/jest/matchers';
 import { CHECK_TRAITS } from '../../src/scenario/model/check-traits';
 import { DEFINITIONS as CLIENT_DEFINITIONS } from './clients/definitions';
+import { CLUSTER_SEEDS, COSTLY_SEEDS } from './explanations/seeds';
 import { MATCHER_DEFINITIONS } from './matchers/definitions';
 import { MEMBERSHIP_DEFINITIONS } from './membership/membership';
 import { RING_DEFINITIONS } from './membership/ring';
@@ -28,6 +29,15 @@ test('every check and every matcher has a definition', () => {
   const covered = [...defined, ...MODELED, ...ASSERTED_BY_USER, COVERAGE];
   const names = Object.keys({ ...CHECK_TRAITS, ...matchers });
   expect(names.filter((name) => !covered.includes(name))).toEqual([]);
+});
+
+test('the explanations of every built-in check are compared with reruns', () => {
+  const covered = [
+    ...Object.keys({ ...CLUSTER_SEEDS, ...COSTLY_SEEDS }),
+    ...ASSERTED_BY_USER,
+    COVERAGE,
+  ];
+  expect(Object.keys(CHECK_TRAITS).filter((name) => !covered.includes(name))).toEqual([]);
 });
 
 test('no definition imports the code of the checks', () => {

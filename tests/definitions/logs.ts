@@ -47,3 +47,22 @@ export function verdictsOf(log: Log, expect: readonly Expectation[]): Verdict[] 
   for (const event of log.events) for (const sink of sinksByKind.get(event.kind)!) sink.on(event);
   return checks.finish(log.run, log.end).map(({ verdict }) => verdict);
 }
+
+export interface Result extends Pick<Verdict, 'verdict' | 'reason'> {
+  /** The kind of each problem that the check found. */
+  readonly codes: readonly string[];
+}
+
+/** Runs a file with one check, without keeping a log. Returns undefined if a node throws. */
+export function resultOf(file: Document, seed: string): Result | undefined {
+  const scenario = scenarioOf(JSON.stringify(file), seed);
+  const checks = new Expectations(scenario);
+  const application = createApplication(scenario, seed, checks.sinks);
+  try {
+    application.advance();
+  } catch {
+    return undefined;
+  }
+  const [{ verdict }, problems] = checks.evaluate(application.run())[0]!;
+  return { ...verdict, codes: problems.map(({ code }) => code) };
+}

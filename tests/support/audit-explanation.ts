@@ -8,8 +8,16 @@ import { runToEnd } from '../../src/run/run-to-end';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { formatExplanation } from '../../src/analysis/explain/format-explanation';
-import { type Diagram, sectionOf } from '../../src/analysis/explain/types';
+import { formatExplanation, formatLine } from '../../src/analysis/explain/format-explanation';
+import {
+  type AnySection,
+  type Diagram,
+  type Explanation,
+  listsOf,
+  sectionOf,
+} from '../../src/analysis/explain/types';
+import { stepOf } from '../../src/analysis/state/fault-steps';
+import { unwrap } from './explained-runs';
 
 /** The events that a statement about a node's state needs, as the node's latest lifecycle event. */
 const STATES: Readonly<Record<string, readonly (string | undefined)[]>> = {
@@ -28,50 +36,144 @@ const VERBS: Readonly<Record<string, string>> = {
   removed: 'removed|left',
 };
 
+const FIRST_SCREEN_LINES = 15;
+const COLUMNS = 80;
+/** A point in time. It is not the end of an interval, which may follow the interval's effect. */
+const MOMENT = /\b(?:[Aa]t|since|from) (?:tick (\d+)|([\d.]+) ([mu]?s)\b)/g;
+const MICROSECONDS: Readonly<Record<string, number>> = { s: 1e6, ms: 1e3, us: 1 };
+
 /** Returns the faults of the explanations of a failed check. It is empty if they are sound. */
 export function auditCheck(scenario: Scenario, seed: string, check: string): string[] {
   const all = runPasses({ scenario, seed }, explainCheck(scenario, check));
   const failed = all.filter(({ verdict }) => verdict.verdict === 'fail');
   if (failed.length === 0) return [`${check} did not fail`];
-  const history = new History('messages');
-  runToEnd(scenario, seed, [history]);
   return failed
-    .flatMap((each) => audit(each, history, scenario))
+    .flatMap((each) => {
+      const { faults, history } = audit(each, scenario, seed);
+      return [...faults, ...gaps(each, history, scenario)];
+    })
     .map((text) => `${check}: ${text}`);
 }
 
-function audit(explained: ExplainedVerdict, history: History, scenario: Scenario): string[] {
-  const { verdict, explanation } = explained;
+/** Explains and audits the first failure of a check. `claims` is what it says about its reruns. */
+export function auditFailure(scenario: Scenario, seed: string, check: string) {
+  const explained = runPasses({ scenario, seed }, explainCheck(scenario, check))[0]!;
+  const claims = listsOf(explained.explanation, 'needs', 'costs')
+    .flatMap(({ lines }) => lines.map((line) => formatLine(line, scenario)))
+    .join('\n');
+  return { ...audit(explained, scenario, seed), cause: explained.cause!, claims };
+}
+
+/**
+ * Finds what is false or badly laid out in an explanation. `named` has the IDs of the steps that it
+ * gives as the reason, by their names or by their events.
+ */
+function audit({ explanation }: ExplainedVerdict, scenario: Scenario, seed: string) {
+  const history = new History('messages');
+  const { plan } = runToEnd(scenario, seed, [history]);
   const lines = formatExplanation(explanation, scenario);
+  const text = unwrap(lines);
+  const last = sectionOf(explanation, 'diagram')?.last;
+  const reasons = sentencesOf(explanation.filter(isReason), scenario).join(' ');
+  const named = [
+    ...Array.from(reasons.matchAll(/step "(.*?)"/g), ([, id]) => id!),
+    ...Array.from(reasons.matchAll(/\bevent (\d+)/g)).flatMap(([, id]) => {
+      const event = history.at(Number(id) - 1);
+      return (event && stepOf(event, plan)?.id) ?? [];
+    }),
+  ];
+  const faults = [
+    ...(/undefined|NaN|\[object/.test(text) ? ['a value is missing'] : []),
+    ...wrongCitations(text, history, scenario),
+    ...(last === undefined ? [] : wrongStates(text, history.where({}).slice(0, last))),
+    ...lateCauses(explanation, history, scenario),
+    ...lines.flatMap((line) => (line.length > COLUMNS ? `too wide: ${line}` : [])),
+    ...overflow(explanation, scenario),
+    ...sentencesOf(explanation, scenario).flatMap((sentence, i, all) =>
+      all.indexOf(sentence) < i ? `said twice: ${sentence}` : [],
+    ),
+  ];
+  return { faults, named, history, lines };
+}
+
+function isReason({ role }: AnySection): boolean {
+  return role === 'headline' || role === 'cause' || role === 'origin';
+}
+
+function sentencesOf(explanation: Explanation, scenario: Scenario): string[] {
+  return explanation
+    .flatMap((section) => {
+      if (section.role === 'headline') return section.text;
+      return 'lines' in section ? section.lines.map((line) => formatLine(line, scenario)) : [];
+    })
+    .flatMap((line) => line.trim().split(/(?<=\.) (?=\S)/))
+    .filter((sentence) => /[^.]\.$/.test(sentence));
+}
+
+/** Finds what an explanation should say and does not. */
+function gaps({ verdict, explanation }: ExplainedVerdict, history: History, scenario: Scenario) {
+  const text = unwrap(formatExplanation(explanation, scenario));
   const diagram = sectionOf(explanation, 'diagram');
-  const text = lines.join('\n').replace(/\n +(?=\S)/g, ' ');
   // The load of a whole run has no single event, so its explanation is a table.
   if (verdict.check === 'messageLoad') return text.includes('By type') ? [] : ['no table'];
   if (diagram === undefined) return ['no event is explained'];
-  const events = history.where({}).slice(0, diagram.last);
   const headline = sectionOf(explanation, 'headline')!.text;
-  const hasReason = /\. \S/.test(headline);
   return [
-    ...(hasReason ? [] : [`only the event is described: ${headline}`]),
-    ...(/undefined|NaN|\[object/.test(text) ? [`a value is missing: ${text}`] : []),
-    ...wrongCitations(text, history, scenario),
-    ...wrongStates(text, events),
-    ...omissions(diagram, events, text),
+    ...(/\. \S/.test(headline) ? [] : [`only the event is described: ${headline}`]),
+    ...omissions(diagram, history.where({}).slice(0, diagram.last), text),
   ];
+}
+
+/** Finds out whether the cause, what happened and how exceed the first screen. */
+function overflow(explanation: Explanation, scenario: Scenario): string[] {
+  const summary = explanation.find(({ role }) => role === 'headline' || role === 'cause');
+  const hasWhy = summary?.role === 'headline' && summary.why !== '';
+  const how = hasWhy ? undefined : explanation.find(({ role }) => role === 'cause');
+  const screen = explanation.filter(
+    (section) => section.role === 'needs' || section === summary || section === how,
+  );
+  const { length } = formatExplanation(screen, scenario);
+  return length > FIRST_SCREEN_LINES ? [`the first screen has ${length} lines`] : [];
+}
+
+/** Finds the reasons that are later than what they explain. */
+function lateCauses(explanation: Explanation, history: History, scenario: Scenario): string[] {
+  const latestIn = (text: string) =>
+    Math.max(
+      ...Array.from(text.matchAll(MOMENT), ([, tick, count, unit]) =>
+        tick === undefined
+          ? Math.round((Number(count) * MICROSECONDS[unit!]!) / scenario.tickMicros!)
+          : Number(tick),
+      ),
+    );
+  const late = sentencesOf(explanation, scenario)
+    .flatMap((sentence) => sentence.split('; '))
+    .filter((clause) => {
+      const [effect, ...causes] = clause.split('because').map(latestIn);
+      return effect! >= 0 && causes.some((cause) => cause > effect!);
+    });
+  const why = sectionOf(explanation, 'headline')?.why ?? '';
+  // A failure such as a missing replica lasts from its event to the last one that is covered.
+  const last = sectionOf(explanation, 'diagram')?.last;
+  const isOver = last === undefined || history.at(last) === undefined;
+  if (latestIn(why) > (isOver ? scenario.durationTicks : history.at(last - 1)!.time))
+    late.push(why);
+  return late.map((text) => `a cause follows its effect: ${text}`);
 }
 
 /** Finds citations such as `n3 crashed at 10 s (event 14` that the history contradicts. */
 function wrongCitations(text: string, history: History, scenario: Scenario): string[] {
   const verbs = Object.keys(VERBS).join('|');
+  const time = 'tick \\d+|[\\d.]+ [mu]?s';
   const cited = new RegExp(
-    `(?:(${verbs})(?: n\\d+)? at )?(tick \\d+|[\\d.]+ [mu]?s) \\(event (\\d+)`,
+    `(?:(?:(${verbs})(?: n\\d+)? at )?(${time}) +\\(?)?\\bevent +(\\d+)`,
     'g',
   );
-  return [...text.matchAll(cited)].flatMap(([citation, verb, time, id]) => {
+  return [...text.matchAll(cited)].flatMap(([citation, verb, at, id]) => {
     const event = history.at(Number(id) - 1);
     const isRight =
       event !== undefined &&
-      timeOf(event.time, scenario) === time &&
+      (at === undefined || timeOf(event.time, scenario) === at) &&
       (verb === undefined || new RegExp(VERBS[verb]!, 'i').test(event.kind));
     return isRight ? [] : `wrong citation: ${citation}`;
   });

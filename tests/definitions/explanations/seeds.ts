@@ -1,0 +1,41 @@
+/** The seeds that CI runs: cheap ones, and ones that once showed a wrong explanation. */
+
+export const CLUSTER_SEEDS = {
+  viewsAgree: [3],
+  failedRemoved: [5],
+  noFalseRemovals: [7],
+  newerIncarnations: [2],
+  detectionTime: [7],
+  disseminationTime: [2],
+  falseSuspicions: [3],
+  messageLoad: [2],
+  oneRingPerEpoch: [3],
+  ringChangesFinish: [1],
+  availability: [4],
+  outcome: [2],
+  replicated: [2],
+  replicasAgree: [45],
+  linearizable: [1],
+  acknowledgedWritesSurvive: [3],
+  noLostUpdates: [42],
+  deletesStayDeleted: [3],
+  readsAreMonotone: [1],
+  quorumsMeet: [2],
+  quorumsKeepAcknowledged: [19],
+  oneVersionPerRequest: [6],
+  readsWereWritten: [2],
+  writesReachQuorum: [6],
+};
+
+export const COSTLY_SEEDS = {
+  versionsNeverFall: [8],
+  storageKeepsAcknowledged: [3],
+  recovers: [2],
+  healthyQuorumServes: [3],
+  goesQuiet: [33],
+  damageIsNotHidden: [5],
+  lemmasHold: [1],
+  locksAreExclusive: [1],
+  tokensNeverFall: [1],
+  cacheCoherent: [6],
+};
