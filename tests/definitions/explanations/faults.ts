@@ -55,9 +55,11 @@ export function isFault(step: Step): boolean {
 export function keeping(kept: readonly string[], file: File): File {
   const faults = file.faults.flatMap((step) => {
     if (kept.includes(step.id) || !isFault(step)) return step;
-    // A production node would add itself if no step named it, so the step waits forever.
-    const { id, addOwner } = step;
-    return addOwner === undefined ? [] : { id, when: 'crashed', after: '60min', addOwner };
+    // Ring changes wait forever instead. A production node would add itself if no step named it,
+    // and a file cannot add an owner that no step removes.
+    const { at: _, ...action } = step;
+    const isRingChange = ['addOwner', 'removeOwner', 'forceRemove'].some((key) => key in step);
+    return isRingChange ? { ...action, when: 'crashed', after: '60min' } : [];
   });
   return { ...file, faults };
 }
