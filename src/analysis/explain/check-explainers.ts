@@ -24,7 +24,7 @@ import { UnansweredOperations } from './operations/unanswered-operations';
 import { explainSlowRingChange } from './overload/slow-ring-change';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Telling } from './story/story';
-import type { Explanation } from './types';
+import { type Explanation, headline } from './types';
 import { findViolationEnd } from './violation-end';
 import { LinearizableCheck } from '../checks/store/linearizable';
 
@@ -101,7 +101,14 @@ function* byEvidence({ scenario, run, verdict, told }: Subject): Passes<Explanat
   const [first, ...cited] = new Set(verdict.evidence);
   const last = traitsOfCheck(verdict.check)?.cites === 'cause' ? events : undefined;
   const found = yield* explainEvidence(scenario, first, { cited, last, told });
-  return found ?? (verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : []);
+  if (found === undefined)
+    return verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : [];
+  // An event before the failure, such as a successful write, does not say what went wrong.
+  return found.map((section) =>
+    last !== undefined && section.role === 'headline' && section.why === ''
+      ? headline(section.text, `The check found that ${verdict.reason}.`)
+      : section,
+  );
 }
 
 /** Explains an event, if there is one with this ID. */
