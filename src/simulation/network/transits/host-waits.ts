@@ -1,7 +1,7 @@
 /** Records when a host made messages and disk operations wait, and because of which steps. */
 
 import type { Wait } from '../../../host/base/transit';
-import type { DiskDelay } from '../disk';
+import type { DiskDelay } from '../../disk';
 import { Timeline } from './timeline';
 
 export class HostWaits {
