@@ -100,7 +100,8 @@ function* byEvidence({ scenario, run, verdict, told }: Subject): Passes<Explanat
   const { events } = run.counts;
   const [first, ...cited] = new Set(verdict.evidence);
   const last = traitsOfCheck(verdict.check)?.cites === 'cause' ? events : undefined;
-  const found = yield* explainEvidence(scenario, first, { cited, last, told });
+  const isMissed = verdict.check === 'quorumsMeet';
+  const found = yield* explainEvidence(scenario, first, { cited, isMissed, last, told });
   if (found === undefined)
     return verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : [];
   // An event before the failure, such as a successful write, does not say what went wrong.

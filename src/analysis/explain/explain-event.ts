@@ -45,6 +45,8 @@ import { CustomStoreExplainer, LatestWriteFinder } from './operations/custom-sto
 export interface Evidence {
   /** IDs of the other events that the check cites. */
   readonly cited: readonly number[];
+  /** Whether the first of those is a write that the event should have seen. */
+  readonly isMissed?: boolean;
   /** ID of a later event up to which the explanation follows the run. */
   readonly last?: number | undefined;
   /** The story of the failure, if it is one of a plug-in. */
@@ -65,7 +67,7 @@ export function* explainEvent(
   id: number,
   evidence?: Evidence,
 ): Passes<Explanation | { readonly events: number }> {
-  const { cited = [], last, told } = evidence ?? {};
+  const { cited = [], isMissed = false, last, told } = evidence ?? {};
   const reads = new ReadFindings(scenario, id);
   const found: SimulationEvent[] = [];
   const on = (view: EventView) => {
@@ -82,8 +84,9 @@ export function* explainEvent(
   // A `copied` event may only show that the node rejoined, so prefer the key of the cited write.
   const key = event.kind === 'copied' ? (citedKey ?? event.key) : (keyOf(event) ?? citedKey);
   const earlier = found.filter((each) => (keyOf(each) ?? key) === key);
+  const missed = earlier.find((each) => isMissed && each.id === cited[0] && isOperationEnd(each));
   const specific =
-    (yield* explainWrongRead(scenario, event, reads)) ??
+    (yield* explainWrongRead(scenario, event, reads, missed?.id)) ??
     (last === undefined ? undefined : yield* explainLaggingWrite(scenario, event));
   const main = specific ?? (yield* explainOutcome(scenario, ancestry));
   const explainers = [main];
@@ -139,6 +142,7 @@ function* explainWrongRead(
   scenario: Scenario,
   event: SimulationEvent,
   { stale, wrong, earlier }: ReadFindings,
+  missedWrite = 0,
 ): Passes<Explainer | undefined> {
   if (!isOperationEnd(event)) return undefined;
   const { store, customStore } = scenario.cluster;
@@ -160,6 +164,8 @@ function* explainWrongRead(
     const lost = yield* findOperationEnd(scenario, wrong.write);
     return new LostUpdateExplainer(event, lost, yield* findOperationEnd(scenario, wrong.winner));
   }
+  // A quorum can miss a write whose client has not yet heard that it succeeded.
+  if (newer === 0 && event.operation === 'read') newer = missedWrite;
   const write = newer === 0 ? undefined : yield* findOperationEnd(scenario, newer);
   if (hit !== undefined) return new CachedReadExplainer(hit, write);
   if (write === undefined && earlier === undefined) return undefined;

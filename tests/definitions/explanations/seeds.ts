@@ -20,7 +20,7 @@ export const CLUSTER_SEEDS = {
   noLostUpdates: [42],
   deletesStayDeleted: [3],
   readsAreMonotone: [1],
-  quorumsMeet: [2],
+  quorumsMeet: [12],
   quorumsKeepAcknowledged: [19],
   oneVersionPerRequest: [6],
   readsWereWritten: [2],
