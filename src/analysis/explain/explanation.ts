@@ -102,13 +102,15 @@ export class ExplanationBuilder {
       : analysis.why;
     // An innocent restart may only mark the start of the interval that the reason is about.
     const isIncidental = why !== '' && context.innocent?.has(stepOf(event, context)?.id ?? '');
+    // Once reruns have sorted the faults, the cause describes those that matter.
+    const active = context.innocent ? [] : this.describeActiveFaults(context, nodes);
     const sections = withoutRepeats([
       isIncidental ? headline('', why) : headline(formatHeadline(event, context), why),
       ...(yield* explainOverload({ nodes: hosts, since }, context)),
       ...(customStore === undefined ? [...parts, ...steps] : [...steps, ...parts]),
       { role: 'faults', title: `Disruptions ${interval}`, lines: isAlone ? [] : disruptions.lines },
       ...(store === undefined || isMembership ? [] : [clusterStateSection(nodes, context)]),
-      { role: 'faults', title: 'Active faults', lines: this.describeActiveFaults(context, nodes) },
+      { role: 'faults', title: 'Active faults', lines: active },
       { role: 'chain', title: 'Causal chain, latest first', lines },
     ]);
     if (nodes.length === 0) return sections;

@@ -61,10 +61,13 @@ export function* renderExplanationSvg(
   const title = sectionOf(explanation, 'headline')!.text;
   const text = new TextFlow(MARGIN);
   const head = [text.add(about, 'muted'), text.add(title, 'title'), text.draw(sequence, ticks)];
-  const body = listsOf(explanation, 'faults', 'state', 'chain').map(({ title: name, lines }) => {
-    text.bottom += GAP;
-    return [text.add(`${name!}:`, 'muted'), lines.map((line) => text.addLine(line, ticks))];
-  });
+  const body = listsOf(explanation, 'needs', 'faults', 'state', 'chain').map(
+    ({ title: name, lines }) => {
+      text.bottom += GAP;
+      const heading = name === undefined ? [] : text.add(`${name}:`, 'muted');
+      return [heading, lines.map((line) => text.addLine(line, ticks))];
+    },
+  );
   return renderSvg(title, text.bottom, [head, body]);
 }
 

@@ -34,10 +34,11 @@ function wrongClaims({ cause, claims: text }: Audit, subsets: Subsets): string[]
         [`${verdict} without ${step}`, verdict === verdictWithout(step)] as const,
     ),
     [`without a step, ${results}`, results === undefined || steps.every(isExcluded)],
-    ...Array.from(
-      text.matchAll(/^Without step "(\w+)": (.*)\.$/gm),
-      ([line, id, reason]) =>
-        [line, (subsets.resultWithout(id!)?.reason ?? reason) === reason] as const,
+    ...[...text.matchAll(/^Without (?:step|any one of steps) (".*?): (.*)\.$/gm)].flatMap(
+      ([line, names, reason]) =>
+        names!
+          .match(/(?<=")\w+(?=")/g)!
+          .map((id) => [line, (subsets.resultWithout(id)?.reason ?? reason) === reason] as const),
     ),
   ];
   return claims.flatMap(([claim, isTrue]) => (isTrue ? [] : `untrue: ${claim}`));

@@ -1,7 +1,7 @@
 /** Finds the fault steps that a failure needs, by rerunning its seed with subsets of them. */
 
 import { minimize, minimizeSingly } from '../../../common/delta-debugging';
-import { isExplainable, type Verdict } from '../../../history/verdict';
+import { isExplainable, type Problem, type Verdict } from '../../../history/verdict';
 import { Expectations } from '../../checks/expectations';
 import type { JudgedCheck } from '../judge-check';
 import type { Passes } from '../passes';
@@ -36,8 +36,15 @@ export interface Cause {
   readonly notNeeded: readonly string[];
   /** The steps that the reruns did not reach. */
   readonly untested: readonly string[];
+  /** The check's next failure, once every cause is gone, with a minimal set of steps that gives it. */
+  readonly next?: { readonly reason: string; readonly steps: readonly string[] } | undefined;
   /** The result of each rerun that lacked exactly one step. */
   readonly without: readonly (Outcome & { readonly step: string })[];
+}
+
+interface Rerun extends Pick<Verdict, 'verdict' | 'reason'> {
+  /** The kinds of problem that count as a failure in this rerun. */
+  readonly failures: readonly string[];
 }
 
 /** Unwinds the search when the reruns have used up their budget. */
@@ -50,8 +57,10 @@ export class CauseFinder {
   /** The smallest set that is known to fail, until a minimal one has been found. */
   private smallest: readonly string[];
   private areCausesKnown = false;
-  /** The outcome of each rerun, by the steps that it kept. */
-  private readonly outcomes = new Map<string, Outcome>();
+  private next: Cause['next'];
+  /** The result of each rerun, by the steps that it kept. */
+  private readonly reruns = new Map<string, Rerun>();
+  private readonly failure: string;
   private readonly budget: number;
 
   /** Returns undefined unless the check has found a problem, and a changed run can be checked. */
@@ -64,6 +73,7 @@ export class CauseFinder {
   private constructor(private readonly judged: JudgedCheck) {
     this.steps = new RemovableSteps(judged.run);
     this.smallest = this.steps.ids;
+    this.failure = kindOf(judged.problems[0]!);
     const affordable = Math.floor(EVENTS_MAX / judged.run.counts.events);
     this.budget = Math.min(RERUNS.max, Math.max(RERUNS.min, affordable));
   }
@@ -92,7 +102,7 @@ export class CauseFinder {
       // Until the search has ended, any of the remaining steps may be a second cause.
       const rest = except(all, causes.flat());
       const [notNeeded, untested] = this.areCausesKnown ? [rest, []] : [[], rest];
-      return { steps: first, others, notNeeded, untested, without };
+      return { steps: first, others, notNeeded, untested, without, next: this.next };
     }
     const steps = smallest.filter(
       (step) => this.outcomeOf(except(smallest, [step]))?.isSameFailure === false,
@@ -115,6 +125,7 @@ export class CauseFinder {
         failing = yield* this.findUnexplainedSet();
       }
       this.areCausesKnown = true;
+      yield* this.findNextFailure();
       if (this.hasFigure) for (const step of all) yield* this.fails(except(all, [step]));
     } catch (error) {
       if (!(error instanceof ExhaustedError)) throw error;
@@ -122,7 +133,10 @@ export class CauseFinder {
   }
 
   /** Later steps go first, because an explanation is about the earliest problem of a check. */
-  private *minimalSubset(failing: readonly string[]): Passes<readonly string[]> {
+  private *minimalSubset(
+    failing: readonly string[],
+    failure = this.failure,
+  ): Passes<readonly string[]> {
     const startOf = (id: string) => this.steps.executed([id])[0]?.at ?? Number.MAX_VALUE;
     const latestFirst = failing.toSorted((a, b) => startOf(a) - startOf(b)).reverse();
     const inOrder = (ids: readonly string[]) => failing.filter((id) => ids.includes(id));
@@ -132,7 +146,7 @@ export class CauseFinder {
     let asked = search.next();
     while (asked.done !== true) {
       const kept = inOrder(asked.value);
-      const fails = yield* this.fails(kept);
+      const fails = yield* this.fails(kept, failure);
       if (fails) this.smallest = kept;
       asked = search.next(fails);
     }
@@ -150,35 +164,50 @@ export class CauseFinder {
     return undefined;
   }
 
+  /** A step that is not needed would seem harmless, although a cause only hides what it does. */
+  private *findNextFailure(): Passes<void> {
+    const rest = except(this.steps.ids, this.causes.flat());
+    const { reason = '', failures: [failure] = [] } = this.reruns.get(JSON.stringify(rest)) ?? {};
+    if (failure === undefined || failure === this.failure) return;
+    this.next = { reason, steps: yield* this.minimalSubset(rest, failure) };
+  }
+
   private outcomeOf(kept: readonly string[]): Outcome | undefined {
-    return this.outcomes.get(JSON.stringify(kept));
+    const rerun = this.reruns.get(JSON.stringify(kept));
+    if (rerun === undefined) return undefined;
+    const { verdict, reason, failures } = rerun;
+    return { verdict, reason, isSameFailure: failures.includes(this.failure) };
   }
 
-  /** Whether the run with only these steps has the same failure. */
-  private *fails(kept: readonly string[]): Passes<boolean> {
-    const outcome = this.outcomeOf(kept) ?? (yield* this.runWith(kept));
-    this.outcomes.set(JSON.stringify(kept), outcome);
-    return outcome.isSameFailure;
+  /** Whether the run with only these steps has this failure. */
+  private *fails(kept: readonly string[], failure = this.failure): Passes<boolean> {
+    const name = JSON.stringify(kept);
+    const rerun = this.reruns.get(name) ?? (yield* this.runWith(kept));
+    this.reruns.set(name, rerun);
+    return rerun.failures.includes(failure);
   }
 
-  private *runWith(kept: readonly string[]): Passes<Outcome> {
-    if (this.outcomes.size === this.budget) throw new ExhaustedError();
-    const { expectation, problems, run, verdict: original } = this.judged;
+  private *runWith(kept: readonly string[]): Passes<Rerun> {
+    if (this.reruns.size === this.budget) throw new ExhaustedError();
+    const { expectation, run, verdict: original } = this.judged;
     const scenario = this.steps.without(except(this.steps.ids, kept));
     const checks = new Expectations({ ...scenario, expect: [expectation], expectFailure: [] });
     const variant = { scenario, seed: run.seed };
     const rerun = yield { sinks: checks.sinks, isEnough: () => false, variant };
     if (rerun.hasThrown === true)
-      return { verdict: 'fail', reason: 'the run throws an exception', isSameFailure: false };
-    const [result, found] = checks.evaluate(rerun)[0]!;
+      return { verdict: 'fail', reason: 'the run throws an exception', failures: [] };
+    const [result, problems] = checks.evaluate(rerun)[0]!;
     const { verdict, reason } = result.verdict;
-    const { code, site } = problems[0]!;
-    // A problem that was still pending at the end of the run may be overdue in a rerun.
-    const isSameFailure =
-      (verdict === 'fail' || verdict === original.verdict) &&
-      found.some((each) => each.code === code && each.site === site);
-    return { verdict, reason, isSameFailure };
+    const kinds = problems.map(kindOf);
+    // A problem that is still pending counts only if it was pending in the original run too.
+    const pending =
+      verdict === original.verdict ? kinds.filter((each) => each === this.failure) : [];
+    return { verdict, reason, failures: verdict === 'fail' ? kinds : pending };
   }
+}
+
+function kindOf({ code, site }: Problem): string {
+  return JSON.stringify([code, site]);
 }
 
 function except(ids: readonly string[], removed: readonly string[]): string[] {

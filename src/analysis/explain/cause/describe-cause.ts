@@ -1,5 +1,6 @@
 /** Says which fault steps a failure needs. */
 
+import { groupBy } from '../../../common/group-by';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { formatStepName } from '../../state/fault-steps';
 import { wrapLine } from '../../wrap-line';
@@ -42,9 +43,16 @@ export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
 /** For a check that compares a figure with a limit, gives that figure without each step. */
 export function costSection({ cause, hasFigure }: CauseFinder): Section {
   const isBlamed = (step: string) => Number(!cause.notNeeded.includes(step));
-  const lines = (hasFigure ? cause.without : [])
-    .toSorted((a, b) => isBlamed(b.step) - isBlamed(a.step))
-    .map(({ step, reason }) => `Without ${formatStepName({ id: step })}: ${reason}.`);
+  const ranked = (hasFigure ? cause.without : []).toSorted(
+    (a, b) => isBlamed(b.step) - isBlamed(a.step),
+  );
+  const lines = Array.from(
+    groupBy(ranked, ({ reason }) => reason),
+    ([reason, alike]) => {
+      const steps = formatSteps(alike.map(({ step }) => step));
+      return `Without ${alike.length > 1 ? 'any one of ' : ''}${steps}: ${reason}.`;
+    },
+  );
   const rest = lines.length - COSTS_MAX;
   const more = rest > 0 ? [`... ${rest} more, which \`explain --json\` lists`] : [];
   return {
@@ -56,8 +64,10 @@ export function costSection({ cause, hasFigure }: CauseFinder): Section {
 
 /** @param name returns one or more phrases for a set of steps */
 function linesOf(cause: Cause, name: (ids: readonly string[]) => string[]): string[] {
-  const { steps, others, notNeeded, untested } = cause;
+  const { steps, others, untested, next: { steps: hidden = [] } = {} } = cause;
+  const notNeeded = cause.notNeeded.filter((id) => !hidden.includes(id));
   const rest = [
+    ...(hidden.length > 0 ? [`The next failure needs ${name(hidden).join(', with ')}.`] : []),
     ...(notNeeded.length > 0 ? [`Not needed: ${formatSteps(notNeeded)}.`] : []),
     ...(untested.length > 0 ? [`Not tested: ${formatSteps(untested)}.`] : []),
   ];

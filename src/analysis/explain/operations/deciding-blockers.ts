@@ -110,8 +110,12 @@ export class OperationBlockers {
     const named = this.deciders(context).filter((each) => !each.isInnocent);
     const change = context.trace.ring.unfinished();
     const joiner = change?.action === 'add' && change.isStarted ? change.member : undefined;
-    return named.slice(0, NAMED_MAX).map(({ blockers: [first, ...rest], leg }) => {
-      const others = rest.map(({ node }) => node).filter((node) => node !== first.node);
+    return named.slice(0, NAMED_MAX).map(({ blockers, leg }) => {
+      const first = firstOf(blockers);
+      const ends = [nodeName(first.node), first.message?.to];
+      const others = [...new Set(blockers.map(({ node }) => node))].filter(
+        (node) => !ends.includes(nodeName(node)),
+      );
       const likewise =
         others.length === 0 ? '' : `; likewise for ${formatNodes(others.sort((a, b) => a - b))}`;
       const isJoiner = leg === 'quorum' && first.node === joiner;
@@ -121,6 +125,12 @@ export class OperationBlockers {
       return `${describeBlocker(first, this.end.id, context)}${likewise}.${role}`;
     });
   }
+}
+
+/** Later losses may only be attempts to get around the first. */
+function firstOf(blockers: Decider['blockers']): Blocker {
+  const lostAt = ({ ticks, message }: Blocker) => (ticks === Infinity && message ? message.id : 0);
+  return blockers.reduce((first, each) => (lostAt(each) < lostAt(first) ? each : first));
 }
 
 function describeBlocker(blocker: Blocker, end: number, context: ExplainContext): string {

@@ -2,6 +2,7 @@
 
 import type { Reason } from '../../../hash-table/messages/store-messages';
 import type { Address } from '../../../host/base/address';
+import { withoutRepetition } from '../../../scenario/model/step-ids';
 import { formatStepName } from '../../state/fault-steps';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { blamedStep } from '../network/obstacles';
@@ -98,13 +99,19 @@ export function causeOf(operation: Unanswered, scenario: Scenario, plan: TimedPl
   return { name: 'timeout', text, ...none };
 }
 
+/** The operations of one cause may meet many repetitions of a step. */
+function writtenIdOf(id: string, { faults }: Scenario): string {
+  return faults.some((step) => step.id === withoutRepetition(id)) ? withoutRepetition(id) : id;
+}
+
 function causeOfDeciders(deciders: readonly Decider[], scenario: Scenario, plan: TimedPlan): Cause {
   const wordsOf = ({ blockers, leg }: Decider) => CAUSES[blockers[0].place] ?? ABSENCES[leg];
   const [name, words] = wordsOf(deciders[0]!);
   const alike = deciders.filter((each) => wordsOf(each)[0] === name);
   const sources = alike.flatMap((each) => {
     const id = blamedStep(each.blockers[0], plan);
-    return id === undefined ? (CAUSES[each.blockers[0].place]?.[2] ?? []) : formatStepName({ id });
+    if (id === undefined) return CAUSES[each.blockers[0].place]?.[2] ?? [];
+    return formatStepName({ id: writtenIdOf(id, scenario) });
   });
   const nodes = alike.flatMap(({ blockers }) => blockers.map(({ node }) => node));
   const { blockers, isInnocent } = deciders[0]!;

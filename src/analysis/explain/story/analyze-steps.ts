@@ -47,6 +47,8 @@ export function analyzeSteps(
     (each.kind === 'completed' && threads.some(({ subject }) => isSameOperation(each, subject)));
   const isTimeout = 'outcome' in event && event.outcome === 'unknown' && messages.length > 0;
   const fates = isTimeout ? [`Messages involved: ${summarizeFates(messages, context)}.`] : [];
+  // A single step of the built-in node would only repeat the headline.
+  const isTrivial = section.code === 'built-in' && section.story.steps.length <= 1;
   const title = 'Steps of the schedule that ran no handler';
   return {
     why: [...hazards.map(({ text }) => text), ...fates].join(' '),
@@ -56,7 +58,11 @@ export function analyzeSteps(
     events: calls
       .flatMap(({ effects }) => effects.filter((each) => isPast(each) && isSignificant(each)))
       .map(({ id }) => id),
-    steps: [section, { title, lines: stepsWithoutCalls(graph, context) }, waiting.section],
+    steps: [
+      ...(isTrivial ? [] : [section]),
+      { title, lines: stepsWithoutCalls(graph, context) },
+      waiting.section,
+    ],
   };
 }
 

@@ -3,6 +3,8 @@
 import type { SimulationEvent } from '../../../history/event';
 import { describeOperation } from '../format/describe-event';
 import { formatMessage } from '../format/message-fields';
+import { describeFate, nameOf } from '../network/message-fates';
+import { isInnocent, lossOf } from '../network/obstacles';
 import { timeOf } from '../times';
 import type { ExplainContext } from '../types';
 import type { Call, CallGraph, Message } from './call-graph';
@@ -30,9 +32,18 @@ export function repeatedWrite({ subject, calls }: Thread, context: ExplainContex
       return type === 'operation' && from.startsWith('c') && isSameOperation(fields(), subject);
     });
   const how = requests.length > 1 ? 'was retried, and ' : '';
-  const advice = how && ' Unless the store should detect retries, set `workload.retries: 0`.';
+  const lost = [...calls.keys()]
+    .flatMap(({ outputs }) => outputs)
+    .find((message) => {
+      const obstacle = message.to === requests[0]?.from && lossOf(message);
+      return obstacle && !isInnocent(obstacle, context) && message.id < starts.at(-1)!.id;
+    });
+  const reason = lost ? ` ${nameOf(lost)} ${describeFate(lost, context)}.` : '';
+  const isCustom = context.scenario.cluster.customStore !== undefined;
+  const advice =
+    how && isCustom ? ' Unless the store should detect retries, set `workload.retries: 0`.' : '';
   const count = events.length === 2 ? 'twice' : `${events.length} times`;
-  const text = `Client ${write.client}'s ${describeOperation(write, context)} ${how}${verb} ${count}: first ${place(events[0]!)}, and last ${place(events.at(-1)!)}.${advice}`;
+  const text = `Client ${write.client}'s ${describeOperation(write, context)} ${how}${verb} ${count}: first ${place(events[0]!)}, and last ${place(events.at(-1)!)}.${reason}${advice}`;
   // A retry with a single success is routine.
   const path = ends.length > 1 ? [...calls.keys()].filter((call) => calls.get(call) === 0) : [];
   return [{ text, calls: path }];

@@ -13,7 +13,7 @@ function store(faults: readonly string[], check = 'availability: { atLeast: 100%
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 }, ring: operator, storage: { kind: log } }
 workload:
   operations:
-    - { at: 3s, operation: put, key: k, value: v, coordinator: n1 }
+    - { id: write, at: 3s, operation: put, key: k, value: v, coordinator: n1 }
     - { at: 6s, operation: read, key: k, coordinator: n1 }
 faults: [${faults.map((step) => `{ ${step} }`).join(', ')}]
 expect: [${check}]`);
@@ -69,6 +69,17 @@ test('a step that another can replace is not called needed', () => {
   const { cause, lines } = find(store([crash('a', 'n2'), crash('b', 'n3'), cut('c', 'n3')]));
   expect(cause).toMatchObject({ steps: ['a', 'b'], others: [['a', 'c']], notNeeded: [] });
   expect(lines.join()).not.toContain('Without');
+});
+
+test('a step whose failure the cause hides is not called harmless', () => {
+  const full = 'id: full, at: 2s, disk: { nodes: [n2, n3], full: true }';
+  const check = 'outcome: { operation: write, is: ok }';
+  const { cause, lines } = find(store([cut('cut', '[n2, n3]'), full, CLOCK], check));
+  expect(cause).toMatchObject({ steps: ['cut'], next: { steps: ['full'] } });
+  expect(lines.slice(-2)).toEqual([
+    'The next failure needs step "full" (at 2 s: disk on n2 and n3 is full).',
+    'Not needed: step "clock".',
+  ]);
 });
 
 test('no step', () => {
