@@ -68,7 +68,7 @@ export function runPasses<T>(
   passes: Passes<T>,
   onCrash?: OnCrash,
 ): Promise<T> {
-  return driveCommand(muted(analyze(source(onCrash), passes)));
+  return driveCommand(analyze(source(onCrash), passes));
 }
 
 export function parseEventId(text: string): number {
@@ -130,7 +130,7 @@ async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Repo
   const hasFailed = points < of;
   const explanation = hasFailed ? await runPasses(request, explainTest(scenario, test)) : [];
   const [mistake = []] = hasFailed
-    ? await runPasses(request, describeMistakes(scenario, [test]))
+    ? await driveCommand(muted(analyze(request.source(), describeMistakes(scenario, [test]))))
     : [];
   const isDrawn = hasFailed && request.picture !== undefined;
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}`;
@@ -179,7 +179,7 @@ async function evaluate(
 ): Promise<RunEvaluation & { readonly hasUnanswered: boolean }> {
   const operations = new OperationCounter();
   const checked = await driveCommand(
-    muted(runAndCheck(scenario, source(onCrash), [...sinks, operations])),
+    runAndCheck(scenario, source(onCrash), [...sinks, operations]),
   );
   const { answered, ended } = operations.finish(checked.run).availability;
   return { ...checked.evaluate(), hasUnanswered: answered < ended };

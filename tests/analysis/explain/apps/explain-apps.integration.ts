@@ -22,7 +22,7 @@ test('a call appears where it took effect, with its line, its reply and its faul
   const interrupt = { with: 'pause', command: 'SET', for: '1s' } as const;
   const story = storyOf([app(worker), app(worker, { at: '1500ms' })], [{ at: '0s', interrupt }]);
   expect(story).toMatch(
-    /^At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\.\s+Faults needed: At T, c1 was paused/s,
+    /^Cause.* step .interrupt at 0s.\. Without it, the check passes\.\s+At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\.\s+Faults needed: At T, c1 was paused/s,
   );
   expect(story).toContain(`
 | c1 app.mjs:5 GET n ⇒ (nil)
