@@ -53,7 +53,7 @@ workload: { operations: [{ at: 7s, operation: increment, key: k, value: "1", coo
   const end = [...simulation(scenario).finish().events].find(({ kind }) => kind === 'completed')!;
   const text = unwrap(explained(scenario, '1', end.id));
   expect(text).toMatch(
-    /The reported reason was "no quorum".* did not arrive \(keyAccept\): all lost/,
+    /The reported reason was "no quorum".* did not arrive: n\d's keyAccept to n\d: all lost/s,
   );
   expect(text).toMatch(/proposed 1 change of "k".*keyAccept to n\d was lost/s);
 });

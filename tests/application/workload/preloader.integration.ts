@@ -73,7 +73,9 @@ describe('the loss of keys that only preload wrote', () => {
   test('is explained without a write path', async () => {
     a.here.write('s.yaml', losing('acknowledgedWritesSurvive'));
     const text = (await runCli(a.here, 'explain', 's.yaml')).stdout.replaceAll(/\s+/g, ' ');
-    expect(text).toMatch(/missed c0's preload of .* stored the key at .* but no longer had it/);
+    expect(text).toMatch(
+      /missed c0's preload of .* had stored it, but restarted .* with an empty disk/,
+    );
     expect(text).not.toMatch(/sent the (write|put)/);
   });
 

@@ -8,7 +8,7 @@ const a = tempDirectoryPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 const CHECK = ['--check', 'acknowledgedWritesSurvive'];
 
-test('explain --svg draws the nodes, their events and the active faults', async () => {
+test('explain --svg draws the nodes, their events and the cause', async () => {
   const { here } = a;
   const { code, stderr, stdout } = await runCli(
     here,
@@ -26,7 +26,7 @@ test('explain --svg draws the nodes, their events and the active faults', async 
   for (const text of ['n1', 'n2', 'n3', '10.072 s', 'reads &quot;v0&quot;']) {
     expect(texts).toContain(text);
   }
-  expect(svg).toMatch(/latency of 300 ms from n1 to n2 and n3, .* step &quot;link at 9s&quot;/);
+  expect(svg).toMatch(/step &quot;link at 9s&quot; \(.*latency of 300 ms from n1 to n2 and n3/);
   // In flight: two updates and two read replies. Delivered: two read requests.
   const count = (end: string) => svg.split(`class="${end}"`).length - 1;
   expect([count('pending'), count('arrived'), count('lost')]).toEqual([4, 2, 0]);

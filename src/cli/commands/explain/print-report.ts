@@ -63,11 +63,13 @@ export async function writeDiagram(
   let svg = isTold
     ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about)
     : undefined;
-  for (const { explanation, result } of parts) {
-    const caption = event === undefined ? result : what;
-    svg ??= await replay(renderExplanationSvg(explanation, scenario, about, caption));
+  for (const part of parts) {
+    const caption = event === undefined ? part.result : what;
+    svg ??= await replay(renderExplanationSvg(part.explanation, scenario, about, caption));
   }
-  if (svg === undefined) throw new InputError('--svg', `no diagram is available for ${what}`);
+  const { verdict, result } = parts.at(-1)!;
+  if (svg === undefined)
+    throw new InputError('--svg', `no diagram is available for ${verdict ? result : what}`);
   file.write(svg);
   return file.path;
 }
