@@ -9,6 +9,7 @@ import { malformedConf } from './malformed-conf';
 import { pluginAveraging } from './plugin-averaging';
 import { programSearch, requests } from './programs';
 import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
+import { describeAtScale } from './scale/measure';
 import { runawayScripts } from './scripts';
 import { search } from './search/speed';
 import { swim } from './swim';
@@ -27,6 +28,10 @@ const BENCHMARKS: readonly Benchmark[] = [
   ['`./Application testcases/create.conf`', () => startUp([])],
   ['The same with `--seed 7`', () => startUp(['--seed', '7'])],
   ...bySize([100, 1_000], 'Course run, # nodes, with logs', courseRun),
+  ['30 nodes with 100,000 keys, in a rolling restart', () => describeAtScale('rolling-restart')],
+  ['The same with the production preset, and one crash', () => describeAtScale('production')],
+  ['Preloading those keys', () => describeAtScale('preload')],
+  ['Five idle production nodes', () => describeAtScale('idle')],
   ['`search testcases/production.yaml --faults`', search],
   ['`search examples/ring-store/system.yaml --faults`, whole command', programSearch],
   ['A `fetch` and its reply, whole command', requests],

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { IS_QUICK } from '../report';
+import { runAtScale, SCALE_SCENARIOS } from '../scale/measure';
 import { buildClone, copyPackage, execute } from './builds';
 import type { Measurement } from './rounds';
 
@@ -105,6 +106,19 @@ function pluginCommand(directory: string, args: string[], exitCode = 0): Case['p
   };
 }
 
+function atScale(name: (typeof SCALE_SCENARIOS)[number]): Case {
+  return {
+    rounds: 3,
+    isOptional: true,
+    prepare:
+      ({ build }) =>
+      () => {
+        const { seconds, megabytes, fingerprint } = runAtScale(name, build);
+        return { seconds, megabytes, output: `fingerprint ${fingerprint}` };
+      },
+  };
+}
+
 export const CASES: Readonly<Record<string, Case>> = {
   start: { rounds: 21, prepare: startUp },
   installed: {
@@ -133,6 +147,7 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   course100: { rounds: 5, prepare: courseRun(100) },
   course1000: { rounds: 1, prepare: courseRun(1000) },
+  ...Object.fromEntries(SCALE_SCENARIOS.map((name) => [name, atScale(name)])),
   averaging: {
     rounds: 3,
     isOptional: true,

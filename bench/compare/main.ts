@@ -37,7 +37,16 @@ function main(temporary: string): void {
   const base = selectBase(process.env['BASE'] ?? '');
   const current = { commit: resolveCommit('HEAD'), build: process.cwd() };
   const testcases = join(base.build, 'testcases');
-  printHeader(['Case', 'Rounds', base.commit.slice(0, 8), 'Current', 'Ratio', 'Range', 'Logs']);
+  printHeader([
+    'Case',
+    'Rounds',
+    base.commit.slice(0, 8),
+    'Current',
+    'Ratio',
+    'Range',
+    'Memory',
+    'Logs',
+  ]);
   for (const name of names) {
     const rounds = chosenRounds ?? CASES[name]!.rounds;
     const prepare = (side: typeof base) =>

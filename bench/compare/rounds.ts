@@ -5,13 +5,15 @@ import { BenchError } from './builds';
 
 export interface Measurement {
   readonly seconds: number;
+  /** The peak resident set size, if the case measures it. */
+  readonly megabytes?: number;
   /** A summary of the results, if they must be the same in every run of both builds. */
   readonly output?: string;
 }
 
 /**
  * Returns table cells: the median time of each build, the median and range of the rounds' ratios,
- * and whether the outputs were compared.
+ * the median ratio of memory, and whether the outputs were compared.
  * @throws BenchError if the outputs differ
  */
 export function compare(
@@ -30,6 +32,7 @@ export function compare(
     );
   }
   const ratios = pairs.map(({ before, after }) => after.seconds / before.seconds);
+  const memory = pairs.map(({ before, after }) => after.megabytes! / before.megabytes!);
   const timeOf = (side: 'before' | 'after') =>
     `${Number(median(pairs.map((pair) => pair[side].seconds)).toPrecision(3))} s`;
   return [
@@ -37,6 +40,7 @@ export function compare(
     timeOf('after'),
     median(ratios).toFixed(2),
     `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+    memory.some(Number.isNaN) ? '–' : median(memory).toFixed(2),
     outputs.has(undefined) ? '–' : 'identical',
   ];
 }

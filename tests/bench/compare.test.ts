@@ -10,7 +10,7 @@ test('the builds alternate, and each ratio is taken within a round', () => {
     return { seconds: times.shift()!, output: 'same' };
   };
   const cells = compare(build('base', [2, 10, 4]), build('current', [1, 4, 3]), 3);
-  expect(cells).toEqual(['4 s', '3 s', '0.50', '0.40 to 0.75', 'identical']);
+  expect(cells).toEqual(['4 s', '3 s', '0.50', '0.40 to 0.75', '–', 'identical']);
   expect(order).toEqual(['base', 'current', 'current', 'base', 'base', 'current']);
 });
 
