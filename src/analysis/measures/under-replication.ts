@@ -5,17 +5,23 @@
  * the tick at which a node or the ring changes, if there is one.
  */
 
-import { eventKey, type EventSink, hasKind, type ViewFor } from '../../host/base/events';
+import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
-import { ReplicaTracker } from '../state/replica-tracker';
+import { type KeyReplication, ReplicaTracker } from '../state/replica-tracker';
 
 interface Shortage {
   readonly since: number;
-  /** The first tick of the shortage at which a node or the ring changed, or Infinity. */
-  disturbedAt: number;
+  /** The first tick of the shortage at which a node or the ring changed. */
+  readonly disturbance: Disturbance;
   expiresAt: number;
   /** Whether its start has been added to `steps`. */
   isCounted: boolean;
+}
+
+/** Shortages share this object, so that a disturbance need not visit them. */
+interface Disturbance {
+  /** Infinity until it occurs. */
+  at: number;
 }
 
 const DISTURBANCES = ['started', 'crashed', 'stopped', 'recovered', 'ringChanged'] as const;
@@ -25,11 +31,12 @@ export class UnderReplication implements EventSink {
   readonly tracker: ReplicaTracker;
   private readonly copies: number;
   private readonly timeoutTicks: number;
-  private readonly shortages = new Map<string, Shortage>();
+  private readonly shortages = new Map<KeyReplication, Shortage>();
   /** The tick in progress, and what it has changed. Keys are judged at the end of each tick. */
   private tick = 0;
-  private readonly touched = new Set<string>();
+  private readonly touched = new Set<KeyReplication>();
   private isDisturbed = false;
+  private nextDisturbance: Disturbance = { at: Infinity };
   /** The changes in the number of keys, by tick, that are not yet part of `total`. */
   private readonly steps = new Map<number, number>();
   private readonly total = { until: 0, keys: 0, ticks: 0, peakKeys: 0 };
@@ -41,6 +48,7 @@ export class UnderReplication implements EventSink {
   ) {
     const { replicas, operationTimeoutTicks } = cluster.store!;
     this.tracker = new ReplicaTracker(replicas, ringPlan(cluster));
+    this.tracker.onUpdate = (key) => this.touched.add(key);
     this.kinds = this.tracker.kinds;
     this.copies = Math.min(replicas, cluster.nodes);
     this.timeoutTicks = operationTimeoutTicks;
@@ -56,9 +64,7 @@ export class UnderReplication implements EventSink {
         this.sumUntil(horizon);
     }
     this.tracker.on(event);
-    const key = eventKey(event);
-    if (key !== undefined) this.touched.add(key);
-    else this.isDisturbed ||= hasKind(event, DISTURBANCES);
+    this.isDisturbed ||= hasKind(event, DISTURBANCES);
   }
 
   /** Call it once. `now` is the first tick that was not run. */
@@ -71,45 +77,46 @@ export class UnderReplication implements EventSink {
   }
 
   private endTick(): void {
-    for (const key of this.isDisturbed ? this.tracker.keys.keys() : this.touched) this.judge(key);
+    for (const key of this.touched) this.judge(key);
     this.touched.clear();
+    if (!this.isDisturbed) return;
     this.isDisturbed = false;
+    this.nextDisturbance.at = this.tick;
+    this.nextDisturbance = { at: Infinity };
   }
 
-  private judge(key: string): void {
-    const { tracker, tick, shortages } = this;
-    const state = tracker.keys.get(key);
+  private judge(key: KeyReplication): void {
+    const { tick, shortages } = this;
+    const { isWritten, expiresAt, underReplicatedSince } = key;
     const isShort =
-      state?.isWritten === true &&
-      tick < state.expiresAt &&
-      (state.underReplicatedSince !== undefined || this.lacksLiveReplica(key));
+      isWritten &&
+      tick < expiresAt &&
+      (underReplicatedSince !== undefined || this.lacksLiveReplica(key));
     const known = shortages.get(key);
-    if (known !== undefined && (!isShort || known.expiresAt < tick)) this.close(key, known, tick);
+    const isOver = known !== undefined && (!isShort || known.expiresAt < tick);
+    if (isOver) this.close(key, known, tick);
     if (!isShort) return;
-    const shortage = shortages.get(key) ?? {
-      since: tick,
-      disturbedAt: Infinity,
-      expiresAt: 0,
-      isCounted: false,
-    };
-    shortage.expiresAt = state.expiresAt;
-    if (this.isDisturbed) shortage.disturbedAt = Math.min(shortage.disturbedAt, tick);
-    shortages.set(key, shortage);
+    if (known !== undefined && !isOver) known.expiresAt = expiresAt;
+    else {
+      const disturbance = this.nextDisturbance;
+      shortages.set(key, { since: tick, disturbance, expiresAt, isCounted: false });
+    }
   }
 
-  private lacksLiveReplica(key: string): boolean {
-    const replicas = this.tracker.replicasOf(key);
-    return replicas.length < this.copies || replicas.some((node) => !this.tracker.up.has(node));
+  private lacksLiveReplica({ point }: KeyReplication): boolean {
+    const { placement, up } = this.tracker;
+    const replicas = placement.replicasAt(point);
+    return replicas.length < this.copies || replicas.some((node) => !up.has(node));
   }
 
   private close(
-    key: string,
-    { since, disturbedAt, expiresAt, isCounted }: Shortage,
+    key: KeyReplication,
+    { since, disturbance, expiresAt, isCounted }: Shortage,
     time: number,
   ): void {
     this.shortages.delete(key);
     const end = Math.min(time, expiresAt);
-    const start = end - since > this.timeoutTicks ? since : disturbedAt;
+    const start = end - since > this.timeoutTicks ? since : disturbance.at;
     if (start >= end) return;
     if (!isCounted) this.addStep(start, 1);
     this.addStep(end, -1);

@@ -6,15 +6,18 @@
 import type { Address } from '../../host/base/address';
 import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring';
 import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
+import type { TokenRange } from '../../hash-table/ring/placement/token-range';
+import { changedRanges, type Owner } from '../../hash-table/ring/placement/token-ring';
 
 export class ReplicaPlacement {
   readonly ring: ObservedRing;
-  private readonly cache = new Map<string, readonly Address[]>();
+  /** A ring returns the same list for all keys between two tokens. */
+  private readonly addresses = new WeakMap<readonly Owner[], readonly Address[]>();
 
   /** @param count the replication factor; if the ring has fewer nodes, every node is a replica */
   constructor(
     private readonly count: number,
-    plan: RingPlan,
+    private readonly plan: RingPlan,
   ) {
     this.ring = new ObservedRing(plan);
   }
@@ -23,20 +26,35 @@ export class ReplicaPlacement {
    * Updates the placement for a new set of live nodes. Call it whenever a node starts or goes down.
    */
   onLiveNodesChanged(up: Iterable<Address>): void {
-    if (this.ring.onUp(up)) this.cache.clear();
+    this.ring.onUp(up);
   }
 
   /** Updates the placement when a node adopts a new version of the operator-managed ring. */
   onRingChanged(event: RingChangedEvent): void {
-    if (this.ring.onRingChanged(event)) this.cache.clear();
+    this.ring.onRingChanged(event);
   }
 
   /** The key's replicas, primary first. With an operator-managed ring, some of them may be down. */
   replicasOf(key: string): readonly Address[] {
-    const cache = this.cache.get(key);
-    if (cache !== undefined) return cache;
-    const nodes = this.ring.current.preferenceList(key, this.count).map(({ address }) => address);
-    this.cache.set(key, nodes);
-    return nodes;
+    return this.replicasAt(this.plan.space.positionOf(key));
+  }
+
+  replicasAt(position: number): readonly Address[] {
+    const owners = this.ring.current.preferenceListAt(position, this.count);
+    const known = this.addresses.get(owners);
+    if (known !== undefined) return known;
+    const addresses = owners.map(({ address }) => address);
+    this.addresses.set(owners, addresses);
+    return addresses;
+  }
+
+  /** The positions that a node replicates while it runs. */
+  rangesOf(node: Address): readonly TokenRange[] {
+    return this.ring.afterStart(node).rangesOf(node, this.count);
+  }
+
+  /** The positions that a ring version will give other replicas. */
+  rangesMovedBy(event: RingChangedEvent): readonly TokenRange[] {
+    return changedRanges(this.ring.current, this.ring.afterChange(event), this.count);
   }
 }

@@ -5,7 +5,8 @@
 
 import type { Address } from '../../host/base/address';
 import type { RingPlan } from '../../hash-table/ring/observed-ring';
-import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
+import { type MerkleItem, MerkleTree } from '../../hash-table/index/merkle-tree';
+import type { TokenRange } from '../../hash-table/ring/placement/token-range';
 import { compareVersions, covers, NO_VERSION } from '../../hash-table/data/record';
 import type { Version } from '../../host/stored-record';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
@@ -15,8 +16,11 @@ import { decodeChange } from '../../history/change';
 import { Hosts } from './hosts';
 import { dropsAllKeys, dropsKey, type RecordEvent, storesKey } from './replica-effects';
 
-/** Replication state of one key. */
-export interface KeyReplication {
+/** Replication state of one key. Its `point` is its position on the ring. */
+export interface KeyReplication extends MerkleItem {
+  readonly key: string;
+  /** The key's position in the order in which keys were first written. */
+  readonly order: number;
   /** The newest acknowledged version, joined with concurrent ones. NO_VERSION before any write. */
   acknowledged: Version;
   /** The newest version whose tombstone some node has purged, or NO_VERSION. */
@@ -79,6 +83,11 @@ export class ReplicaTracker implements EventSink {
   readonly up = this.hosts.up;
   private readonly writes = new AcknowledgedWrites();
   readonly placement: ReplicaPlacement;
+  /** Called for each key whose state or replicas an event may have changed. */
+  onUpdate: ((copies: KeyReplication) => void) | undefined;
+  /** With these indexes, a fault costs only as much as the keys of its nodes. */
+  private readonly byPosition = new MerkleTree<KeyReplication>();
+  private readonly byHolder = new Map<Address, Set<KeyReplication>>();
 
   /**
    * @param replicaCount number of nodes that should hold each key
@@ -95,6 +104,7 @@ export class ReplicaTracker implements EventSink {
 
   on(event: ViewFor<ReplicaTracker>): void {
     const { kind, node, time } = event;
+    const affected = this.keysAffectedBy(event);
     this.hosts.on(event);
     switch (kind) {
       case 'started':
@@ -118,10 +128,12 @@ export class ReplicaTracker implements EventSink {
         this.onRemoved(event.data.member);
         break;
       case 'ringChanged':
-        this.onRingChanged(event.data, time);
+        // The new ring may assign keys to nodes that do not store them yet.
+        this.lastRecoveryAt = time;
+        this.placement.onRingChanged(event.data);
         break;
       case 'recovered':
-        this.dropKeysOf(event);
+        this.dropKeysOf(node);
         break;
       case 'invoked':
       case 'completed':
@@ -134,12 +146,37 @@ export class ReplicaTracker implements EventSink {
       default:
         this.onStored(event);
     }
+    if (affected !== undefined) for (const copies of affected) this.update(copies, time);
+  }
+
+  /**
+   * Returns the keys that a start, a failure, a recovery or a ring change may affect, and undefined
+   * for any other event. Call it before `on`.
+   */
+  keysAffectedBy(event: EventView): Iterable<KeyReplication> | undefined {
+    const { kind, node } = event;
+    // Without keys, the ring need not be built.
+    if (this.keys.size === 0) return undefined;
+    if (kind === 'ringChanged') return this.keysIn(this.placement.rangesMovedBy(event.data), []);
+    if (kind === 'recovered') return [...this.heldBy(node)];
+    const isLifecycle = kind === 'started' || kind === 'crashed' || kind === 'stopped';
+    return isLifecycle ? this.keysOf(node) : undefined;
+  }
+
+  /** The keys that a node stores, or should store while it runs. */
+  keysOf(node: Address): Iterable<KeyReplication> {
+    return this.keysIn(this.placement.rangesOf(node), this.heldBy(node));
+  }
+
+  heldBy(node: Address): Set<KeyReplication> {
+    if (!this.byHolder.has(node)) this.byHolder.set(node, new Set());
+    return this.byHolder.get(node)!;
   }
 
   /** Whether too few live nodes hold the acknowledged value of a key's state. */
-  isUnderReplicated(key: string, copies: KeyReplication): boolean {
-    if (this.required !== undefined) return this.holders(key, copies).length < this.required;
-    const replicas = this.placement.replicasOf(key);
+  isUnderReplicated(copies: KeyReplication): boolean {
+    if (this.required !== undefined) return this.holders(copies.key, copies).length < this.required;
+    const replicas = this.placement.replicasAt(copies.point);
     return (
       replicas.some((node) => this.lacks(copies, node)) ||
       !replicas.some((node) => this.up.has(node))
@@ -189,41 +226,49 @@ export class ReplicaTracker implements EventSink {
     if (this.plan.owners === undefined && this.up.has(member)) this.hasDiverged = true;
   }
 
-  private onRingChanged(payload: RingChangedEvent, time: number): void {
-    // Restart the repair timer, because the new ring may assign keys to nodes that do not store
-    // them yet.
-    this.lastRecoveryAt = time;
-    this.placement.onRingChanged(payload);
-    for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
-  }
-
   private onLiveNodesChanged(event: EventView): void {
     this.placement.onLiveNodesChanged(this.up);
-    if (dropsAllKeys(event, this.hosts)) this.dropKeysOf(event);
-    for (const [key, copies] of this.keys) this.updateReplication(key, copies, event.time);
+    if (dropsAllKeys(event, this.hosts)) this.dropKeysOf(event.node);
+  }
+
+  private keysIn(ranges: readonly TokenRange[], others: Iterable<KeyReplication>) {
+    const found = new Set(others);
+    for (const range of ranges) {
+      this.byPosition.visit(range, (keys) => {
+        for (const copies of keys) found.add(copies);
+        return true;
+      });
+    }
+    return found;
   }
 
   private onStored(event: RecordEvent): void {
     const { kind, node, time, data } = event;
     if (!storesKey(event) && !dropsKey(event)) return;
     const copies = this.getOrCreate(data.key);
-    if (dropsKey(event)) copies.held.delete(node);
-    else copies.held.set(node, event.data.version);
+    if (dropsKey(event)) {
+      copies.held.delete(node);
+      this.heldBy(node).delete(copies);
+    } else {
+      if (!copies.held.has(node)) this.heldBy(node).add(copies);
+      copies.held.set(node, event.data.version);
+    }
     if (kind === 'purged') onPurged(copies, data.version);
     copies.changedAt = time;
-    this.updateReplication(data.key, copies, time);
+    this.update(copies, time);
   }
 
-  private dropKeysOf({ node, time }: EventView): void {
-    for (const [key, copies] of this.keys) {
-      if (copies.held.delete(node)) this.updateReplication(key, copies, time);
-    }
+  private dropKeysOf(node: Address): void {
+    for (const { held } of this.heldBy(node)) held.delete(node);
+    this.byHolder.delete(node);
   }
 
   private acknowledge({ id, time }: EventView, key: string, write: Write): void {
     const copies = this.getOrCreate(key);
     const { acknowledged, isWritten, expiresAt } = copies;
     const { version } = write;
+    // The shortage of a value ends when it expires.
+    if (time >= expiresAt) copies.underReplicatedSince = undefined;
     // The end of an operation is better evidence than the end of its round, which comes first.
     if (compareVersions(version, acknowledged) >= 0) copies.writtenBy = id;
     if (!covers(acknowledged, version)) {
@@ -241,13 +286,18 @@ export class ReplicaTracker implements EventSink {
     if (!write.isValue && !hasSiblings(version) && covers(version, copies.emptied))
       copies.emptied = version;
     copies.changedAt = time;
-    this.updateReplication(key, copies, time);
+    this.update(copies, time);
   }
 
   private getOrCreate(key: string): KeyReplication {
     const known = this.keys.get(key);
     if (known !== undefined) return known;
     const copies: KeyReplication = {
+      key,
+      order: this.keys.size,
+      point: this.plan.space.positionOf(key),
+      low: 0,
+      high: 0,
       changedAt: 0,
       acknowledged: NO_VERSION,
       purged: NO_VERSION,
@@ -259,14 +309,16 @@ export class ReplicaTracker implements EventSink {
       underReplicatedSince: undefined,
     };
     this.keys.set(key, copies);
+    this.byPosition.add(copies);
     return copies;
   }
 
   /** Records when the key becomes under-replicated and when it recovers. */
-  private updateReplication(key: string, copies: KeyReplication, time: number): void {
+  private update(copies: KeyReplication, time: number): void {
     const isLive = copies.isWritten && time < copies.expiresAt;
-    if (isLive && this.isUnderReplicated(key, copies)) copies.underReplicatedSince ??= time;
+    if (isLive && this.isUnderReplicated(copies)) copies.underReplicatedSince ??= time;
     else copies.underReplicatedSince = undefined;
+    this.onUpdate?.(copies);
   }
 }
 

@@ -38,6 +38,8 @@ export class InvalidationTracker implements EventSink {
     ...['handedOff', 'purged', 'crashed', 'stopped'],
   ] as const;
   private readonly keys = new Map<string, KeyState>();
+  /** The keys that each node has stored, or served to a cache, since it last went down. */
+  private readonly touchedBy = new Map<Address, Set<KeyState>>();
 
   entryOf(client: number, key: string): TrackedEntry | undefined {
     return this.keys.get(key)?.entries.get(client);
@@ -45,14 +47,17 @@ export class InvalidationTracker implements EventSink {
 
   on({ kind, id, time, node, data }: ViewFor<InvalidationTracker>): void {
     if (kind === 'crashed' || kind === 'stopped') {
-      for (const { entries, stored } of this.keys.values()) {
+      for (const { entries, stored } of this.touchedBy.get(node) ?? []) {
         stored.delete(node);
         for (const entry of entries.values())
           if (entry.from === node) entry.outdated ??= { time, event: id, cause: 'went down' };
       }
+      this.touchedBy.delete(node);
       return;
     }
     const state = this.stateOf(data.key);
+    const replica = kind === 'cacheFilled' ? data.from : node;
+    this.touchedBy.set(replica, (this.touchedBy.get(replica) ?? new Set<KeyState>()).add(state));
     if (kind === 'handedOff' || kind === 'purged') state.stored.delete(node);
     else if (kind === 'served' || kind === 'copied') {
       const { version } = data;

@@ -52,9 +52,22 @@ export class ObservedRing {
   /** Applies a ring version that a node has recorded. Returns true if it is the newest so far. */
   onRingChanged(event: RingChangedEvent): boolean {
     if (event.epoch <= this.epoch) return false;
+    this.ring = this.afterChange(event);
     this.epoch = event.epoch;
-    this.ring = ringOfOwners(this.initial, ownersOf(this.initial, event));
     return true;
+  }
+
+  /** Returns what `current` will be once a node has recorded a ring version. */
+  afterChange(event: RingChangedEvent): TokenRing {
+    if (event.epoch <= this.epoch) return this.current;
+    return ringOfOwners(this.initial, ownersOf(this.initial, event));
+  }
+
+  /** Returns what `current` will be once a node is running. */
+  afterStart(address: Address): TokenRing {
+    const { current, plan } = this;
+    if (plan.owners !== undefined || current.ownerOf(address) !== undefined) return current;
+    return current.withChanges({ joined: [newOwner(address, 0, plan.space.zoneOf(address))] });
   }
 
   private applyRunningNodes(): void {

@@ -40,6 +40,8 @@ export class PurgeLemma implements EventSink {
   private readonly rings = new Map<number, TokenRing[]>();
   private readonly epochs = new Map<Address, number>();
   private readonly held = new Map<string, Map<Address, Held>>();
+  /** The keys that each node has stored since it last recovered. */
+  private readonly storedBy = new Map<Address, Set<string>>();
   private readonly purges = new Map<string, Pick<Held, 'version' | 'event'>>();
 
   /** @param beganAt returns the first event of a write */
@@ -64,9 +66,10 @@ export class PurgeLemma implements EventSink {
           data.epoch,
           states.map((each) => ringOfOwners(this.initial, each)),
         );
-    } else if (data.kind === 'recovered')
-      for (const nodes of this.held.values()) nodes.delete(node);
-    else if (data.kind === 'handedOff') this.held.get(data.key)?.delete(node);
+    } else if (data.kind === 'recovered') {
+      for (const key of this.storedBy.get(node) ?? []) this.held.get(key)!.delete(node);
+      this.storedBy.delete(node);
+    } else if (data.kind === 'handedOff') this.held.get(data.key)?.delete(node);
     else if (data.kind === 'purged') this.onPurged(event, data.key, data.version);
     else if (data.kind !== 'served' || (data.operation !== 'read' && data.outcome === 'ok')) {
       const isTombstone =
@@ -96,6 +99,7 @@ export class PurgeLemma implements EventSink {
     if (isValue && before !== undefined && isSameVersion(before.version, version)) return;
     const held = { version, isValue, event: event.id, epoch: this.epochs.get(event.node) ?? 1 };
     this.held.set(key, nodes.set(event.node, held));
+    this.storedBy.set(event.node, (this.storedBy.get(event.node) ?? new Set<string>()).add(key));
     const purge = this.purges.get(key);
     if (!isValue || purge === undefined || !covers(purge.version, version)) return;
     // A node that has started from a backup may still discard it. After the clocks have gone back, a

@@ -82,9 +82,9 @@ export class DamageIsNotHidden implements EventSink {
   private onDamaged(node: Address, event: number): void {
     const writes = this.damaged.get(node) ?? new Map<string, DamagedWrite>();
     this.damaged.set(node, writes);
-    for (const [key, { held }] of this.copies.keys) {
-      const version = held.get(node);
-      if (version !== undefined && covers(version, writes.get(key)?.version ?? version))
+    for (const { key, held } of this.copies.heldBy(node)) {
+      const version = held.get(node)!;
+      if (covers(version, writes.get(key)?.version ?? version))
         writes.set(key, { node, version, event });
     }
   }

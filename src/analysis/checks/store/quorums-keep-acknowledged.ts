@@ -34,11 +34,8 @@ const MAY_BE_PURGED = 'that may be purged';
 export class QuorumsKeepAcknowledged implements EventSink {
   readonly kinds: readonly EventName[];
   private readonly violations = new Violations();
-  /**
-   * Keys that changed since they were last checked. If the set contains `undefined`, every key must
-   * be checked.
-   */
-  private readonly changed = new Set<string | undefined>();
+  /** Keys that changed since they were last checked. */
+  private readonly changed = new Set<string>();
   /** Keys already reported. A violation persists for a while, so each key is reported once. */
   private readonly reported = new Set<string>();
   /** For each key, the version of the last acknowledged value that was written without a TTL. */
@@ -76,7 +73,12 @@ export class QuorumsKeepAcknowledged implements EventSink {
       this.lost.get(node)?.add(event.data.key);
     else if (this.hasOtherQuorums && (kind === 'invoked' || kind === 'completed'))
       this.onOperation(event);
-    this.changed.add(eventKey(event));
+    const key = eventKey(event);
+    if (key !== undefined) this.changed.add(key);
+    const { copies } = this;
+    const affected = kind === 'rebuilt' ? copies.keysOf(node) : copies.keysAffectedBy(event);
+    for (const each of [...(affected ?? [])].sort((a, b) => a.order - b.order))
+      this.changed.add(each.key);
     if (hasKind(event, this.copies.kinds)) this.copies.on(event);
     if (kind === 'started' && this.copies.hosts.diskAtStart(node)) this.lost.set(node, new Set());
     if (hasKind(event, this.purges.kinds)) this.purges.on(event);
@@ -118,9 +120,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   }
 
   private checkChangedKeys(): void {
-    if (this.changed.size === 0) return;
-    const keys = this.changed.has(undefined) ? this.copies.keys.keys() : this.changed;
-    for (const key of keys) this.checkKey(key!);
+    for (const key of this.changed) this.checkKey(key);
     this.changed.clear();
   }
 

@@ -67,8 +67,9 @@ export class ReplicaDeadline implements EventSink {
 
   on(event: ViewFor<ReplicaTracker>): void {
     const key = eventKey(event);
-    for (const each of key === undefined ? this.copies.keys.keys() : [key])
-      this.judgeUntil(each, event.time);
+    if (key !== undefined) this.judgeUntil(key, event.time);
+    for (const each of this.copies.keysAffectedBy(event) ?? [])
+      this.judgeUntil(each.key, event.time);
     this.copies.on(event);
   }
 

@@ -50,7 +50,7 @@ export const findMissingCopies: FindLag = (copies, key, due) => {
   const { underReplicatedSince, held, purged, expiresAt } = copies.keys.get(key)!;
   const state = { ...due, held };
   const isNeeded = due.isWritten && !covers(purged, due.acknowledged);
-  if (underReplicatedSince === undefined || !isNeeded || !copies.isUnderReplicated(key, state))
+  if (underReplicatedSince === undefined || !isNeeded || !copies.isUnderReplicated(state))
     return undefined;
   return {
     ...describeMissingCopies(copies, key, state),
