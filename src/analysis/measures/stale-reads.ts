@@ -3,7 +3,7 @@
 import { isPreload } from '../../hash-table/messages/request-numbers';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import { requestKey, type RequestKey } from '../../history/request-key';
-import { type EventName, type EventSink, type EventView, hasKind } from '../../host/base/events';
+import { createView, type EventName, type EventSink, type EventView, hasKind } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { hasAtomicOperations } from '../trackers/atomic-workload';
 import { earlyExpiryTicks } from '../trackers/early-expiry';
@@ -31,13 +31,14 @@ export interface StaleReadMeasures {
 }
 
 const OPERATION_KINDS = ['asked', 'invoked', 'answered', 'completed'] as const;
+const PUT_KINDS = ['invoked', 'completed'] as const;
 
 export class StaleReadCollector implements EventSink {
   readonly kinds: readonly EventName[];
   private readonly tracker: StaleReadDetector | SiblingTracker;
   private readonly input: EventSink;
-  /** The preload events that the tracker has not seen; null once an operation has used the key. */
-  private readonly deferred = new Map<string, EventView[] | null>();
+  /** For each preloaded key that the tracker has not seen, the latest event of its put. */
+  private readonly deferred = new Map<string, EventView<'invoked' | 'completed'>>();
   private readonly writtenAt = new Map<string, number>();
   /** The bucket of each read in progress; Infinity if its key has not been written. */
   private readonly reading = new Map<RequestKey, number>();
@@ -93,12 +94,19 @@ export class StaleReadCollector implements EventSink {
 
   /** Holds back the preloading of a key until it is used, because most preloaded keys never are. */
   private defers(event: EventView<(typeof OPERATION_KINDS)[number]>): boolean {
-    const held = this.deferred.get(event.data.key);
-    if (held === null) return false;
-    const isHeld = isPreload(event.data);
-    this.deferred.set(event.data.key, isHeld ? (held ?? []).concat(event.copy()) : null);
-    if (!isHeld) for (const each of held ?? []) this.input.on(each);
-    return isHeld;
+    const { key } = event.data;
+    const held = this.deferred.get(key);
+    const isPut = hasKind(event, PUT_KINDS) && isPreload(event.data);
+    if (isPut && (event.kind === 'invoked' || held !== undefined)) {
+      this.deferred.set(key, event.copy());
+      return true;
+    }
+    if (held === undefined) return false;
+    this.deferred.delete(key);
+    // Nothing happened to the key while the put ran, so it may as well have begun when it ended.
+    if (held.kind === 'completed') this.input.on(startOf(held));
+    this.input.on(held);
+    return false;
   }
 
   private count(id: RequestKey, time: number): () => void {
@@ -114,6 +122,12 @@ export class StaleReadCollector implements EventSink {
       this.onStale?.(time);
     };
   }
+}
+
+function startOf({ id, time, node, data }: EventView<'completed'>): EventView {
+  const { client, request, operation, key, value } = data;
+  const kind = 'invoked';
+  return createView({ id, time, node, kind, data: { kind, client, request, operation, key, value } });
 }
 
 /** Adds up the reads that began less than `ms` after a write. */

@@ -11,6 +11,7 @@
  */
 
 import type { Address } from '../../host/base/address';
+import { SmallMap } from '../../common/small-map';
 import type { Outcome } from '../../hash-table/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { requestKey, type RequestKey } from '../../history/request-key';
@@ -62,16 +63,16 @@ type NewestWrites = Readonly<Record<Kind, { readonly begunAt: number; readonly e
 
 interface KeyHistory {
   /** The writes in flight, and the acknowledged ones that a read may still return. */
-  readonly writes: Set<Write>;
+  writes: readonly Write[];
   /** The writes with an unknown outcome, by value. */
-  readonly unknown: Map<string | undefined, Write>;
+  readonly unknown: SmallMap<string | undefined, Write>;
   /** The last write of each value that was removed from `writes`. */
-  readonly superseded: Map<string | undefined, Write>;
+  readonly superseded: SmallMap<string | undefined, Write>;
   /** In-flight operations, oldest first. */
-  readonly open: Map<RequestKey, TrackedOperation>;
+  readonly open: SmallMap<RequestKey, TrackedOperation>;
   newest: NewestWrites;
   /** The latest end and the first expiry of the writes that were evicted to save memory. */
-  readonly evicted: { endedAt: number; expiresFrom: number };
+  evicted: { readonly endedAt: number; readonly expiresFrom: number };
 }
 
 interface TrackedOperation {
@@ -94,6 +95,8 @@ export const UNKNOWN_MAX = 10_000;
 /** Maximum number of failed writes to remember. They affect only how a wrong read is described. */
 const FAILED_MAX = 5000;
 const NOTHING = { begunAt: -1, event: 0 };
+const NO_WRITES: NewestWrites = { byWrite: NOTHING, byDelete: NOTHING };
+const NONE_EVICTED = { endedAt: -Infinity, expiresFrom: Infinity };
 const KINDS = ['byWrite', 'byDelete'] as const;
 
 export class StaleReadDetector implements EventSink {
@@ -127,10 +130,12 @@ export class StaleReadDetector implements EventSink {
   private hasClockFaults = false;
   private readonly provisional = new ProvisionalReads<Write>();
   private readonly keys = new Map<string, KeyHistory>();
+  /** The operations in flight that the scenario has submitted directly to a node. */
+  private readonly scripted = new Set<TrackedOperation>();
   /** The eviction queue of each table, oldest first. */
-  private readonly queues: Record<'unknown' | 'superseded', [KeyHistory, string][]> = {
-    unknown: [],
-    superseded: [],
+  private readonly queues = {
+    unknown: new RecentItems<[KeyHistory, string]>(UNKNOWN_MAX),
+    superseded: new RecentItems<[KeyHistory, string]>(UNKNOWN_MAX),
   };
   /** The events that reported writes as failed, by key and value, oldest first. */
   private readonly failed = new Map<string, number>();
@@ -179,11 +184,8 @@ export class StaleReadDetector implements EventSink {
    * submitted directly to it and that are still in flight.
    */
   private abandon(event: EventView): void {
-    for (const { open } of this.keys.values()) {
-      for (const { payload, node } of [...open.values()]) {
-        if (node === event.node && payload.client === 0) this.end(event, payload, 'unknown');
-      }
-    }
+    for (const { payload, node } of [...this.scripted])
+      if (node === event.node) this.end(event, payload, 'unknown');
   }
 
   /** Events of one tick are ordered, unless they come from different real machines. */
@@ -192,17 +194,20 @@ export class StaleReadDetector implements EventSink {
   }
 
   private begin(event: EventView, payload: OperationStart): void {
-    const { writes, open, newest } = this.keyOf(payload.key);
+    const key = this.keyOf(payload.key);
+    const { open, newest } = key;
     const expiresFrom = event.time + ((payload.options?.ttlTicks ?? 0) || Infinity);
     const write =
       payload.operation === 'read' ? undefined : newWrite(writtenBy(payload), expiresFrom);
     if (write !== undefined) {
-      writes.add(write);
+      key.writes = key.writes.concat(write);
       this.provisional.begin(write);
     }
     if (isForgottenRetry(payload)) this.forgottenRetries++;
     const begunAt = this.positionOf(event);
-    open.set(requestKey(payload), { payload, node: event.node, begunAt, newest, write });
+    const operation = { payload, node: event.node, begunAt, newest, write };
+    open.set(requestKey(payload), operation);
+    if (payload.client === 0) this.scripted.add(operation);
   }
 
   private end(event: EventView, payload: OperationStart | OperationEnd, outcome: Outcome): void {
@@ -211,6 +216,7 @@ export class StaleReadDetector implements EventSink {
     const open = key.open.get(id);
     if (open === undefined) return;
     key.open.delete(id);
+    if (payload.client === 0) this.scripted.delete(open);
     if (payload.operation !== 'read') this.endWrite(event, outcome, open, key);
     else if ('outcome' in payload && isAnswered(payload)) this.checkRead(event, payload, open, key);
   }
@@ -227,9 +233,9 @@ export class StaleReadDetector implements EventSink {
       write.endedAt = Math.min(this.positionOf(event), this.endOf(write));
       const kind = write.value === undefined ? 'byDelete' : 'byWrite';
       if (begunAt >= key.newest[kind].begunAt)
-        key.newest = { ...key.newest, [kind]: { begunAt, event: event.id } };
+        key.newest = withNewest(key.newest, kind, { begunAt, event: event.id });
       this.prune(key);
-    } else key.writes.delete(write);
+    } else key.writes = key.writes.filter((other) => other !== write);
     if (outcome === 'unknown') this.remember('unknown', key, write);
     else if (outcome === 'fail' && write.value !== undefined) {
       this.failed.set(nameOf(payload), event.id);
@@ -320,11 +326,10 @@ export class StaleReadDetector implements EventSink {
   private prune(key: KeyHistory): void {
     const [first] = key.open.values();
     const oldest = lastStart((first ?? key).newest);
-    for (const write of key.writes) {
-      if ((write.endedAt ?? Infinity) >= oldest) continue;
-      key.writes.delete(write);
-      this.remember('superseded', key, write);
-    }
+    const isOutdated = ({ endedAt = Infinity }: Write) => endedAt < oldest;
+    for (const write of key.writes) if (isOutdated(write)) this.remember('superseded', key, write);
+    // Unlike the result of `filter`, its copy has no spare capacity.
+    key.writes = key.writes.filter((write) => !isOutdated(write)).slice();
   }
 
   /** Adds a write to a bounded table, in which several of one value count as attempts of one. */
@@ -339,33 +344,61 @@ export class StaleReadDetector implements EventSink {
     }
     key[table].set(value, write);
     // All deletes of a key share one entry, so they need no eviction.
-    if (value === undefined || this.queues[table].push([key, value]) <= UNKNOWN_MAX) return;
-    const [{ evicted, [table]: entries }, oldestValue] = this.queues[table].shift()!;
+    const dropped = value === undefined ? undefined : this.queues[table].add([key, value]);
+    if (dropped === undefined) return;
+    const [oldestKey, oldestValue] = dropped;
+    const { evicted, [table]: entries } = oldestKey;
     const oldest = entries.get(oldestValue)!;
     entries.delete(oldestValue);
-    evicted.endedAt = Math.max(evicted.endedAt, oldest.endedAt ?? Infinity);
-    if (table === 'unknown')
-      evicted.expiresFrom = Math.min(evicted.expiresFrom, oldest.expiresFrom);
+    oldestKey.evicted = {
+      endedAt: Math.max(evicted.endedAt, oldest.endedAt ?? Infinity),
+      expiresFrom: Math.min(
+        evicted.expiresFrom,
+        table === 'unknown' ? oldest.expiresFrom : Infinity,
+      ),
+    };
   }
 
   private keyOf(name: string): KeyHistory {
     const known = this.keys.get(name);
     if (known !== undefined) return known;
     const key: KeyHistory = {
-      writes: new Set([{ ...newWrite(undefined, Infinity), endedAt: NOTHING.begunAt }]),
-      unknown: new Map(),
-      superseded: new Map(),
-      open: new Map(),
-      newest: { byWrite: NOTHING, byDelete: NOTHING },
-      evicted: { endedAt: -Infinity, expiresFrom: Infinity },
+      writes: [newWrite(undefined, Infinity, NOTHING.begunAt)],
+      unknown: new SmallMap(),
+      superseded: new SmallMap(),
+      open: new SmallMap(),
+      newest: NO_WRITES,
+      evicted: NONE_EVICTED,
     };
     this.keys.set(name, key);
     return key;
   }
 }
 
-function newWrite(value: string | undefined, expiresFrom: number): Write {
-  return { value, expiresFrom, attempts: 0, observedAt: Infinity, endedAt: undefined };
+/** Keeps the latest items in a ring, because `shift` would copy a long array at every call. */
+class RecentItems<T> {
+  private readonly items: T[] = [];
+  private next = 0;
+
+  constructor(private readonly max: number) {}
+
+  /** Returns the oldest item if it has made room for this one. */
+  add(item: T): T | undefined {
+    const oldest = this.items[this.next];
+    this.items[this.next] = item;
+    this.next = (this.next + 1) % this.max;
+    return oldest;
+  }
+}
+
+function newWrite(value: string | undefined, expiresFrom: number, endedAt?: number): Write {
+  return { value, expiresFrom, attempts: 0, observedAt: Infinity, endedAt };
+}
+
+function withNewest(newest: NewestWrites, kind: Kind, write: NewestWrites[Kind]): NewestWrites {
+  return kind === 'byWrite'
+    ? { byWrite: write, byDelete: newest.byDelete }
+    : { byWrite: newest.byWrite, byDelete: write };
 }
 
 function writtenBy({ operation, value }: OperationStart | OperationEnd): string | undefined {
@@ -377,7 +410,7 @@ function nameOf({ key, value }: Pick<StaleRead, 'key' | 'value'>): string {
 }
 
 function writesOf({ writes, unknown }: KeyHistory, value: string | undefined): Write[] {
-  return [...writes].filter((write) => write.value === value).concat(unknown.get(value) ?? []);
+  return writes.filter((write) => write.value === value).concat(unknown.get(value) ?? []);
 }
 
 function lastStart({ byWrite, byDelete }: NewestWrites): number {

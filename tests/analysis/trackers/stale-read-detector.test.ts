@@ -287,7 +287,7 @@ describe('memory', () => {
     const { keys } = sink as unknown as {
       keys: ReadonlyMap<string, { readonly writes: ReadonlyMap<unknown, unknown> }>;
     };
-    return keys.get(key)!.writes.size;
+    return keys.get(key)!.writes.length;
   }
 
   test('retains only the values that a read may still return', () => {
