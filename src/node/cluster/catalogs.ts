@@ -5,7 +5,7 @@ import {
   clientRequestMessages,
   nodeReplyMessages,
 } from '../../hash-table/messages/client-messages';
-import { type Field, json } from '../../host/base/fields';
+import { type Field, json, text } from '../../host/base/fields';
 import { Catalog } from '../../host/base/message';
 import { type CustomStoreEvent, customStoreEvents } from '../custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
@@ -36,22 +36,26 @@ export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }
   | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
 
-/** The JSON lengths of profiles, which are immutable and sent many times each. */
-const profileLengths = new WeakMap<Profile, number>();
+/** The JSON of profiles, which are immutable and sent many times each. */
+const profileTexts = new WeakMap<Profile, string>();
 
-/** Like `json`, but measures each sender's profile only once. */
+/** Like `json`, but serializes each sender's profile only once. `sender` must be the first field. */
 function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
-  const placeholder = 0;
-  const rest = json<Omit<T, 'sender'>>();
+  const field = text(0xffff);
+  const textOf = ({ sender, ...rest }: T) => {
+    const profile = profileTexts.get(sender) ?? JSON.stringify(sender);
+    profileTexts.set(sender, profile);
+    return `{"sender":${profile},${JSON.stringify(rest).slice(1)}`;
+  };
+  /** A message is measured right after it has been hashed. */
+  let [hashed, hashedLength] = [undefined as T | undefined, 0];
   return {
     ...json<T>(),
-    size: (body) => {
-      let length = profileLengths.get(body.sender);
-      if (length === undefined) {
-        length = JSON.stringify(body.sender).length;
-        profileLengths.set(body.sender, length);
-      }
-      return rest.size({ ...body, sender: placeholder }) - String(placeholder).length + length;
+    size: (body) => field.size('') + (body === hashed ? hashedLength : textOf(body).length),
+    digest: (body, digest) => {
+      const whole = textOf(body);
+      [hashed, hashedLength] = [body, whole.length];
+      field.digest(whole, digest);
     },
   };
 }

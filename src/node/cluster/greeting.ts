@@ -6,7 +6,6 @@
 import type { Address } from '../../host/base/address';
 import type { NodeZone } from '../../hash-table/ring/placement/zones';
 import type { Boot, Peer } from './identity';
-import { withZone } from './zone-support';
 import type { Contact } from '../../host/base/contact';
 import type { SharedSettings } from './shared-settings';
 
@@ -103,6 +102,19 @@ export interface GreetingReply {
 
 export function peerOf(profile: Profile, { number, boot, history, restores }: MemberProfile): Peer {
   const { id, host, port, storageId, supportsAtomic, zone } = profile;
-  const peer = { number, id, host, port, storageId, supportsAtomic, ...withZone(zone) };
-  return { ...peer, restores, ...history.at(-1), boot };
+  const { session, checkpoint } = history.at(-1) ?? {};
+  // Every handshake builds this record, and a literal is far cheaper than spreads.
+  return {
+    number,
+    id,
+    host,
+    port,
+    storageId,
+    supportsAtomic,
+    zone,
+    restores,
+    boot,
+    session,
+    checkpoint,
+  };
 }
