@@ -41,12 +41,13 @@ export class MemberColumns implements Members {
     return this.directory.addressOf(index);
   }
 
+  /** A negative index into a typed array would make V8 discard the optimized code at every call. */
   stateAt(index: number): number {
-    return this.states[index] ?? UNKNOWN;
+    return index === NO_INDEX ? UNKNOWN : (this.states[index] ?? UNKNOWN);
   }
 
   incarnationAt(index: number): number {
-    return this.incarnations[index] ?? 0;
+    return index === NO_INDEX ? 0 : (this.incarnations[index] ?? 0);
   }
 
   write(index: number, accuser: Address, words: Int32Array, at: number): number {
