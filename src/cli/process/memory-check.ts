@@ -3,7 +3,9 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { InputError } from '../../common/input-error';
-import { estimatedMemory } from '../../scenario/model/memory-estimate';
+import { formatTime } from '../../common/time-format';
+import { isHeapFull } from '../../io/heap-limit';
+import { estimatedMemory, type MemoryEstimate } from '../../scenario/model/memory-estimate';
 import type { Scenario } from '../../scenario/model/scenario';
 
 /** Memory limits in bytes. */
@@ -14,22 +16,24 @@ export interface MemoryLimits {
   readonly objects: number;
 }
 
+interface MemoryUse {
+  /** The number of concurrent runs, each on its own thread. */
+  readonly concurrentRuns?: number;
+  /** Whether a run computes the measures of the store. */
+  readonly isMeasured?: boolean;
+  readonly memory?: MemoryLimits;
+}
+
 /**
  * Checks that the scenario's estimated memory use fits on this machine.
- * @param concurrentRuns number of concurrent runs, each on its own thread
  * @throws InputError with the estimate and a suggested fix, if there are too many nodes or keys
  */
 export function requireMemory(
   scenario: Scenario,
-  concurrentRuns = 1,
-  memory: MemoryLimits = machineMemory(),
+  { concurrentRuns = 1, isMeasured = false, memory = machineMemory() }: MemoryUse = {},
 ): void {
-  const { nodes, membership } = scenario.cluster;
-  const wanted = estimatedMemory(scenario);
-  const [place, what] =
-    wanted.keyBytes > wanted.objects / 2
-      ? ['workload: keys', `${wanted.keys} workload keys`]
-      : ['nodes', `${nodes} nodes running ${membership.protocol}`];
+  const wanted = estimatedMemory(scenario, isMeasured);
+  const { place, what } = largestPart(scenario, wanted);
   const refuse = (bytes: number, why: string) => {
     throw new InputError(place, `${what} need about ${formatGigabytes(bytes)}${why}`);
   };
@@ -38,7 +42,7 @@ export function requireMemory(
   if (wanted.objects > memory.objects) {
     const limit = `the Node.js heap limit is ${formatGigabytes(memory.objects)}`;
     const megabytes = Math.ceil(wanted.objects / 1e6);
-    const help = `set NODE_OPTIONS=--max-old-space-size=${megabytes}`;
+    const help = `use fewer, or set NODE_OPTIONS=--max-old-space-size=${megabytes}`;
     refuse(wanted.objects, `, but ${limit}; ${help}`);
   }
   if (wanted.total * concurrentRuns > memory.all) {
@@ -49,13 +53,33 @@ export function requireMemory(
 }
 
 /**
+ * Stops a run before V8 would end the process, for what the estimate leaves out.
+ * @throws InputError if the heap is almost full
+ */
+export function requireHeapLeft({ scenario, now }: { scenario: Scenario; now: number }): void {
+  if (!isHeapFull()) return;
+  const { place, what } = largestPart(scenario, estimatedMemory(scenario, true));
+  const [at, end] = [now, scenario.durationTicks].map((tick) =>
+    formatTime(tick, scenario.tickMicros),
+  );
+  const fix = `use fewer than ${what}, a shorter duration or fewer requests, or raise NODE_OPTIONS=--max-old-space-size`;
+  throw new InputError(place, `the heap is almost full at ${at!} of ${end!}; ${fix}`);
+}
+
+function largestPart({ cluster }: Scenario, { keys, keyBytes, nodeBytes }: MemoryEstimate) {
+  return keyBytes > nodeBytes
+    ? { place: 'workload: keys', what: `${keys} workload keys` }
+    : { place: 'nodes', what: `${cluster.nodes} nodes running ${cluster.membership.protocol}` };
+}
+
+/**
  * Returns how many concurrent runs fit in memory. Throws if there is not enough memory for one run.
  */
 export function maxConcurrentRuns(
   scenario: Scenario,
   memory: MemoryLimits = machineMemory(),
 ): number {
-  requireMemory(scenario, 1, memory);
+  requireMemory(scenario, { memory });
   return Math.floor(memory.all / estimatedMemory(scenario).total);
 }
 

@@ -1,9 +1,9 @@
 /** Runs numbered tasks on a pool of worker threads and yields the results in task order. */
 
 import { availableParallelism } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from '../../common/bundle';
+import { keepMessagesYoung } from '../../os/engine-flags';
 import { yieldToEventLoop } from '../../os/event-loop';
 import { unlessAborted } from '../../run/async/turns';
 
@@ -81,7 +81,7 @@ export async function* runTasks<Data, Result>(
  * objects then usually die before they are collected, which makes garbage collection cheap.
  */
 function startThread(workerData: WorkerData): Worker {
-  setFlagsFromString('--no-allocation-site-pretenuring');
+  keepMessagesYoung();
   return new Worker(__filename, {
     workerData,
     argv: process.argv.slice(2),

@@ -152,6 +152,8 @@ function writeAboveBar(stream: NodeJS.WriteStream, text: string): void {
 export const SLICE_EVENTS = 100_000;
 
 const PROGRESS_AFTER_SECONDS = 1;
+/** When a log gets a note on the remaining time, and how much must remain. */
+const FORECAST = { afterSeconds: 10, minSeconds: 20 };
 const BAR_COLUMNS = 30;
 /** Number of terminal columns reserved for the text next to the progress bar. */
 const TEXT_COLUMNS = 45;
@@ -165,18 +167,27 @@ export class Progress {
   private bar: import('cli-progress').SingleBar | undefined;
   private readonly timeLeft: TimeLeft;
 
+  /** @param forecast names the work in one note on its remaining time, if there is no terminal */
   constructor(
     private readonly total: number,
     private readonly unit: string,
     private readonly isEnabled: boolean,
+    private forecast?: string,
   ) {
     this.timeLeft = new TimeLeft(total);
   }
 
   async update(done: number): Promise<void> {
-    if (!this.isEnabled || !process.stderr.isTTY) return;
+    if (!this.isEnabled) return;
     const passed = process.uptime() - this.startedAt;
     const left = this.timeLeft.estimate(done, passed);
+    if (!process.stderr.isTTY) {
+      if (this.forecast === undefined || passed < FORECAST.afterSeconds) return;
+      if (left === undefined || left < FORECAST.minSeconds) return;
+      warn(`note: ${this.forecast} will take about ${formatRoughDuration(left)} more`);
+      this.forecast = undefined;
+      return;
+    }
     const toGo = left === undefined ? '' : `, about ${formatRoughDuration(left)} left`;
     if (this.bar === undefined && passed > PROGRESS_AFTER_SECONDS) {
       const { SingleBar, Presets } = await import('cli-progress');

@@ -15,6 +15,8 @@ export interface MemoryEstimate {
   readonly total: number;
   /** The part of `objects`, in bytes, that is used for stored keys. */
   readonly keyBytes: number;
+  /** The part of `objects` that is used for nodes and their views. */
+  readonly nodeBytes: number;
   /** Expected number of distinct keys. */
   readonly keys: number;
 }
@@ -32,8 +34,11 @@ const OWNER_BYTES = 40;
 const RECORD_BYTES = 330;
 /** Bytes per key that the correctness checks use to track it. */
 const CHECKED_KEY_BYTES = 1200;
+/** Bytes per key that the measures of the store use to track it. */
+const MEASURED_KEY_BYTES = 500;
 
-export function estimatedMemory(scenario: Scenario): MemoryEstimate {
+/** @param isMeasured whether the run computes the measures of the store */
+export function estimatedMemory(scenario: Scenario, isMeasured = false): MemoryEstimate {
   const { cluster, expect, expectFailure } = scenario;
   const { nodes, membership, store, start } = cluster;
   const isOwned = runsOnlyPlugin(cluster);
@@ -47,11 +52,13 @@ export function estimatedMemory(scenario: Scenario): MemoryEstimate {
   const keys = expectedDistinctKeys(scenario);
   const perKey =
     RECORD_BYTES * (store?.replicas ?? 0) +
+    (isMeasured ? MEASURED_KEY_BYTES : 0) +
     (checks.some(({ check }) => needsStore(check)) ? CHECKED_KEY_BYTES : 0);
   const keyBytes = keys * perKey;
-  const objects =
-    PROGRAM_BYTES + keyBytes + nodes * (NODE.objects + view.objects + perPair * nodes);
-  return { objects, total: objects + nodes * (NODE.columns + view.columns), keyBytes, keys };
+  const nodeBytes = nodes * (NODE.objects + view.objects + perPair * nodes);
+  const objects = PROGRAM_BYTES + keyBytes + nodeBytes;
+  const total = objects + nodes * (NODE.columns + view.columns);
+  return { objects, total, keyBytes, nodeBytes, keys };
 }
 
 const HALVINGS = 10;

@@ -17,25 +17,25 @@ test('memory grows quadratically with per-node views and linearly with a shared 
 test('a million converged SWIM nodes fit in 4 GB, but 20,000 heartbeat nodes do not', () => {
   const memory = { all: 4e9, objects: 4e9 };
   expect(() => {
-    requireMemory(MILLION, 1, memory);
+    requireMemory(MILLION, { memory });
   }).not.toThrow();
   expect(() => {
-    requireMemory(heartbeat(20_000), 1, memory);
+    requireMemory(heartbeat(20_000), { memory });
   }).toThrow(/^nodes: 20000 nodes running heartbeat need about 18 GB; this machine has 4.0 GB$/);
 });
 
 test('suggests raising the Node.js heap limit if that is the only obstacle', () => {
   expect(() => {
-    requireMemory(MILLION, 1, { all: 4e9, objects: 5e8 });
+    requireMemory(MILLION, { memory: { all: 4e9, objects: 5e8 } });
   }).toThrow(
-    'nodes: 1000000 nodes running swim need about 0.98 GB, but the Node.js heap limit is 0.50 GB; set NODE_OPTIONS=--max-old-space-size=980',
+    'nodes: 1000000 nodes running swim need about 0.98 GB, but the Node.js heap limit is 0.50 GB; use fewer, or set NODE_OPTIONS=--max-old-space-size=980',
   );
 });
 
 test("parallel runs share the machine's memory but have separate heaps", () => {
   const memory = { all: 4e9, objects: 1e9 };
   const run = (atOnce: number) => {
-    requireMemory(MILLION, atOnce, memory);
+    requireMemory(MILLION, { concurrentRuns: atOnce, memory });
   };
   expect(() => {
     run(2);
@@ -63,7 +63,7 @@ function clients(operations: number) {
 }
 
 test('counts only the keys that clients are expected to use', () => {
-  const [few, many] = [clients(10_000), clients(10_000_000)].map(estimatedMemory);
+  const [few, many] = [clients(10_000), clients(10_000_000)].map((each) => estimatedMemory(each));
   expect(few!.keys).toBeGreaterThan(9900);
   expect(few!.keys).toBeLessThanOrEqual(10_000);
   expect(many!.keys).toBeGreaterThan(999_900);
@@ -72,10 +72,10 @@ test('counts only the keys that clients are expected to use', () => {
 
 test('blames the workload if its keys need too much memory', () => {
   const require = (objects: number) => () => {
-    requireMemory(clients(1_000_000), 1, { all: 16e9, objects });
+    requireMemory(clients(1_000_000), { memory: { all: 16e9, objects } });
   };
   expect(require(2e9)).not.toThrow();
   expect(require(1e9)).toThrow(
-    /^workload: keys: 632\d{3} workload keys need about 1\.5 GB, but the Node\.js heap limit is 1\.0 GB; set NODE_OPTIONS=--max-old-space-size=\d{4}$/,
+    /^workload: keys: 632\d{3} workload keys need about 1\.5 GB, but the Node\.js heap limit is 1\.0 GB; use fewer, or set NODE_OPTIONS=--max-old-space-size=\d{4}$/,
   );
 });

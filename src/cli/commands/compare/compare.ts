@@ -149,7 +149,7 @@ async function runComparison(
   const read = (settings?: Combination) => parseYamlFile(file, bytes, settings, plugins);
   const readings = readAll(read, names, combinations);
   const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
-  for (const scenario of scenarios) requireMemory(scenario, threads);
+  for (const scenario of scenarios) requireMemory(scenario, { concurrentRuns: threads });
   const measures = parseMeasures(flags.measures ?? [], scenarios);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
   for (const line of idleStepLines(runs)) warn(line);

@@ -77,7 +77,7 @@ export interface Runner {
   createSaver?(seeded: SeededScenario, files: OutputFiles): RunSaver;
   createEvaluator(
     scenario: Scenario,
-    onEntry: (entry: LogEntry) => void,
+    onEntry: ((entry: LogEntry) => void) | undefined,
   ): Pick<RunEvaluator, 'sinks' | 'finish'>;
   start(
     scenario: Scenario,
@@ -212,7 +212,7 @@ async function record(
   seed: string,
   files: OutputFiles,
   saver: RunSaver | undefined,
-  { quiet, json }: ReportFlags,
+  { quiet, json, out }: ReportFlags,
 ): Promise<RunResults> {
   const isShown = !quiet && !json;
   // The `performance` global would take a millisecond to load.
@@ -225,10 +225,11 @@ async function record(
   let written = DBG_LOG_HEAD;
   let statistics = '';
   let printed = '';
-  const evaluator = runner.createEvaluator(scenario, (entry) => {
+  const onEntry = (entry: LogEntry) => {
     if (isStatistic(entry)) statistics += dbgLogLine(entry);
     else written += dbgLogLine(entry);
-  });
+  };
+  const evaluator = runner.createEvaluator(scenario, out === undefined ? undefined : onEntry);
   const output = new CourseOutput(
     scenario,
     (line) =>
@@ -242,7 +243,7 @@ async function record(
     sinks.push(consoleSink(scenario, (line) => (printed += `${line}\n`)));
   const application = await runner.start(scenario, seed, sinks);
   const { total, unit, doneAt } = progressScaleOf(scenario);
-  const progress = new Progress(total, unit, isShown);
+  const progress = new Progress(total, unit, isShown, 'this run');
   try {
     for (let isDone = false; !isDone;) {
       isDone = await runner.advance(application, SLICE_EVENTS);

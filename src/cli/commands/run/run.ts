@@ -1,11 +1,12 @@
 /** `run`: runs scenarios, writes the course's logs and prints a summary. */
 
-import { setFlagsFromString } from 'node:v8';
 import type { Argv } from 'yargs';
 import { MAX_LOG } from '../../../history/event-log';
 import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { keepMessagesYoung } from '../../../os/engine-flags';
+import { requireHeapLeft, requireMemory } from '../../process/memory-check';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
 import { RunEvaluator } from '../../../run/run-evaluator';
@@ -151,8 +152,8 @@ async function runCommand(flags: RunFlags): Promise<number> {
   }
   return runAndReport(scenarios, flags, {
     prepare: async (seeded) => {
-      if (seeded.scenario.cluster.nodes >= LARGE_CLUSTER_NODES)
-        setFlagsFromString('--no-allocation-site-pretenuring');
+      requireMemory(seeded.scenario, { isMeasured: !flags.quiet });
+      if (seeded.scenario.cluster.nodes >= LARGE_CLUSTER_NODES) keepMessagesYoung();
       if (flags.faults === 'none') return seeded;
       const generated = await withGeneratedFaults(seeded, flags.faults);
       // A run that throws evaluates no checks.
@@ -174,7 +175,11 @@ async function runCommand(flags: RunFlags): Promise<number> {
       return causeOf(seeded, { check, linesTaken });
     },
     start: (scenario, seed, sinks) => driveCommand(start({ scenario, seed }, sinks)),
-    advance: (application, maxEvents) => driveCommand(advance(application, maxEvents)),
+    advance: async (application, maxEvents) => {
+      const isDone = await driveCommand(advance(application, maxEvents));
+      if (!isDone) requireHeapLeft(application);
+      return isDone;
+    },
     describeMistakes: async (seeded, tests) => {
       const { describeMistakes } = await import('../../../course/mistakes/describe-mistakes.js');
       return driveCommand(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))));

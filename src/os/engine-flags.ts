@@ -1,0 +1,11 @@
+/**
+ * The flags of V8 that simulations set. The server sets its own in `src/server/process`.
+ * docs/internals/benchmarks.md has their effect under each release of Node.js.
+ */
+
+import { setFlagsFromString } from 'node:v8';
+
+/** V8 would allocate short-lived messages in the old generation, once it has seen many in flight. */
+export function keepMessagesYoung(): void {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}
