@@ -267,8 +267,6 @@ export class ReplicaTracker implements EventSink {
     const copies = this.getOrCreate(key);
     const { acknowledged, isWritten, expiresAt } = copies;
     const { version } = write;
-    // The shortage of a value ends when it expires.
-    if (time >= expiresAt) copies.underReplicatedSince = undefined;
     // The end of an operation is better evidence than the end of its round, which comes first.
     if (compareVersions(version, acknowledged) >= 0) copies.writtenBy = id;
     if (!covers(acknowledged, version)) {

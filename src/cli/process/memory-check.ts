@@ -4,7 +4,6 @@ import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { InputError } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
-import { isHeapFull } from '../../io/heap-limit';
 import { estimatedMemory, type MemoryEstimate } from '../../scenario/model/memory-estimate';
 import type { Scenario } from '../../scenario/model/scenario';
 
@@ -52,18 +51,12 @@ export function requireMemory(
   }
 }
 
-/**
- * Stops a run before V8 would end the process, for what the estimate leaves out.
- * @throws InputError if the heap is almost full
- */
-export function requireHeapLeft({ scenario, now }: { scenario: Scenario; now: number }): void {
-  if (!isHeapFull()) return;
-  const { place, what } = largestPart(scenario, estimatedMemory(scenario, true));
-  const [at, end] = [now, scenario.durationTicks].map((tick) =>
-    formatTime(tick, scenario.tickMicros),
-  );
+/** The estimate leaves out what a run keeps for its requests, and V8 would not say what to reduce. */
+export function describeFullHeap(scenario: Scenario, now: number): string {
+  const { what } = largestPart(scenario, estimatedMemory(scenario, true));
+  const timeOf = (tick: number) => formatTime(tick, scenario.tickMicros);
   const fix = `use fewer than ${what}, a shorter duration or fewer requests, or raise NODE_OPTIONS=--max-old-space-size`;
-  throw new InputError(place, `the heap is almost full at ${at!} of ${end!}; ${fix}`);
+  return `the heap is almost full at ${timeOf(now)} of ${timeOf(scenario.durationTicks)}; if the run does not finish, ${fix}`;
 }
 
 function largestPart({ cluster }: Scenario, { keys, keyBytes, nodeBytes }: MemoryEstimate) {

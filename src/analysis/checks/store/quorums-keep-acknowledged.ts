@@ -36,6 +36,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly violations = new Violations();
   /** Keys that changed since they were last checked. */
   private readonly changed = new Set<string>();
+  /** A fault affects many keys at once, which are then checked oldest first. */
+  private hasFault = false;
   /** Keys already reported. A violation persists for a while, so each key is reported once. */
   private readonly reported = new Set<string>();
   /** For each key, the version of the last acknowledged value that was written without a TTL. */
@@ -77,8 +79,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (key !== undefined) this.changed.add(key);
     const { copies } = this;
     const affected = kind === 'rebuilt' ? copies.keysOf(node) : copies.keysAffectedBy(event);
-    for (const each of [...(affected ?? [])].sort((a, b) => a.order - b.order))
-      this.changed.add(each.key);
+    for (const each of affected ?? []) this.changed.add(each.key);
+    this.hasFault ||= key === undefined;
     if (hasKind(event, this.copies.kinds)) this.copies.on(event);
     if (kind === 'started' && this.copies.hosts.diskAtStart(node)) this.lost.set(node, new Set());
     if (hasKind(event, this.purges.kinds)) this.purges.on(event);
@@ -120,7 +122,11 @@ export class QuorumsKeepAcknowledged implements EventSink {
   }
 
   private checkChangedKeys(): void {
-    for (const key of this.changed) this.checkKey(key);
+    const orderOf = (key: string) => this.copies.keys.get(key)?.order ?? 0;
+    const keys = [...this.changed];
+    if (this.hasFault) keys.sort((a, b) => orderOf(a) - orderOf(b));
+    for (const key of keys) this.checkKey(key);
+    this.hasFault = false;
     this.changed.clear();
   }
 

@@ -84,9 +84,7 @@ export class CauseFinder {
 
   /** The number of steps that the reruns have cleared or shown to be needed. */
   get tested(): number {
-    const { steps, notNeeded } = this.cause;
-    const all = this.steps.ids.length;
-    return this.causes.length > 0 ? all : Math.min(all, steps.length + notNeeded.length);
+    return this.steps.ids.length - this.cause.untested.length;
   }
 
   /** What the reruns have shown so far. A caller may stop them at any time. */

@@ -88,7 +88,7 @@ function linesOf(cause: Cause, name: (ids: readonly string[]) => string[]): stri
 /** Claims only what a rerun of the whole scenario without that step has shown. */
 function describeNeed({ steps, others, without }: Cause): string {
   const isOne = steps.length === 1;
-  if (others.length > 0)
+  if (others.length > 0 || without.some((each) => steps.includes(each.step) && each.isSameFailure))
     return `${isOne ? 'It is' : 'Together, they are'} enough, but there is another cause.`;
   const verdicts = steps.map((id) => without.find(({ step }) => step === id)?.verdict);
   if (verdicts.includes(undefined)) return '';

@@ -6,7 +6,8 @@ import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { keepMessagesYoung } from '../../../os/engine-flags';
-import { requireHeapLeft, requireMemory } from '../../process/memory-check';
+import { isHeapFull } from '../../../io/heap-limit';
+import { describeFullHeap, requireMemory } from '../../process/memory-check';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
 import { RunEvaluator } from '../../../run/run-evaluator';
@@ -150,9 +151,10 @@ async function runCommand(flags: RunFlags): Promise<number> {
       'this flag can be used only with one scenario; to record the events of several scenarios, use --save',
     );
   }
+  let isWarned = false;
   return runAndReport(scenarios, flags, {
     prepare: async (seeded) => {
-      requireMemory(seeded.scenario, { isMeasured: !flags.quiet });
+      requireMemory(seeded.scenario, { isMeasured: flags.json || !flags.quiet });
       if (seeded.scenario.cluster.nodes >= LARGE_CLUSTER_NODES) keepMessagesYoung();
       if (flags.faults === 'none') return seeded;
       const generated = await withGeneratedFaults(seeded, flags.faults);
@@ -177,7 +179,10 @@ async function runCommand(flags: RunFlags): Promise<number> {
     start: (scenario, seed, sinks) => driveCommand(start({ scenario, seed }, sinks)),
     advance: async (application, maxEvents) => {
       const isDone = await driveCommand(advance(application, maxEvents));
-      if (!isDone) requireHeapLeft(application);
+      if (!isDone && !isWarned && isHeapFull()) {
+        isWarned = true;
+        warn(`warning: ${describeFullHeap(application.scenario, application.now)}`);
+      }
       return isDone;
     },
     describeMistakes: async (seeded, tests) => {

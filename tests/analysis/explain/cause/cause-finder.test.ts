@@ -65,6 +65,20 @@ test('several steps that each suffice', () => {
   expect(lines[1]).toMatch(/^Also enough: step "b" /);
 });
 
+test('reruns that stop before they have found the second cause do not deny it', () => {
+  const scenario = store([crash('a', '[n2, n3]'), cut('b', '[n2, n3]'), CLOCK]);
+  const seeded = { scenario, seed: '1' };
+  const finder = CauseFinder.of(runPasses(seeded, judgeCheck(scenario, 'availability'))[0]!)!;
+  const passes = finder.rerun();
+  for (let pass = passes.next(); !pass.done && finder.cause.without.length === 0;) {
+    const { variant, sinks } = pass.value;
+    pass = passes.next(runToEnd(variant!.scenario, '1', sinks));
+  }
+  const [first, last] = causeSection(finder, scenario).lines;
+  expect(first).toMatch(/^step "a" .* It is enough, but there is another cause\.$/);
+  expect(last).toBe('Not tested: steps "b" and "clock".');
+});
+
 test('a step that another can replace is not called needed', () => {
   const { cause, lines } = find(store([crash('a', 'n2'), crash('b', 'n3'), cut('c', 'n3')]));
   expect(cause).toMatchObject({ steps: ['a', 'b'], others: [['a', 'c']], notNeeded: [] });
@@ -72,12 +86,12 @@ test('a step that another can replace is not called needed', () => {
 });
 
 test('a step whose failure the cause hides is not called harmless', () => {
-  const full = 'id: full, at: 2s, disk: { nodes: [n2, n3], full: true }';
+  const full = 'id: full, at: 2s, disk: { nodes: [n1, n2, n3], full: true }';
   const check = 'outcome: { operation: write, is: ok }';
   const { cause, lines } = find(store([cut('cut', '[n2, n3]'), full, CLOCK], check));
   expect(cause).toMatchObject({ steps: ['cut'], next: { steps: ['full'] } });
   expect(lines.slice(-2)).toEqual([
-    'The next failure needs step "full" (at 2 s: disk on n2 and n3 is full).',
+    'The next failure needs step "full" (at 2 s: disk on n1, n2 and n3 is full).',
     'Not needed: step "clock".',
   ]);
 });

@@ -1,8 +1,11 @@
 import { spawnSync } from 'node:child_process';
+import * as heapLimit from '../../../../src/io/heap-limit';
 import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../../../support/cli-program';
 import { runCli } from '../../../support/run-cli';
 
 const a = tempDirectoryPerTest();
+
+const LONG = 'duration: 15min\ncluster: { nodes: 60 }\n';
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -17,7 +20,7 @@ function runWithHeap(megabytes: number, yaml: string) {
 }
 
 test('without a terminal, a long run says once how long it will take', async () => {
-  a.here.write('x.yaml', 'duration: 15min\ncluster: { nodes: 60 }\n');
+  a.here.write('x.yaml', LONG);
   // Each look at the clock finds that another half minute has passed.
   let seconds = 0;
   jest.spyOn(process, 'uptime').mockImplementation(() => (seconds += 30));
@@ -34,14 +37,12 @@ test('keys that cannot fit in the heap are refused before the run', () => {
   expect(stderr).toMatch(/1000000 workload keys need about .* use fewer, or set NODE_OPTIONS/s);
 });
 
-test('a run that fills the heap says so, and names what to reduce', () => {
-  const { status, stderr } = runWithHeap(
-    90,
-    `duration: 1h
-cluster: { nodes: 3, replication: {} }
-workload: { clients: 20, ratePerClient: 100/s, keys: 100 }
-expect: [linearizable]`,
+test('a run that fills the heap says so once, and names what to reduce', async () => {
+  a.here.write('x.yaml', LONG);
+  jest.spyOn(heapLimit, 'isHeapFull').mockReturnValue(true);
+  const { code, stderr } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
+  expect(code).toBe(0);
+  expect(stderr).toMatch(
+    /^warning: the heap is almost full at [\d.]+ s of 900 s; .* fewer than 60 nodes .*\n$/,
   );
-  expect(status).toBe(2);
-  expect(stderr).toMatch(/the heap is almost full at [\d.]+ s of 3600 s; .*a shorter duration/s);
 });
