@@ -15,6 +15,7 @@ import {
   type Explainer,
   type Explanation,
   headline,
+  type Line,
 } from './types';
 import { lifecycleOf } from './node-state';
 import { clusterStateSection } from './operations/cluster-state';
@@ -27,6 +28,7 @@ import { explainOverload } from './overload/explain-overload';
 import type { Passes, PassResult } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Drawing } from './diagram/model';
+import { SENTENCE_END } from './first-screen';
 import { markOf } from './diagram/marks';
 import { pluralize } from '../../common/pluralize';
 
@@ -221,15 +223,20 @@ export function* explainWholeRun(scenario: Scenario, events: number): Passes<Exp
   ];
 }
 
-/** Omits each line of evidence that the headline or an earlier section has stated. */
+/** Omits each line and each later sentence of the evidence that the headline or an earlier section has stated. */
 function withoutRepeats(sections: Explanation): Explanation {
   let stated = '';
   return sections.map((section) => {
     if (section.role === 'headline') stated += ` ${section.text}`;
     if (!('lines' in section)) return section;
-    const lines = section.lines.filter(
-      (line) => typeof line !== 'string' || !/[^.]\.$/.test(line) || !stated.includes(` ${line}`),
-    );
+    const isNew = (sentence: string) =>
+      !/[^.]\.$/.test(sentence) || !stated.includes(` ${sentence}`);
+    const lines = section.lines.flatMap((line): Line | Line[] => {
+      if (typeof line !== 'string') return line;
+      // A line's first sentence says what the line is about.
+      const [first = '', ...rest] = line.split(SENTENCE_END);
+      return isNew(line) ? [first, ...rest.filter(isNew)].join(' ') : [];
+    });
     for (const line of lines) if (typeof line === 'string') stated += ` ${line}`;
     return { ...section, lines };
   });

@@ -5,7 +5,7 @@ import type { TickLength } from './times';
 import { type AnySection, type Explanation, headline } from './types';
 
 const LINES_MAX = 15;
-const SENTENCE_END = /(?<=\.) (?=\S)/;
+export const SENTENCE_END = /(?<=\.) (?=\S)/;
 
 /**
  * Moves what does not fit to a section of its own. Explainers put the most important reason first.

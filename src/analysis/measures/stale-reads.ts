@@ -3,7 +3,13 @@
 import { isPreload } from '../../hash-table/messages/request-numbers';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import { requestKey, type RequestKey } from '../../history/request-key';
-import { createView, type EventName, type EventSink, type EventView, hasKind } from '../../host/base/events';
+import {
+  createView,
+  type EventName,
+  type EventSink,
+  type EventView,
+  hasKind,
+} from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { hasAtomicOperations } from '../trackers/atomic-workload';
 import { earlyExpiryTicks } from '../trackers/early-expiry';
@@ -127,7 +133,13 @@ export class StaleReadCollector implements EventSink {
 function startOf({ id, time, node, data }: EventView<'completed'>): EventView {
   const { client, request, operation, key, value } = data;
   const kind = 'invoked';
-  return createView({ id, time, node, kind, data: { kind, client, request, operation, key, value } });
+  return createView({
+    id,
+    time,
+    node,
+    kind,
+    data: { kind, client, request, operation, key, value },
+  });
 }
 
 /** Adds up the reads that began less than `ms` after a write. */

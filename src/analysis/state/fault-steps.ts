@@ -11,7 +11,7 @@ import { parseAddress } from '../../host/base/address';
  * no step caused it, for example when a node first starts.
  */
 export function stepOf(
-  { kind, time, node }: SimulationEvent,
+  { kind, time, node }: Pick<SimulationEvent, 'kind' | 'time' | 'node'>,
   { faults }: Pick<RunRecord['plan'], 'faults'>,
 ): ResolvedFault | undefined {
   if (kind === 'changed') return undefined;

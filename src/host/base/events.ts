@@ -6,6 +6,7 @@
 
 import { Fingerprint } from './fingerprint';
 import type { Catalog, Kinded, KindId, Message } from './message';
+import { DROP_REASONS, type DropReason } from './drop-reasons';
 import type { Transit } from './transit';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
@@ -43,19 +44,7 @@ export const RENAMED_EVENTS: Readonly<Record<string, EventName>> = {
 
 const FIRST_PROTOCOL_EVENT = 32;
 
-/** Reasons for dropping a message. Events store the index, so the order must not change. */
-export const DROP_REASONS = [
-  'too large',
-  'network full',
-  'nobody there',
-  'unknown kind',
-  'cut',
-  'link full',
-  'mailbox full',
-  'queue full',
-] as const;
-/** Why a message was dropped. */
-export type DropReason = (typeof DROP_REASONS)[number];
+export { DROP_REASONS, type DropReason };
 
 /** How a node with `cluster.cpu` served a message. Times may be fractions of a tick. */
 export interface Service {

@@ -3,7 +3,7 @@
  * only if a sink has `needsTransits`.
  */
 
-import type { DropReason } from './events';
+import type { DropReason } from './drop-reasons';
 
 export type Place =
   | 'latency'

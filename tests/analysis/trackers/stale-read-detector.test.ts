@@ -285,7 +285,7 @@ describe('memory', () => {
   /** Returns the number of values retained for a key. */
   function remembered({ sink }: Trace, key: string): number {
     const { keys } = sink as unknown as {
-      keys: ReadonlyMap<string, { readonly writes: ReadonlyMap<unknown, unknown> }>;
+      keys: ReadonlyMap<string, { readonly writes: readonly unknown[] }>;
     };
     return keys.get(key)!.writes.length;
   }

@@ -109,7 +109,8 @@ export class StaleReadExplainer implements Explainer {
     if (used === undefined || version === undefined || version.vector !== undefined)
       return undefined;
     const winner = used.exchanges
-      .flatMap((part) => (hasAnswered(part, used) && this.read.resultOf(part)?.version) || [])
+      .filter((part) => hasAnswered(part, used))
+      .flatMap((part) => this.read.resultOf(part)?.version ?? [])
       .find((found) => covers(found, version) && !isSameVersion(found, version));
     return winner && history.writes.of(winner)?.result;
   }
@@ -154,12 +155,18 @@ export class StaleReadExplainer implements Explainer {
       const tenure = write.tenureOf(request.to, used.id);
       return tenure !== undefined && tenure.lost === undefined;
     });
-    const unheard = holders.flatMap(({ request, reply }): Finding[] => {
+    const unheard = used.exchanges.flatMap((part): Finding[] => {
+      const { request, reply } = part;
       const message = reply ?? request;
       if (describeFateCause(message, context) === '') return [];
+      // A replica also counts if only innocent steps kept the write from it.
+      const isHolder = holders.includes(part);
+      const lack = isHolder ? [] : write.explainLack(request.to, used.id, context);
+      if (!isHolder && (answered.includes(part) || describeFindings(lack, context).length > 0))
+        return [];
       const predicate = (style: ExplainContext) =>
         `the read's ${reply ? 'reply' : 'request'} ${describeFate(message, style)}`;
-      return [{ node: request.to, earlier: 'had it', predicate }];
+      return [{ node: request.to, earlier: isHolder ? 'had it' : 'was asked too', predicate }];
     });
     const heard = joinWithAnd(repliesUsedBy(used));
     return [

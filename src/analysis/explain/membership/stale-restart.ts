@@ -7,7 +7,8 @@ import { type NodeName, parseAddress } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { HeartbeatMessage } from '../../../membership/heartbeat/heartbeat-messages';
 import { widen } from '../../../membership/heartbeat/rows';
-import { eventTimeOf, type Moment, type TickLength, timeOf } from '../times';
+import { stepOf } from '../../state/fault-steps';
+import { eventTimeOf, type Moment, type TimedPlan, timeOf } from '../times';
 
 interface Heartbeat {
   readonly incarnation: number;
@@ -50,17 +51,19 @@ export class StaleRestart {
   }
 
   /** Describes the restart, if the heartbeats still looked older at some time after the tick `since`. */
-  describe(since: number, tickLength: TickLength): string[] {
+  describe(since: number, plan: TimedPlan): string[] {
     const { node, restart } = this;
     if (restart === undefined || restart.caughtUpAt <= since) return [];
     const { incarnation, earlier, caughtUpAt } = restart;
+    const step = stepOf({ kind: 'started', time: restart.time, node }, plan);
+    if (step !== undefined && plan.innocent?.has(step.id) === true) return [];
     const comparison =
       incarnation < earlier
         ? `below its earlier incarnation ${earlier}`
         : 'the same as before, and a lower heartbeat counter';
-    const until = caughtUpAt === Infinity ? '' : ` until ${timeOf(caughtUpAt, tickLength)}`;
+    const until = caughtUpAt === Infinity ? '' : ` until ${timeOf(caughtUpAt, plan)}`;
     return [
-      `${node} restarted at ${eventTimeOf(restart, tickLength)} with incarnation ${incarnation}, ${comparison}, so its heartbeats looked older than those of its earlier boot${until}.`,
+      `${node} restarted at ${eventTimeOf(restart, plan)} with incarnation ${incarnation}, ${comparison}, so its heartbeats looked older than those of its earlier boot${until}.`,
     ];
   }
 }

@@ -196,6 +196,10 @@ export class Blockers {
       });
     return [
       ...losses,
+      // A request that the network lost would not have reached a node that is down either.
+      ...(losses.some((loss) => loss.place !== 'nobody there' && isRequest(loss.message))
+        ? this.outageOf(node, losses[0]!.message.id)
+        : []),
       ...unanswered.slice(-1).flatMap((request) => this.stateOf(node, request.fateId, request)),
       ...sumByCause(waits).filter(({ ticks }) => ticks >= this.longTicks),
     ];

@@ -82,7 +82,7 @@ test('reruns that stop before they have found the second cause do not deny it', 
 test('a step that another can replace is not called needed', () => {
   const { cause, lines } = find(store([crash('a', 'n2'), crash('b', 'n3'), cut('c', 'n3')]));
   expect(cause).toMatchObject({ steps: ['a', 'b'], others: [['a', 'c']], notNeeded: [] });
-  expect(lines.join()).not.toContain('Without');
+  expect(lines).not.toContainEqual(expect.stringContaining('Without'));
 });
 
 test('a step whose failure the cause hides is not called harmless', () => {

@@ -4,7 +4,14 @@ cluster:
   membership: swim
   ring: { preset: dstore, tokens: 16 }
   replication: { rebalance: false }
-workload: { clients: 2, ratePerClient: 5/s, keys: { count: 12, preload: true }, from: 3s, mix: { read: 70%, put: 30% } }
+workload:
+  {
+    clients: 2,
+    ratePerClient: 5/s,
+    keys: { count: 12, preload: true },
+    from: 3s,
+    mix: { read: 70%, put: 30% },
+  }
 faults:
   - { id: decoy-restart, at: 7s, crash: { nodes: n4, restartAfter: 1s } }
   - { id: real-remove, at: 10s, removeOwner: { node: n4, by: n1 } }

@@ -5,7 +5,15 @@ cluster:
   zones: { a: [n1, n2, n3], b: [n4, n5, n6] }
   replication: { n: 3, r: 2, w: 2 }
   ring: { hash: murmur3, tokens: 8 }
-workload: { clients: 2, ratePerClient: 6/s, keys: { count: 20, preload: true }, retries: 1, from: 3s, to: 17s }
+workload:
+  {
+    clients: 2,
+    ratePerClient: 6/s,
+    keys: { count: 20, preload: true },
+    retries: 1,
+    from: 3s,
+    to: 17s,
+  }
 faults:
   - { id: decoy-slow-disk, at: 6s, disk: { nodes: n2, slow: 60ms } }
   - { id: real-zone, at: 7s, crash: { zone: b, restartAfter: 7s } }

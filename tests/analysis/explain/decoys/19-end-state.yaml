@@ -1,6 +1,14 @@
 duration: 70s
 cluster: { nodes: 3, membership: heartbeat, replication: { n: 3, r: 2, w: 2 } }
-workload: { clients: 2, ratePerClient: 5/s, keys: { count: 6, preload: true }, mix: { put: 100% }, from: 3s, to: 12s }
+workload:
+  {
+    clients: 2,
+    ratePerClient: 5/s,
+    keys: { count: 6, preload: true },
+    mix: { put: 100% },
+    from: 3s,
+    to: 12s,
+  }
 faults:
   - { id: decoy-early-cut, at: 4s, link: { from: n1, to: n3, cut: true, for: 1s } }
   - { id: decoy-hold, at: 10s, link: { from: n1, to: n2, hold: true, for: 300ms } }

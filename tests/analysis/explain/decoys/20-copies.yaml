@@ -1,5 +1,6 @@
 duration: 30s
-cluster: { nodes: 3, membership: lifeguard, replication: { n: 3, r: 2, w: 2, antiEntropy: { every: 1s } } }
+cluster:
+  { nodes: 3, membership: lifeguard, replication: { n: 3, r: 2, w: 2, antiEntropy: { every: 1s } } }
 workload: { clients: 1, ratePerClient: 5/s, keys: 30, mix: { put: 100% }, from: 3s, to: 12s }
 faults:
   - { id: real-full, at: 7s, disk: { nodes: n2, full: true } }

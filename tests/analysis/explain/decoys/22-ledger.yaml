@@ -1,5 +1,11 @@
 duration: 18s
-cluster: { nodes: 3, membership: swim, replication: { n: 3, r: 2, w: 2 }, storage: { kind: log, fsync: never } }
+cluster:
+  {
+    nodes: 3,
+    membership: swim,
+    replication: { n: 3, r: 2, w: 2 },
+    storage: { kind: log, fsync: never },
+  }
 disk: { latency: 1ms, fsync: 5ms }
 workload:
   operations:
@@ -7,6 +13,11 @@ workload:
     - { at: 15s, operation: read, key: ledger, coordinator: n2 }
 faults:
   - { id: decoy-power, at: 6s, crash: { nodes: [n1, n2, n3], restartAfter: 500ms, unsynced: lost } }
-  - { id: real-power, when: { event: completed, key: ledger }, after: 20ms, crash: { nodes: [n1, n2, n3], restartAfter: 1s, unsynced: lost } }
+  - {
+      id: real-power,
+      when: { event: completed, key: ledger },
+      after: 20ms,
+      crash: { nodes: [n1, n2, n3], restartAfter: 1s, unsynced: lost },
+    }
   - { id: decoy-restart, at: 12s, crash: { nodes: n2, restartAfter: 1s } }
 expect: [linearizable]
