@@ -98,7 +98,7 @@ interface Change {
   readonly wasEncountered: () => boolean;
 }
 
-/** The restart delay and restart count of a node that exits because of an injected disk failure. */
+/** Restarts after an injected disk failure. The nodes of a step share the count, which is in the ids. */
 interface Restarts {
   /** Id of the step that made the disk fail. */
   readonly id: string;
@@ -648,6 +648,7 @@ export class FaultInjector {
     const others = [slowTicks, slowSyncTicks, stallTicks, fails, full];
     const isChanged = rot === undefined || others.some((each) => each !== undefined);
     const nodes = named.filter((node) => isChanged || offsets.get(node) !== undefined);
+    const restarts = { id, restartAfter, count: 0 };
     for (const node of nodes) {
       const { disk } = this.kernel.machineOf(node);
       disk.slowTicks = slowTicks ?? disk.slowTicks;
@@ -657,8 +658,7 @@ export class FaultInjector {
         if (step[delay] !== undefined) this.kernel.net.waitsAt(node)?.diskSteps.set(delay, id);
       disk.errors = fails ?? disk.errors;
       disk.isFull = full ?? disk.isFull;
-      if ((fails ?? restartAfter) !== undefined)
-        this.restarts.set(node, { id, restartAfter, count: 0 });
+      if ((fails ?? restartAfter) !== undefined) this.restarts.set(node, restarts);
       const details = { ...change, offset: offsets.get(node) };
       this.kernel.changed(node, id, `disk ${JSON.stringify(details)}`);
       const { performed } = disk;

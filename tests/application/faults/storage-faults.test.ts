@@ -197,6 +197,14 @@ describe('disk errors', () => {
     },
   );
 
+  test('the restarts of two nodes have distinct ids, which a saved run needs', () => {
+    const both = fails('write').map((step) => ({ ...step, disk: { nodes: [2, 3] } }));
+    const { run } = runOf(scenarioOf([write(110, 'a')], both));
+    const ids = run.plan.faults.map(({ id }) => id);
+    expect(ids).toEqual(expect.arrayContaining(['bad restart', 'bad #2 restart']));
+    expect(new Set(ids).size).toBe(ids.length);
+  });
+
   test('a read error stops the node on every restart', () => {
     const crash: FaultStep = { id: 'c', at: 105, crash: disk, restartAfter: 5 };
     const ran = runOf(scenarioOf([write(50, 'a')], [...fails('read'), crash]));
