@@ -5,7 +5,7 @@ import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
 import { type Cause, CauseFinder } from './cause/cause-finder';
-import { causeSection, costSection } from './cause/describe-cause';
+import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import { fitFirstScreen } from './first-screen';
@@ -54,7 +54,7 @@ export function* explainCause(scenario: Scenario, name: string): Passes<Explanat
   const finder = judged && CauseFinder.of(judged);
   if (finder === undefined) return [];
   yield* finder.rerun();
-  return [causeSection(finder, scenario), costSection(finder)];
+  return [causeSection(finder, scenario), ...stepSections(finder, scenario)];
 }
 
 /**
@@ -78,7 +78,7 @@ export function* explainVerdict(
   if (summary.length === 0) summary.push(headline(`${verdict.check}: ${verdict.reason}.`, ''));
   const explanation: Explanation = [
     ...fitFirstScreen(needs, summary, run.scenario),
-    ...(finder ? [costSection(finder)] : []),
+    ...(finder ? stepSections(finder, run.scenario) : []),
     ...found.filter((section) => !isSummary(section)),
   ];
   return { verdict, cause: finder?.cause, explanation };

@@ -19,7 +19,7 @@ export interface Section {
   /** Absent for ordinary evidence. */
   readonly role?:
     | 'needs' // the fault steps that the failure needs, as reruns have shown
-    | 'costs' // a figure of the check without each of those steps
+    | 'costs' // what those steps did, or a figure of the check without each of them
     | 'cause' // how the failure came about
     | 'origin' // the earlier events that started it
     | 'faults' // the faults and other disruptions at the time

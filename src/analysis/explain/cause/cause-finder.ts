@@ -53,7 +53,7 @@ class ExhaustedError extends Error {}
 export class CauseFinder {
   readonly steps: RemovableSteps;
   /** The minimal sets that have been found. */
-  private readonly causes: (readonly string[])[] = [];
+  private causes: (readonly string[])[] = [];
   /** The smallest set that is known to fail, until a minimal one has been found. */
   private smallest: readonly string[];
   private areCausesKnown = false;
@@ -122,6 +122,7 @@ export class CauseFinder {
         this.causes.push(yield* this.minimalSubset(failing));
         failing = yield* this.findUnexplainedSet();
       }
+      yield* this.dropLatentCauses();
       this.areCausesKnown = true;
       yield* this.findNextFailure();
       if (this.hasFigure) for (const step of all) yield* this.fails(except(all, [step]));
@@ -160,6 +161,19 @@ export class CauseFinder {
       if (!hasCause && (yield* this.fails(kept))) return kept;
     }
     return undefined;
+  }
+
+  /**
+   * Leaving out a step can give another one an effect that it did not have in this run. A set that
+   * fails only for that reason lacks a step that the whole scenario needs in order to fail.
+   */
+  private *dropLatentCauses(): Passes<void> {
+    if (this.causes.length === 1) return;
+    const needed: string[] = [];
+    for (const step of new Set(this.causes.flat()))
+      if (!(yield* this.fails(except(this.steps.ids, [step])))) needed.push(step);
+    const actual = this.causes.filter((cause) => except(needed, cause).length === 0);
+    if (actual.length > 0) this.causes = actual;
   }
 
   /** A step that is not needed would seem harmless, although a cause only hides what it does. */

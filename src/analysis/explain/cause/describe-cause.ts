@@ -13,7 +13,7 @@ import { describeStep } from './describe-step';
 const LINES_MAX = 6;
 const NAMED_MAX = 4;
 const CAUSES_NAMED_MAX = 2;
-const COSTS_MAX = 10;
+const LISTED_MAX = 10;
 
 const RESULTS: Readonly<Record<Outcome['verdict'], string>> = {
   pass: 'the check passes',
@@ -21,6 +21,7 @@ const RESULTS: Readonly<Record<Outcome['verdict'], string>> = {
   fail: 'the run fails in another way',
 };
 
+/** The section for the first screen, which describes the steps if there is room. */
 export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
   const { cause, steps } = finder;
   if (steps.ids.length === 0) {
@@ -28,11 +29,7 @@ export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
     const line = `Cause: ${source} or the code, because the scenario has no fault steps.`;
     return { role: 'needs', lines: [line] };
   }
-  const describe = (id: string) =>
-    formatStepName({ id }) + describeStep(steps.executed([id]), scenario);
-  const detailed = linesOf(cause, (ids) => ids.map(describe));
-  const fits = detailed.flatMap((line) => wrapLine(`  ${line}`)).length <= LINES_MAX;
-  const lines = fits ? detailed : linesOf(cause, (ids) => [formatSteps(ids)]);
+  const lines = describedLines(finder, scenario) ?? linesOf(cause, (ids) => [formatSteps(ids)]);
   const title =
     cause.untested.length === 0
       ? 'Cause, confirmed by reruns of this seed'
@@ -40,8 +37,17 @@ export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
   return { role: 'needs', title, lines };
 }
 
+/** The sections that follow the first screen. */
+export function stepSections(finder: CauseFinder, scenario: Scenario): Section[] {
+  const { steps, others } = finder.cause;
+  const isDescribed = finder.steps.ids.length === 0 || describedLines(finder, scenario);
+  const blamed = isDescribed ? [] : [...new Set([...steps, ...others.flat()])];
+  const lines = limited(blamed.map((id) => `${nameStep(id, finder, scenario)}.`));
+  return [{ role: 'costs', title: 'What the steps of the cause did', lines }, costSection(finder)];
+}
+
 /** For a check that compares a figure with a limit, gives that figure without each step. */
-export function costSection({ cause, hasFigure }: CauseFinder): Section {
+export function costSection({ cause, hasFigure, steps }: CauseFinder): Section {
   const isBlamed = (step: string) => Number(!cause.notNeeded.includes(step));
   const ranked = (hasFigure ? cause.without : []).toSorted(
     (a, b) => isBlamed(b.step) - isBlamed(a.step),
@@ -49,25 +55,40 @@ export function costSection({ cause, hasFigure }: CauseFinder): Section {
   const lines = Array.from(
     groupBy(ranked, ({ reason }) => reason),
     ([reason, alike]) => {
-      const steps = formatSteps(alike.map(({ step }) => step));
-      return `Without ${alike.length > 1 ? 'any one of ' : ''}${steps}: ${reason}.`;
+      const names = formatSteps(alike.map(({ step }) => step));
+      return `Without ${alike.length > 1 ? 'any one of ' : ''}${names}: ${reason}.`;
     },
   );
-  const rest = lines.length - COSTS_MAX;
+  const untested = steps.ids.filter((id) => !ranked.some(({ step }) => step === id));
+  const rest =
+    lines.length > 0 && untested.length > 0 ? [`Not tested: ${formatSteps(untested)}.`] : [];
+  return { role: 'costs', title: 'What each step costs', lines: [...limited(lines), ...rest] };
+}
+
+function limited(lines: readonly string[]): string[] {
+  const rest = lines.length - LISTED_MAX;
   const more = rest > 0 ? [`... ${rest} more, which \`explain --json\` lists`] : [];
-  return {
-    role: 'costs',
-    title: 'What each step costs',
-    lines: [...lines.slice(0, COSTS_MAX), ...more],
-  };
+  return [...lines.slice(0, LISTED_MAX), ...more];
+}
+
+function nameStep(id: string, { steps }: CauseFinder, scenario: Scenario): string {
+  return formatStepName({ id }) + describeStep(steps.executed([id]), scenario);
+}
+
+/** Returns undefined if the descriptions of the steps do not fit the first screen. */
+function describedLines(finder: CauseFinder, scenario: Scenario): string[] | undefined {
+  const lines = linesOf(finder.cause, (ids) => ids.map((id) => nameStep(id, finder, scenario)));
+  return lines.flatMap((line) => wrapLine(`  ${line}`)).length <= LINES_MAX ? lines : undefined;
 }
 
 /** @param name returns one or more phrases for a set of steps */
 function linesOf(cause: Cause, name: (ids: readonly string[]) => string[]): string[] {
-  const { steps, others, untested, next: { steps: hidden = [] } = {} } = cause;
+  const { steps, others, untested, next } = cause;
+  const hidden = next?.steps ?? [];
   const notNeeded = cause.notNeeded.filter((id) => !hidden.includes(id));
   const rest = [
     ...(hidden.length > 0 ? [`The next failure needs ${name(hidden).join(', with ')}.`] : []),
+    ...(next && hidden.length === 0 ? ['The next failure needs no fault step.'] : []),
     ...(notNeeded.length > 0 ? [`Not needed: ${formatSteps(notNeeded)}.`] : []),
     ...(untested.length > 0 ? [`Not tested: ${formatSteps(untested)}.`] : []),
   ];

@@ -36,8 +36,10 @@ function describeAction(step: ResolvedFault, wipes: boolean, { tickMicros }: Sce
   const verb = verbOf(step);
   if (verb === undefined) return describeFault(step, tickMicros);
   const names = nodesIn(targetOf(step)).map(nodeName);
-  const disks = wipes ? ` and lost ${names.length === 1 ? 'its disk' : 'their disks'}` : '';
-  return `${joinWithAnd(names)} ${verb}${disks}`;
+  const lost = `lost ${names.length === 1 ? 'its disk' : 'their disks'}`;
+  // A rerun without such a step still starts the nodes.
+  if (wipes && 'start' in step) return `${joinWithAnd(names)} ${lost}`;
+  return `${joinWithAnd(names)} ${verb}${wipes ? ` and ${lost}` : ''}`;
 }
 
 function verbOf(step: ResolvedFault): string | undefined {

@@ -2,12 +2,14 @@
 
 import type { RunRecord } from '../../../history/run';
 import { replayScenario } from '../../../history/replay-scenario';
-import type { FaultStep, ResolvedFault } from '../../../scenario/model/fault-plan';
+import { targetsOf, type FaultStep, type ResolvedFault } from '../../../scenario/model/fault-plan';
 import { hasEffect } from '../../../scenario/model/fault-traits';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { withoutRepetition } from '../../../scenario/model/step-ids';
+import { hasPrograms } from '../../../scenario/model/under-test';
 
 const ENDING = / (heal|resume|restart|end)$/;
+const DRAWS = ['draw', 'random', 'replicas'];
 const DEVICE_SETTINGS = [
   ...['slowTicks', 'slowSyncTicks', 'stallTicks', 'fails', 'full', 'rot'],
   ...['driftPpm', 'stepTicks'],
@@ -30,7 +32,8 @@ export class RemovableSteps {
 
   without(ids: readonly string[]): Scenario {
     const { scenario } = this;
-    const faults = scenario.faults.flatMap((step): FaultStep[] => {
+    const pinned = scenario.faults.flatMap((step) => this.withSameNodes(step));
+    const faults = pinned.flatMap((step): FaultStep[] => {
       if (!ids.includes(this.ownerOf(step))) return [step];
       // A node that lost its disk as it started must still start.
       if ('start' in step && ids.includes(step.id)) return [{ ...step, wipe: false }];
@@ -50,6 +53,16 @@ export class RemovableSteps {
   /** Returns the steps that executed something other than the given steps of the plan. */
   except(executed: ReadonlySet<string>): string[] {
     return this.ids.filter((id) => this.executed([id]).some((step) => !executed.has(step.id)));
+  }
+
+  /**
+   * Replaces a step that draws its nodes with what it executed, because it would draw others once an
+   * earlier step is gone. The steps of programs stay as written, as they do in a replay.
+   */
+  private withSameNodes(step: FaultStep): FaultStep[] {
+    const draws = targetsOf(step).some((target) => DRAWS.some((kind) => kind in target));
+    if (!draws || hasPrograms(this.scenario)) return [step];
+    return this.executed([step.id]).map(({ rule: _rule, ...executed }) => executed);
   }
 
   /** Returns the ID of the step that this one repeats or ends, or else its own. */

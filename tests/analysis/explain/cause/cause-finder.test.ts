@@ -1,5 +1,9 @@
 import { CauseFinder } from '../../../../src/analysis/explain/cause/cause-finder';
-import { causeSection, costSection } from '../../../../src/analysis/explain/cause/describe-cause';
+import {
+  causeSection,
+  costSection,
+  stepSections,
+} from '../../../../src/analysis/explain/cause/describe-cause';
 import { judgeCheck } from '../../../../src/analysis/explain/judge-check';
 import { replayScenario } from '../../../../src/history/replay-scenario';
 import { runPasses } from '../../../../src/run/explain-run';
@@ -83,6 +87,38 @@ test('a step that another can replace is not called needed', () => {
   const { cause, lines } = find(store([crash('a', 'n2'), crash('b', 'n3'), cut('c', 'n3')]));
   expect(cause).toMatchObject({ steps: ['a', 'b'], others: [['a', 'c']], notNeeded: [] });
   expect(lines).not.toContainEqual(expect.stringContaining('Without'));
+});
+
+test('a step that acts only once another is gone is not a cause', () => {
+  const short = 'id: short, at: 1s, crash: { nodes: [n2, n3], restartAfter: 1s }';
+  const latent = 'id: latent, at: 1500ms, crash: [n2, n3]';
+  const { cause } = find(store([short, latent, cut('cut', '[n2, n3]')]));
+  expect(cause).toMatchObject({ steps: ['cut'], others: [], notNeeded: ['short', 'latent'] });
+});
+
+test('a step that draws its nodes acts on the same ones in a rerun', () => {
+  const draw = (id: string, at: string) => `id: ${id}, at: ${at}, crash: { random: 1 }`;
+  const { finder } = find(store([draw('a', '1s'), draw('b', '1500ms'), draw('c', '2s')]));
+  for (const id of ['b', 'c']) {
+    const others = finder.steps.ids.filter((other) => other !== id);
+    const rerun = runToEnd(finder.steps.without(others), '1', []);
+    const { rule: _rule, ...executed } = finder.steps.executed([id])[0]!;
+    expect(rerun.plan.faults).toMatchObject([executed]);
+  }
+});
+
+test('steps that do not fit the first screen are described below it', () => {
+  const wipes = ['n1', 'n2', 'n3'].flatMap((node) => [
+    `id: stop ${node}, at: 4s, crash: ${node}`,
+    `id: wipe ${node}, at: 4s, start: { nodes: ${node}, wipe: true }`,
+  ]);
+  const scenario = store([...wipes, CLOCK], 'acknowledgedWritesSurvive');
+  const { finder, lines } = find(scenario);
+  expect(lines[0]).toMatch(/^steps "stop n1", "wipe n1", "stop n2" and 3 more\./);
+  expect(stepSections(finder, scenario)[0]!.lines.slice(4)).toEqual([
+    'step "stop n3" (at 4 s: n3 crashed).',
+    'step "wipe n3" (at 4 s: n3 lost its disk).',
+  ]);
 });
 
 test('a step whose failure the cause hides is not called harmless', () => {
