@@ -53,7 +53,8 @@ export function explanationLines(
     const summary = typeof what === 'object' ? summaryLines(run, what.expectation, reruns) : [];
     return [...summary, ...commandsFor(running, run, what !== undefined)];
   }
-  if (setting.endsWith('.html')) return [writePage(setting, run)];
+  if (setting.endsWith('.html'))
+    return [writePage(setting, run, typeof what === 'object' ? what.expectation : undefined)];
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
   const explained = id ?? what;
   if (explained === undefined) return [];
@@ -99,12 +100,17 @@ function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolea
 
 /**
  * Writes the HTML viewer for a run, and returns a message that says whether the write succeeded.
+ * @param failed the matcher's check, which the page explains although the scenario may not list it
  */
-function writePage(file: string, run: ObservedRun): string {
+function writePage(file: string, run: ObservedRun, failed: Expectation | undefined): string {
   const why = whyNotShown(run.scenario);
   if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;
   // Show an unfinished run only up to its current time.
-  const scenario = replayUntil(run.record(), Math.max(1, run.now));
+  const replayed = replayUntil(run.record(), Math.max(1, run.now));
+  const { expect, expectFailure } = replayed;
+  const listed = [...expect, ...expectFailure].map((each) => JSON.stringify(each));
+  const isNew = failed !== undefined && !listed.includes(JSON.stringify(failed));
+  const scenario = isNew ? { ...replayed, expect: [failed, ...expect] } : replayed;
   try {
     const real = asRecorded(run);
     if (real === undefined) writeFileSync(file, renderRerun({ scenario, seed: run.seed }));

@@ -73,6 +73,14 @@ test('an .html value writes the viewer for the run so far', () => {
   expect(here.read('run.html')).toContain(`"before":{"fingerprint":"${sim.record().fingerprint}"`);
 });
 
+test('the page has the check of the failed matcher, so that it can give the cause', () => {
+  const file = a.here.at('run.html');
+  explanationOf(() => {
+    expect(runScenario(APART)).noFalseRemovals();
+  }, file);
+  expect(a.here.read('run.html')).toContain('"expect":[{"check":"noFalseRemovals"');
+});
+
 test('a failure with nothing to explain still offers the viewer', () => {
   const run = runScenario(STORE);
   const failures = [

@@ -102,7 +102,7 @@ faults: [{ at: 0s, interrupt: { with: reset, call: send, apps: [store] } }]`,
     a.here.write('x.yaml', TWO_LEADERS);
     await open('view');
     expect(await page.locator('.words').innerText()).toMatch(
-      /^oneLeader failed election.js:\d+\s+Cause: the schedule .*\s+It read isLeader: n1 false, n2 true, n3 true.$/,
+      /^oneLeader failed election.js:\d+\s+Cause: the schedule .*\s+The property read isLeader: n1 false, n2 true, n3 true.$/,
     );
     const rows = await texts('.row');
     expect(rows).toHaveLength(11);

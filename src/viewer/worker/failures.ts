@@ -157,7 +157,9 @@ function toViewerSection({ title = '', lines }: Section, { scenario }: RunRecord
 
 function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
   const { reads, stuck, programs, notes: more = [] } = story;
-  const notes = programs ? [...more, `${programs}.`] : reads.map((read) => formatRead(read));
+  const notes = programs
+    ? [...more, `${programs}.`]
+    : reads.map((read) => formatRead(read, 'The property'));
   return { ...story, notes, stuckLines: stuck ? formatStuck(stuck, scenario) : [] };
 }
 

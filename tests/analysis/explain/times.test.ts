@@ -10,7 +10,7 @@ test('explanations of YAML scenarios give times in seconds, never in ticks', () 
   const [explained] = explainedCheck(scenarioOf(yaml), '1', 'acknowledgedWritesSurvive');
   const text = explained!.lines.join('\n');
   expect(text).toMatch(/^At 10\.072 s \(event \d+\), n3's read/m);
-  expect(text).toContain('latency of 300 ms from n1 to n2 and n3, since 9 s');
+  expect(text).toContain('from 9 s to 11 s: latency of 300 ms from n1 to n2 and n3');
   expect(text).not.toContain('tick');
 });
 

@@ -79,6 +79,15 @@ describe('with a plug-in', () => {
     });
   });
 
+  test('its console output appears once, as it does in a run', () => {
+    writeWithCrash('');
+    const ticksOf = (command: string) => {
+      const line = `'${process.execPath}' ./Application ${command} 2>&1`;
+      return a.here.shell(line).stdout.match(/\btick$/gm)!.length;
+    };
+    expect(ticksOf('explain x.yaml')).toBe(ticksOf('run x.yaml --no-logs'));
+  });
+
   test('Ctrl-C stops the reruns, and the explanation says what they did not test', () => {
     writeWithCrash("process.kill(process.pid, 'SIGINT'); for (;;);");
     const { code, stdout, lastLine } = a.here.shell(

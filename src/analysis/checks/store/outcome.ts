@@ -14,6 +14,8 @@ interface ScriptedResult {
 }
 
 const CHECK = 'outcome';
+const NEVER_BEGAN = { outcome: 'fail', reason: 'its coordinator was not up' } as const;
+const NO_RESULT = { outcome: 'unknown', reason: undefined } as const;
 
 export class ScriptedOutcomes implements EventSink {
   readonly kinds = ['completed'] as const;
@@ -32,10 +34,8 @@ export class ScriptedOutcomes implements EventSink {
       return nothingToCheck(CHECK, `operation ${JSON.stringify(operation)} was started`);
     }
     const end = this.ends.get(step.request);
-    // Without a recorded result, the operation counts as failed if no coordinator was up to receive
-    // it, and as unknown otherwise.
-    const outcome = end?.outcome ?? (step.coordinator === undefined ? 'fail' : 'unknown');
-    const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : end?.reason;
+    const { outcome, reason } = end ?? (step.coordinator === undefined ? NEVER_BEGAN : NO_RESULT);
+    const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : reason;
     const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
     // A delete, and a read that found nothing, only echo the value that their step logs.
     const hasValue = step.operation === 'read' ? outcome === 'ok' : step.operation !== 'delete';

@@ -5,6 +5,7 @@ import type { Argv } from 'yargs';
 import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError } from '../../../common/input-error';
+import { muted } from '../../../run/task';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { withProgress } from '../../runs/drive-command';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
@@ -131,9 +132,14 @@ export const explain = command({
         : seededReplay(kept.saved);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
+    let passes = 0;
     const request: ExplainRequest = {
       scenario: seeded.scenario,
-      source: (onCrash) => withProgress(seeded, onCrash),
+      // Every pass repeats the console output of the first.
+      source: (onCrash) => (pass) => {
+        const task = withProgress(seeded, onCrash)(pass);
+        return passes++ === 0 ? task : muted(task);
+      },
       reruns: !noReruns,
       picture: picture && { file: picture, about: describeRun(seeded) },
     };

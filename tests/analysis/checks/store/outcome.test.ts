@@ -46,9 +46,14 @@ test.each<[Outcome, string]>([
   [{ operation: 'read', is: 'ok', value: 'w' }, 'fail: operation "read" had outcome ok ("v")'],
   [{ operation: 'gone', is: 'fail' }, 'pass: operation "gone" had outcome fail (no such key)'],
   [{ operation: 'gone', is: 'ok' }, 'fail: operation "gone" had outcome fail (no such key)'],
-  // The coordinator was down, so the operation never started.
-  [{ operation: 'nobody', is: 'fail' }, 'pass: operation "nobody" had outcome fail'],
-  [{ operation: 'nobody', is: 'unknown' }, 'fail: operation "nobody" had outcome fail'],
+  [
+    { operation: 'nobody', is: 'fail' },
+    'pass: operation "nobody" had outcome fail (its coordinator was not up)',
+  ],
+  [
+    { operation: 'nobody', is: 'unknown' },
+    'fail: operation "nobody" had outcome fail (its coordinator was not up)',
+  ],
   // The operation timed out without a quorum.
   [
     { operation: 'cut off', is: 'unknown' },
