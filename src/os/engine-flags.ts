@@ -1,7 +1,4 @@
-/**
- * The flags of V8 that simulations set. The server sets its own in `src/server/process`.
- * docs/internals/benchmarks.md has their effect under each release of Node.js.
- */
+/** The flags of V8 that make simulations faster. The server sets its own in `src/server/process`. */
 
 import { setFlagsFromString } from 'node:v8';
 
