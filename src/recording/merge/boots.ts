@@ -10,6 +10,7 @@ import type { Recording, Step } from '../recording';
  * both, within this tolerance. A restart of the machine changes that distance by its uptime.
  */
 const SAME_CLOCK_MICROS = 2000;
+const OFFSET_SAMPLES = 5;
 
 /** A machine's monotonic clock. Its readings are called local times. */
 export interface Clock {
@@ -43,8 +44,7 @@ export function arrangeBoots(recordings: readonly Recording[]): BootSeries[] {
     const name = `${recording.file.directory}\0${recording.header.options.id}`;
     const boots = series.get(name) ?? [];
     series.set(name, boots);
-    const first = recording.steps().next();
-    const wallOffset = first ? first.wall * 1000 - localMicros({ recording }, first) : 0;
+    const wallOffset = wallOffsetOf(recording);
     const previous = boots.at(-1)?.clock;
     const isSame = previous && Math.abs(previous.wallOffset - wallOffset) <= SAME_CLOCK_MICROS;
     const identity = recording.readIdentity();
@@ -53,6 +53,15 @@ export function arrangeBoots(recordings: readonly Recording[]): BootSeries[] {
   }
   requireOneCluster([...series.values()].flat());
   return [...series.values()];
+}
+
+/** Each step reads the wall clock last, so its sample is too high by any pause between the readings. */
+function wallOffsetOf(recording: Recording): number {
+  const steps = recording.steps();
+  const samples = Array.from({ length: OFFSET_SAMPLES }, () => steps.next()).flatMap((step) =>
+    step === undefined ? [] : step.wall * 1000 - localMicros({ recording }, step),
+  );
+  return samples.length === 0 ? 0 : Math.min(...samples);
 }
 
 function requireOneCluster(boots: readonly Boot[]): void {
