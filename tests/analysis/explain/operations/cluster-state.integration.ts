@@ -26,7 +26,8 @@ describe('a replica that ignored a request', () => {
       { at: 6s, crash: { nodes: n2, restartAfter: 100ms } }`);
     const state = /n2 was wiped and restarted at 5.1 s \(event \d+\), and was still rebuilding/;
     expect(headline(text)).toMatch(state);
-    expect(text).toMatch(new RegExp(`did not process it. ${state.source}`));
+    expect(text).toContain('n2: received the request at 7.001 s but did not process it.');
+    expect(text.match(/was still rebuilding/g)).toHaveLength(1);
     expect(text).not.toContain('up continuously');
   });
 
