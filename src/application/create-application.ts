@@ -14,6 +14,7 @@ import { zonesWithClients } from '../scenario/parts/zones';
 import { Kernel } from '../simulation/kernel';
 import { Application, type ApplicationOptions, type RunParts } from './application';
 import { Apps } from './apps/apps';
+import { ConnectionResets } from './connection-resets';
 import { FaultInjector } from './faults/injector';
 import { Interrupts } from './faults/interrupts';
 import { kernelOptionsOf } from './kernel-options';
@@ -52,6 +53,7 @@ export function createApplication(
   separateZones(kernel, scenario);
 
   const deployment = scenario.cluster.preset && new Deployment(kernel, scenario);
+  if (scenario.network.refuseConnections === true) resetConnections(kernel, scenario, deployment);
   const userCode = trackPlugins(kernel, scenario, messages);
   const monitors =
     userCode && new PluginMonitors(kernel, fresh.cluster, userCode.handled, scenario.tickMicros);
@@ -124,6 +126,17 @@ function separateZones(kernel: Kernel, scenario: Scenario): void {
     const to = zones.filter((other) => other !== from).flat();
     kernel.net.addRule(`zone ${i}`, { from, to, delay: network.zoneDelay });
   }
+}
+
+function resetConnections(
+  kernel: Kernel,
+  scenario: Scenario,
+  deployment: Deployment | undefined,
+): void {
+  const clients = clientsOf('node', workloadClientsOf(scenario));
+  const resets = new ConnectionResets(kernel, clients, deployment);
+  kernel.subscribe(resets);
+  if (deployment) deployment.resets = resets;
 }
 
 function trackPlugins(kernel: Kernel, scenario: Scenario, messages: Catalog): RunParts['userCode'] {

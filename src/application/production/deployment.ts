@@ -4,7 +4,7 @@
  * it runs `serve` without those flags.
  */
 
-import { type Address, nodeName } from '../../host/base/address';
+import { type Address, isClient, nodeName } from '../../host/base/address';
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import type { Contact } from '../../host/base/contact';
 import { WORK_SAMPLE_TICKS } from '../../node/cluster/cluster-events';
@@ -22,7 +22,7 @@ import { runOn } from './action-timer';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';
 import type { LibraryClient } from './library-client';
-import { ServerReactor } from './server-reactor';
+import { type Resets, ServerReactor } from './server-reactor';
 import { type ProcessEnvironment, SimulatedProcess } from './simulated-process';
 
 const FIRST_PORT = 7000;
@@ -47,6 +47,8 @@ export interface Discovery {
 
 export class Deployment {
   discovery: Discovery | undefined;
+  /** Set with `network.refuseConnections`. */
+  resets: Resets | undefined;
   /** The library client that was most recently started on each client machine. */
   readonly clients = new Map<Address, LibraryClient>();
   private readonly servers = new Map<Address, Server>();
@@ -111,6 +113,7 @@ export class Deployment {
         perMessageTicks: cpu && cpu.perMessageTicks + (cpu.perKilobyteTicks ?? 0),
       },
       redis,
+      this.resets,
     );
     server.reactor = reactor;
     return reactor;
@@ -128,7 +131,7 @@ export class Deployment {
       if (kernel.isPaused(node)) kernel.at(kernel.now + 1, 'faults', exit);
       else {
         kernel.leave(node);
-        this.closeConnections(node);
+        if (this.resets === undefined) this.closeConnections(node);
         onExit();
       }
     };
@@ -200,20 +203,26 @@ export class Deployment {
     }
   }
 
-  /** Tells the peers and library clients that a node's connections have closed. */
+  /** Tells the peers and library clients that a node's connections have closed, despite any partition. */
   private closeConnections(node: Address): void {
     const { kernel } = this;
-    const contact = this.addressOf(node);
     // The node's last messages normally arrive first.
     const delay = Math.ceil(typicalLinkTicks(this.scenario.network));
-    for (const peer of kernel.upNodes()) {
-      const { host, main } = this.server(peer).reactor!;
-      runOn(host, delay, 'connectionClosed', () => {
-        main.node.handle({ kind: 'disconnected', contact, rejection: undefined });
-      });
+    for (const other of [...kernel.upNodes(), ...this.clients.keys()])
+      if (kernel.isUp(other)) this.onClosed(node, other, delay);
+  }
+
+  /** Tells a running peer or library client, after a delay, that its connection to a node has closed. */
+  onClosed(node: Address, other: Address, delay: number): void {
+    const contact = this.addressOf(node);
+    if (isClient(other)) {
+      this.clients.get(other)?.onClosed(contact, delay);
+      return;
     }
-    for (const [address, client] of this.clients)
-      if (kernel.isUp(address)) client.onClosed(contact, delay);
+    const { host, main } = this.server(other).reactor!;
+    runOn(host, delay, 'connectionClosed', () => {
+      main.node.handle({ kind: 'disconnected', contact, rejection: undefined });
+    });
   }
 
   flagsOf(node: Address): ClusterNodeOptions {

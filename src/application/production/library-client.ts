@@ -7,6 +7,7 @@ import type {
   ClientRequestMessage,
   NodeReplyMessage,
 } from '../../hash-table/messages/client-messages';
+import type { Failover } from '../../node/client/client-ring';
 import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../node/client/cluster-client';
 import { firstCacheRequestOf } from '../../hash-table/messages/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../host/base/contact';
@@ -38,6 +39,7 @@ export class LibraryClient implements Reactor {
     private readonly host: Host,
     private readonly seeds: () => readonly Contact[],
     private readonly isAtomic: boolean,
+    private readonly failover: Failover,
     private readonly cache?: CacheOptions,
   ) {
     this.sessions = new TransactionSessions(host);
@@ -68,6 +70,7 @@ export class LibraryClient implements Reactor {
       },
       clientNumber(host.self),
       cache,
+      this.failover,
     );
     return client;
   }

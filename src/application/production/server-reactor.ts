@@ -37,6 +37,12 @@ import {
 } from '../../node/cluster/client-service/connection-queue';
 import { failure } from '../../hash-table/requests/command';
 
+/** Tells another host that a server has closed their connection, or has refused a new one. */
+export interface Resets {
+  close(server: Address, other: Address): void;
+  refuse(server: Address, other: Address): void;
+}
+
 export class ServerReactor implements Reactor {
   clone: Clone | undefined;
   private readonly admission: AdmissionControl;
@@ -53,6 +59,7 @@ export class ServerReactor implements Reactor {
     readonly main: SimulatedProcess,
     private readonly limits: Omit<AdmissionOptions, 'now'>,
     private readonly redisOptions: RedisOptions = {},
+    private readonly resets?: Resets,
   ) {
     this.admission = new AdmissionControl({ now: () => host.monotonicNow(), ...limits });
   }
@@ -87,6 +94,7 @@ export class ServerReactor implements Reactor {
     const { isServing } = this;
     this.exit = exit;
     this.redisPort?.end();
+    for (const client of this.connections.keys()) this.closeIfIdle(client);
     if (!isServing) exit();
     else
       this.main.requests.execute('drain', undefined, () => {
@@ -151,17 +159,36 @@ export class ServerReactor implements Reactor {
       this.exit!();
   }
 
+  /** A server that is stopping closes each connection once it has answered its requests. */
+  private closeIfIdle(client: Address): void {
+    if (this.exit !== undefined && this.isIdle(client)) this.resets?.close(this.host.self, client);
+  }
+
+  /** Returns whether the server accepts a client's request. It does not while it starts or stops. */
+  private admit(client: Address): boolean {
+    const { isServing } = this;
+    if (!isServing && this.isIdle(client)) this.resets?.refuse(this.host.self, client);
+    return isServing;
+  }
+
+  private isIdle(client: Address): boolean {
+    return this.connections.get(client)?.isEmpty !== false;
+  }
+
   private connectionOf(client: Address): ConnectionQueue {
     const queue =
       this.connections.get(client) ??
-      new ConnectionQueue(this.admission, this.exitIfIdle.bind(this));
+      new ConnectionQueue(this.admission, () => {
+        this.closeIfIdle(client);
+        this.exitIfIdle();
+      });
     this.connections.set(client, queue);
     return queue;
   }
 
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
     const { host, main } = this;
-    if (request.port !== main.port || !this.isServing) return;
+    if (request.port !== main.port || !this.admit(from)) return;
     const execute = (message: ClientRequestMessage, done: (reply: NodeReplyMessage) => void) =>
       this.main.requests.execute('library', message, done);
     const send = (reply: NodeReplyMessage) => {
@@ -174,7 +201,7 @@ export class ServerReactor implements Reactor {
   }
 
   private onClientRequest(from: Address, operation: ClientOperation): void {
-    if (!this.isServing || this.isDuplicate(operation)) return;
+    if (!this.admit(from) || this.isDuplicate(operation)) return;
     const queued = commandOperation(commandOfClient(operation), (command, done) =>
       this.main.requests.execute('submit', command, done),
     );

@@ -19,6 +19,7 @@ import {
   isGrpcClient,
   stampsWrites,
 } from '../../scenario/parts/clients';
+import { shuffle } from './shuffle';
 import type { Deployment } from '../production/deployment';
 import { LibraryClient } from '../production/library-client';
 import { zoneOfClient, type Zones } from '../../scenario/parts/zones';
@@ -46,21 +47,17 @@ export function clientReactor(
       host,
       () => deployment!.seeds(),
       standalone.store.atomic === true,
+      clients.failover ?? 'next',
       cacheOf(clients, clientNumber(host.self)),
     );
     deployment!.clients.set(host.self, client);
     return client;
   }
-  const contacts = {
-    node: setting.nodes,
-    client: [host.self],
-    server: [COORDINATOR],
-  };
+  const outside = coordinator === 'client' ? host.self : COORDINATOR;
   const { timeoutTicks, retries, backoffTicks } = clients;
   const isGrpc = isGrpcClient(clients, clientNumber(host.self));
   return new StoreClient(host, {
-    contacts: contacts[coordinator],
-    first: coordinator === 'node' ? firstContact(host.self, setting) : 0,
+    contacts: coordinator === 'node' ? contactsOf(host, setting) : [outside],
     timeoutTicks,
     retries,
     retryBudget: clients.retryBudget,
@@ -73,6 +70,15 @@ export function clientReactor(
     marksRetries: standalone.store.clock === 'vector',
     coordinator: coordinator === 'client' ? standalone : undefined,
   });
+}
+
+/** Returns the nodes in the order in which a client tries them. */
+function contactsOf(host: Host, setting: ClientSetting): Address[] {
+  const { nodes, clients } = setting;
+  const first = firstContact(host.self, setting);
+  const others = [...nodes.slice(first + 1), ...nodes.slice(0, first)];
+  if (clients!.failover === 'spread') shuffle(others, host.random);
+  return [nodes[first]!, ...others];
 }
 
 /** Spreads the clients round-robin over the nodes of their zone, or else over all nodes. */

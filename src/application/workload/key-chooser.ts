@@ -1,8 +1,9 @@
 /** Chooses the key of each generated operation. */
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
-import type { RandomRoot, Stream } from '../../simulation/random';
+import type { RandomRoot } from '../../simulation/random';
 import { binarySearch } from '../../common/binary-search';
+import { shuffle } from './shuffle';
 
 /**
  * Returns a zero-based key index.
@@ -22,13 +23,6 @@ export function keyChooser({ keys, count }: ClientsOptions, random: RandomRoot):
   // The clients start at evenly spaced positions.
   return (client, sequence) =>
     order[(Math.floor(((client - 1) * keys.count) / count) + sequence) % keys.count]!;
-}
-
-function shuffle(items: number[], draw: Stream): void {
-  for (let i = items.length - 1; i > 0; i--) {
-    const other = draw.below(i + 1);
-    [items[i], items[other]] = [items[other]!, items[i]!];
-  }
 }
 
 /** Returns the cumulative probability distribution from which clients pick keys. */

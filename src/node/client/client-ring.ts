@@ -2,6 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import { addressOf } from '../../host/base/contact';
+import { fmix32 } from '../../host/base/murmur3';
 import { newOwner, type Owner, TokenRing } from '../../hash-table/ring/placement/token-ring';
 import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
 import {
@@ -9,6 +10,12 @@ import {
   type RingOwner,
   ZONE_FACTOR,
 } from '../../hash-table/messages/client-messages';
+
+/**
+ * Where a client turns when its preferred node fails. With `next`, all clients of that node turn to
+ * the same one, which only simulations do. With `spread`, each client has an order of its own.
+ */
+export type Failover = 'next' | 'spread';
 
 export class ClientRing {
   private readonly tokens: TokenRing;
@@ -46,12 +53,16 @@ export class ClientRing {
 
   /**
    * The replicas of a key in an order of the nodes that is the same for all keys.
-   * @param rotation selects the order, so that different clients prefer different nodes
+   * @param client selects the order, so that different clients prefer different nodes
    */
-  rankedReplicasOf(key: string, rotation: number): string[] {
+  rankedReplicasOf(key: string, client: number, failover: Failover): string[] {
     const { owners } = this.tokens;
-    const first = owners[rotation % owners.length]?.address ?? 0;
-    const rank = ({ address }: Owner) => (address - first) >>> 0;
+    const first = owners[client % owners.length]?.address ?? 0;
+    // An odd factor and `fmix32` both keep 0 in place and distinct numbers distinct.
+    const rank = ({ address }: Owner) =>
+      failover === 'next'
+        ? (address - first) >>> 0
+        : fmix32(Math.imul(address - first, 2 * client + 1));
     const replicas = this.tokens.preferenceList(key, this.message.replicas);
     return this.addressesOf(replicas.toSorted((a, b) => rank(a) - rank(b)));
   }

@@ -79,6 +79,12 @@ export class RetryLoop<Call, Contact> {
       this.fail(request, pending, reason);
   }
 
+  /** Avoids a contact whose connection has failed, and fails its attempts without waiting. */
+  onDisconnected(contact: Contact): void {
+    this.skip(contact);
+    for (const request of this.pending.keys()) this.onRejected(request, contact, '');
+  }
+
   private readonly timedOut = new Timer('silence', (request) => {
     this.fail(request, this.pending.get(request)!, '');
   });

@@ -6,7 +6,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Host, Reactor, TimerKind } from '../../host/host';
-import { fireTimer } from '../../host/timer';
+import { fireTimer, Timer } from '../../host/timer';
 import type { Message } from '../../host/base/message';
 import { asRetry, operationOptions } from '../../hash-table/messages/operation-options';
 import { compareTimes, NO_VERSION, versionAt } from '../../hash-table/data/record';
@@ -29,12 +29,10 @@ import { recordEvent } from '../../host/base/events';
 
 export interface ClientOptions {
   /**
-   * The nodes to send requests to; at least one. A smart client coordinates its own operations, so
-   * it lists only its own address.
+   * The nodes to send requests to, best first; at least one. A smart client coordinates its own
+   * operations, so it lists only its own address.
    */
   readonly contacts: readonly Address[];
-  /** The index of the preferred contact. The others are tried in order, wrapping around. */
-  readonly first: number;
   /** The timeout for each attempt; at least 1. */
   readonly timeoutTicks: number;
   /** The maximum number of retries per operation; may be 0. */
@@ -80,6 +78,8 @@ export class StoreClient implements Reactor {
   private readonly coordinator: StandaloneCoordinator | undefined;
   private readonly retries: RetryLoop<ClientOperation, Address>;
   private readonly budget: RetryBudget | undefined;
+  /** The nodes that have been sent a request since their connections last closed. */
+  private readonly connected = new Set<Address>();
   /** The newest timestamp that this client has received in any response. */
   private seen: HybridTime = NO_VERSION;
 
@@ -87,15 +87,15 @@ export class StoreClient implements Reactor {
     private readonly host: Host,
     private readonly options: ClientOptions,
   ) {
-    const { contacts, first, timeoutTicks, retries, retryBudget, backoffTicks } = options;
+    const { contacts, timeoutTicks, retries, retryBudget, backoffTicks } = options;
     if (retryBudget !== undefined) this.budget = new RetryBudget(retryBudget);
-    const ordered = [...contacts.slice(first), ...contacts.slice(0, first)];
     this.retries = new RetryLoop(host, {
       skipTicks: SKIP_FOR_TIMEOUTS * timeoutTicks,
-      contactsOf: () => ordered,
+      contactsOf: () => contacts,
       timeoutOf: () => timeoutTicks,
       send: (call, node, attempt) => {
         const operation = this.beginAttempt(call, attempt);
+        this.connected.add(node);
         if (node === host.self) this.coordinator?.onOperation(operation, node);
         else host.send(node, operation);
       },
@@ -142,6 +142,15 @@ export class StoreClient implements Reactor {
   onTimer(kind: TimerKind, data: number): void {
     fireTimer(kind, data);
   }
+
+  /** Learns, after a delay, that a node has closed or refused its connection, if it has one. */
+  onClosed(node: Address, delay: number): void {
+    if (this.connected.has(node)) this.host.setTimer(delay, this.closed, node);
+  }
+
+  private readonly closed = new Timer('connectionClosed', (node) => {
+    if (this.connected.delete(node)) this.retries.onDisconnected(node);
+  });
 
   onDisk(): void {
     return;

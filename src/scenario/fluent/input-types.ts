@@ -66,6 +66,12 @@ export interface ScenarioSpec extends ClusterSpec {
   readonly duration?: Duration;
   /** Resolution of the simulated clock. Default: 1ms. */
   readonly tick?: Duration | 'course';
+  /**
+   * Whether to use the defaults that give realistic latency and availability: preloaded keys, local
+   * messages to self, clients in every zone that fail over in orders of their own, and refused
+   * connections. An explicit key overrides its part. Default: false.
+   */
+  readonly realistic?: boolean;
   readonly network?: NetworkSpec;
   readonly disk?: DiskSpec;
   readonly workload?: WorkloadSpec;
@@ -92,18 +98,19 @@ export interface ScenarioSpec extends ClusterSpec {
  * Keys that exist only in scenario file syntax. If the options have one of them, `cluster` reads
  * the options in that syntax instead of in ticks.
  */
-export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
+export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset' | 'realistic';
 export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
   'duration',
   'tick',
   'replication',
   'order',
   'preset',
+  'realistic',
 ];
 
 /**
  * Options for `cluster` in scenario file syntax. At least one of `duration`, `tick`, `replication`,
- * `order` and `preset` is required, so that `cluster` can recognize the syntax.
+ * `order`, `preset` and `realistic` is required, so that `cluster` can recognize the syntax.
  */
 export type TimedOptions = ScenarioSpec &
   { [K in TimedMark]: Required<Pick<ScenarioSpec, K>> }[TimedMark];

@@ -40,6 +40,11 @@ export interface ClientsOptions {
   /** The names of the clients' zones, which are assigned in turn. Default: none. */
   readonly zones?: readonly string[];
   /**
+   * Where a client turns when its node fails: to the `next` node (default), or with `spread` to the
+   * others in an order of its own.
+   */
+  readonly failover?: 'next' | 'spread';
+  /**
    * In an `open` loop, operations start regardless of responses. In a `closed` loop, a client waits
    * for each operation to end before it schedules the next.
    */

@@ -20,6 +20,7 @@ import { schedule as scheduleKeys } from './keys/schedule';
 import type { Schedule } from '../parts/schedule';
 import { workload as workloadKeys } from './keys/workload';
 import type { Scenario } from '../model/scenario';
+import { REALISTIC_NETWORK, withRealisticClients } from './realistic';
 import { buildFaults } from './steps';
 import { buildExpectations } from './expectations';
 import { omitUndefined, mapDefined } from '../../common/omit-undefined';
@@ -45,7 +46,7 @@ export function buildScenario(
   values: ValueResolver,
   plugins: Plugins,
 ): Scenario | undefined {
-  const { disk = {}, network = {}, expect = [], expectFailure = [] } = document;
+  const { disk = {}, network = {}, expect = [], expectFailure = [], realistic = false } = document;
   const { store } = plugins;
   const clusterSection: Partial<ScenarioDocument['cluster']> = document.cluster ?? {};
   const {
@@ -78,15 +79,16 @@ export function buildScenario(
       parameters && storeParameters(store).build(parameters, nodesOnly, ['cluster', 'parameters']),
     ...clusterKeys.build(others, nodesOnly, ['cluster']),
   };
+  const zones = resolveZones(options.zones, nodes, options.later);
   const workload = mapDefined(document.workload, (found) => {
-    return workloadKeys.build(found, nodesOnly, ['workload']);
+    const built = workloadKeys.build(found, nodesOnly, ['workload']);
+    return realistic ? withRealisticClients(built, zones, store !== undefined) : built;
   });
   const clientOptions =
     workload === undefined || 'course' in workload ? undefined : workload.clients;
   const apps = appKeys.build(document.apps ?? [], nodesOnly, ['apps']) as readonly AppOptions[];
   const placed = placeApps(apps, clientOptions?.count ?? 0);
   const machines = placed.map(({ address }) => address);
-  const zones = resolveZones(options.zones, nodes, options.later);
   const setting: BuildContext = {
     ...nodesOnly,
     zones,
@@ -97,7 +99,10 @@ export function buildScenario(
     operations: scriptedOperationIds(workload),
   };
   const more: Partial<ClusterOptions> = {
-    network: networkKeys.build(network, setting, ['network']),
+    network: {
+      ...(realistic && REALISTIC_NETWORK),
+      ...networkKeys.build(network, setting, ['network']),
+    },
     disk: diskKeys.build(disk, setting, ['disk']),
     faults: buildFaults(document.faults ?? [], setting),
     ...buildExpectations({ expect, expectFailure }, setting),

@@ -107,6 +107,18 @@ const SCENARIO_CONDITIONS: readonly Condition<Scenario>[] = [
       hasUserCode(scenario),
   },
   {
+    keys: ['network.refuseConnections'],
+    when: 'with the production preset, or to `clients` that do not coordinate their own operations',
+    holds: (scenario) =>
+      scenario.cluster.preset !== undefined ||
+      (workloadClientsOf(scenario) !== undefined && scenario.cluster.coordinator !== 'client'),
+  },
+  {
+    keys: ['workload.failover'],
+    when: 'with `coordinator: node`',
+    holds: ({ cluster }) => (cluster.coordinator ?? 'node') === 'node',
+  },
+  {
     keys: ['cluster.starts'],
     when: 'with `start: joining`',
     holds: ({ cluster }) => cluster.start === 'joining',

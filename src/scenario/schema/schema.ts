@@ -34,6 +34,10 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
       'Resolution of the simulated clock. With `course`, a tick has no length, as in `.conf` files, and all times must be given in ticks.',
       { default: '1ms' },
     ).schema,
+    realistic: flag(
+      'Whether to use the defaults that give realistic latency and availability: `workload.keys.preload: true`, `workload.zones` with every zone, `workload.failover: spread`, `network.selfMessages: local` and `network.refuseConnections: true`. Each of these keys overrides its part.',
+      { implicitDefault: false },
+    ).schema,
     network: network.schema,
     disk: disk.schema,
     workload: workload.schema,

@@ -45,10 +45,10 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
 
 function requireClientZones(zones: readonly string[], known: readonly string[]): void {
   const place = fieldAt('workload', 'zones');
-  if (known.length === 0) throw new InputError(place, 'needs `zones` under `cluster`');
   const unknown = zones.find((zone) => !known.includes(zone));
-  if (zones.length > 0 && unknown === undefined) return;
-  const problem = unknown === undefined ? 'is empty' : `there is no zone ${quoteInput(unknown)}`;
+  if (unknown === undefined) return;
+  if (known.length === 0) throw new InputError(place, 'needs `zones` under `cluster`');
+  const problem = `there is no zone ${quoteInput(unknown)}`;
   throw new InputError(place, `${problem}; the zones are ${known.join(', ')}`);
 }
 

@@ -38,6 +38,11 @@ export interface NetworkOptions {
   /** With `local`, a host's messages to itself have no delay, loss or limit. Default: `network`. */
   readonly selfMessages?: 'network' | 'local';
   /**
+   * Whether a process that has ended closes its connections and refuses new ones. Default: false,
+   * so that its clients and peers wait for their timeouts.
+   */
+  readonly refuseConnections?: boolean;
+  /**
    * Random message loss: the probability from 0 to 1, and the first and last tick in which it
    * applies.
    */
@@ -118,6 +123,8 @@ export interface Oversized {
 
 /** Message types are numbered below this. */
 export const TYPES = 256;
+/** No rule that names kinds of message applies to a reset. */
+const RESET: FilteredMessage = { kind: '' };
 
 /** The services that the kernel provides to the network. */
 export interface Transport {
@@ -328,6 +335,15 @@ export class EmulNet {
       this.drop('network full', from, to, type, sentId);
     } else if (!exists) this.drop('nobody there', from, to, type, sentId);
     else this.accept(from, to, parcel, sentId, transit);
+  }
+
+  /**
+   * Returns the delay of a connection's reset, or undefined if the link lets nothing through. Partial
+   * loss does not stop a reset, because TCP repeats it.
+   */
+  resetDelayOf(from: number, to: number): Delay | undefined {
+    const { cut, hold, loss, delay } = this.linkOf(from, to, RESET);
+    return cut || hold || loss === 1 ? undefined : delay;
   }
 
   private beginTransit(from: number, to: number, { kind, name = kind }: Parcel): MessageTransit {

@@ -95,7 +95,6 @@ describe('clients in zones', () => {
 
   test.each([
     [THREE, '[a]', 'needs `zones` under `cluster`'],
-    [ZONES, '[]', 'is empty; the zones are a, b, c'],
     [ZONES, '[constructor]', 'there is no zone "constructor"'],
   ])('{ %s } rejects %s', (cluster, zones, problem) => {
     expect(problemsIn(file(cluster, '', `zones: ${zones}`))).toEqual([

@@ -41,6 +41,8 @@ const PERIODIC = {
     ...['probe', 'help', 'relay', 'push-pull', 'contact', 'period', 'silence', 'greetingRound'],
     ...['identitySaved', 'clockProbe', 'ringRetry', 'antiEntropy', 'requestTimer', 'retention'],
     ...['lifetime', 'sweepTable', 'tellOfTombstones', 'forget', 'batch', 'watermark'],
+    // A node that is down may refuse each greeting.
+    'connectionClosed',
   ]),
 };
 /** The work that a node can finish whatever the state of its peers. */

@@ -37,6 +37,10 @@ export const network = map(
       ['network', 'local'],
       { implicitDefault: '`network`' },
     ),
+    refuseConnections: flag(
+      'Whether a process that has crashed or stopped closes its connections and refuses new ones, so that clients and production nodes need not wait for a timeout. A power failure or a partition is still silent.',
+      { implicitDefault: false },
+    ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
     reorder: share(
       'Probability that a message takes a second `latency`, so that messages that take only one can overtake it.',

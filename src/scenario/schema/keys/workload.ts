@@ -121,9 +121,14 @@ const clientKeys = {
   ),
   cache,
   zones: list(
-    'The zones of the clients, assigned in turn. A client first contacts a node of its zone. `network.zoneLatency` and partitions between zones apply to it.',
+    'The zones of the clients, assigned in turn. A client first contacts a node of its zone. `network.zoneLatency` and partitions between zones apply to it. With `[]`, the clients are in no zone.',
     text('A zone of `cluster.zones`.'),
     { implicitDefault: 'none' },
+  ),
+  failover: word(
+    'Where a client turns when its node fails. With `next`, all clients of n1 turn to n2, and then to n3. With `spread`, each client has an order of its own, as the real client library does.',
+    ['next', 'spread'],
+    { implicitDefault: '`next`' },
   ),
   ratePerClient: interval('Request rate, regardless of responses (open loop).', {
     field: false,
