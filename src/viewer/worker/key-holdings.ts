@@ -1,7 +1,7 @@
 /** Computes, in the worker, which version of each key every replica holds at a point of the run. */
 
 import { ReplicaTracker, type KeyReplication } from '../../analysis/state/replica-tracker';
-import { quoteValue } from '../../analysis/explain/format/describe-event';
+import { quoteValue } from '../../common/quote-value';
 import { WriteVersions } from '../../analysis/state/write-versions';
 import type { History } from '../../history/history';
 import type { Address } from '../../host/base/address';

@@ -1,10 +1,7 @@
 /** Short labels for the messages and events of a sequence diagram. */
 
-import {
-  describeStoreEvent,
-  quoteValue,
-  splitDescription,
-} from '../../analysis/explain/format/describe-event';
+import { describeStoreEvent, splitDescription } from '../../analysis/explain/format/describe-event';
+import { quoteValue } from '../../common/quote-value';
 import { formatMessage, nameOfMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';

@@ -7,7 +7,8 @@ import { type EventSink, type EventView, type ViewFor, hasKind } from '../../../
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { InvalidationTracker, type TrackedEntry } from '../../trackers/invalidation-tracker';
-import { describeOperation, quoteValue } from '../format/describe-event';
+import { describeOperation } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import { durationOf, eventTimeOf, type Moment, timeOf } from '../times';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { OperationEndEvent } from './stale-read';

@@ -1,7 +1,8 @@
 /** Explains a lost update: last-write-wins kept one of two writes that had not seen each other. */
 
 import type { EventView } from '../../../host/base/events';
-import { describeOperation, quoteValue } from '../format/describe-event';
+import { describeOperation } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import { eventTimeOf } from '../times';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { OperationTrace } from '../operations/operation-trace';

@@ -16,7 +16,7 @@ import { describeFindings, describeOutages, withoutInnocent } from './findings';
 import type { MissedWrite } from './missed-write';
 import { describeValue } from '../format/record-loss';
 import { eventTimeOf, type Moment, timeOf } from '../times';
-import { quoteValue } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import type { DiagramMark } from '../diagram/model';
 
 export class ReplicaDivergenceExplainer implements Explainer {

@@ -13,6 +13,7 @@ import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from '../t
 import { pluralize } from '../../../common/pluralize';
 import { describeMove, describeRejection } from './describe-ring-change';
 import { isPreload } from '../../../hash-table/messages/request-numbers';
+import { quoteValue } from '../../../common/quote-value';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
@@ -357,25 +358,6 @@ function describeReplacedValue({ replaced }: { readonly replaced?: readonly stri
 /** Reads a list field defensively: in a hand-edited event file it may be missing or malformed. */
 function listOf(value: unknown): readonly string[] {
   return Array.isArray(value) ? (value as string[]) : [];
-}
-
-/** Matches a run of ten or more identical characters in a JSON string, including escapes. */
-const REPEATED = /(\\u[0-9a-f]{4}|\\.|[^\\])\1{9,}/g;
-const QUOTED_MAX = 200;
-const QUOTED_START = 100;
-const QUOTED_END = 40;
-
-/**
- * Quotes a string, abbreviating long values and runs of one character. Accepts undefined because a
- * field may be missing from a hand-edited event file.
- */
-export function quoteValue(text: string | undefined): string {
-  if (text === undefined) return 'undefined';
-  const abbreviated = JSON.stringify(text).replace(REPEATED, (run, one: string) => {
-    return `${one}(${run.length / one.length} times)`;
-  });
-  if (abbreviated.length <= QUOTED_MAX) return abbreviated;
-  return `${abbreviated.slice(0, QUOTED_START)}... (${abbreviated.length} characters) ...${abbreviated.slice(-QUOTED_END)}`;
 }
 
 /** Describes a disk operation as a verb phrase, such as `write a record`. */

@@ -1,7 +1,7 @@
 /** Formats a message of any protocol on one line: `vote {term: 2}`. */
 
 import type { StoreOperation } from '../../../plugins/running/store-api';
-import { quoteValue } from './describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import { isMessageName, messageName, SEGMENT_KIND, type Segment } from '../../../host/base/segment';
 
 const FIELDS_WIDTH_MAX = 200;

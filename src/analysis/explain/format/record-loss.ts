@@ -7,7 +7,8 @@ import type { ResolvedFault } from '../../../scenario/model/fault-plan';
 import { hasEffect, targetOf } from '../../../scenario/model/fault-traits';
 import { formatStepName, nodesIn, stepOf } from '../../state/fault-steps';
 import type { KeyHistory, RecordChange } from '../../state/key-history';
-import { describeAction, describeOperation, quoteValue, formatOrigin } from './describe-event';
+import { describeAction, describeOperation, formatOrigin } from './describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import { eventTimeOf, type Moment } from '../times';
 import type { ExplainContext } from '../types';
 

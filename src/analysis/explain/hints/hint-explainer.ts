@@ -13,7 +13,8 @@ import type { TrackedHint } from './hint-tracker';
 import { MessageTracker } from '../trace/message-tracker';
 import { describeNodeState } from '../node-state';
 import { durationOf, eventTimeOf, timeOf } from '../times';
-import { describeOperation, quoteValue } from '../format/describe-event';
+import { describeOperation } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import type { OperationResultEvent } from '../../state/write-versions';
 
 export class HintExplainer implements Explainer {

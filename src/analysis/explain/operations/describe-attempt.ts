@@ -19,7 +19,7 @@ import {
   type ReplicaResult,
 } from './operation-trace';
 import { eventTimeOf, timeOf } from '../times';
-import { quoteValue } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import type { OperationResultEvent } from '../../state/write-versions';
 import type { DiagramMark } from '../diagram/model';
 

@@ -8,7 +8,8 @@ import {
   toSimulationEvent,
 } from '../../../history/event';
 import type { EventView } from '../../../host/base/events';
-import { describeOperation, quoteValue } from '../format/describe-event';
+import { describeOperation } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import { eventTimeOf, type TickLength } from '../times';
 
 type End = AnsweredEvent | OutcomeEvent;

@@ -5,12 +5,8 @@ import { parseAddress } from '../../../host/base/address';
 import { isMessageName, SEGMENT_KIND } from '../../../host/base/segment';
 import { formatStepName, nodesIn } from '../../state/fault-steps';
 import { abridge } from '../format/abridge';
-import {
-  describeAction,
-  describeOperation,
-  describeResult,
-  quoteValue,
-} from '../format/describe-event';
+import { describeAction, describeOperation, describeResult } from '../format/describe-event';
+import { quoteValue } from '../../../common/quote-value';
 import { formatMessage } from '../format/message-fields';
 import { describeDelay, describeFateCause } from '../network/message-fates';
 import { timeOf } from '../times';

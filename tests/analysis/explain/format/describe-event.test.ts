@@ -1,4 +1,4 @@
-import { quoteValue } from '../../../../src/analysis/explain/format/describe-event';
+import { quoteValue } from '../../../../src/common/quote-value';
 
 test.each([
   ['v"1"', '"v\\"1\\""'],
