@@ -48,7 +48,9 @@ export async function gradeClass(
     process.stdout.write(formatCsv([COLUMNS.map(({ head }) => head), ...rows]));
   } else {
     // The last two columns are merged, because each can hold a scenario's long name.
-    const merged = rows.map((cells) => [...cells.slice(0, -2), cells.slice(-2).join('  ').trim()]);
+    const merged = rows.map((cells) =>
+      [...cells.slice(0, -2), cells.slice(-2).join('  ').trim()].map(printable),
+    );
     printLine(formatTable([...COLUMNS.slice(0, -2), { head: 'details', align: 'left' }], merged));
     const color = await loadColors();
     const missing = students.flatMap((each) => each.assignments).flatMap((each) => each.noLogOf);
@@ -139,7 +141,7 @@ function buildRows(students: readonly StudentReport[], directory: string): Cell[
         return [student, assignment, sum.points, sum.of, '', missing];
       }),
       [student, 'total', points, possible, '', note],
-    ].map((cells) => cells.map(printable));
+    ];
   });
 }
 
