@@ -13,6 +13,7 @@ import {
   judgeSearch,
   type SearchVerdict,
 } from '../run/result-rules';
+import { formatPercent } from '../common/percent';
 
 export interface SearchSummary extends SearchVerdict<FailureGroup> {
   /** One line for each `sometimes` condition and each assertion that no run reached. */
@@ -101,5 +102,5 @@ function goalLine({ goal, runs }: Goal, all: number): string {
 
 /** Formats a share such as `12 of 1000 runs (1.2%)`. */
 export function formatShare(runs: number, all: number): string {
-  return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))}%)`;
+  return `${runs} of ${all} runs (${formatPercent(runs / all, 2)})`;
 }

@@ -5,6 +5,7 @@ import { formatDuration } from '../../common/time-format';
 import { type KeyValueMeasures, ranked } from '../measures/key-value-measures';
 import type { Measures } from '../measures/measures';
 import { readsWithin, type StaleReadMeasures } from '../measures/stale-reads';
+import { formatPercent } from '../../common/percent';
 
 type Row = [name: string, value: string];
 type FormatTicks = (ticks: number) => string;
@@ -72,5 +73,5 @@ function balanceRows({ balance }: KeyValueMeasures): Row[] {
 }
 
 function percent(share: number): string {
-  return `${Number((100 * share).toPrecision(2))}%`;
+  return formatPercent(share, 2);
 }

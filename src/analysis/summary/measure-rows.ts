@@ -10,6 +10,7 @@ import { storeRows } from './store-rows';
 import { formatDuration } from '../../common/time-format';
 import type { CacheMeasures } from '../measures/cache-measures';
 import { pluralize } from '../../common/pluralize';
+import { formatFixedPercent } from '../../common/percent';
 
 type Row = [name: string, value: string];
 
@@ -45,7 +46,7 @@ function overloadRows(
   const stuck = unfinishedTicks > queueingTicks.max ? `; ${unfinished!} in unfinished work` : '';
   const busiest: Row = [
     'busiest CPU',
-    `${nodeName(node)}, ${(100 * utilization).toFixed(1)}% busy; queueing delay ${mean!}, max ${max!}${stuck}`,
+    `${nodeName(node)}, ${formatFixedPercent(utilization)} busy; queueing delay ${mean!}, max ${max!}${stuck}`,
   ];
   if (throughput === undefined) return [busiest];
   const { answeredPerSecond, offeredPerSecond, attemptsPerOperation } = throughput;
@@ -167,5 +168,5 @@ function cacheRows(cache: CacheMeasures | undefined, tickMicros: number | undefi
 }
 
 function share(part: number, whole: number): string {
-  return `${part} (${((100 * part) / whole).toFixed(1)}%)`;
+  return `${part} (${formatFixedPercent(part / whole)})`;
 }

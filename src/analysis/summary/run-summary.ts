@@ -12,6 +12,7 @@ import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../membership/protocols';
 import { pluralize } from '../../common/pluralize';
+import { formatShortPercent } from '../../common/percent';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle(scenario: Scenario): string {
@@ -118,9 +119,8 @@ function operationRows(
 function availabilityRows({ availability }: OperationCounts): [string, string][] {
   const { answered, ended } = availability;
   if (ended === 0) return [];
-  // Round down, so that 100% means all.
-  const percent = Math.floor((1000 * answered) / ended) / 10;
-  return [['ops answered', `${percent}% (${answered} of ${ended})`]];
+  const percent = formatShortPercent(answered / ended, 1, Math.floor);
+  return [['ops answered', `${percent} (${answered} of ${ended})`]];
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { extent, max } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
+import { roundPercent } from '../../common/percent';
 
 export interface ChartScale {
   /** Maps a value to its position on the chart, as a percentage of the width from 0 to 100. */
@@ -25,8 +26,11 @@ export function scaleOf(values: readonly number[]): ChartScale {
   return { at, ticks: ticks.map((tick) => ({ at: at(tick), text: textOf(tick) })) };
 }
 
-/** Formats a metric to three significant digits, or as an integer if it is 1000 or more. */
+/**
+ * Formats a metric to three significant digits, or as an integer if it is 1000 or more. Any metric
+ * may be a percentage, so none is rounded up to 100.
+ */
 export function formatMetricValue(value: number): string {
   if (value === Infinity) return 'never';
-  return value >= 1000 ? value.toFixed(0) : String(Number(value.toPrecision(3)));
+  return value >= 1000 ? value.toFixed(0) : String(roundPercent(value, 3));
 }

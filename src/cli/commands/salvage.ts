@@ -27,6 +27,7 @@ import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printLine, printProse } from '../terminal/terminal';
 import { textFlag } from '../flags/flag-types';
+import { formatShortPercent } from '../../common/percent';
 
 export const salvage = command({
   name: 'salvage',
@@ -148,7 +149,7 @@ function* describeTable(records: TableSalvage, { from, to }: NeededTable): Gener
     yield 'does not match the WAL, so an unknown number of writes is lost';
   const isComplete = number !== undefined && number >= from && number <= (to ?? number);
   if (!isComplete && skippedShare + lostValues === 0) return;
-  const share = `${Math.ceil(10_000 * skippedShare) / 100}% of the key space`;
+  const share = `${formatShortPercent(skippedShare, 2, Math.ceil)} of the key space`;
   yield `${share} unreadable; other unreadable values: ${lostValues}`;
 }
 

@@ -2,6 +2,7 @@
 
 import type { ZoneLoad } from '../../hash-table/ring/zone-loads';
 import { type Column, formatTable } from './table';
+import { formatFixedPercent, formatShortPercent } from '../../common/percent';
 
 /** A zone's load, with its nodes by name. */
 export type NamedZoneLoad = Omit<ZoneLoad, 'nodes'> & { readonly nodes: readonly string[] };
@@ -25,15 +26,15 @@ export function formatZoneTable(
   const rows = zones.map(({ zone, nodes, sharePerNode, withoutQuorum }) => [
     zone,
     nodes.length,
-    `${(100 * sharePerNode).toFixed(1)}%`,
+    formatFixedPercent(sharePerNode),
     describeZoneLoss(withoutQuorum) +
       (2 * new Set([...nodes, ...down]).size < owners ? '' : '; ring changes stop'),
   ]);
   return formatTable(COLUMNS, rows);
 }
 
-/** Rounds up, so that a small loss never reads as 0%. */
+/** Rounds up, so that a loss is never understated. */
 function describeZoneLoss(withoutQuorum: number): string {
   if (withoutQuorum === 0) return 'every key keeps its quorum';
-  return `${Math.ceil(100 * withoutQuorum)}% of keys lose their quorum`;
+  return `${formatShortPercent(withoutQuorum, 0, Math.ceil)} of keys lose their quorum`;
 }

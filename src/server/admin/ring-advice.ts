@@ -30,6 +30,7 @@ import {
   zoneWarnings,
 } from '../../hash-table/ring/zone-warnings';
 import type { Info } from '../../node/redis/commands/info';
+import { formatShortPercent } from '../../common/percent';
 
 /** Formats nodes as their IDs, separated by spaces. */
 export type ListIds = (nodes: readonly Address[]) => string;
@@ -314,7 +315,7 @@ function lossWarnings(facts: RingFacts): string[] {
   ];
 }
 
-/** Formats a fraction as a percentage. Rounds up, so that a small data loss never reads as 0%. */
+/** Formats a fraction as a percentage. Rounds up, so that a data loss is never understated. */
 function formatPercent(share: number): string {
-  return `${Math.ceil(100 * share)}%`;
+  return formatShortPercent(share, 0, Math.ceil);
 }

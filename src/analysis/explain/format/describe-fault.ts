@@ -9,6 +9,7 @@ import { formatDuration } from '../../../common/time-format';
 import { describeFilter } from '../../../simulation/network/message-filter';
 import { joinWithAnd } from './join-with-and';
 import { nodesIn } from '../../state/fault-steps';
+import { formatPercent } from '../../../common/percent';
 
 /**
  * Describes a fault step, for example `30% loss from n1 to n3`. Returns an empty string for other
@@ -120,9 +121,4 @@ function describeDiskFault(
     ...(full === undefined ? [] : [full ? 'is full' : 'is not full']),
     ...(rot === undefined ? [] : [`had a bit flipped in its ${rot === 'log' ? 'WAL' : rot}`]),
   ]);
-}
-
-/** Formats a fraction as a percentage with up to six significant digits: `30%`. */
-export function formatPercent(share: number): string {
-  return `${Number((100 * share).toPrecision(6))}%`;
 }

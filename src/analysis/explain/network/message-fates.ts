@@ -3,7 +3,6 @@
 import { parseAddress } from '../../../host/base/address';
 import { blamedStep, type Obstacle, obstacleOf, delaysOf } from './obstacles';
 import { LONG_SHARE, timeoutOf } from './timeouts';
-import { formatPercent } from '../format/describe-fault';
 import type { ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
@@ -14,6 +13,7 @@ import { durationOf, type Innocence, type TickLength, timeOf } from '../times';
 import { describeEvent, describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
 import { pluralize } from '../../../common/pluralize';
+import { formatPercent } from '../../../common/percent';
 
 /** Describes what happened to a message, for example `was lost at 8.3 s (1% network loss)`. */
 export function describeFate(message: TrackedMessage, context: ExplainContext): string {

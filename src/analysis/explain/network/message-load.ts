@@ -3,8 +3,8 @@
 import { messageTypeOf } from '../../../history/event';
 import { isClient, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView } from '../../../host/base/events';
-import { formatPercent } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
+import { formatShortPercent } from '../../../common/percent';
 
 /** Maximum number of entries in the report's lists of message types and of senders. */
 const NAMED_MAX = 5;
@@ -34,7 +34,7 @@ export class MessageLoadCounter implements EventSink {
   private formatTopCounts(counts: ReadonlyMap<string, number>): string {
     const sorted = [...counts].sort(([, a], [, b]) => b - a);
     const first = sorted.slice(0, NAMED_MAX).map(([what, count]) => {
-      return `${what} ${count} (${formatPercent(Math.round((1000 * count) / this.count) / 1000)})`;
+      return `${what} ${count} (${formatShortPercent(count / this.count)})`;
     });
     return joinWithAnd([...first, ...(sorted.length > NAMED_MAX ? ['others'] : [])]);
   }

@@ -16,6 +16,7 @@ import type { Passes } from '../passes';
 import { durationOf, timeOf } from '../times';
 import type { ExplainContext, Section } from '../types';
 import { type BusyQueue, Overloads } from './overloads';
+import { formatShortPercent } from '../../../common/percent';
 
 const NAMED_MAX = 4;
 const TRIGGERS_MAX = 3;
@@ -81,9 +82,9 @@ function describeWaits(queue: BusyQueue, context: ExplainContext): string {
 
 function describeWork({ work, workTicks, overload }: BusyQueue, context: ExplainContext): string[] {
   if (workTicks === 0) return [];
-  const share = (ticks = 0) => `${Math.round((100 * ticks) / workTicks)}%`;
+  const share = (ticks = 0) => formatShortPercent(ticks / workTicks, 0);
   const ranked = (map: ReadonlyMap<string, number>) => [...map].sort(([, a], [, b]) => b - a);
-  const types = ranked(work.type).filter(([, ticks]) => share(ticks) !== '0%');
+  const types = ranked(work.type).filter(([, ticks]) => Math.round((100 * ticks) / workTicks) > 0);
   const named = types.slice(0, NAMED_MAX).map(([type, ticks]) => `${type} (${share(ticks)})`);
   const [[key, keyTicks] = ['', 0], ...rest] = ranked(work.key);
   const restTicks = rest.reduce((sum, [, ticks]) => sum + ticks, 0);

@@ -36,6 +36,7 @@ import { PLUGIN_KINDS, type PluginPaths, type Plugins } from '../../../scenario/
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
 import { muted } from '../../../run/task';
+import { formatFixedPercent } from '../../../common/percent';
 
 export const grade = command({
   name: 'grade',
@@ -317,7 +318,7 @@ function printTable(tests: readonly TestTotals[]): void {
     test,
     roundDown(points / all),
     of / all,
-    `${((100 * full) / all).toFixed(1)}%`,
+    formatFixedPercent(full / all),
   ]);
   printLine(formatTable(COLUMNS, rows));
 }

@@ -15,6 +15,7 @@ import { formatAllRuns } from '../run/sweep';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine } from '../../terminal/terminal';
 import { medianOf } from '../../../analysis/measures/confidence-intervals';
+import { formatFixedPercent } from '../../../common/percent';
 
 interface TestReport extends PointSpread {
   readonly test: string;
@@ -169,7 +170,7 @@ export async function printProgramReport(
 }
 
 function buildCells({ of, min, median, max, passed, runs }: PointSpread): Cell[] {
-  return [min, median, max, of, `${((100 * passed) / runs).toFixed(1)}%`];
+  return [min, median, max, of, formatFixedPercent(passed / runs)];
 }
 
 function printWorst(scenario: string, of: number, worst: WorstReport): void {

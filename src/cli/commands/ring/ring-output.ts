@@ -14,6 +14,7 @@ import { escapeControlCharacters } from '../../../common/input-error';
 import { formatTable } from '../../terminal/table';
 import { formatZoneTable, type NamedZoneLoad } from '../../terminal/zone-table';
 import { pluralize } from '../../../common/pluralize';
+import { formatFixedPercent, formatPercent } from '../../../common/percent';
 
 /** Maximum number of rows in a printed table. */
 const SHOWN_MAX = 16;
@@ -78,7 +79,7 @@ function tokenRangeLines(found: ScenarioRing): string[] {
   const held = Math.min(replicas, REPLICAS_SHOWN);
   const rows = shown.map((arc: TokenRangeShare) => {
     const { first, last, share } = arc;
-    return [first, last, percent(share), ownersOf(of, arc, held).join(' ')];
+    return [first, last, formatFixedPercent(share), ownersOf(of, arc, held).join(' ')];
   });
   const columns = ['from', 'to', 'share'].map((head) => ({ head, align: 'right' }) as const);
   const areAll = replicas <= REPLICAS_SHOWN;
@@ -105,9 +106,9 @@ export function loadCells(
 ): string[] {
   const held = Math.min(replicas, nodes);
   return [
-    percent(primary),
+    formatFixedPercent(primary),
     times(nodes * primary),
-    percent(copies),
+    formatFixedPercent(copies),
     times((nodes * copies) / held),
   ];
 }
@@ -155,7 +156,7 @@ export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
 
 function riskLines({ risks }: ScenarioRing): string[] {
   if (risks === undefined) return ['', 'The ring is too large to compute the risks of failures.'];
-  const chance = (share: number) => `${Number((100 * share).toPrecision(3))}%`;
+  const chance = (share: number) => formatPercent(share, 3);
   const lines = risks.map(
     ({ failures, quorumLost, allCopiesLost }) =>
       `  ${failures} nodes  ${chance(quorumLost)} that some key loses its quorum, ${chance(allCopiesLost)} all its copies`,
@@ -181,7 +182,7 @@ export function moveLines({
   const to = change === 'joins' ? `to ${node}` : `from ${node}`;
   const others = movedElsewhere === 0 ? '' : `, ${movedElsewhere} of them not ${to}`;
   const partOf = (share: number, mean: number, moving: number) =>
-    `${percent(share)} of the ring (${percent(mean)} expected), ${moving} of ${keys.all} keys`;
+    `${formatFixedPercent(share)} of the ring (${formatFixedPercent(mean)} expected), ${moving} of ${keys.all} keys`;
   const none = `no data needs to be copied, because each key now has only ${pluralize(copies, 'replica')}`;
   return [
     `  new primary  ${partOf(moved, expected.moved, keys.moved)}${others}`,
@@ -195,10 +196,6 @@ export function moveLines({
  */
 function jsonHint(found: ScenarioRing): string {
   return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; use --json for the full list' : '';
-}
-
-function percent(share: number): string {
-  return `${(100 * share).toFixed(1)}%`;
 }
 
 function times(ratio: number): string {
