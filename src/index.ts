@@ -366,6 +366,8 @@ export type {
 export type { MeasuredFailure } from './analysis/measures/detection';
 export type { BusiestNode, Throughput } from './analysis/measures/overload';
 export type { CacheMeasures } from './analysis/measures/cache-measures';
+export type { FaultImpact, PeriodMeasures } from './analysis/measures/fault-impact';
+export type { TickSpan } from './analysis/state/fault-spans';
 export type { KeyValueMeasures } from './analysis/measures/key-value-measures';
 export type { Latency, OperationLatency } from './analysis/measures/operation-counts';
 export type { StaleReadMeasures } from './analysis/measures/stale-reads';

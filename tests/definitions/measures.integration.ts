@@ -10,6 +10,7 @@ import { isStale } from './clients/reads';
 import { requestsOf, timeoutOf } from './clients/service';
 import { requireSeen, seedsUpTo } from './compare';
 import { eventsOf, type Log } from './definition';
+import { faultImpactOf } from './fault-impact';
 import { logOf } from './logs';
 import { holds, stateAt } from './model/cluster';
 import { ticksFrom } from './model/deadlines';
@@ -146,6 +147,7 @@ test.each(seedsUpTo(scaledTrials(96), PINNED))('seed %s', (seed) => {
   expect(others).toEqual({
     readLatency: latencyOf(log, true),
     writeLatency: latencyOf(log, false),
+    faultImpact: faultImpactOf(log),
     replication,
     balance: balanceOf(log),
   });
@@ -154,6 +156,17 @@ test.each(seedsUpTo(scaledTrials(96), PINNED))('seed %s', (seed) => {
   const stale = log.scenario.cluster.store!.clock === 'vector' ? 'stale siblings' : 'stale values';
   for (const [name, value] of Object.entries({ ...replication, [stale]: staleReads?.stale ?? 0 }))
     if (value > 0) seen.add(name);
+  for (const [name, value] of Object.entries(others.faultImpact ?? {})) if (value) seen.add(name);
 });
 
-requireSeen(seen, ['stale values', 'stale siblings', 'keysAtEnd', 'ringChangeTicks', 'keysMoved']);
+requireSeen(seen, [
+  'stale values',
+  'stale siblings',
+  'keysAtEnd',
+  'ringChangeTicks',
+  'keysMoved',
+  'before',
+  'during',
+  'between',
+  'after',
+]);

@@ -7,7 +7,9 @@ import type { RunRecord } from '../../history/run';
 import { nodeName, type NodeName } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
+import { FaultSpans } from '../state/fault-spans';
 import type { ReplicaTracker } from '../state/replica-tracker';
+import { type FaultImpact, FaultImpactCollector } from './fault-impact';
 import type { KindCount } from './message-load';
 import { OperationCounter, type OperationLatency } from './operation-counts';
 import { StaleReadCollector, type StaleReadMeasures } from './stale-reads';
@@ -19,6 +21,8 @@ export interface KeyValueMeasures {
   readonly readLatency: OperationLatency | undefined;
   /** Covers every operation other than a read; undefined if there was none. */
   readonly writeLatency: OperationLatency | undefined;
+  /** The operations before, during and after the faults; undefined without faults or operations. */
+  readonly faultImpact: FaultImpact | undefined;
   /** Undefined if the scenario has atomic operations or apps. */
   readonly staleReads: StaleReadMeasures | undefined;
   /** Undefined for a custom store. */
@@ -50,7 +54,9 @@ export interface KeyValueMeasures {
 export class KeyValueCollector {
   /** They are independent of each other, and need only the events of the level `outcomes`. */
   readonly sinks: readonly EventSink[];
-  private readonly operations = new OperationCounter();
+  private readonly impact = new FaultImpactCollector();
+  private readonly operations = new OperationCounter(this.impact);
+  private readonly faults: FaultSpans;
   private readonly staleReads: StaleReadCollector | undefined;
   private readonly replication: UnderReplication | undefined;
   private readonly ringChanges = new RingChangeTime();
@@ -61,10 +67,17 @@ export class KeyValueCollector {
   }
 
   private constructor(scenario: Scenario) {
+    this.faults = new FaultSpans(scenario.cluster);
     this.staleReads = StaleReadCollector.of(scenario);
     if (scenario.cluster.customStore === undefined)
       this.replication = new UnderReplication(scenario);
-    const sinks = [this.operations, this.staleReads, this.replication, this.ringChanges];
+    const sinks = [
+      this.operations,
+      this.faults,
+      this.staleReads,
+      this.replication,
+      this.ringChanges,
+    ];
     this.sinks = sinks.filter((sink) => sink !== undefined);
   }
 
@@ -78,6 +91,7 @@ export class KeyValueCollector {
     const copies = sent.find(({ kind }) => kind === 'copy');
     return {
       ...this.operations.latencies(run),
+      faultImpact: this.impact.finish(run, this.faults.finish(run), this.operations.remaining(run)),
       staleReads: this.staleReads?.finish(),
       ...(this.replication && {
         replication: {

@@ -82,9 +82,14 @@ class Histograms {
 export class OperationCounter implements EventSink {
   private readonly ofClients = new Histograms();
   private readonly operations = new OperationTracker((operation, _, { time }) => {
-    if (operation.client > 0) this.ofClients.add(operation, time);
+    if (operation.client <= 0) return;
+    this.ofClients.add(operation, time);
+    this.listener?.add(operation);
   });
   readonly kinds: OperationTracker['kinds'] = this.operations.kinds;
+
+  /** @param listener receives each operation of a client when it ends */
+  constructor(private readonly listener?: { add(operation: TrackedOperation): void }) {}
 
   on(event: ViewFor<OperationTracker>): void {
     this.operations.on(event);
@@ -117,11 +122,16 @@ export class OperationCounter implements EventSink {
     return { readLatency, writeLatency };
   }
 
+  /** Returns all scripted operations, and the unfinished ones of clients. */
+  remaining(run: RunRecord | undefined): TrackedOperation[] {
+    return this.operations.remaining(run?.plan.operations ?? []);
+  }
+
   private histogramsOf(run: RunRecord | undefined): Histograms {
     const all = this.ofClients.copy();
     const now = run?.counts.ticks ?? run?.scenario.durationTicks ?? 0;
     const isOverdue = run === undefined ? () => false : overdueAtEndOf(run);
-    for (const operation of this.operations.remaining(run?.plan.operations ?? [])) {
+    for (const operation of this.remaining(run)) {
       const { since, endedAt } = operation;
       if (endedAt !== undefined || isOverdue(operation)) all.add(operation, endedAt ?? now);
       else all.record('withoutResult', now - since);

@@ -5,6 +5,7 @@ import { hasObservers, type MeasuredFailure } from './detection';
 import { type KeyValueMeasures, ranked } from './key-value-measures';
 import { readsWithin } from './stale-reads';
 import { medianOf } from './confidence-intervals';
+import { type FaultImpact, PERIODS } from './fault-impact';
 
 export type MetricUnit =
   | 'ticks'
@@ -101,6 +102,13 @@ export const RUN_METRICS = [
   },
   ...latencyMetrics('read'),
   ...latencyMetrics('write'),
+  ...PERIODS.flatMap((period) => impactMetrics(`${period} faults`, period)),
+  ...impactMetrics('in worst second', 'worstSecond'),
+  {
+    name: 'start of worst second',
+    unit: 'ticks',
+    of: ({ keyValue }) => keyValue?.faultImpact?.worstSecond.from,
+  },
   replicationMetric('under-replicated time', 'ticks', 'underReplicatedTicks'),
   replicationMetric('under-replicated keys', 'keys', 'peakKeys'),
   replicationMetric('ring change time', 'ticks', 'ringChangeTicks'),
@@ -125,6 +133,23 @@ function latencyMetrics(kind: 'read' | 'write') {
     const of = ({ keyValue }: Measures) => keyValue?.[`${kind}Latency`]?.[rank];
     return { name: `${kind} latency ${rank}`, unit: 'ticks', of } as const;
   });
+}
+
+function impactMetrics<const When extends string>(
+  when: When,
+  period: Exclude<keyof FaultImpact, 'spans'>,
+) {
+  const periodOf = ({ keyValue }: Measures) => keyValue?.faultImpact?.[period];
+  const answered = (measures: Measures) =>
+    percent(periodOf(measures)?.answered, periodOf(measures)?.count);
+  const latencies = (['p50', 'p99', 'max'] as const).map((rank) => {
+    const of = (measures: Measures) => periodOf(measures)?.[rank];
+    return { name: `${rank} ${when}`, unit: 'ticks', of } as const;
+  });
+  return [
+    { name: `answered ${when}`, unit: '% of operations', of: answered } as const,
+    ...latencies,
+  ];
 }
 
 function replicationMetric<const Name extends string>(

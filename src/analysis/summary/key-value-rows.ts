@@ -17,7 +17,8 @@ export function keyValueRows(
   if (measures === undefined) return [];
   const time = (ticks: number) => formatDuration(ticks, tickMicros);
   return [
-    ...latencyRows(measures, time),
+    // The table of the faults also has the latencies of all outcomes.
+    ...(measures.faultImpact ? [] : latencyRows(measures, time)),
     // Caches have their own row of stale reads.
     ...(cache ? [] : staleRows(measures.staleReads)),
     ...replicationRows(measures, time),

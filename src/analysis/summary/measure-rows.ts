@@ -19,14 +19,15 @@ type Row = [name: string, value: string];
  * grading scripts grep for: joined, removed, failed, success, operation.
  */
 export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[] {
+  // Rates over the whole run say little about a fault, and its table needs their lines.
+  const hasRates = measures.keyValue?.faultImpact === undefined;
   return [
     ...keyValueRows(measures, tickMicros),
     ...crashRows(measures, tickMicros),
-    ...falseAlarmRows(measures),
+    ...falseAlarmRows(measures, hasRates),
     ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros)),
     ...cacheRows(measures.cache, tickMicros),
-    ...antiEntropyRows(measures),
-    ...loadRows(measures, tickMicros),
+    ...(hasRates ? [...antiEntropyRows(measures), ...loadRows(measures, tickMicros)] : []),
     ...overloadRows(measures, tickMicros),
     ...customRows(measures),
   ];
@@ -100,7 +101,7 @@ function metric(name: RunMetricName, measures: Measures): number | undefined {
   return RUN_METRICS.find((each) => each.name === name)!.of(measures);
 }
 
-function falseAlarmRows(measures: Measures): Row[] {
+function falseAlarmRows(measures: Measures, hasRates: boolean): Row[] {
   const { falseSuspicions, falseRemovals, excusedSuspicions, excusedRemovals } = measures;
   const counts = (suspicions: number, removals: number) =>
     pluralize(suspicions, 'suspicion') +
@@ -112,10 +113,12 @@ function falseAlarmRows(measures: Measures): Row[] {
       (rate) => Number(rate.toPrecision(3)),
     );
     const ofRemovals = falseRemovals === 0 && excusedRemovals > 0 ? '' : `, ${removals!} removals`;
-    rows.push(
-      ['false alarms', `${counts(falseSuspicions, falseRemovals)} of live nodes${normal}`],
-      ['alarm rate', `${suspicions!} suspicions${ofRemovals} per pair of nodes per hour`],
-    );
+    rows.push(['false alarms', `${counts(falseSuspicions, falseRemovals)} of live nodes${normal}`]);
+    if (hasRates)
+      rows.push([
+        'alarm rate',
+        `${suspicions!} suspicions${ofRemovals} per pair of nodes per hour`,
+      ]);
   }
   if (excusedSuspicions + excusedRemovals > 0) {
     const late = counts(excusedSuspicions, excusedRemovals);

@@ -12,7 +12,7 @@ import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../membership/protocols';
 import { pluralize } from '../../common/pluralize';
-import { formatShortPercent } from '../../common/percent';
+import { formatAnswered, impactRows } from './impact-rows';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle(scenario: Scenario): string {
@@ -36,13 +36,14 @@ export function summaryLines(
   wallSeconds: number,
   measures?: Measures,
 ): string[] {
-  const { scenario, seed, counts, fingerprint } = run;
-  const { cluster, durationTicks } = scenario;
+  const { scenario, counts, fingerprint } = run;
+  const { durationTicks, tickMicros } = scenario;
+  const end = counts.ticks ?? durationTicks;
+  const cost = `${pluralize(counts.events, 'event')}, wall time ${wallSeconds.toFixed(3)} s`;
+  const impact = measures?.keyValue?.faultImpact;
   const rows: [string, string][] = [
-    cluster.nodes === 0
-      ? ['programs', describePrograms(scenario)]
-      : ['nodes', `${cluster.nodes}${describeStarts(scenario)}`],
-    ['virtual time', formatDuration(counts.ticks ?? durationTicks, scenario.tickMicros)],
+    ...startRows(scenario),
+    ['virtual time', `${formatDuration(end, tickMicros)}; ${cost}`],
     ['messages', describeMessages(run)],
     ...commandRows(run),
     ...Object.entries(counts.faultsSkipped ?? {}).map(([name, count]): [string, string] => [
@@ -51,22 +52,19 @@ export function summaryLines(
     ]),
     ...operationRows(operations, scenario),
     ...availabilityRows(operations),
+    ...(impact === undefined ? [] : impactRows(impact, end, tickMicros)),
     ...(measures === undefined ? [] : measureRows(measures, scenario)),
-    ['events', `${counts.events}`],
-    ['wall time', `${wallSeconds.toFixed(3)} s`],
-    ['seed', seed],
     ['fingerprint', fingerprint],
   ];
   return rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
 }
 
-/** Describes when the nodes start. Returns an empty string if they all start in the first tick. */
-function describeStarts({ cluster, tickMicros }: Scenario): string {
+/** Says if the nodes start faster than in the course, whose scenarios have no tick length. */
+function startRows({ cluster, tickMicros }: Scenario): [string, string][] {
   const { nodes, ticks } = cluster.starts;
-  if (ticks === 1) return '';
-  if (tickMicros !== undefined) return `, all started within ${formatDuration(ticks, tickMicros)}`;
-  const rate = nodes / ticks;
-  return `, started ${rate} per tick instead of 4, so that all are up by tick ${ticks}`;
+  if (ticks === 1 || tickMicros !== undefined) return [];
+  const rate = `started ${nodes / ticks} per tick instead of 4`;
+  return [['nodes', `${cluster.nodes}, ${rate}, so that all are up by tick ${ticks}`]];
 }
 
 const DROP_LABELS: Readonly<Record<DropReason, string>> = {
@@ -99,28 +97,28 @@ function operationRows(
   { ok, fail, unknown }: OperationCounts,
   { tickMicros }: Scenario,
 ): [string, string][] {
+  const { notFound, alreadyExists, mismatch, other } = fail.byReason;
   const groups = {
-    'ops ok': ok,
-    'key not found': fail.byReason.notFound,
-    'key exists': fail.byReason.alreadyExists,
-    'cas mismatch': fail.byReason.mismatch,
-    'ops fail': fail.byReason.other,
-    'ops unknown': unknown,
+    'not found': notFound,
+    exists: alreadyExists,
+    mismatch,
+    fail: other,
+    [unknown.latencyTicks ? 'unknown' : 'unfinished']: unknown,
   };
-  return Object.entries(groups)
-    .filter(([, { count }]) => count > 0)
-    .map(([name, { count, latencyTicks }]) => {
-      const latency =
-        latencyTicks === undefined ? 'never completed' : formatLatency(latencyTicks, tickMicros);
-      return [name, `${count}, ${latency}`];
-    });
+  const others = Object.entries(groups).flatMap(([name, { count }]) =>
+    count === 0 ? [] : `${count} ${name}`,
+  );
+  const rows: [string, string][] = [];
+  if (ok.latencyTicks !== undefined)
+    rows.push(['ops ok', `${ok.count}, ${formatLatency(ok.latencyTicks, tickMicros)}`]);
+  if (others.length > 0) rows.push(['other ops', others.join(', ')]);
+  return rows;
 }
 
 function availabilityRows({ availability }: OperationCounts): [string, string][] {
   const { answered, ended } = availability;
   if (ended === 0) return [];
-  const percent = formatShortPercent(answered / ended, 1, Math.floor);
-  return [['ops answered', `${percent} (${answered} of ${ended})`]];
+  return [['ops answered', `${formatAnswered(answered, ended)} (${answered} of ${ended})`]];
 }
 
 /**

@@ -107,7 +107,7 @@ faults: [${faults}]`;
     test('leaves out the operations that have just begun', async () => {
       a.here.write('x.yaml', file('') + limit);
       const { code, stdout } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
-      expect(stdout).toMatch(/never completed\nops answered {2}100%/);
+      expect(stdout).toMatch(/ unfinished\nops answered {2}100%/);
       expect(code).toBe(0);
     });
   },

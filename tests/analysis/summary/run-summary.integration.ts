@@ -21,24 +21,20 @@ test('the summary has one line per figure', () => {
   const { sent, dropped } = run.counts.network;
   expect(dropped['nobody there']).toBe(0);
   expect(lines).toEqual([
-    'nodes         10',
-    'virtual time  700 ticks',
+    `virtual time  700 ticks; ${run.counts.events} events, wall time 1.235 s`,
     `messages      ${sent} sent, of which 0 lost, 0 dropped`,
     'ops ok        100, p50 2, p95 2, p99 2 ticks',
     'ops answered  100% (100 of 100)',
-    `events        ${run.counts.events}`,
-    'wall time     1.235 s',
-    'seed          7',
     `fingerprint   ${run.fingerprint}`,
   ]);
 });
 
-test('operations are grouped by outcome, and unfinished ones are marked as never completed', () => {
+test('operations are grouped by outcome, and unfinished ones are marked', () => {
   const faults = [{ id: 'all', at: 102, crash: { nodes: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] } }];
   const lost = { ...shipped('create'), faults, durationTicks: 110 };
   const late = lost.faults.map((fault) => ({ ...fault, at: 101 }));
   expect(summary(lost).lines).toContain('ops ok        100, p50 2, p95 2, p99 2 ticks');
-  expect(summary({ ...lost, faults: late }).lines).toContain('ops unknown   100, never completed');
+  expect(summary({ ...lost, faults: late }).lines).toContain('other ops     100 unfinished');
 });
 
 test('a membership-only run has no operation rows', () => {
@@ -46,11 +42,11 @@ test('a membership-only run has no operation rows', () => {
 });
 
 test.each([
-  [164, 'nodes         164'],
+  [164, undefined],
   [200, 'nodes         200, started 5 per tick instead of 4, so that all are up by tick 40'],
 ])('%d nodes: the start rate is reported only if it was raised', (nodes, line) => {
   const scenario = { ...confOf(`MAX_NNB: ${nodes}\nSINGLE_FAILURE: 1`), durationTicks: 2 };
-  expect(summary(scenario).lines[0]).toBe(line);
+  expect(summary(scenario).lines.find((each) => each.startsWith('nodes'))).toBe(line);
 });
 
 test("no line matches a pattern that the course's graders search for", () => {
@@ -90,30 +86,25 @@ function countFailures(...failures: [Reason, number][]) {
 
 function operationRows(...failures: [Reason, number][]): string[] {
   const lines = summaryLines(runToEnd(quiet(1, 2), '1', []), countFailures(...failures), 0);
-  return lines.filter((line) => /^(ops|key|cas) /.test(line));
+  return lines.filter((line) => /^(ops|other) /.test(line));
 }
 
 test('the summary lists missing and existing keys apart from real failures', () => {
   expect(operationRows(['no such key', 2], ['no such key', 2], ['exists', 3], ['full', 9])).toEqual(
-    [
-      'key not found 2, p50 2, p95 2, p99 2 ticks',
-      'key exists    1, p50 3, p95 3, p99 3 ticks',
-      'ops fail      1, p50 9, p95 9, p99 9 ticks',
-      'ops answered  75% (3 of 4)',
-    ],
+    ['other ops     2 not found, 1 exists, 1 fail', 'ops answered  75% (3 of 4)'],
   );
 });
 
-test('failed comparisons have their own row', () => {
+test('failed comparisons are counted apart', () => {
   expect(operationRows(['mismatch', 2])).toEqual([
-    'cas mismatch  1, p50 2, p95 2, p99 2 ticks',
+    'other ops     1 mismatch',
     'ops answered  100% (1 of 1)',
   ]);
 });
 
-test('a healthy cluster has no row of failures', () => {
+test('a healthy cluster has no failures', () => {
   expect(operationRows(['no such key', 2])).toEqual([
-    'key not found 1, p50 2, p95 2, p99 2 ticks',
+    'other ops     1 not found',
     'ops answered  100% (1 of 1)',
   ]);
 });

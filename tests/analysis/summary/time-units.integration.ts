@@ -28,10 +28,10 @@ test('a time is shown in ticks unless ticks have a length', () => {
 
 /** Summarizes a 2,000-tick run in which the command queue of the paused node n2 overflows. */
 function summaryOf(tickMicros: number | undefined): readonly string[] {
-  const read = (i: number, at: number, coordinator: number) => {
-    return { id: `${i}`, at, operation: 'read', key: 'k', value: '', coordinator } as const;
+  const put = (i: number, at: number, coordinator: number) => {
+    return { id: `${i}`, at, operation: 'put', key: 'k', value: 'v', coordinator } as const;
   };
-  const operations = Array.from({ length: 10_004 }, (_, i) => read(i, 200, i < 3 ? 1 : 2));
+  const operations = Array.from({ length: 10_004 }, (_, i) => put(i, 200, i < 3 ? 1 : 2));
   const scenario = cluster({
     nodes: 3,
     durationTicks: 2000,
@@ -48,15 +48,14 @@ function summaryOf(tickMicros: number | undefined): readonly string[] {
 
 test('the summary uses ms and s if ticks have a length', () => {
   const lines = summaryOf(1000);
-  expect(lines).toContain('nodes         3, all started within 40 ms');
-  expect(lines).toContain('virtual time  2 s');
-  expect(lines).toContain('key not found 3, p50 2 ms, p95 2 ms, p99 2 ms');
+  expect(lines).toContainEqual(expect.stringMatching(/^virtual time {2}2 s; /));
+  expect(lines).toContain('ops ok        3, p50 2 ms, p95 2 ms, p99 2 ms');
 });
 
 test('the summary otherwise uses ticks, and reports dropped commands', () => {
   const lines = summaryOf(undefined);
-  expect(lines).toContain('virtual time  2000 ticks');
-  expect(lines).toContain('key not found 3, p50 2, p95 2, p99 2 ticks');
+  expect(lines).toContainEqual(expect.stringMatching(/^virtual time {2}2000 ticks; /));
+  expect(lines).toContain('ops ok        3, p50 2, p95 2, p99 2 ticks');
   expect(lines).toContain('commands      1 dropped: too many were waiting for a paused node');
 });
 

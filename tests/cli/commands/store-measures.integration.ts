@@ -60,10 +60,13 @@ test('run has the measures and the operations of the library', async () => {
 
 test('the summary shows timeouts and missing replicas, but not in a course run', async () => {
   const { stdout } = await runCli(a.here, 'run', 's.yaml');
-  expect(stdout).toMatch(/^latency \(all\) reads p50 2 ms, p99 2 ms; writes .* p99 2\.7 s$/m);
+  expect(stdout).toMatch(/^ {2}during .* 2\.7 s +from 7 s on/m);
   expect(stdout).toMatch(
     /^replication +up to (\d+) keys under-replicated for 5 s, \1 at the end$/m,
   );
+  a.here.write('calm.yaml', OUTAGE.replace(/faults.*/, ''));
+  const calm = await runCli(a.here, 'run', 'calm.yaml');
+  expect(calm.stdout).toMatch(/^latency \(all\) reads p50 2 ms, p99 2 ms; writes .* p99 2 ms$/m);
   const course = await runCli(a.here, 'run', 'testcases/create.conf');
   expect(course.stdout).toContain('ops answered');
   expect(course.stdout).not.toMatch(/^(latency|stale reads|balance) /m);

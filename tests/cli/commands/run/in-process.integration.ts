@@ -48,12 +48,9 @@ test("prints the title, the course's output, a summary, the verdict and the repl
   expect(firstLine).toBe('create: 10 nodes, membership and store, seed 1');
   expect(lines.slice(1, 14)).toEqual([...STARTS, '', 'Sent 100 create messages to the ring', '']);
   const summary = lines.slice(14, -1).join('\n');
-  expect(summary).toMatch(/^nodes +10$/m);
-  expect(summary).toMatch(/^virtual time +700 ticks$/m);
+  expect(summary).toMatch(/^virtual time +700 ticks; \d+ events, wall time [0-9.]+ s$/m);
   expect(summary).toMatch(/^messages +[0-9]+ sent, of which 0 lost, [0-9]+ dropped/m);
   expect(summary).toMatch(/^ops ok +100, p50 2, p95 2, p99 2 ticks$/m);
-  expect(summary).toMatch(/^wall time +[0-9.]+ s$/m);
-  expect(summary).toMatch(/^seed +1$/m);
   expect(summary).toMatch(/^fingerprint +[0-9a-f]{16}$/m);
   expect(lastLine).toBe(
     'create earned all 3 points. Replay: ./Application run testcases/create.conf --seed 1',
@@ -301,7 +298,7 @@ test('a YAML summary prints times in ms or s; JSON has ticks and the tick length
   const { here } = a;
   here.write('i.yaml', IDLE);
   const { stdout } = await runCli(here, 'run', 'i.yaml');
-  expect(stdout).toMatch(/^virtual time {2}2 s$/m);
+  expect(stdout).toMatch(/^virtual time {2}2 s; /m);
   expect(stdout).toMatch(/^ops ok {8}1, p50 \d+ ms, p95 \d+ ms, p99 \d+ ms$/m);
   expect((await runCli(here, 'run', 'i.yaml', '--json')).json()).toMatchObject({
     run: { scenario: { tickMicros: 1000, durationTicks: 2000 }, counts: { commandsDropped: 0 } },

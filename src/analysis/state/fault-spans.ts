@@ -1,0 +1,126 @@
+/**
+ * Defines "during the faults". From the first fault step on, a fault is active while:
+ *
+ * - a node that has run is stopping, down or paused, or has started but cannot serve yet;
+ * - a ring change is pending;
+ * - a step's change to links, load, a disk or a clock's rate lasts, or a window of `network.loss`.
+ *
+ * Any other step, such as a jump of a clock, has no duration. Every fault counts for at least a
+ * second, so that it has operations to show, and one that never ends lasts until the end of the run.
+ */
+
+import type { RunRecord } from '../../history/run';
+import { type Address, isClient } from '../../host/base/address';
+import type { EventSink, EventView } from '../../host/base/events';
+import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import { hasEffect, hasTargets } from '../../scenario/model/fault-traits';
+import type { Scenario } from '../../scenario/model/scenario';
+import { faultTimeline } from './fault-timeline';
+import { NodeConditions } from './node-conditions';
+
+/** A span of ticks, which includes `from` and excludes `until`. */
+export interface TickSpan {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** A tick without a length counts as a second. */
+export function ticksPerSecondOf({ tickMicros = 1e6 }: Scenario): number {
+  return 1e6 / tickMicros;
+}
+
+/** Stands for the ring among the addresses of nodes. */
+const RING = 0;
+
+export class FaultSpans implements EventSink {
+  readonly kinds;
+  private readonly nodes: NodeConditions;
+  private readonly stopping = new Set<Address>();
+  private readonly impairedSince = new Map<Address, number>();
+  private readonly ended: TickSpan[] = [];
+  private epoch = 0;
+
+  constructor(cluster: Scenario['cluster']) {
+    this.nodes = new NodeConditions(cluster);
+    this.kinds = [...this.nodes.kinds, 'ringChanged'] as const;
+  }
+
+  on(event: EventView): void {
+    const { kind, node, time, data } = event;
+    if (kind === 'ringChanged') {
+      if (data.epoch > this.epoch) this.update(RING, time, data.moving.length > 0);
+      this.epoch = Math.max(this.epoch, data.epoch);
+      return;
+    }
+    if (kind === 'served' && !this.impairedSince.has(node)) return;
+    const { nodes, stopping } = this;
+    nodes.on(event);
+    if (isClient(node) || nodes.lifecycles.of(node).length === 0) return;
+    if (kind === 'changed' && data.text === 'SIGTERM') stopping.add(node);
+    if (kind === 'started') {
+      stopping.delete(node);
+      // A new node changes the ring, even if it can serve at once.
+      this.update(node, time, true);
+    }
+    this.update(node, time, stopping.has(node) || !nodes.isUp(node) || nodes.of(node).length > 0);
+  }
+
+  /** Returns the times in which some fault was active, in order and without overlaps. */
+  finish({ scenario, plan, counts }: RunRecord): TickSpan[] {
+    const end = counts.ticks ?? scenario.durationTicks;
+    const steps = plan.faults.filter((step) => hasTargets(step) && !isHarmless(step));
+    const losses = lossWindowOf(scenario);
+    const first = Math.min(steps[0]?.at ?? Infinity, losses[0]?.from ?? Infinity);
+    const open = Array.from(this.impairedSince.values(), (from) => ({ from, until: end }));
+    const second = Math.ceil(ticksPerSecondOf(scenario));
+    const spans = [...this.ended, ...open, ...spansOfSteps(steps), ...losses]
+      .filter(({ until }) => until >= first)
+      .map((span) => {
+        const from = Math.max(first, span.from);
+        return { from, until: Math.min(end, Math.max(span.until, from + second)) };
+      });
+    return merged(spans.filter(({ from }) => from < end));
+  }
+
+  private update(subject: Address, time: number, isImpaired: boolean): void {
+    const from = this.impairedSince.get(subject);
+    if (isImpaired) this.impairedSince.set(subject, from ?? time);
+    else if (from !== undefined) {
+      this.impairedSince.delete(subject);
+      this.ended.push({ from, until: time });
+    }
+  }
+}
+
+function isHarmless(step: ResolvedFault): boolean {
+  return 'backup' in step || 'act' in step;
+}
+
+function spansOfSteps(steps: readonly ResolvedFault[]): TickSpan[] {
+  const changes = faultTimeline(steps).map(({ step, endedBy }) => {
+    const isInstant = 'stepTicks' in step || 'rot' in step;
+    return { from: step.at, until: isInstant ? step.at : (endedBy?.at ?? Infinity) };
+  });
+  // These steps may only end a fault. If they begin one, the timeline or the events have it.
+  const mayEnd = (step: ResolvedFault) =>
+    'start' in step || hasEffect(step, 'resume', 'heal', 'device');
+  const others = steps.filter((step) => !mayEnd(step));
+  return [...changes, ...others.map(({ at }) => ({ from: at, until: at }))];
+}
+
+/** Loss that lasts for the whole run is a property of the network, and not a fault. */
+function lossWindowOf({ network: { loss }, durationTicks }: Scenario): TickSpan[] {
+  if (!loss?.probability) return [];
+  const [from, until] = [loss.firstTick, loss.lastTick + 1];
+  return from > 0 || until < durationTicks ? [{ from, until }] : [];
+}
+
+function merged(spans: readonly TickSpan[]): TickSpan[] {
+  const all: { from: number; until: number }[] = [];
+  for (const span of spans.toSorted((a, b) => a.from - b.from)) {
+    const last = all.at(-1);
+    if (last === undefined || span.from > last.until) all.push({ ...span });
+    else last.until = Math.max(last.until, span.until);
+  }
+  return all;
+}

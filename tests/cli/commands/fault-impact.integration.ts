@@ -1,0 +1,109 @@
+/** The figures before, during and after faults, as `run`, `compare` and the library show them. */
+
+import { readFileSync } from 'node:fs';
+import { wrapLine } from '../../../src/analysis/wrap-line';
+import { loadScenario, runScenario } from '../../../src/index';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+function write(faults: string, cluster = 'replication: {}', more = ''): void {
+  const workload = 'workload: { clients: 3, ratePerClient: 10/s, from: 3s, keys: 5, retries: 0 }';
+  const head = `duration: 16s\ncluster: { nodes: 4, ${cluster} }\n${workload}`;
+  a.here.write('s.yaml', `${head}\nfaults: [${faults}]\n${more}`);
+}
+
+const impactOf = () =>
+  runScenario(loadScenario(a.here.at('s.yaml'))).measures.keyValue!.faultImpact;
+const spansOf = () => impactOf()?.spans.map(({ from, until }) => `${from}-${until}`);
+
+test.each([
+  ['{ at: 5s, crash: n2 }', ['5000-16000']],
+  ['{ at: 5s, pause: { nodes: n2, for: 2s } }', ['5000-7000']],
+  ['{ at: 5s, pause: { nodes: n2, for: 5ms } }', ['5000-6000']],
+  ['{ at: 5s, clock: { nodes: n2, step: 1s } }', ['5000-6000']],
+  [
+    '{ at: 5s, disk: { nodes: n2, slow: 5ms } }, { at: 8s, disk: { nodes: n2, slow: 0s } }',
+    ['5000-8000'],
+  ],
+  [
+    '{ at: 5s, link: { loss: 5%, for: 2s } }, { at: 6s, pause: { nodes: n1, for: 2s } }, { at: 12s, leave: n3 }',
+    ['5000-8000', '12000-16000'],
+  ],
+  ['{ at: 5s, start: n1 }', undefined],
+  ['', undefined],
+])('the faults [%s] are active in %j', (faults, spans) => {
+  write(faults, 'replication: {}, storage: { kind: log }');
+  expect(spansOf()).toEqual(spans);
+});
+
+test('a window of loss is a fault, and constant loss is not', () => {
+  write('', undefined, 'network: { loss: { probability: 5%, from: 4s, to: 7s } }');
+  expect(spansOf()).toEqual(['4000-7001']);
+  write('', undefined, 'network: { loss: 5% }');
+  expect(spansOf()).toBeUndefined();
+});
+
+test('a stall at the end of the run shows before its requests time out', () => {
+  write('{ at: 15.5s, pause: [n1, n2, n3, n4] }');
+  const { during, worstSecond } = impactOf()!;
+  expect(during).toMatchObject({ count: 0, p99: undefined });
+  expect(during!.unfinished).toBeGreaterThan(5);
+  expect(during!.max).toBeGreaterThan(400);
+  expect(worstSecond).toMatchObject({ from: 15_000, max: during!.max });
+});
+
+test('every output has the figures that follow from the CSV of the operations', async () => {
+  write(
+    '{ at: 5s, pause: { nodes: [n2, n3], for: 2s } }, { at: 10s, link: { loss: 30%, for: 2s } }',
+  );
+  const { stdout } = await runCli(a.here, 'run', 's.yaml', '--operations-csv', 'o.csv');
+  const rows = readFileSync(a.here.at('o.csv'), 'utf8').trim().split('\r\n').slice(1);
+  const all = rows.map((row) => {
+    const [outcome, reason, start, latency] = row.split(',').slice(-4);
+    const [at, ms] = [start, latency].map((cell) => Math.round(1000 * Number(cell)));
+    const isAnswered = outcome === 'ok' || reason === 'no such key' || reason === 'exists';
+    return { at: at!, end: at! + ms!, isAnswered, hasEnded: latency !== '' };
+  });
+  const ended = all.filter(({ hasEnded }) => hasEnded);
+  const periods = {
+    before: ended.filter(({ end }) => end < 5000),
+    during: ended.filter(({ at, end }) => (end >= 5000 && at < 7000) || (end >= 1e4 && at < 12e3)),
+    between: ended.filter(({ at, end }) => at >= 7000 && end < 10_000),
+    after: ended.filter(({ at }) => at >= 12_000),
+  };
+  const json = await runCli(a.here, 'run', 's.yaml', '--json');
+  const impact = impactOf()!;
+  expect(JSON.parse(json.stdout)).toHaveProperty('measures.keyValue.faultImpact', impact);
+  const flags = '--vary duration=16s --seeds 1 --csv'.split(' ');
+  const compared = (await runCli(a.here, 'compare', 's.yaml', ...flags)).stdout;
+  const inCompare = (name: string) =>
+    Number(new RegExp(`^${name},[^,]*,16s,1,([^,]*)`, 'm').exec(compared)![1]);
+  const { from } = impact.worstSecond;
+  const worst = ended.filter(({ at }) => at >= from && at < from + 1000);
+  for (const [name, some] of Object.entries({ ...periods, 'worst second': worst })) {
+    const times = some.map(({ at, end }) => end - at).sort((x, y) => x - y);
+    const figures = [50, 99, 100].map((p) => times[Math.ceil((p * times.length) / 100) - 1]!);
+    const share = (100 * some.filter(({ isAnswered }) => isAnswered).length) / some.length;
+    const when = some === worst ? 'in worst second' : `${name} faults`;
+    expect(['answered', 'p50', 'p99', 'max'].map((each) => inCompare(`${each} ${when}`))).toEqual([
+      share,
+      ...figures.map((ms) => ms / 1000),
+    ]);
+    const texts = figures.map((ms) => (ms < 1000 ? `${ms} ms` : `${ms / 1000} s`));
+    expect(stdout.replace(/ +/g, ' ')).toContain(
+      `${name} ${Math.floor(10 * share) / 10}% of ${some.length} ${texts.join(' ')}`,
+    );
+  }
+  expect(impact.during!.answered).toBeLessThan(impact.during!.count);
+  expect(inCompare('start of worst second')).toBe(from / 1000);
+  expect(stdout).toMatch(/^ {2}during .* 4 s in 2 spans$/m);
+  expect(stdout).toMatch(new RegExp(`^worst second .* at ${from / 1000} s$`, 'm'));
+});
+
+test('the summary of a crash in a production cluster fits on one screen', async () => {
+  write('{ at: 5s, crash: { nodes: n2, restartAfter: 7s } }', 'preset: production');
+  const { lines } = await runCli(a.here, 'run', 's.yaml');
+  expect(lines.flatMap(wrapLine).length).toBeLessThanOrEqual(24);
+});

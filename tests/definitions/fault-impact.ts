@@ -1,0 +1,98 @@
+/** "Before, during and after faults" in docs/reference/results.md, tick by tick. */
+
+import { isAnswer } from './model/operations';
+import { requestsOf, timeoutOf } from './clients/service';
+import { eventsOf, type Log } from './definition';
+import { bootsOf, nextOn, pausesOf, wipesOf } from './model/cluster';
+
+type Span = readonly [from: number, until: number | undefined];
+
+function outagesOf(log: Log): Span[] {
+  const { preset, storage, ring } = log.scenario.cluster;
+  const sigterms = eventsOf(log, 'changed').filter(({ data }) => data.text === 'SIGTERM');
+  const replays = preset !== undefined || (storage?.kind ?? 'memory') !== 'memory';
+  const losses = ring.policy === 'auto' ? [] : wipesOf(log);
+  return [
+    ...[...sigterms, ...eventsOf(log, 'crashed', 'stopped')].map((down): Span => [
+      down.time,
+      nextOn(log, down, 'started')?.time,
+    ]),
+    ...pausesOf(log).map(({ from, to }): Span => [from, to]),
+    ...bootsOf(log).map(({ start }): Span => [
+      start.time,
+      (replays ? nextOn(log, start, 'recovered') : start)?.time,
+    ]),
+    ...losses.map((loss): Span => [loss.time, nextOn(log, loss, 'rebuilt', 'served')?.time]),
+  ];
+}
+
+/** Returns the stretches of ticks that pass a test. */
+function stretchesOf(log: Log, test: (tick: number) => boolean): Span[] {
+  const marks = Array.from({ length: log.end }, (_, tick) => (test(tick) ? 'x' : ' ')).join('');
+  return [...marks.matchAll(/x+/g)].map(({ index, 0: text }) => [index, index + text.length]);
+}
+
+function spansOf(log: Log, second: number): Span[] {
+  const steps = log.run.plan.faults.filter(
+    (step) => !Object.values(step).some((value) => Object(value).nodes?.length === 0),
+  );
+  const first = steps[0]?.at ?? Infinity;
+  const ofSteps = steps.flatMap((step): Span[] => {
+    if ('start' in step || 'resume' in step || 'heal' in step) return [];
+    if (!('link' in step || 'partition' in step)) return [[step.at, step.at]];
+    return [[step.at, steps.find((each) => 'heal' in each && each.heal === step.id)?.at]];
+  });
+  const rings = eventsOf(log, 'ringChanged').toSorted((a, b) => b.data.epoch - a.data.epoch);
+  const isChanging = (tick: number) =>
+    (rings.find(({ time }) => time <= tick)?.data.moving.length ?? 0) > 0;
+  const faults = [...outagesOf(log), ...stretchesOf(log, isChanging), ...ofSteps]
+    .filter(([, until = Infinity]) => until >= first)
+    .map(([from, until = Infinity]) => [Math.max(first, from), until] as const);
+  return stretchesOf(log, (tick) =>
+    faults.some(([from, until]) => from <= tick && tick < Math.max(until, from + second)),
+  );
+}
+
+export function faultImpactOf(log: Log) {
+  const second = 1e6 / log.scenario.tickMicros!;
+  const spans = spansOf(log, second).map(([from, until]) => ({ from, until: until! }));
+  const all = requestsOf(log).map(({ client, at, endedAt, end }) => ({
+    at,
+    end: endedAt ?? log.end,
+    isOpen: endedAt === undefined,
+    isCounted: endedAt !== undefined || at + timeoutOf(log, client) < log.end,
+    isAnswered: isAnswer(end?.data),
+  }));
+  if (spans.length === 0 || all.length === 0) return undefined;
+  const measure = (some: typeof all) => {
+    const counted = some.filter(({ isCounted }) => isCounted);
+    const times = counted.map(({ at, end }) => end - at).sort((a, b) => a - b);
+    const [p50, p99] = [50, 99].map((p) => times[Math.ceil((p * times.length) / 100) - 1]);
+    const answered = some.filter(({ isAnswered }) => isAnswered).length;
+    const unfinished = some.filter(({ isOpen }) => isOpen).length;
+    const max = Math.max(...some.map(({ at, end }) => end - at));
+    return some.length === 0
+      ? undefined
+      : { count: counted.length, answered, unfinished, p50, p99, max };
+  };
+  const during = all.filter(({ at, end }) => spans.some((s) => at < s.until && end >= s.from));
+  const before = all.filter(({ end }) => end < spans[0]!.from);
+  const after = all.filter(({ at }) => at >= spans.at(-1)!.until);
+  const between = all.filter(
+    (each) => ![before, during, after].some((list) => list.includes(each)),
+  );
+  const seconds = Array.from({ length: Math.ceil(log.end / second) }, (_, i) => i * second)
+    .flatMap((from) => {
+      const measured = measure(all.filter(({ at }) => from <= at && at < from + second));
+      return measured ? { from, ...measured } : [];
+    })
+    .sort((a, b) => b.count - b.answered - (a.count - a.answered) || b.max - a.max);
+  return {
+    spans,
+    before: measure(before),
+    during: measure(during),
+    between: measure(between),
+    after: measure(after),
+    worstSecond: seconds[0],
+  };
+}
