@@ -20,7 +20,8 @@ import {
   type OperationName,
 } from './metrics/instrumented-store';
 import type { MetricsSnapshot } from './metrics/metrics';
-import { clusterInfo, findHealthProblem } from './metrics/health';
+import { findHealthProblem } from '../node/cluster/health';
+import { clusterInfo } from './metrics/cluster-info';
 import type { ServingNode } from './serving-node';
 import { type ClientRequestMessage, isCancellation } from '../hash-table/messages/client-messages';
 import { deferredStepBytes } from '../node/cluster/client-service/client-operations';

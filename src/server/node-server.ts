@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import type { NodeBoundary } from '../node/cluster/boundary';
 import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
 import { withZone } from '../node/cluster/zone-support';
+import { findDiskProblem } from '../node/cluster/health';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import type { StoredIdentity } from '../node/cluster/identity';
 import { contactOf } from '../host/base/contact';
@@ -127,8 +128,8 @@ export class NodeServer {
   }
 
   healthProblem(): string | undefined {
-    const { isDiskStalled = false, diskWaitTicks = 0 } = this.node.queries?.grayFailures() ?? {};
-    if (isDiskStalled) return `disk has been stalled for ${Math.floor(diskWaitTicks / 1000)} s`;
+    const stall = findDiskProblem(this.node.queries);
+    if (stall !== undefined) return stall;
     if (this.services !== undefined) return this.services.healthProblem();
     return this.node.queries === undefined ? this.startupStep : 'replaying the WAL';
   }

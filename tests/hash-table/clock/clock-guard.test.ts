@@ -1,5 +1,5 @@
 import { nodeMessages } from '../../../src/node/node';
-import { findHealthProblem } from '../../../src/server/metrics/health';
+import { findHealthProblem } from '../../../src/node/cluster/health';
 import { FullNodes } from '../../node/support/full-nodes';
 import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 

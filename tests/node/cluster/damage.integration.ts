@@ -3,7 +3,7 @@ import { diagnose } from '../../../src/hash-table/ring/diagnosis';
 import { LOG_DEFAULTS } from '../../../src/hash-table/storage/storage-options';
 import type { Action } from '../../../src/scenario/model/fault-plan';
 import { diagnosisFields } from '../../../src/server/admin/ring-advice';
-import { findHealthProblem } from '../../../src/server/metrics/health';
+import { findHealthProblem } from '../../../src/node/cluster/health';
 import { ProductionCluster } from '../../support/production-cluster';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f'];

@@ -3,7 +3,7 @@
 import { deleteCommand, putCommand, readCommand } from '../../../src/hash-table/requests/command';
 import { nodeName } from '../../../src/host/base/address';
 import { SaturationMonitor } from '../../../src/node/cluster/saturation-monitor';
-import { findHealthProblem } from '../../../src/server/metrics/health';
+import { findHealthProblem } from '../../../src/node/cluster/health';
 import { ProductionCluster } from '../../support/production-cluster';
 
 const NODES = [1, 2, 3];

@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 import { Redis } from 'ioredis';
 import type { NodeStatus } from '../../../src/node/node';
 import type { RunningNode } from '../../../src/server/running-node';
-import { findHealthProblem } from '../../../src/server/metrics/health';
+import { findHealthProblem } from '../../../src/node/cluster/health';
 import { startHttpServer } from '../../../src/server/metrics/http-server';
 import { Metrics } from '../../../src/server/metrics/metrics';
 import { freePort } from '../../support/free-port';

@@ -1,10 +1,15 @@
-/** Derives the health check result and the cluster section of INFO from a node's status. */
+/** Decides what `/healthz` says about a node, in a real process and in a simulated one. */
 
 import type { ClockStatus } from '../../hash-table/clock/clock-guard';
-import type { NodeStatus } from '../../node/node';
-import type { RingChange } from '../../hash-table/ring/ring-status';
-import type { Info } from '../../node/redis/commands/info';
-import type { WithIds } from '../admin/node-ids';
+import type { NodeStatus } from '../node';
+import type { NodeQueries } from './queries';
+
+/** A stalled disk can be the reason for any other problem, so callers ask for it first. */
+export function findDiskProblem(queries: NodeQueries | undefined): string | undefined {
+  const { isDiskStalled = false, diskWaitTicks = 0 } = queries?.grayFailures() ?? {};
+  if (!isDiskStalled) return undefined;
+  return `disk has been stalled for ${Math.floor(diskWaitTicks / 1000)} s`;
+}
 
 /**
  * Returns the reason why a node is unhealthy, or undefined if it is healthy.
@@ -33,25 +38,4 @@ function findClockProblem({ state, offsetTicks }: ClockStatus): string | undefin
   if (state === 'unchecked') return 'clock has not been checked against peers yet';
   const seconds = (Math.abs(offsetTicks) / 1000).toFixed(1);
   return `clock is ${seconds} s ${offsetTicks > 0 ? 'ahead of' : 'behind'} the cluster`;
-}
-
-/** The members, owners and ring changes, as fields for INFO and RING STATUS. */
-export function clusterInfo({ members, ring }: WithIds<NodeStatus>): Info[string] {
-  const { epoch, owners, movement, next } = ring!;
-  return {
-    members: members.join(' '),
-    owners: owners.join(' '),
-    ring_epoch: epoch,
-    movement: movement === undefined ? '' : formatRingChange(movement),
-    movement_waits_for: movement?.awaited.join(' ') ?? '',
-    next_movements: next.map(formatRingChange).join(', '),
-  };
-}
-
-/**
- * Formats a ring change for RING STATUS. The `owners` command parses this format, so keep it
- * stable.
- */
-function formatRingChange({ member, change, replaces }: WithIds<RingChange>): string {
-  return `${member} ${change}${replaces === undefined ? '' : ` for ${replaces}`}`;
 }
