@@ -223,6 +223,7 @@ const VALIDATOR_TYPES: Readonly<Record<string, string>> = {
   text: 'string',
   address: 'Address',
   addresses: 'readonly Address[]',
+  addressOrList: 'Address | readonly Address[]',
 };
 
 /** Returns the source text of a value's type in a `Scenario`. */

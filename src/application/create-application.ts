@@ -6,7 +6,7 @@ import type { PluginSink } from '../plugins/running/property-monitor';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
 import { serves } from '../scenario/model/cluster-plugins';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { workloadClientsOf } from '../scenario/model/machines';
+import { hostNamesOf, workloadClientsOf } from '../scenario/model/machines';
 import type { Scenario } from '../scenario/model/scenario';
 import { type ClientsOptions, clientsOf } from '../scenario/parts/clients';
 import { isUntimed } from '../scenario/parts/schedule';
@@ -17,6 +17,7 @@ import { Apps } from './apps/apps';
 import { ConnectionResets } from './connection-resets';
 import { FaultInjector } from './faults/injector';
 import { Interrupts } from './faults/interrupts';
+import { readinessProblem } from './faults/readiness';
 import { kernelOptionsOf } from './kernel-options';
 import { LastHandled } from './last-handled';
 import {
@@ -76,6 +77,12 @@ export function createApplication(
     interrupts,
     actions,
     assumptions: monitors,
+    restarted: {
+      zones: scenario.cluster.zones,
+      nameOf: hostNamesOf(scenario),
+      canStop: deployment !== undefined,
+      problemOf: readinessProblem.bind(undefined, scenario, { kernel, deployment, apps }),
+    },
   };
   const faults = new FaultInjector(kernel, targets, timeline.faults);
   const addFault = (step: FaultStep) => {

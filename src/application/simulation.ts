@@ -29,6 +29,8 @@ import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';
 import { validateScenario } from '../scenario/builder/cluster';
 import { pluginPathsOf } from '../scenario/builder/plugins';
+import type * as Reader from '../scenario/formats/yaml/read-step';
+import type { ActionSpec } from '../scenario/generated/input-types';
 import type { Action } from '../scenario/model/fault-plan';
 import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
@@ -132,7 +134,7 @@ export class Simulation implements Observation {
     return operationsOf(this.application.run(), this.events);
   }
 
-  /** Fault steps that have had no effect so far, with the reasons. */
+  /** Fault steps that have had no effect so far or have not finished, with the reasons. */
   get idleSteps(): readonly IdleStep[] {
     return this.application.idleSteps();
   }
@@ -209,6 +211,22 @@ export class Simulation implements Observation {
   }
 
   /**
+   * Begins a rolling restart in the current tick. It goes on as the simulation advances, and is in
+   * `idleSteps` until it has finished.
+   * @param options the value of a `rollingRestart` step, such as `{ nodes: 'all', downFor: '2s' }`
+   * @throws InputError if the options are invalid, or the run has ended
+   */
+  rollingRestart(options?: ActionSpec['rollingRestart']): void;
+  rollingRestart(options: ActionSpec['rollingRestart'] = {}, extra?: unknown): void {
+    rejectExtraArgument('rollingRestart', extra, 'put the nodes and options in one object');
+    this.requireNotEnded('rollingRestart');
+    // eslint-disable-next-line @typescript-eslint/no-require-imports, no-restricted-globals -- A static import would load zod for every scenario.
+    const { readStep } = require('../scenario/formats/yaml/read-step') as typeof Reader;
+    const seed = `${this.seed} step ${this.steps + 1}`;
+    this.addFault(readStep({ rollingRestart: options }, this.scenario, seed).action);
+  }
+
+  /**
    * Pauses a node in the current tick. Its messages, timers and operations wait for `resume`.
    * @throws InputError if the node does not exist, is down or is paused, or the run has ended
    */
@@ -269,7 +287,7 @@ export class Simulation implements Observation {
     return this.application.run();
   }
 
-  /** Runs the rest of the scenario, and prints a note if a fault step was never triggered. */
+  /** Runs the rest of the scenario, and prints a note if a fault step never began or did not finish. */
   finish(): Run {
     const run = this.finishSilently();
     noteUntriggeredSteps(this.scenario, run);
@@ -488,11 +506,11 @@ const warnedSubjects = new Set<string>();
 export function noteUntriggeredSteps(written: Scenario, { seed, idleSteps }: Run): void {
   const { name, faults, schedule } = written;
   const isOwn = (id: string) => faults.some((step) => step.id === id);
-  const steps = idleSteps.filter(({ id, why }) =>
-    isOwn(id) ? why === 'it never came to it' : schedule !== undefined && isScheduled({ id }),
+  const steps = idleSteps.filter(({ id, why, isUnfinished }) =>
+    isUnfinished ?? (isOwn(id) ? why === 'it never came to it' : schedule !== undefined && isScheduled({ id })),
   );
   if (steps.length === 0) return;
-  const subject = JSON.stringify([name, faults, schedule]);
+  const subject = JSON.stringify([name, faults, schedule, steps.some((step) => step.isUnfinished)]);
   if (warnedSubjects.has(subject)) return;
   warnedSubjects.add(subject);
   const lines = [`${name}, seed ${seed}:`, ...ineffectiveStepLines(steps)];

@@ -8,7 +8,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isScheduled } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { INJECTED } from '../scenario/model/step-ids';
+import { INJECTED, isExecutionOf } from '../scenario/model/step-ids';
 
 /**
  * Returns a scenario that lists the run's executed faults and operations as explicit steps.
@@ -56,7 +56,7 @@ export function replayUntil(run: RunRecord, now: number): Scenario {
   if (hasEnded) return replayed;
   // An `addOwner` step makes its node start as a spare, even if the run never reaches the step.
   const pending = run.scenario.faults.flatMap((step) =>
-    'addOwner' in step && !replayed.faults.some(({ id }) => id === step.id)
+    'addOwner' in step && !replayed.faults.some(({ id }) => isExecutionOf(id, (name) => name === step.id))
       ? { id: step.id, at: now, addOwner: step.addOwner }
       : [],
   );

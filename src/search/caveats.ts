@@ -28,6 +28,7 @@ export const CAVEAT_KINDS = [
   'unfiredLine',
   'onlyInjected',
   'notUpgraded',
+  'unfinishedStep',
 ] as const;
 type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -63,6 +64,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
     ...line('Checks that a search with an assertion requires only if you list them', 'notAdded'),
     ...line('Steps that had no effect in any run', 'idleStep', all),
+    ...line('Steps that did not finish', 'unfinishedStep'),
     ...line('Servers that no run upgraded', 'notUpgraded', all),
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
     ...line(`Checks that only took samples (${FOR_CHANGES})`, 'sampled', all),

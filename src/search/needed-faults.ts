@@ -84,7 +84,7 @@ export function kindsIn(
     partition: has('partition', 'cut'),
     pause: has('pause') || injects('pause'),
     crash: !plain.every(returns),
-    restart: plain.some(returns) || has('stop') || injects('terminate'),
+    restart: plain.some(returns) || has('stop', 'rollingRestart') || injects('terminate'),
     'power-failure': has('unsynced'),
     'slow-disk': has('stall', 'slowTicks', 'slowSyncTicks', 'stallTicks'),
     'full-disk': has('full') || injects('full-disk', 'short-write'),

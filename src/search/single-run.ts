@@ -118,7 +118,9 @@ export function* runOnce(
       ...scenario.faults.map(({ id }) => id),
       ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),
     ];
-    const allIdle = application.idleSteps().map(({ id }) => id);
+    const idleSteps = application.idleSteps();
+    const allIdle = idleSteps.flatMap(({ id, isUnfinished }) => (isUnfinished ? [] : id));
+    const unfinished = idleSteps.flatMap(({ id, isUnfinished }) => (isUnfinished ? id : []));
     const idle = allIdle.filter((id) => steps.includes(id));
     const allowsNoFaults =
       mode !== 'none' && hasClient(scenario) && !application.apps!.window.hasOpened;
@@ -137,6 +139,7 @@ export function* runOnce(
       ...result.caveats!,
       ...caveatsOf('unevaluated', run.dropped ?? []),
       ...caveatsOf('idleStep', [...idle, ...injected.filter((id) => !hasFired(id))]),
+      ...caveatsOf('unfinishedStep', unfinished),
       ...caveatsOf('unfiredLine', describeUnfiredLines(record, hasFired)),
       ...caveatsOf(
         'notUpgraded',

@@ -87,7 +87,7 @@ export interface TimeField {
   readonly field: string;
 }
 
-const TIMES = ['at', 'lastsTicks', ...DURATION_FIELDS];
+const TIMES = ['at', 'lastsTicks', 'gapTicks', ...DURATION_FIELDS];
 
 /** The times that exceed the rounding unit and are not a multiple of it. */
 export function unevenTimes(scenario: Scenario, unit: number): readonly TimeField[] {

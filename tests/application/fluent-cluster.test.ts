@@ -124,10 +124,20 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
       '{ at: 1s, removeOwner: n4 }, { at: 9s, addOwner: { node: n4, replaces: n1 } }',
     ],
   ],
+  rollingRestart: [
+    [(to) => to.at('1s').rollingRestart('all'), '{ at: 1s, rollingRestart: {} }'],
+    [
+      (to) => to.at('1s').rollingRestart({ downFor: '3s', gap: '0s', crash: true }),
+      '{ at: 1s, rollingRestart: { nodes: all, downFor: 3s, gap: 0s, crash: true } }',
+    ],
+  ],
   forceRemove: [
     [(to) => to.at('1s').forceRemove(['n4', 'n5']), '{ at: 1s, forceRemove: [n4, n5] }'],
   ],
-  removeOwner: [[(to) => to.at('1s').removeOwner('n4'), '{ at: 1s, removeOwner: n4 }']],
+  removeOwner: [
+    [(to) => to.at('1s').removeOwner('n4'), '{ at: 1s, removeOwner: n4 }'],
+    [(to) => to.at('1s').removeOwner(['n4', 'n5']), '{ at: 1s, removeOwner: [n4, n5] }'],
+  ],
   start: [
     [
       (to) => to.when('crashed').start({ nodes: 'n3', wipe: true }),

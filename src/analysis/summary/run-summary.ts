@@ -149,17 +149,30 @@ export function randomValueLines(drawn: Readonly<Record<string, string>>): strin
   return [`${'random values'.padEnd(13)} ${draws.slice(0, LISTED_MAX).join(', ')}${rest}`];
 }
 
-/** Lists the fault steps that had no effect: on one line if they fit, and otherwise one per line. */
-export function ineffectiveStepLines(
-  steps: readonly Readonly<Record<'id' | 'why', string>>[],
-): string[] {
+interface ListedStep {
+  readonly id: string;
+  readonly why: string;
+  readonly isUnfinished?: boolean | undefined;
+}
+
+/** Lists the fault steps that had no effect, and then those that did not finish. */
+export function ineffectiveStepLines(steps: readonly ListedStep[]): string[] {
+  const unfinished = steps.filter(({ isUnfinished }) => isUnfinished === true);
+  const idle = steps.filter((step) => !unfinished.includes(step));
+  return [
+    ...stepLines('steps that had no effect:', idle),
+    ...stepLines('steps that did not finish:', unfinished),
+  ];
+}
+
+/** Lists steps on one line if they fit, and otherwise one per line. */
+function stepLines(heading: string, steps: readonly ListedStep[]): string[] {
   if (steps.length === 0) return [];
   const named = steps
     .slice(0, LISTED_MAX)
     .map(({ id, why }) => `${id} (${describeIdleReason(why)})`);
   const more = steps.length - named.length;
   if (more > 0) named.push(`and ${more} more`);
-  const heading = 'steps that had no effect:';
   const line = `${heading} ${named.join('; ')}`;
   if (line.length <= WIDTH) return [line];
   return [heading, ...named.flatMap((step) => wrapLine(`  ${step}`))];

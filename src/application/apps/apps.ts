@@ -149,6 +149,11 @@ export class Apps {
   /** Makes a server's later boots run its next version, and asks the current one to exit. */
   upgrade(machine: Address, restartAfter: number): void {
     this.upgraded.add(machine);
+    this.restart(machine, restartAfter);
+  }
+
+  /** Sends SIGTERM to a process, if it is running. The next starts `restartAfter` after it exits. */
+  restart(machine: Address, restartAfter: number): void {
     const process = this.processes.get(machine);
     if (process === undefined || !this.kernel.isUp(machine)) return;
     process.restartAfter = restartAfter;
@@ -159,6 +164,11 @@ export class Apps {
   leaveRestartToStep(machine: Address): void {
     const process = this.processes.get(machine);
     if (process !== undefined && isServer(process.app)) process.restartAfter = undefined;
+  }
+
+  /** Whether a machine's process listens on as many ports as any earlier one did. */
+  listensAgain(machine: Address): boolean {
+    return this.isReady(this.processes.get(machine)!);
   }
 
   upServers(): Address[] {

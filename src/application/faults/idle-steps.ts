@@ -3,7 +3,7 @@
 import type { Action } from '../../scenario/model/fault-plan';
 import { hasEffect, hasTargets, kindOf } from '../../scenario/model/fault-traits';
 
-/** The reason why a fault step had no effect. */
+/** The reason why a fault step had no effect, or did not finish. */
 export type IdleReason =
   | 'it never came to it'
   | 'no node to act on'
@@ -15,12 +15,18 @@ export type IdleReason =
   | 'nothing to heal'
   | 'no message was sent over its links'
   | 'nothing was due meanwhile'
-  | 'no disk operation followed';
+  | 'no disk operation followed'
+  | Progress;
 
-/** A fault step that had no effect in a run. */
+/** How far a rolling restart has come, and what it is waiting for. */
+export type Progress = `${number} of ${number} restarted; ${string}`;
+
+/** A fault step that had no effect in a run, or that did not finish. */
 export interface IdleStep {
   readonly id: string;
   readonly why: IdleReason;
+  /** Set for a `rollingRestart` that began but did not finish. */
+  readonly isUnfinished?: true;
 }
 
 /**

@@ -26,12 +26,18 @@ import {
   actionOf,
   targetsOf,
   type FaultStep,
+  type SeriesAction,
+  type SingleAction,
+  singleChangesOf,
   type ResolvedFault,
+  type StepName,
+  type StepWindow,
   type Target,
+  type Trigger,
 } from '../../scenario/model/fault-plan';
 import { omitUndefined } from '../../common/omit-undefined';
 import type { Faults } from '../../scenario/generated/validators';
-import { type ActionWith, hasEffect, kindOf, takesDown } from '../../scenario/model/fault-traits';
+import { type ActionWith, hasEffect, isSeries, kindOf, takesDown, targetOf } from '../../scenario/model/fault-traits';
 import { nodesOf } from './targets';
 import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
 import type { ActionRunner } from '../../plugins/running/action-runner';
@@ -39,6 +45,7 @@ import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
 import type { Interrupts } from './interrupts';
 import type { RecentTraffic } from './recent-traffic';
+import { type RestartedHosts, RollingRestart } from './rolling-restart';
 import type { RollingUpgrade } from './rolling-upgrade';
 import { isPreload } from '../../hash-table/messages/request-numbers';
 
@@ -49,6 +56,7 @@ interface Supervisor {
   readonly traffic: RecentTraffic;
   readonly machines: readonly Address[];
   terminate(machine: Address): void;
+  restart(machine: Address, restartAfter: number): void;
   canUpgrade(machine: Address): boolean;
   upgrade(machine: Address, restartAfter: number): void;
   leaveRestartToStep(machine: Address): void;
@@ -65,6 +73,7 @@ export interface InjectorContext {
    */
   readonly deployment?: Deployment | undefined;
   readonly apps?: Supervisor | undefined;
+  readonly restarted?: RestartedHosts;
   readonly interrupts?: Interrupts | undefined;
   readonly actions?: ActionRunner | undefined;
   readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
@@ -78,8 +87,9 @@ const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
  */
 export type FaultLane = 'plan' | 'faults';
 
-type StepOf<Kind extends keyof Faults> = Faults[Kind] & FaultStep;
-type Handler = (step: FaultStep, occurrence: Occurrence) => Action | undefined;
+type SingleStep = SingleAction & Trigger & StepName & StepWindow;
+type StepOf<Kind extends keyof Faults> = Extract<SingleStep, Record<Kind, unknown>>;
+type Handler = (step: FaultStep, occurrence: Occurrence) => SingleAction | undefined;
 
 /** One execution of a fault step. A repeating step has several. */
 interface Occurrence {
@@ -123,6 +133,7 @@ export class FaultInjector {
       ?.pauses.set(this.kernel.now, steps.length > 0 ? steps : undefined);
   });
   private readonly restarts = new Map<Address, Restarts>();
+  private readonly rollingRestarts = new Map<FaultStep, RollingRestart>();
   private readonly ring: ObservedRing;
   private bursts: BurstRunner | undefined;
   /** Fault steps that have had no effect so far, with the reasons. */
@@ -189,13 +200,16 @@ export class FaultInjector {
   }
 
   /**
-   * Returns the fault steps that have had no effect so far. Omits steps that the injector added
-   * itself, such as the heal at the end of a partition.
+   * Returns the fault steps that have had no effect so far, or have not finished. Omits steps that
+   * the injector added itself, such as the heal at the end of a partition.
    */
   idleSteps(): IdleStep[] {
     for (const id of [...this.unencountered.keys()]) this.pollChange(id);
     const steps = [...this.idle].filter(([step]) => !this.isMessageLost(step));
-    return steps.map(([{ id }, why]) => ({ id, why }));
+    const unfinished = [...this.rollingRestarts].flatMap(([{ id }, { progress }]): IdleStep[] =>
+      progress === undefined ? [] : [{ id, why: progress, isUnfinished: true }],
+    );
+    return [...steps.map(([{ id }, why]) => ({ id, why })), ...unfinished];
   }
 
   private isMessageLost(step: FaultStep): boolean {
@@ -255,25 +269,56 @@ export class FaultInjector {
   private apply(occurrence: Occurrence): void {
     const { step, drawn } = occurrence;
     if (step.during && !this.cluster.apps!.window.isOpen) return;
-    if ('upgrade' in drawn && drawn.rolling === true)
+    if (isSeries(drawn)) this.applySeries(drawn, occurrence);
+    else if ('upgrade' in drawn && drawn.rolling === true)
       this.cluster.apps!.rolling.add(drawn, () => {
         this.applyNow({ ...occurrence, at: this.kernel.now });
       });
     else this.applyNow(occurrence);
   }
 
-  private applyNow(occurrence: Occurrence): void {
+  /** Runs a step that stands for several. The plan lists only its parts, as `ID #1`, `ID #2` and so on. */
+  private applySeries(series: SeriesAction, { id, step }: Occurrence): void {
+    const { kernel, cluster } = this;
+    const { during, announce } = step;
+    const runPart = (action: Action, index: number) => {
+      const name = { id: `${id} #${index + 1}`, at: kernel.now };
+      const part = { ...name, ...omitUndefined({ during, announce }), ...action };
+      this.idle.set(part, 'it never came to it');
+      return this.applyNow({ ...name, step: part, drawn: part })!;
+    };
+    if (!('rollingRestart' in series)) {
+      this.idle.delete(step);
+      // The ring queues the changes, and makes one at a time.
+      for (const [i, change] of singleChangesOf(series).entries()) runPart(change, i);
+      return;
+    }
+    const isAllowed = () => during === undefined || cluster.apps!.window.isOpen;
+    const restart =
+      this.rollingRestarts.get(step) ??
+      new RollingRestart({ ...cluster.restarted!, kernel, isAllowed });
+    this.rollingRestarts.set(step, restart);
+    const hosts = this.nodesOf(series.rollingRestart, step.id);
+    if (hosts.length > 0) this.idle.delete(step);
+    else if (this.idle.has(step)) this.idle.set(step, 'no node to act on');
+    restart.add(series, hosts, (action, index) =>
+      this.nodesOf(targetOf(runPart(action, index)), step.id),
+    );
+  }
+
+  private applyNow(occurrence: Occurrence): SingleAction | undefined {
     const { id, at, step, drawn } = occurrence;
     const window = step.during && this.cluster.apps!.window;
     this.wasRuledOut = false;
-    const action = this.execute(drawn, occurrence);
+    const action = this.execute(drawn as SingleStep, occurrence);
     this.updateIdleSteps(step, action);
     // The step was skipped, or is a heal that found no active fault, so there is nothing to record.
-    if (action === undefined) return;
+    if (action === undefined) return undefined;
     const { announce } = step;
     const details = announce === undefined ? {} : { announce };
     this.resolved.push({ id, at, ...action, ...details, rule: actionOf(drawn) });
     window?.whenClosed(this.end.bind(this, id, { ...actionOf(drawn), ...action }));
+    return action;
   }
 
   /** Ends what is left of the fault of a step with `during: faults`. */
@@ -331,7 +376,7 @@ export class FaultInjector {
   }
 
   /** Executes a fault step, and returns its action with each target replaced by a list of nodes. */
-  private execute(step: FaultStep, occurrence: Occurrence): Action | undefined {
+  private execute(step: SingleStep, occurrence: Occurrence): SingleAction | undefined {
     // Each kind has a method with its name, except for the actions of an operator.
     if (!hasEffect(step, 'admin')) return (this[kindOf(step)] as Handler)(step, occurrence);
     return applyIncident(step, occurrence.id, {
@@ -409,18 +454,24 @@ export class FaultInjector {
     return { start: { nodes }, ...(wipe === undefined ? {} : { wipe }) };
   }
 
-  private leave(step: StepOf<'leave'>, { id }: Occurrence): Action {
+  private leave(step: StepOf<'leave'>, { id, at }: Occurrence): Action {
     const { kernel } = this;
+    const { restartAfter } = step;
     const all = this.nodesOf(step.leave, step.id);
     const running = all.filter((node) => kernel.isUp(node) && !kernel.isPaused(node));
     const nodes = this.allowed('leave', running, (node) => {
       this.blameExit(id, node);
       if (isClient(node)) {
         kernel.changed(node, id, 'SIGTERM');
-        this.cluster.apps!.terminate(node);
+        if (restartAfter === undefined) this.cluster.apps!.terminate(node);
+        else this.cluster.apps!.restart(node, restartAfter);
       } else kernel.leave(node);
       this.announce(step);
     });
+    if (restartAfter === undefined || nodes.length === 0) return { leave: { nodes } };
+    // An app takes its own time to exit, so its supervisor restarts it, and no step does.
+    if (nodes.some(isClient)) return { leave: { nodes }, restartAfter };
+    this.queue({ id: `${id} restart`, at: at + restartAfter, start: { nodes } });
     return { leave: { nodes } };
   }
 

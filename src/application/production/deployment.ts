@@ -15,6 +15,7 @@ import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import { nodeZonesOf } from '../../scenario/parts/zones';
 import type { Host } from '../../host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { isSpare } from '../../scenario/model/fault-plan';
 import { samplesWork } from '../../scenario/model/expectation';
 import type { Kernel } from '../../simulation/kernel';
 import { typicalLinkTicks } from '../../simulation/network/delay';
@@ -235,7 +236,7 @@ export class Deployment {
       address: this.addressOf(node),
       join: isPlain ? [] : this.seeds(),
       bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
-      isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
+      isSpare: isSpare(node, scenario.faults),
       ...withZone(zoneLookup(nodeZonesOf(scenario.cluster.zones))(node)),
       settings: { ...scenario.cluster, store },
       ...this.discovery?.flags(node),

@@ -3,12 +3,13 @@
  * process.
  */
 
-import type { Address } from '../../host/base/address';
+import { type Address, nodeName } from '../../host/base/address';
 import type {
   ClientRequestMessage,
   NodeReplyMessage,
 } from '../../hash-table/messages/client-messages';
 import type { ActiveNode } from '../../node/cluster/active-node';
+import { findDiskProblem, findHealthProblem } from '../../node/cluster/health';
 import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
 import type { Message } from '../../host/base/message';
 import type { ClientOperation } from '../../node/client/client-events';
@@ -144,6 +145,15 @@ export class ServerReactor implements Reactor {
 
   status(): unknown {
     return this.active?.status() ?? { members: [] };
+  }
+
+  /** What `/healthz` would say, or undefined if the node is healthy. */
+  healthProblem(): string | undefined {
+    const { queries } = this.main.node;
+    if (this.exit !== undefined) return 'shutting down';
+    if (queries === undefined) return 'starting';
+    const name = nodeName(this.host.self);
+    return findDiskProblem(queries) ?? findHealthProblem(name, queries.status());
   }
 
   get isServing(): boolean {

@@ -33,7 +33,7 @@ export function findHealthProblem(
   return `only ${reachable.length} of ${owners.length} ring members are reachable`;
 }
 
-function findClockProblem({ state, offsetTicks }: ClockStatus): string | undefined {
+export function findClockProblem({ state, offsetTicks }: ClockStatus): string | undefined {
   if (state === 'ok') return undefined;
   if (state === 'unchecked') return 'clock has not been checked against peers yet';
   const seconds = (Math.abs(offsetTicks) / 1000).toFixed(1);

@@ -304,6 +304,7 @@ export function validateScenario(scenario: Scenario): void {
   requireSchedule(scenario);
   requireFaults(faults, {
     preset: built.preset,
+    zones: built.zones,
     hasCpu: built.cpu !== undefined,
     hasLoad: workloadClientsOf(scenario) !== undefined,
     nodes: built.nodes,

@@ -3,6 +3,8 @@
  * ticks.
  */
 
+import { omitUndefined } from '../../common/omit-undefined';
+import type { Address } from '../../host/base/address';
 import type { EventPattern } from './event-pattern';
 import type { Target } from '../parts/target';
 import { targets } from '../parts/value-validators';
@@ -35,6 +37,35 @@ export type Trigger =
  * (at least 1).
  */
 export type Action = Faults[keyof Faults];
+
+/** The ring changes that take either one node or a list. */
+type OwnerChange<Nodes> =
+  | (Omit<Faults['addOwner'], 'addOwner'> & { readonly addOwner: Nodes })
+  | (Omit<Faults['removeOwner'], 'removeOwner'> & { readonly removeOwner: Nodes });
+
+/** An action that runs as several single ones. */
+export type SeriesAction = Faults['rollingRestart'] | OwnerChange<readonly Address[]>;
+
+/** An action that runs as it is. The plan of a run has no others. */
+export type SingleAction =
+  | Faults[Exclude<keyof Faults, 'rollingRestart' | 'addOwner' | 'removeOwner'>]
+  | OwnerChange<Address>;
+
+/** Returns one change for each node of an `addOwner` or `removeOwner` step, and none for other steps. */
+export function singleChangesOf(step: Action): OwnerChange<Address>[] {
+  if ('addOwner' in step) {
+    const options = omitUndefined({ replaces: step.replaces, by: step.by });
+    return [step.addOwner].flat().map((addOwner) => ({ addOwner, ...options }));
+  }
+  if (!('removeOwner' in step)) return [];
+  const options = omitUndefined({ by: step.by });
+  return [step.removeOwner].flat().map((removeOwner) => ({ removeOwner, ...options }));
+}
+
+/** Whether a production node waits for a step to add it to the ring, instead of adding itself. */
+export function isSpare(node: Address, steps: readonly Action[]): boolean {
+  return steps.some((step) => 'addOwner' in step && [step.addOwner].flat().includes(node));
+}
 
 /** A fault that waits for a call of an app. */
 export type Interrupt = Faults['interrupt'];
@@ -73,7 +104,7 @@ export interface StepRanges {
  * reproduces the run's faults. Undoing a fault (`for`, `restartAfter`) is recorded as a separate
  * step.
  */
-export type ResolvedFault = Action &
+export type ResolvedFault = SingleAction &
   StepName & {
     readonly at: number;
     /**

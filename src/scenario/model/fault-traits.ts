@@ -4,7 +4,7 @@
  */
 
 import type { Faults } from '../generated/validators';
-import type { Action, Target } from './fault-plan';
+import type { Action, SeriesAction, Target } from './fault-plan';
 import { InputError } from '../../common/input-error';
 
 /** Classes of faults that can affect correctness, not just speed. */
@@ -47,6 +47,7 @@ const TRAITS = {
   start: { effect: 'up', event: 'started', on: 'hosts', preset: false, risk: 'none' },
   leave: { effect: 'down', event: 'stopped', on: 'apps', preset: false, risk: 'outages' },
   stop: { effect: 'down', event: 'changed', on: 'nodes', preset: true, risk: 'outages' },
+  rollingRestart: { effect: 'down', event: 'none', on: 'apps', preset: false, risk: 'outages' },
   pause: { effect: 'pause', event: 'paused', on: 'hosts', preset: false, risk: 'delays' },
   resume: { effect: 'resume', event: 'resumed', on: 'hosts', preset: false, risk: 'none' },
   partition: { effect: 'links', event: 'none', on: 'hosts', preset: false, risk: 'outages' },
@@ -98,6 +99,11 @@ export function hasEffect<E extends Effect>(step: Action, ...any: E[]): step is 
 
 export function isHealable(step: Action): step is ActionWith<'links' | 'load'> {
   return hasEffect(step, 'links', 'load');
+}
+
+export function isSeries(step: Action): step is SeriesAction {
+  const subject: unknown = targetOf(step);
+  return 'rollingRestart' in step || (hasEffect(step, 'ring') && Array.isArray(subject));
 }
 
 /** Returns the target of a step that acts on hosts. */

@@ -1,10 +1,12 @@
 /**
  * Ids derived from a fault step's id. For a step named `cut`, the second repetition is `cut #2`,
  * and the step that undoes that repetition is `cut #2 heal`. Scenario files and saved runs link
- * steps only by these ids, so their format is fixed.
+ * steps only by these ids, so their format is fixed. The parts of a series, such as the turns of a
+ * rolling restart, are numbered like repetitions.
  */
 
 import type { FaultStep } from './fault-plan';
+import { isSeries } from './fault-traits';
 
 /** The start of the id of each step that a client passes to `inject`, as in `inject crash #1`. */
 export const INJECTED = 'inject ';
@@ -29,10 +31,20 @@ export function withoutRepetition(id: string): string {
   return id.replace(/ #[0-9]+$/, '');
 }
 
-/** Returns the step that generates `id`, either for a repetition or for undoing its fault. */
+/** Whether `id` is that of a step, or of one of its repetitions or their parts. */
+export function isExecutionOf(id: string, isStep: (id: string) => boolean): boolean {
+  const parent = withoutRepetition(id);
+  return isStep(id) || (parent !== id && isExecutionOf(parent, isStep));
+}
+
+/** Returns the step that generates `id`: for a repetition, for a part, or for undoing its fault. */
 export function parentStepOf(id: string, byId: ReadonlyMap<string, FaultStep>) {
   const occurrence = id.replace(/ (heal|resume|restart)$/, '');
-  return [byId.get(occurrence), byId.get(withoutRepetition(occurrence))].find((step) => {
+  const series = healableIds(occurrence)
+    .slice(1)
+    .flatMap((name) => byId.get(name) ?? [])
+    .find((step) => isSeries(step) && isExecutionOf(occurrence, (name) => name === step.id));
+  return series ?? [byId.get(occurrence), byId.get(withoutRepetition(occurrence))].find((step) => {
     if (step === undefined || step.id === id) return false;
     const [isRepeated, isNumbered] = [!('at' in step), occurrence !== step.id];
     const isUndone = 'for' in step || 'restartAfter' in step;

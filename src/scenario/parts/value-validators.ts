@@ -55,3 +55,6 @@ export const target: ValidatorOf<Target> = dynamic((value, place) =>
 );
 
 export const addresses = list(address);
+export const addressOrList: ValidatorOf<Address | readonly Address[]> = dynamic((value) =>
+  Array.isArray(value) ? addresses : address,
+);

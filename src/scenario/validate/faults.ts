@@ -9,7 +9,8 @@ import {
 } from '../parts/field-ranges';
 import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
 import { isServer } from '../parts/apps';
-import { hasEffect, isHealable, kindOf, traitsOf } from '../model/fault-traits';
+import type { Zones } from '../parts/zones';
+import { hasEffect, isHealable, isSeries, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepOf } from '../model/step-ids';
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import { isMessageName } from '../../host/base/segment';
@@ -27,7 +28,7 @@ import { suggestName } from '../../common/nearest-word';
 import { requireBetween, type Hosts, requireHosts, requireNodes } from './assertions';
 import { requireDelay } from './network';
 import { requireInteger, type Validator } from '../../common/validators';
-import { faults } from '../generated/validators';
+import { type Faults, faults } from '../generated/validators';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import { TICKS_MAX } from '../../common/quantities';
 import { actionsOf, hasPluginDisk, pluginEventsOf, usesTcp } from '../model/cluster-plugins';
@@ -36,6 +37,7 @@ interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
   /** The clients that run `apps`. */
   readonly apps?: readonly Address[];
+  readonly zones?: Zones | undefined;
   readonly hasCpu?: boolean;
   /** Whether the workload has clients. */
   readonly hasLoad?: boolean;
@@ -185,9 +187,14 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
     if (step.replaces === step.addOwner) {
       throw new InputError(withDetail(place, 'replaces'), 'a node cannot replace itself');
     }
-    requireOwnerChange(place, [step.addOwner, step.replaces, step.by], limits);
-  } else if ('removeOwner' in step) requireOwnerChange(place, [step.removeOwner, step.by], limits);
+    if (step.replaces !== undefined && isSeries(step))
+      throw new InputError(withDetail(place, 'replaces'), 'needs one new node, not a list');
+    requireOwnerChange(place, [...ownersIn(place, step.addOwner), step.replaces, step.by], limits);
+  } else if ('removeOwner' in step)
+    requireOwnerChange(place, [...ownersIn(place, step.removeOwner), step.by], limits);
   else if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
+  else if ('leave' in step) requireLeave(place, step);
+  else if ('rollingRestart' in step) requireRollingRestart(place, step, limits);
   else if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
   else if ('act' in step) requireActionName(withDetail(place, 'act'), step.act, actionsOf(limits));
   else if ('upgrade' in step) {
@@ -198,7 +205,35 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   else if ('link' in step)
     requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
   else if (!hasEffect(step, 'up', 'pause', 'resume', 'load', 'heal', 'admin'))
-    kindOf(step) satisfies 'leave' | 'stop' | 'clock' | 'burst' | 'interrupt';
+    kindOf(step) satisfies 'stop' | 'clock' | 'burst' | 'interrupt';
+}
+
+function requireLeave(place: ErrorLocation, { leave, restartAfter }: Faults['leave']): void {
+  if (restartAfter !== undefined && 'nodes' in leave && new Set(leave.nodes.map(isClient)).size > 1)
+    throw new InputError(place, 'with `restartAfter`, give nodes and apps separate steps');
+}
+
+function requireRollingRestart(
+  place: ErrorLocation,
+  { rollingRestart: target, byZone }: Faults['rollingRestart'],
+  { zones, programs = [] }: Limits,
+): void {
+  if (byZone === true && zones === undefined)
+    throw new InputError(withDetail(place, 'byZone'), 'needs `zones` under `cluster`');
+  if (!('nodes' in target)) return;
+  if (target.nodes.length === 0) throw new InputError(place, 'list at least one node or server');
+  const servers = programs.flatMap(({ app, address }) => (isServer(app) ? address : []));
+  if (target.nodes.some((host) => isClient(host) && !servers.includes(host)))
+    throw new InputError(place, '`rollingRestart` applies only to nodes and servers');
+}
+
+/** @throws InputError if a list of owners is empty or names a node twice */
+function ownersIn(place: ErrorLocation, given: Address | readonly Address[]): Address[] {
+  const owners = [given].flat();
+  if (owners.length === 0) throw new InputError(place, 'list at least one node');
+  const twice = owners.find((node, i) => owners.indexOf(node) < i);
+  if (twice !== undefined) throw new InputError(place, `${nodeName(twice)} is listed twice`);
+  return owners;
 }
 
 function requireUpgradable(place: ErrorLocation, target: Target, limits: Limits): void {

@@ -1,6 +1,6 @@
 /** Finds `addOwner` and `removeOwner` steps that the ring would reject. */
 
-import type { FaultStep } from '../model/fault-plan';
+import { type FaultStep, isSpare, singleChangesOf } from '../model/fault-plan';
 import { type Address, nodeName } from '../../host/base/address';
 import { itemAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
@@ -12,8 +12,8 @@ export interface RejectedOwnerChange {
   readonly action: OwnerChange['action'];
   readonly problem: string;
   /**
-   * Whether the step would be rejected regardless of its timing. If false, it is only scheduled
-   * before a step that it depends on.
+   * Whether the step would be rejected regardless of its timing. If false, a step that it
+   * depends on comes later, or may come from a test.
    */
   readonly isAlways: boolean;
 }
@@ -21,8 +21,6 @@ export interface RejectedOwnerChange {
 interface OwnerChange {
   readonly action: 'addOwner' | 'removeOwner';
   readonly member: Address;
-  /** True if the member is removed because another node replaces it. */
-  readonly isReplaced: boolean;
 }
 
 /** @throws InputError if a step changes the owners in a way that can never succeed */
@@ -39,20 +37,34 @@ export function requireOwnerChanges(scenario: Scenario): void {
 export function findRejectedOwnerChanges({ faults, cluster }: Scenario): RejectedOwnerChange[] {
   if (faults.every((step) => ownerChangesOf(step).length === 0)) return [];
   const owners = new Set(startingNodes(cluster));
-  const earliest = earliestChanges(faults);
+  const selfAdding = cluster.preset ? cluster.later.filter((node) => !isSpare(node, faults)) : [];
+  const earliest = earliestChanges(faults, selfAdding);
   const replicas = cluster.store?.replicas ?? 0;
   return faults.flatMap((step, index) => {
     const action = 'addOwner' in step ? 'addOwner' : 'removeOwner';
+    const latest = latestOf(step);
+    // The most owners that there can be, if every earlier addition succeeds.
+    let most = owners.size;
+    for (const [added, at] of earliest.addOwner) if (at <= latest && !owners.has(added)) most++;
     return ownerChangesOf(step).flatMap((move): RejectedOwnerChange[] => {
-      if (owners.has(move.member) !== (move.action === 'addOwner')) {
-        const problem = describeTooFewOwners(step, move, owners, earliest, replicas);
-        return problem === undefined ? [] : [{ index, action, problem, isAlways: true }];
+      const { member } = move;
+      // Not an error, because a test or a client may start the node.
+      if (selfAdding.includes(member) && startsOf(member, faults).length === 0) {
+        const problem = `${nodeName(member)} is not an owner, and no step starts it`;
+        return [{ index, action, problem, isAlways: false }];
       }
-      const opposite = move.action === 'addOwner' ? earliest.removeOwner : earliest.addOwner;
-      const before = opposite.get(move.member);
-      if (before !== undefined && before <= latestOf(step)) return [];
-      const isAlways = before === undefined;
-      return [{ index, action, problem: describeRejection(move, isAlways), isAlways }];
+      if (owners.has(member) === (move.action === 'addOwner')) {
+        const opposite = move.action === 'addOwner' ? earliest.removeOwner : earliest.addOwner;
+        const before = opposite.get(member);
+        if (before === undefined || before > latest) {
+          const isAlways = before === undefined;
+          const problem = describeRejection(move, isAlways, selfAdding.includes(member));
+          return [{ index, action, problem, isAlways }];
+        }
+      }
+      if (action === 'addOwner' || --most >= replicas || !owners.has(member)) return [];
+      const problem = `removing ${nodeName(member)} would leave ${most} owners, but each key needs ${replicas} replicas`;
+      return [{ index, action, problem, isAlways: true }];
     });
   });
 }
@@ -60,9 +72,13 @@ export function findRejectedOwnerChanges({ faults, cluster }: Scenario): Rejecte
 /** The earliest tick at which each member is added or removed. */
 type EarliestChanges = Readonly<Record<OwnerChange['action'], ReadonlyMap<Address, number>>>;
 
-function earliestChanges(faults: readonly FaultStep[]): EarliestChanges {
+/** @param selfAdding the production nodes that add themselves to the ring once they have started */
+function earliestChanges(
+  faults: readonly FaultStep[],
+  selfAdding: readonly Address[],
+): EarliestChanges {
   const earliest = {
-    addOwner: new Map<Address, number>(),
+    addOwner: new Map(selfAdding.map((node) => [node, earliestStart(node, faults)])),
     removeOwner: new Map<Address, number>(),
   };
   for (const step of faults) {
@@ -74,33 +90,24 @@ function earliestChanges(faults: readonly FaultStep[]): EarliestChanges {
   return earliest;
 }
 
-/**
- * Returns an error message if removing an owner would leave fewer owners than replicas, even if
- * every earlier `addOwner` step succeeds.
- */
-function describeTooFewOwners(
-  step: FaultStep,
-  { action, member, isReplaced }: OwnerChange,
-  owners: ReadonlySet<Address>,
-  { addOwner }: EarliestChanges,
-  replicas: number,
-): string | undefined {
-  if (action === 'addOwner' || isReplaced) return undefined;
-  const latest = latestOf(step);
-  let most = owners.size;
-  for (const [added, at] of addOwner) if (at <= latest && !owners.has(added)) most++;
-  if (most > replicas) return undefined;
-  return `removing ${nodeName(member)} would leave ${most - 1} owners, but each key needs ${replicas} replicas`;
+function earliestStart(node: Address, faults: readonly FaultStep[]): number {
+  const starts = startsOf(node, faults);
+  return starts.length === 0 ? 0 : Math.min(...starts.map(earliestOf));
+}
+
+function startsOf(node: Address, faults: readonly FaultStep[]): FaultStep[] {
+  return faults.filter(
+    (step) => 'start' in step && 'nodes' in step.start && step.start.nodes.includes(node),
+  );
 }
 
 function ownerChangesOf(step: FaultStep): OwnerChange[] {
-  if ('removeOwner' in step) {
-    return [{ action: 'removeOwner', member: step.removeOwner, isReplaced: false }];
-  }
-  if (!('addOwner' in step)) return [];
-  const comes: OwnerChange = { action: 'addOwner', member: step.addOwner, isReplaced: false };
-  if (step.replaces === undefined) return [comes];
-  return [comes, { action: 'removeOwner', member: step.replaces, isReplaced: true }];
+  return singleChangesOf(step).flatMap((change): OwnerChange[] => {
+    if ('removeOwner' in change) return [{ action: 'removeOwner', member: change.removeOwner }];
+    const comes: OwnerChange = { action: 'addOwner', member: change.addOwner };
+    if (change.replaces === undefined) return [comes];
+    return [comes, { action: 'removeOwner', member: change.replaces }];
+  });
 }
 
 function earliestOf(step: FaultStep): number {
@@ -113,9 +120,10 @@ function latestOf(step: FaultStep): number {
   return 'every' in step ? step.last : Infinity;
 }
 
-function describeRejection({ action, member }: OwnerChange, isAlways: boolean): string {
+function describeRejection({ action, member }: OwnerChange, isAlways: boolean, addsItself: boolean): string {
+  const adds = addsItself ? 'starts' : 'adds';
   const [is, undoes] =
-    action === 'addOwner' ? ['is already an owner', 'removes'] : ['is not an owner', 'adds'];
+    action === 'addOwner' ? ['is already an owner', 'removes'] : ['is not an owner', adds];
   const why = isAlways ? `no step ${undoes} it` : `the step that ${undoes} it comes later`;
   return `${nodeName(member)} ${is}, and ${why}`;
 }

@@ -10,7 +10,7 @@ import { replayScenario } from '../../history/replay-scenario';
 import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { OperationStep } from '../../scenario/parts/workload';
-import { withoutRepetition } from '../../scenario/model/step-ids';
+import { isExecutionOf } from '../../scenario/model/step-ids';
 import { isPreload } from '../../hash-table/messages/request-numbers';
 
 /**
@@ -26,7 +26,7 @@ const END_FIELDS = ['for', 'restartAfter', 'wipe'];
 export function materialize(run: RunRecord): Scenario {
   const { faults: rules } = run.scenario;
   const names = new Set(rules.map(({ id }) => id));
-  const isOwn = ({ id }: ResolvedFault) => names.has(id) || names.has(withoutRepetition(id));
+  const isOwn = ({ id }: ResolvedFault) => isExecutionOf(id, (name) => names.has(name));
   const applied = run.plan.faults.filter((step) => isOwn(step) && !hasEmptyTarget(step));
   return { ...replayScenario(run), faults: applied.map(withEnd) };
 }

@@ -81,6 +81,18 @@ test('inject throws under plain Node.js', () => {
   expect(() => inject({ crash: 'db-1' })).toThrow(/only in a simulation/);
 });
 
+test('a rolling restart stops a server once the one before it listens again', () => {
+  const run = runPrograms([
+    server(),
+    server(`import http from 'node:http'; setTimeout(() => http.createServer().listen(80), 300);`, { name: 'slow' }),
+    injecting(`await inject({ rollingRestart: { nodes: ['slow', 'store'], downFor: '100ms', gap: '0s' } });
+for (const ms of [350, 100, 500]) { await sleep(ms); await show(); }`),
+  ]);
+  expect(outputOf(run)).toEqual(['a', 'down', 'a']);
+  expect(run.idleSteps).toEqual([]);
+  expect(runAsWritten(replayScenario(run)).fingerprint).toBe(run.fingerprint);
+});
+
 describe('upgrade', () => {
   const next = server(`import fs from 'node:fs'; import http from 'node:http';
 const read = (file) => fs.readFileSync(file, 'utf8');

@@ -34,6 +34,19 @@ function ends(run: FaultRun): string[] {
   return [...new Set(texts)].map((text) => `${latest.size} nodes ${text}`);
 }
 
+test('the nodes of a list join or leave one after the other', () => {
+  const run = moveRun([
+    { id: 'join', at: 30, addOwner: 5 },
+    { id: 'remove', at: 50, removeOwner: [3, 1] },
+    { id: 'add', at: 80, addOwner: [1, 3] },
+  ]);
+  const owners = run.of('ringChanged').map(({ data }) => {
+    const { epoch, added, taken } = data as RingChangedEvent;
+    return `${epoch}: +${added.join()} -${taken.join()}`;
+  });
+  expect([...new Set(owners)].join('; ')).toBe('2: +5 -; 3: +5 -3; 4: +5 -1,3; 5: +5 -3; 6: +5 -');
+});
+
 test('all nodes adopt the ring after owners are added and removed', () => {
   const run = moveRun([
     { id: 'add', at: 40, addOwner: 5 },

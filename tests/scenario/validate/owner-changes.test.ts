@@ -3,6 +3,7 @@ import { cluster } from '../../../src/scenario/builder/cluster';
 import { findRejectedOwnerChanges } from '../../../src/scenario/validate/owner-changes';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { FaultRun } from '../../support/fault-runs';
+import { scenarioOf } from '../../support/yaml-files';
 import { countAccesses } from '../support/count-accesses';
 
 const WHEN = { when: { kind: 'crashed' }, after: 1, times: 1 };
@@ -126,4 +127,43 @@ test('validating owner changes takes linear time', () => {
   const { things, accesses } = countAccesses(scenario.faults);
   expect(findRejectedOwnerChanges({ ...scenario, faults: things })).toEqual([]);
   expect(accesses() / things.length).toBeLessThan(20);
+});
+
+describe('a list of nodes', () => {
+  test.each<[object, string]>([
+    [{ addOwner: [] }, 'list at least one node'],
+    [{ removeOwner: [1, 1] }, 'n1 is listed twice'],
+    [{ addOwner: [4, 2] }, 'n2 is already an owner'],
+    [{ addOwner: [4], replaces: 1 }, 'needs one new node, not a list'],
+    [{ removeOwner: [1, 2] }, 'removing n2 would leave 1 owners'],
+  ])('rejects %j', (step, problem) => {
+    expect(() => cluster({ ...RING, faults: planned({ at: 20, ...step }) })).toThrow(problem);
+  });
+});
+
+describe('a production node that starts later adds itself', () => {
+  const problemsOf = (steps: string) => {
+    const text = `duration: 40s
+cluster: { preset: production, nodes: 5, later: [n4, n5] }
+faults: [${steps}]`;
+    return findRejectedOwnerChanges(scenarioOf(text)).map(({ problem }) => problem);
+  };
+
+  test.each([
+    'removeOwner: n4',
+    'removeOwner: n1',
+    'removeOwner: [n4, n1]',
+    'addOwner: { node: n5, replaces: n4 }',
+  ])('so a step may have `%s`', (step) => {
+    expect(problemsOf(`{ at: 10s, start: [n4, n5] }, { at: 25s, ${step} }`)).toEqual([]);
+  });
+
+  test.each([
+    ['{ at: 30s, start: n4 }', 'the step that starts it comes later'],
+    ['', 'no step starts it'],
+  ])('but not before it starts: %s', (start, why) => {
+    expect(problemsOf(`{ at: 25s, removeOwner: n4 }, ${start}`)).toEqual([
+      `n4 is not an owner, and ${why}`,
+    ]);
+  });
 });

@@ -123,7 +123,7 @@ export class RingRequests {
   }
 }
 
-function commandOf(step: ActionWith<'ring'>): Command {
+function commandOf(step: Extract<ResolvedFault, ActionWith<'ring'>>): Command {
   if ('removeOwner' in step) return { kind: 'removeOwner', member: step.removeOwner };
   if ('forceRemove' in step)
     return {

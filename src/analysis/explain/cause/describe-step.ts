@@ -2,8 +2,10 @@
 
 import { nodeName } from '../../../host/base/address';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
-import { hasTargets, kindOf, targetOf } from '../../../scenario/model/fault-traits';
+import { hasEffect, hasTargets, isSeries, kindOf, targetOf } from '../../../scenario/model/fault-traits';
 import type { Scenario } from '../../../scenario/model/scenario';
+import { isExecutionOf } from '../../../scenario/model/step-ids';
+import { formatNodeList } from '../../checks/format-nodes';
 import { nodesIn } from '../../state/fault-steps';
 import { describeFault } from '../format/describe-fault';
 import { renamerOf } from '../format/host-names';
@@ -20,12 +22,26 @@ export function describeStep(executed: readonly ResolvedFault[], scenario: Scena
   const [first] = all;
   if (first === undefined) return '';
   const wipes = all.some((step) => 'wipe' in step && step.wipe);
-  const what = describeAction(first, wipes, scenario);
+  const series = scenario.faults.find(
+    (step) => isSeries(step) && isExecutionOf(first.id, (id) => id === step.id),
+  );
+  const what = series ? describeSeries(all) : describeAction(first, wipes, scenario);
   if (what === '') return '';
-  const count = all.filter((step) => kindOf(step) === kindOf(first)).length;
+  const count = series ? 1 : all.filter((step) => kindOf(step) === kindOf(first)).length;
   const [from, to] = [timeOf(first.at, scenario), timeOf(all.at(-1)!.at, scenario)];
   const when = from === to ? `at ${from}` : `from ${from} to ${to}`;
   return ` (${count > 1 ? `${count} times ${when}, first` : when}: ${renamerOf(scenario)(what)})`;
+}
+
+/** @param parts what a rolling restart or a list of ring changes executed */
+function describeSeries(parts: readonly ResolvedFault[]): string {
+  const nodes = parts.flatMap((step) => {
+    if ('addOwner' in step) return step.addOwner;
+    return 'removeOwner' in step ? step.removeOwner : nodesIn(targetOf(step));
+  });
+  const names = formatNodeList([...new Set(nodes)]);
+  if (!hasEffect(parts[0]!, 'ring')) return `rolling restart of ${names}`;
+  return `${names} began to ${'addOwner' in parts[0] ? 'join' : 'leave'} the ring`;
 }
 
 function describeAction(step: ResolvedFault, wipes: boolean, { tickMicros }: Scenario): string {

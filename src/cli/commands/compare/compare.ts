@@ -311,7 +311,7 @@ function readAll(
 function idleStepLines(runs: readonly ComparedRun[]): string[] {
   const idle = runs.flatMap(({ idleSteps }) => idleSteps);
   const steps = groups(idle, ({ id, why }) => `${id} ${why}`).map(([, same]) => ({
-    id: same[0]!.id,
+    ...same[0]!,
     why: `${describeIdleReason(same[0]!.why)}, in ${same.length} of ${runs.length} runs`,
   }));
   return ineffectiveStepLines(steps).map(escapeControlCharacters);

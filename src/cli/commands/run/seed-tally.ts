@@ -38,10 +38,10 @@ export class SeedTally {
       if (known === undefined) this.tallies.set(key, { first: run, unmet, runs: 1 });
       else known.runs++;
     }
-    for (const { id, why } of idleSteps) {
-      const key = JSON.stringify([file, id, why]);
+    for (const step of idleSteps) {
+      const key = JSON.stringify([file, step.id, step.why]);
       const known = this.idle.get(key);
-      if (known === undefined) this.idle.set(key, { file, id, why, runs: 1 });
+      if (known === undefined) this.idle.set(key, { file, ...step, runs: 1 });
       else known.runs++;
     }
   }
@@ -84,11 +84,11 @@ export class SeedTally {
   }
 
   private idleLines(): string[] {
-    const steps = this.idleSteps().map(({ file, id, why, runs }) => {
+    const steps = this.idleSteps().map(({ file, id, why, isUnfinished, runs }) => {
       const all = this.runs.get(file)!;
       const where = this.runs.size > 1 ? ` of ${file}` : '';
       const share = runs === all ? '' : `, in ${runs} of ${all} runs`;
-      return { id: `${id}${where}`, why: `${describeIdleReason(why)}${share}` };
+      return { id: `${id}${where}`, why: `${describeIdleReason(why)}${share}`, isUnfinished };
     });
     return ineffectiveStepLines(steps).map(escapeControlCharacters);
   }

@@ -9,7 +9,7 @@ import {
 } from '../core/zod-containers';
 import type { ValueForm, MapKey, ValueKind } from '../core/value-kind';
 import { type KeyKinds, keysOf, map, schemasOf } from '../core/container-kinds';
-import { ONE_TARGET, TARGET_SHORTHANDS, TARGET_KEYS } from './target';
+import { TARGET, type TargetSyntax } from './target';
 
 /**
  * The file syntax of a fault action. An action has a subject, which is its main argument (usually
@@ -38,36 +38,37 @@ interface FaultRequirements {
 }
 
 /** The keys that say how long a fault lasts. Users mistake one for another. */
-const DURATION_KEYS = ['for', 'restartAfter', 'duration'];
+const DURATION_KEYS = ['for', 'restartAfter', 'downFor', 'duration'];
 
 /** An action on nodes, written as a target shorthand or as a map of target keys and options. */
 export function nodeFault(
   subject: ValueKind,
   options: KeyKinds = {},
   needs: FaultRequirements = {},
+  { shorthands, keys: selectors, group, types }: TargetSyntax = TARGET,
 ): FaultSyntax {
   const { description } = subject;
   const full = schemaOf(
     {},
-    { ...TARGET_KEYS, ...schemasOf(options) },
-    [ONE_TARGET],
+    { ...selectors, ...schemasOf(options) },
+    [group],
     (key, input, known) => {
       // The `restartAfter` of a step that changes settings is not its duration.
       const meant =
         needs.changes === undefined ? DURATION_KEYS.find((each) => each in options) : undefined;
       if (meant !== undefined && DURATION_KEYS.includes(key))
         return `unknown key "${key}", did you mean ${meant}?`;
-      return describeUnknownKey(key, known, findMissingGroup(input, [ONE_TARGET]));
+      return describeUnknownKey(key, known, findMissingGroup(input, [group]));
     },
   );
   const keys = keysOf(options, false);
-  const form: ValueForm = { keys, shorthandType: 'TargetSpec', baseType: 'TargetMap' };
+  const form: ValueForm = { keys, ...types };
   return {
     description,
     subject,
     options: keys,
     form,
-    schema: withDescription(z.union([...TARGET_SHORTHANDS, full]), description),
+    schema: withDescription(z.union([...shorthands, full]), description),
     ...needs,
   };
 }

@@ -28,7 +28,7 @@ import {
 } from '../core/scalar-kinds';
 import { latency } from './latency';
 import { list, map, pair } from '../core/container-kinds';
-import { fixedNodes, groups, nodeTarget, target } from './target';
+import { fixedNodes, groups, nodeOrList, nodeTarget, target, TARGET_OR_ALL, targetOrAll } from './target';
 import { LOAD_FACTOR_MAX } from '../../parts/cluster-limits';
 import { INTERRUPTS } from '../../model/app-events';
 import { CALL_NAMES } from '../../../runtime/machine/system-calls';
@@ -38,7 +38,7 @@ const BURST_MAX = 100_000;
 
 const faultDuration = duration('Duration of the fault.');
 const wipe = flag('Erase the disk first.');
-const changedOwner = node('Node that joins or leaves the ring.');
+const changedOwner = nodeOrList('Node that joins or leaves the ring, or a list of nodes that do so one after the other.');
 const by = node('Node that receives the request.', {
   implicitDefault: 'the lowest-numbered live owner',
 });
@@ -72,12 +72,33 @@ export const FAULTS = {
       'Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app.',
       ({ apps = [] }) => apps,
     ),
+    { restartAfter: duration('Delay before the nodes restart.') },
   ),
   stop: nodeFault(
     nodeTarget(
       'Stops nodes as SIGTERM stops `serve`; they remain members. Needs `preset: production`.',
     ),
     { restartAfter: duration('Delay before the nodes restart.') },
+  ),
+  rollingRestart: nodeFault(
+    targetOrAll(
+      'Restarts nodes or servers one at a time, and waits until each is ready. The default target is `all`.',
+    ),
+    {
+      downFor: duration('Time from the exit of a node to its start.', {
+        default: '2s',
+        field: 'restartAfter',
+      }),
+      gap: duration('Time from when a node is ready until the next one stops.', {
+        min: 0,
+        default: '1s',
+        field: 'gapTicks',
+      }),
+      byZone: flag('Restart the selected nodes of each zone together.'),
+      crash: flag('Crash each node instead of stopping it gracefully.', { field: 'crashes' }),
+    },
+    {},
+    TARGET_OR_ALL,
   ),
   pause: nodeFault(
     target(

@@ -1,7 +1,7 @@
 /** The file syntax for selecting the nodes that a fault affects. */
 
 import * as z from 'zod';
-import type { Address } from '../../../host/base/address';
+import { type Address, allNodes } from '../../../host/base/address';
 import { RING_SIZE } from '../../../hash-table/ring/placement/course-hash';
 import { NODES_MAX, REPLICAS_MAX } from '../../parts/cluster-limits';
 import { REPLICA_RANKS, type Target } from '../../parts/target';
@@ -11,9 +11,10 @@ import { quoteInput } from '../../../common/input-error';
 import { mapDefined } from '../../../common/omit-undefined';
 import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
 import type { Located, ValueResolver } from '../core/value-resolver';
-import type { KeyOptions, ValueKind } from '../core/value-kind';
+import type { KeyOptions, MapForm, ValueKind } from '../core/value-kind';
 import { count, flag, node, nodeOr, text, word, writeAddress } from '../core/scalar-kinds';
-import { list as listOf } from '../core/container-kinds';
+import { isServer } from '../../parts/apps';
+import { isShorthand, list as listOf } from '../core/container-kinds';
 
 const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
 const zone = text('A zone.').schema;
@@ -56,26 +57,40 @@ const SELECTORS = {
   ).schema,
 };
 
-export const TARGET_KEYS = {
+const TARGET_KEYS = {
   ...SELECTORS,
   of: text('Key for `replica` or `replicas`.').schema,
 };
 
-export const ONE_TARGET: ExclusiveKeys = {
+const ONE_TARGET: ExclusiveKeys = {
   what: 'target',
   keys: Object.keys(SELECTORS),
   atLeast: 1,
 };
 
+const WORDS = ['random', 'busiest', 'introducers'] as const;
+
 /** Target shorthands: `n3`, `random`, `busiest`, `introducers`, `[n1, n2]`. */
-export const TARGET_SHORTHANDS = [
-  nodeOr('A node, a random node, the busiest server, or the introducers.', [
-    'random',
-    'busiest',
-    'introducers',
-  ]).schema,
+const TARGET_SHORTHANDS = [
+  nodeOr('A node, a random node, the busiest server, or the introducers.', WORDS).schema,
   list(node('A node.').schema),
 ] as const;
+
+/** How a fault's target is written, alone or beside the fault's options. */
+export interface TargetSyntax {
+  readonly shorthands: readonly z.ZodType[];
+  readonly keys: Readonly<Record<string, z.ZodType>>;
+  readonly group: ExclusiveKeys;
+  /** The input types of `shorthands` and of `keys`. */
+  readonly types: Pick<MapForm, 'shorthandType' | 'baseType'>;
+}
+
+export const TARGET: TargetSyntax = {
+  shorthands: TARGET_SHORTHANDS,
+  keys: TARGET_KEYS,
+  group: ONE_TARGET,
+  types: { shorthandType: 'TargetSpec', baseType: 'TargetMap' },
+};
 
 const schema = z.union([...TARGET_SHORTHANDS, map({}, TARGET_KEYS, [ONE_TARGET])]);
 
@@ -111,6 +126,59 @@ export function nodeTarget(
     ...hosts,
     build: (found, setting, path) =>
       hosts.build(found, { ...setting, clients: clientsOf(setting) }, path),
+  };
+}
+
+const ALL = 'all';
+const nodesOrAll = z.union([nodeOr('One node, or all.', [ALL]).schema, list(node('A node.').schema)]);
+
+/** The syntax of a target that can also be `all`, which is its default. */
+export const TARGET_OR_ALL: TargetSyntax = {
+  shorthands: [
+    nodeOr('A node, a random node, the busiest server, the introducers, or all.', [ALL, ...WORDS]).schema,
+    TARGET_SHORTHANDS[1],
+  ],
+  keys: { ...TARGET_KEYS, nodes: withDescription(nodesOrAll, 'Selects specific nodes, or `all`.') },
+  group: { ...ONE_TARGET, atLeast: 0 },
+  types: {
+    shorthandType: `TargetSpec | '${ALL}'`,
+    baseType: `(TargetMap | { readonly nodes?: '${ALL}' })`,
+  },
+};
+
+/** Declares nodes or servers. `all` means the nodes, or the servers if there is no cluster. */
+export function targetOrAll(description: string): ValueKind<ParsedTarget, Target> {
+  const some = nodeTarget(description, ({ apps = [] }) => apps);
+  const isAll = (found: unknown) => (Object(found) as { value?: unknown }).value === ALL;
+  return {
+    ...some,
+    build: (found, setting, path) => {
+      const isMap = !isShorthand(found);
+      const selectors = isMap ? Object.keys(TARGET_KEYS).filter((key) => key in found) : [];
+      const named = selectors.join() === 'nodes' && 'nodes' in found ? found.nodes : found;
+      if (!isAll(named) && !(isMap && selectors.length === 0))
+        return some.build(found, setting, path);
+      const { nodes, programs = [] } = setting;
+      const servers = programs.flatMap(({ app, address }) => (isServer(app) ? address : []));
+      return { nodes: nodes > 0 ? allNodes(nodes) : servers };
+    },
+  };
+}
+
+/** Declares one node, or a list of them. */
+export function nodeOrList(
+  description: string,
+): ValueKind<Located<Address> | Located<Address>[], Address | readonly Address[]> {
+  const one = node(description);
+  const several = listOf(description, node('A node.'));
+  return {
+    ...one,
+    form: { type: 'NodeSpec | readonly NodeSpec[]', shape: 'addressOrList' },
+    schema: withDescription(nodes, description),
+    build: (found, setting, path) =>
+      Array.isArray(found) ? several.build(found, setting, path) : one.build(found, setting, path),
+    write: (built, inWords) =>
+      typeof built === 'number' ? one.write(built, inWords) : several.write(built, inWords),
   };
 }
 

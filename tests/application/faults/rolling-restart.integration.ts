@@ -1,0 +1,181 @@
+import { cluster } from '../../../src';
+import { runAsWritten, simulation } from '../../../src/application/create-simulation';
+import type { Run } from '../../../src/application/run';
+import { describeStep } from '../../../src/analysis/explain/cause/describe-step';
+import { RemovableSteps } from '../../../src/analysis/explain/cause/removable-steps';
+import { stepOf } from '../../../src/analysis/state/fault-steps';
+import { replayScenario } from '../../../src/history/replay-scenario';
+import { findHealthProblem } from '../../../src/node/cluster/health';
+import { validateScenario } from '../../../src/scenario/builder/cluster';
+import { materialize } from '../../../src/search/shrink/materialize';
+import clicker from '../../plugins/clicker';
+import { TempDirectory } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+import { scenarioOf } from '../../support/yaml-files';
+
+const here = new TempDirectory();
+afterAll(() => {
+  here.remove();
+});
+
+const PRODUCTION = 'nodes: 3, preset: production';
+
+function yamlOf(settings: string, faults: string, duration = '10s'): string {
+  return `duration: ${duration}\ncluster: { ${settings} }\nfaults: [${faults}]\n`;
+}
+
+function rolling(options = '', trigger = 'at: 3s'): string {
+  return `{ id: roll, ${trigger}, rollingRestart: { downFor: 500ms, gap: 200ms, ${options} } }`;
+}
+
+function runOf(...parts: Parameters<typeof yamlOf>): Run {
+  return runAsWritten(scenarioOf(yamlOf(...parts)));
+}
+
+/** The exits and restarts of nodes. */
+function lifecycleOf({ events }: Run) {
+  return [...events].filter(
+    (event) =>
+      event.kind === 'stopped' ||
+      event.kind === 'crashed' ||
+      (event.kind === 'started' && event.boot > 1),
+  );
+}
+
+function outline(run: Run): string {
+  return lifecycleOf(run)
+    .map(({ kind, node }) => `${node!} ${kind}`)
+    .join(', ');
+}
+
+function inTurn(exit: string, ...nodes: string[]): string {
+  return nodes.map((node) => `${node} ${exit}, ${node} started`).join(', ');
+}
+
+test.each([
+  ['nodes: 3', 'leave'],
+  ['nodes: 3, membership: { protocol: swim }', 'leave'],
+  ['nodes: 3, membership: { protocol: phi }', 'crash'],
+  ['nodes: 3, replication: {}', 'crash'],
+  ['nodes: 3, replication: {}, storage: { kind: log }', 'leave'],
+  [PRODUCTION, 'stop'],
+  [PRODUCTION, 'crash'],
+])('with `%s`, nodes %s and start in turn, and a replay does the same', (settings, kind) => {
+  const crash = kind === 'crash';
+  // An introducer that has left must wait for its former peers to reconnect.
+  const duration = settings === PRODUCTION ? '10s' : '40s';
+  const run = runOf(settings, rolling(`crash: ${String(crash)}`), duration);
+  expect(outline(run)).toBe(inTurn(crash ? 'crashed' : 'stopped', 'n1', 'n2', 'n3'));
+  expect(run.plan.faults[0]).toHaveProperty(kind);
+  expect(run.idleSteps).toEqual([]);
+  expect(lifecycleOf(run).map((event) => stepOf(event, run.plan)?.id)).toEqual(
+    [1, 2, 3].flatMap((turn) => [`roll #${turn}`, `roll #${turn} restart`]),
+  );
+  for (const same of [replayScenario(run), materialize(run.record())]) {
+    validateScenario(same);
+    expect(runAsWritten(same).fingerprint).toBe(run.fingerprint);
+  }
+});
+
+test('a node starts `downFor` after its exit, and the next stops `gap` after it is healthy', () => {
+  const scenario = scenarioOf(yamlOf(PRODUCTION, rolling()));
+  const run = runAsWritten(scenario);
+  const [stopped, started] = lifecycleOf(run);
+  expect(started!.time - stopped!.time).toBe(500);
+  const next = run.plan.faults.find(({ id }) => id === 'roll #2')!;
+  const sim = simulation(scenario);
+  const problemAfter = (tick: number) => {
+    const status = sim
+      .runUntil(tick + 1)
+      .node('n1')
+      .status()!;
+    return findHealthProblem('n1', status);
+  };
+  expect(problemAfter(next.at - 201)).toBeDefined();
+  expect(problemAfter(next.at - 200)).toBeUndefined();
+});
+
+test('`byZone` restarts the selected nodes of a zone together', () => {
+  const run = runOf('nodes: 6, zones: 3', rolling('nodes: [n6, n1, n2, n5], byZone: true'));
+  const turns = run.plan.faults.flatMap((step) => ('leave' in step ? step.leave : []));
+  expect(turns).toEqual([{ nodes: [6, 5] }, { nodes: [1, 2] }]);
+});
+
+describe('with other faults', () => {
+  test('it waits for a node that is cut off, and goes on after the partition', () => {
+    const cut = '{ at: 3200ms, partition: { groups: [n1, [n2, n3]], for: 4s } }';
+    const run = runOf(PRODUCTION, `${rolling()}, ${cut}`, '13s');
+    expect(run.plan.faults.find(({ id }) => id === 'roll #2')!.at).toBeGreaterThan(7200);
+    expect(outline(run)).toBe(inTurn('stopped', 'n1', 'n2', 'n3'));
+  });
+
+  test('it skips a node that is down, and says so', () => {
+    const run = runOf('nodes: 4', `{ at: 2s, crash: n2 }, ${rolling('nodes: [n2, n3]')}`);
+    expect(outline(run)).toBe(`n2 crashed, ${inTurn('stopped', 'n3')}`);
+    expect(run.idleSteps).toEqual([{ id: 'roll #1', why: 'no node to act on' }]);
+  });
+
+  test('it stops a paused node once that has resumed', () => {
+    const run = runOf(
+      'nodes: 3',
+      `{ at: 2s, pause: { nodes: n2, for: 2s } }, ${rolling('nodes: n2')}`,
+    );
+    expect(outline(run)).toBe(inTurn('stopped', 'n2'));
+    expect(run.plan.faults.find(({ id }) => id === 'roll #1')!.at).toBeGreaterThanOrEqual(4000);
+  });
+
+  test('a rerun leaves out all of its turns, and only those', () => {
+    const run = runOf('nodes: 3', `${rolling('random: 2')}, { id: other, at: 9s, crash: n3 }`);
+    const steps = new RemovableSteps(run.record());
+    expect(steps.ids).toEqual(['roll', 'other']);
+    expect(describeStep(steps.executed(['roll']), run.scenario)).toMatch(
+      /^ \(from 3 s to .* s: rolling restart of n\d, n\d\)$/,
+    );
+    expect(steps.without(['roll']).faults.map(({ id }) => id)).toEqual(['other']);
+  });
+});
+
+test('the nodes of a plug-in restart in turn', () => {
+  const scenario = cluster({ nodes: 3, duration: '10s' }, { protocol: clicker });
+  const run = runAsWritten(scenario.at('1s').rollingRestart({ downFor: '1s', gap: '1s' }));
+  expect(lifecycleOf(run).map(({ time }) => time)).toEqual([1000, 2000, 3001, 4001, 5002, 6002]);
+});
+
+test('a repetition waits for the one before it', () => {
+  const run = runOf('nodes: 3', rolling('nodes: [n2, n3]', 'every: 100ms, from: 3s, to: 3100ms'));
+  expect(outline(run)).toBe(inTurn('stopped', 'n2', 'n3', 'n2', 'n3'));
+  expect(materialize(run.record()).faults.map(({ id }) => id)).toEqual(
+    ['#1 #1', '#1 #2', '#2 #1', '#2 #2'].map((part) => `roll ${part}`),
+  );
+});
+
+test('a run says which node the restart is still waiting for', async () => {
+  const faults = `{ at: 2s, removeOwner: n2 }, ${rolling()}`;
+  const file = here.write('stuck.yaml', yamlOf('nodes: 4, preset: production', faults, '8s'));
+  const { stdout, stderr } = await runCli(here, 'run', file, '--no-logs');
+  expect((stdout + stderr).replace(/\s+/g, ' ')).toContain(
+    'steps that did not finish: roll (1 of 4 restarted; n2 was not ready: not a ring owner)',
+  );
+});
+
+test('a test can begin a rolling restart, and see when it has finished', () => {
+  const sim = simulation(scenarioOf(yamlOf('nodes: 3', ''))).runUntil('3s');
+  sim.rollingRestart({ downFor: '500ms', gap: '200ms' });
+  expect(sim.runUntil('3100ms').idleSteps).toEqual([
+    { id: 'step 1', why: '0 of 3 restarted; n1 was down', isUnfinished: true },
+  ]);
+  const run = sim.finish();
+  expect(run.idleSteps).toEqual([]);
+  expect(outline(run)).toBe(inTurn('stopped', 'n1', 'n2', 'n3'));
+  expect(runAsWritten(replayScenario(run)).fingerprint).toBe(run.fingerprint);
+});
+
+test.each([
+  [rolling('byZone: true'), 'needs `zones`'],
+  [rolling('nodes: []'), 'at least one'],
+  [rolling('nodes: all, random: 1'), 'target'],
+  [rolling('restartAfter: 1s'), 'did you mean downFor'],
+  [`${rolling()}, { id: 'roll #2 restart', at: 1s, crash: n1 }`, 'reserved'],
+])('rejects %s', (faults, problem) => {
+  expect(() => scenarioOf(yamlOf('nodes: 3', faults))).toThrow(problem);
+});
