@@ -95,6 +95,36 @@ that value without the warning, write it in the scenario.
 const NODES = 'Nodes';
 const NODES_INTRO =
   'Select nodes with `n3`, `[n1, n2]`, `random`, `busiest`, `introducers`, or a map with exactly one of the selectors below. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
+const ROLLING_RESTARTS = `## Rolling restarts
+
+\`\`\`yaml
+duration: 30s
+cluster: { nodes: 6, zones: 3, preset: production }
+faults:
+  - { at: 10s, rollingRestart: { nodes: all, downFor: 2s, gap: 1s, byZone: true } }
+\`\`\`
+
+\`rollingRestart\` takes down one node or zone, starts it \`downFor\` after its exit, and goes on \`gap\` after it is ready. It
+takes the nodes in the order given. \`all\` means every node, or every server if there is no \`cluster\`.
+
+| Target | How it stops, unless \`crash\` is set | When it is ready |
+|---|---|---|
+| A node with \`preset: production\` | \`stop\` | When [\`/healthz\`](../operations/monitoring.md#health-check) would return 200 |
+| Another built-in node | \`leave\` | When its view has a majority of the running nodes, and its store has replayed its WAL, rebuilt lost data and checked its clock |
+| A node with a plug-in | \`leave\` | When its built-in parts, if any, are ready. Use \`gap\` for the time that the plug-in needs |
+| A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
+
+- A simulated process starts at once, so add the startup time of a real one to \`downFor\`.
+- If a node never exits or never becomes ready, the restart waits. A run that ends first does not fail for that reason, but
+  says so, as in \`steps that did not finish: roll (1 of 4 restarted; n2 was not ready: not a ring owner)\`.
+- A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
+- With \`every\` or \`when\`, each repetition waits for the one before it. Different steps do not wait for each other.
+- The plan of a run lists each turn as an ordinary step. For the ID \`roll\`, these are \`roll #1\`, \`roll #1 restart\`, \`roll #2\`
+  and so on. Checks treat them like any other outage. Saved runs and shrunk scenarios have the turns at fixed times.
+
+A list for \`addOwner\` or \`removeOwner\` is numbered in the same way. All its requests are sent at once, and the ring makes
+one change after the other.
+`;
 const ANOMALIES_HEAD =
   '## Anomaly switches\n\nThese keys exist only to demonstrate [anomalies](../guides/anomalies.md).\n';
 const TOP_LEVEL = 'Top level';
@@ -238,6 +268,7 @@ export function scenarioDocs(schema: Schema): string {
     ...sectionsOf(TOP_LEVEL, schema),
     `## ${NODES}\n\n${NODES_INTRO}\n`,
     tableOf(selectors.map((key) => keyRow(nodes, key))),
+    ROLLING_RESTARTS,
     ANOMALIES_HEAD,
     tableOf(anomalies),
   ].join('\n');

@@ -44,7 +44,10 @@ export class Run implements Observation {
     readonly grade: Grade | undefined,
     /** Failure detection times, false alarms and message load. */
     readonly measures: Measures,
-    /** Fault steps that had no effect, with the reasons. The run did not test these faults. */
+    /**
+     * Fault steps that had no effect, with the reasons. The run did not test these faults. A
+     * `rollingRestart` that began but did not finish is listed with `isUnfinished: true`.
+     */
     readonly idleSteps: readonly IdleStep[],
   ) {
     this.operations = operationsOf(plain, events);
