@@ -10,6 +10,7 @@ import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/checks';
 import { faultModeOf, type FaultOptions } from '../search/options';
 import { runSeed } from '../search/seed-run';
+import { describeGenerated } from './describe-generated';
 
 /** Options for {@link runScenario}. */
 export interface RunOptions extends SimulationOptions, FaultOptions {}
@@ -28,7 +29,9 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   // The first run finds out when the cluster converges, which decides the length and the final reads.
   const generated = drive(runSeed({ scenario: written, seed }, mode)).scenario;
-  const run = runAsWritten(generated, { ...others, seed });
+  const run = Object.assign(runAsWritten(generated, { ...others, seed }), {
+    generated: describeGenerated(written, generated),
+  });
   noteUntriggeredSteps(written, run);
   const omitted = withOmittedChecks(written, generated);
   if (omitted === undefined) return run;

@@ -28,6 +28,8 @@ export interface Observation {
 export class Run implements Observation {
   /** Client operations, in invocation order. */
   readonly operations: readonly ClientOperation[];
+  /** With `faults: true`, lines that say which settings were changed and which faults were added. */
+  readonly generated: readonly string[] = [];
 
   /** @internal */
   constructor(

@@ -12,6 +12,8 @@ import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 export interface ObservedRun extends Observation {
   readonly scenario: Scenario;
   readonly seed: string;
+  /** See `Run.generated`. */
+  readonly generated?: readonly string[];
 }
 
 /**

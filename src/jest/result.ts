@@ -62,6 +62,7 @@ export function buildResult(
   return {
     pass: isDeferred ? !pass : pass,
     message: () => {
+      const { generated = [] } = run;
       const subject = toExplain?.();
       const why = explanationLines(callingTest(context), run, subject);
       const message = [
@@ -73,8 +74,9 @@ export function buildResult(
           return `${label} ${utils.RECEIVED_COLOR(line)}`;
         }),
         `Run:      ${describeRun(run)}`,
+        ...generated,
         // Many generated steps have no effect.
-        ...ineffectiveStepLines(log ? [] : idleSoFar(run)),
+        ...ineffectiveStepLines(log || generated.length > 0 ? [] : idleSoFar(run)),
         ...(why.length === 0 ? [] : ['', ...why]),
       ].join('\n');
       if (log === undefined) return message;

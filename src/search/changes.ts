@@ -1,22 +1,36 @@
-/** Describes how a shrunk scenario came to differ from the one that the user wrote. */
+/** Describes how a generated or shrunk scenario came to differ from the one that the user wrote. */
 
 import { WIDTH } from '../analysis/wrap-line';
+import { escapeControlCharacters } from '../common/input-error';
+import { pluralize } from '../common/pluralize';
 import { wrapWords } from '../common/word-wrap';
 import { toFileObject } from '../scenario/formats/yaml/write';
 import type { Scenario } from '../scenario/model/scenario';
+import { groupBy } from '../common/group-by';
+import { kindOf } from '../scenario/model/fault-traits';
 
 /** Lists of which only the length is reported. */
 const COUNTED = ['faults', 'operations', 'announcements', 'apps', 'steps'];
 
+/** Says what the generation of faults changed in a scenario, and which kinds of step it added. */
+export function generationLines(written: Scenario, generated: Scenario): string[] {
+  const checks = [written, generated].map(({ expect }) => expect.length);
+  const added = generated.faults.filter(({ id }) => !written.faults.some((own) => own.id === id));
+  const kept = generated.faults.filter((step) => !added.includes(step));
+  const changes = [
+    ...differences(fieldsOf(written), fieldsOf({ ...generated, faults: kept })),
+    ...(checks[0] === checks[1] ? [] : [`checks ${checks.join(' → ')}`]),
+  ];
+  const kinds = Array.from(groupBy(added, kindOf), ([kind, { length }]) => `${length} ${kind}`);
+  return [
+    ...sentence('The fault generator changed ', changes),
+    ...(added.length === 0
+      ? ['The fault generator added no steps.']
+      : sentence(`The fault generator added ${pluralize(added.length, 'step')}: `, kinds)),
+  ].map(escapeControlCharacters);
+}
+
 export function changeLines(written: Scenario, generated: Scenario, shrunk: Scenario): string[] {
-  const fieldsOf = (scenario: Scenario) => {
-    const { cluster, ...others } = toFileObject({
-      ...scenario,
-      expect: [],
-      expectFailure: [],
-    }) as Fields;
-    return { ...(cluster as Fields), schedule: {}, ...others };
-  };
   const [own, searched] = [fieldsOf(written), fieldsOf(generated)];
   const all = differences(searched, fieldsOf(shrunk));
   const undone = differences(searched, own);
@@ -36,6 +50,15 @@ function sentence(start: string, changes: readonly string[]): string[] {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
+
+function fieldsOf(scenario: Scenario): Fields {
+  const { cluster, ...others } = toFileObject({
+    ...scenario,
+    expect: [],
+    expectFailure: [],
+  }) as Fields;
+  return { ...(cluster as Fields), schedule: {}, ...others };
+}
 
 function differences(before: Fields, after: Fields, prefix = ''): string[] {
   // The other settings of a workload come and go with its clients.

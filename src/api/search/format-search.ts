@@ -11,12 +11,14 @@ import { boundsLines } from '../../search/bounds';
 import { ASSERTION, CRASH } from '../../search/failure-identity';
 import { exploredLines } from '../../search/order/explored';
 import { programLines } from '../../search/program-coverage';
+import type { FaultMode } from '../../search/saved-search';
 import type { SearchReport } from '../../search/search-report';
 import type { SeedRun } from '../../search/single-run';
 import { describeSubject } from '../../search/subject';
 import type { TestReproducer } from './reproduce-in-test';
 import { appendToError, isReplay, replayCommand, shortenError } from './seeds';
 import type { RunningTest } from './test-command';
+import { describeGenerated } from '../describe-generated';
 
 /** The stack of the user's call that defined a search. */
 export interface CallSite {
@@ -34,15 +36,19 @@ interface FailedSeed {
   readonly written: Scenario;
   readonly seed: string;
   readonly run: SeedRun;
+  readonly mode: FaultMode;
 }
 
 /** Returns what a search throws for its failed seed. */
 export function failureError(
-  { written, seed, run }: FailedSeed,
+  { written, seed, run, mode }: FailedSeed,
   reproducer: TestReproducer | undefined,
   site: CallSite,
 ): unknown {
-  const shrunk = reproducer ? ['', ...reproducerLines(reproducer, reproducer)] : [];
+  // A reproducer lists the changes itself.
+  const isGenerated = mode !== 'none' && run.result.failure?.isAsWritten !== true;
+  const changes = isGenerated && !reproducer ? describeGenerated(written, run.scenario) : [];
+  const shrunk = reproducer ? ['', ...reproducerLines(reproducer, reproducer)] : changes;
   const asserted = reproducer?.assertionFailure ?? run.asserted?.failure;
   if (asserted === undefined) return errorAt(site, [...titleOfFailure(run, seed), ...shrunk]);
   const { check, reason, thrown } = asserted;

@@ -62,7 +62,7 @@ export class SearchInTest {
     if (failure !== undefined) {
       const seed = plan.seeds[failure.seed]!;
       const reproducer = report.reproducers.get(failure);
-      const error = failureError({ ...this.last!, seed }, reproducer, site);
+      const error = failureError({ ...this.last!, seed, mode: plan.mode }, reproducer, site);
       throw appendReplay(error, seed, running(), reproducer?.faults && describeNeeded(reproducer));
     }
     const { result } = report.summary;

@@ -157,7 +157,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
       requireMemory(seeded.scenario, { isMeasured: flags.json || !flags.quiet });
       if (seeded.scenario.cluster.nodes >= LARGE_CLUSTER_NODES) keepMessagesYoung();
       if (flags.faults === 'none') return seeded;
-      const generated = await withGeneratedFaults(seeded, flags.faults);
+      const generated = await withGeneratedFaults(seeded, flags.faults, flags.quiet);
       // A run that throws evaluates no checks.
       if (generated.crashTick !== undefined) return generated;
       const { withOmittedChecks } = await import('../../../search/generate/checks.js');

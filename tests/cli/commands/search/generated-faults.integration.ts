@@ -29,7 +29,10 @@ test('a protocol that detects no failures fails, and the printed commands work',
   expect(replayed.stdout).toContain(`viewsAgree: failed: ${reason}`);
   expect(replayed.lastLine).toContain(' --faults ');
   expect((await follow('Explain')).stdout).toContain('generated permanent');
-  expect(await follow('View', ' --no-open')).toMatchObject({ code: 0, stderr: '' });
+  expect(await follow('View', ' --no-open')).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^The fault generator /) as string,
+  });
   expect(here.read('never.run.html')).toContain('generated permanent');
   expect((await follow('Shrink')).stdout).toMatch(/Done: reduced .* to 1 step,/);
 });
