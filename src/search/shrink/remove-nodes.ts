@@ -2,6 +2,8 @@
 
 import { type Address, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
+import type { NodeZone } from '../../hash-table/ring/placement/zones';
+import type { ClientsOptions } from '../../scenario/parts/clients';
 import type { Scenario } from '../../scenario/model/scenario';
 import { nodeZonesOf, zonesByName } from '../../scenario/parts/zones';
 
@@ -49,12 +51,22 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
     },
     workload:
       'operations' in workload
-        ? { ...workload, operations: renamed(workload.operations, names) }
+        ? {
+            ...workload,
+            operations: renamed(workload.operations, names),
+            ...(workload.clients && { clients: withinZones(workload.clients, zones) }),
+          }
         : workload,
     faults: renamed(faults, names),
     expect: renamed(expect, names),
     expectFailure: renamed(expectFailure, names),
   };
+}
+
+/** Moves the clients of zones that have lost all their nodes to the other zones. */
+function withinZones(clients: ClientsOptions, left: readonly NodeZone[]): ClientsOptions {
+  const zones = clients.zones?.filter((name) => left.some(({ zone }) => zone === name));
+  return zones === undefined ? clients : { ...clients, zones };
 }
 
 type Names = ReadonlyMap<Address, Address>;
