@@ -2,13 +2,12 @@
 # One of 12 nodes fails, and the others take over its keys. See docs/guides/quorums.md.
 name: tokens
 duration: 10s
+realistic: true
 cluster:
   nodes: 12
   ring: { hash: murmur3, tokens: 16 }
   replication: { n: 3, r: 2, w: 2, offerRetry: 2s }
-network: { selfMessages: local }
-workload:
-  { clients: 1, ratePerClient: 1/s, keys: { count: 1000, preload: true }, mix: { read: 100% } }
+workload: { clients: 1, ratePerClient: 1/s, keys: 1000, mix: { read: 100% } }
 faults:
   - { at: 2s, crash: n12 }
   - { at: 2s, removeOwner: n12 }

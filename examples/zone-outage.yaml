@@ -2,6 +2,7 @@
 # Twelve nodes in three zones, one of which is down for the whole workload.
 name: zone-outage
 duration: 12s
+realistic: true
 cluster:
   nodes: 12
   zones: 3
@@ -11,7 +12,7 @@ cluster:
 workload:
   clients: 12
   ratePerClient: 2/s
-  keys: { count: 1000, preload: true }
+  keys: 1000
   mix: { read: 50%, put: 50% }
   from: 2s
   to: 10s

@@ -70,7 +70,7 @@ class Fixture {
   private readonly clock = new FakeHost(1);
   private requests = 0;
 
-  constructor(knowsRing = true) {
+  constructor(knowsRing = true, id = 1, seeds = [SEED]) {
     const { clock } = this;
     const send = (node: string, step: ClientRequestMessage) => {
       if (step.kind === 'clientRingRequest') this.ringRequests.push(node);
@@ -82,12 +82,12 @@ class Fixture {
         wallNow: () => clock.now,
         setTimer: clock.setTimer.bind(clock),
         cancel: clock.cancel.bind(clock),
-        seeds: () => [SEED],
+        seeds: () => seeds,
         send,
         nextRequest: () => ++this.requests,
         onRing: () => undefined,
       },
-      1,
+      id,
     );
     this.client.start();
     if (knowsRing) this.client.onMessage(this.ringRequests.pop()!, ringMessage(NODES));
@@ -156,6 +156,30 @@ test('fails over to the other replicas and then to a seed, and avoids the failed
   a.wait(10).answer(OK).submit(READ);
   expect(a.nodes).toEqual([FIRST, SECOND, THIRD, SEED, SEED]);
   expect(a.results).toMatchObject([{ outcome: 'ok' }]);
+});
+
+describe('after a failure, 600 clients spread evenly', () => {
+  /** Returns the largest share of the calls that one node receives. */
+  function largestShare(failed: readonly string[], calls: ClientCall[], seeds?: string[]): number {
+    const nodes = Array.from({ length: 600 }, (_, i) => {
+      const a = new Fixture(true, 1 + 5 * i, seeds);
+      for (const node of failed) a.client.onDisconnected(node);
+      a.submit(calls[i % calls.length]!);
+      return a.nodes[0];
+    });
+    const counts = nodes.map((node) => nodes.filter((each) => each === node).length);
+    return Math.max(...counts) / nodes.length;
+  }
+
+  test('over the other nodes, if they all preferred the failed one', () => {
+    const reads = KEYS.map((key) => readCommand(key));
+    expect(largestShare([FIRST], reads)).toBeLessThan(0.35);
+  });
+
+  test('over the seeds, if no replica responds', () => {
+    const seeds = ['a:1', 'b:1', 'c:1'];
+    expect(largestShare([FIRST, SECOND, THIRD], [READ], seeds)).toBeLessThan(0.4);
+  });
 });
 
 test('repeats a commit with the same id and version, and ignores a second version', () => {

@@ -14,6 +14,7 @@ const SCENARIO_TEXT = `# yaml-language-server: $schema=./${SCHEMA}
 # See ringsim's scenario reference for all keys. Editors use the schema for completion and validation.
 name: two nodes are partitioned and rejoin
 duration: 60s # simulated time, which advances in ticks of 1ms
+realistic: true # the defaults that give realistic latency and availability
 
 # Five nodes with a key-value store: three replicas of each key, quorums of two.
 cluster:
@@ -25,13 +26,12 @@ cluster:
 network:
   latency: { distribution: uniform, min: 1ms, max: 10ms }
   loss: 1%
-  selfMessages: local # a node's messages to itself have no delay or loss
 
 # Three clients, each sending ten operations per second.
 workload:
   clients: 3
   ratePerClient: 10/s
-  keys: { count: 20, preload: true } # the keys exist before the clients start
+  keys: 20
   mix: { read: 60%, update: 40% }
   stamp: client # a retried write keeps its timestamp, so it cannot overwrite a later write
 
