@@ -160,6 +160,13 @@ describe('the commands', () => {
     expect(stdout.match(/^note: .*realistic: true$/gm)).toHaveLength(1);
   });
 
+  test.each([PLAIN, PRODUCTION])('explain a refusal by { %s } as such', async (nodes) => {
+    const text = file(nodes, 'retries: 0', '', '{ at: 900ms, crash: n1 }');
+    a.here.write('s.yaml', `${ON}${text}expect: [{ availability: { atLeast: 100% } }]`);
+    const { stdout } = await cli('explain s.yaml --no-reruns');
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/was closed or refused\..* because n1 crashed/);
+  });
+
   test('skip the parts that a custom store lacks', async () => {
     const store = `store: ${join(__dirname, '../../examples/quorum-store.ts')}\n`;
     a.here.write('s.yaml', ON + store + file(PLAIN, 'keys: 2', '', '{ at: 1500ms, crash: n1 }'));

@@ -7,6 +7,7 @@
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import type { Contact } from '../../host/base/contact';
+import { CONNECTION_CLOSED } from '../../node/client/retry-loop';
 import { WORK_SAMPLE_TICKS } from '../../node/cluster/cluster-events';
 import { pendingWorkOf } from '../../node/cluster/pending-work';
 import { isRolledBack } from '../../node/cluster/rollback';
@@ -221,7 +222,7 @@ export class Deployment {
       return;
     }
     const { host, main } = this.server(other).reactor!;
-    runOn(host, delay, 'connectionClosed', () => {
+    runOn(host, delay, CONNECTION_CLOSED, () => {
       main.node.handle({ kind: 'disconnected', contact, rejection: undefined });
     });
   }

@@ -9,6 +9,7 @@ import type {
 } from '../../hash-table/messages/client-messages';
 import type { Failover } from '../../node/client/client-ring';
 import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../node/client/cluster-client';
+import { CONNECTION_CLOSED } from '../../node/client/retry-loop';
 import { firstCacheRequestOf } from '../../hash-table/messages/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../host/base/contact';
 import type { Host, Reactor, TimerKind } from '../../host/host';
@@ -116,7 +117,7 @@ export class LibraryClient implements Reactor {
 
   /** Reports to the library, after a delay, that its connection to a node has closed. */
   onClosed(node: Contact, delay: number): void {
-    runOn(this.host, delay, 'connectionClosed', () => {
+    runOn(this.host, delay, CONNECTION_CLOSED, () => {
       this.client.onDisconnected(addressOf(node));
     });
   }

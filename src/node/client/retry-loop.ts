@@ -39,6 +39,8 @@ interface Pending<Call, Contact> extends Attempt<Call, Contact> {
 
 /** The name of the timer that starts a call's next attempt. */
 export const CLIENT_RETRY = 'askAgain';
+/** The name of the timer by which a simulated host learns that a connection has closed. */
+export const CONNECTION_CLOSED = 'connectionClosed';
 
 export class RetryLoop<Call, Contact> {
   /** The calls in progress, keyed by request number. */

@@ -22,7 +22,7 @@ import {
   withoutCondition,
 } from './client-events';
 import { RetryBudget } from './retry-budget';
-import { RetryLoop } from './retry-loop';
+import { CONNECTION_CLOSED, RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 import { withUncertainty } from '../../hash-table/requests/command';
 import { recordEvent } from '../../host/base/events';
@@ -148,7 +148,7 @@ export class StoreClient implements Reactor {
     if (this.connected.has(node)) this.host.setTimer(delay, this.closed, node);
   }
 
-  private readonly closed = new Timer('connectionClosed', (node) => {
+  private readonly closed = new Timer(CONNECTION_CLOSED, (node) => {
     if (this.connected.delete(node)) this.retries.onDisconnected(node);
   });
 

@@ -25,6 +25,7 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from '../../measures/settle-time';
+import { CONNECTION_CLOSED } from '../../../node/client/retry-loop';
 import { Tally } from '../violations';
 
 const CHECK = 'goesQuiet';
@@ -42,7 +43,7 @@ const PERIODIC = {
     ...['identitySaved', 'clockProbe', 'ringRetry', 'antiEntropy', 'requestTimer', 'retention'],
     ...['lifetime', 'sweepTable', 'tellOfTombstones', 'forget', 'batch', 'watermark'],
     // A node that is down may refuse each greeting.
-    'connectionClosed',
+    CONNECTION_CLOSED,
   ]),
 };
 /** The work that a node can finish whatever the state of its peers. */

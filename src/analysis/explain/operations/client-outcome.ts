@@ -10,7 +10,7 @@ import {
 } from './describe-attempt';
 import { OperationBlockers } from './deciding-blockers';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { RESULTS } from './atomic-outcome';
+import { CLOSED, RESULTS } from './atomic-outcome';
 import { describeFate, wasQueued } from '../network/message-fates';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
@@ -20,6 +20,7 @@ import { describeConditions } from '../format/node-condition';
 import { eventTimeOf, timeOf } from '../times';
 import { describeOperation } from '../format/describe-event';
 import { resultMark } from '../diagram/marks';
+import { CONNECTION_CLOSED } from '../../../node/client/retry-loop';
 import { pluralize } from '../../../common/pluralize';
 
 /** If an operation had many attempts, the report shows the first one and this many of the last. */
@@ -28,6 +29,7 @@ const LAST_ATTEMPTS_SHOWN = 4;
 export class ClientOutcomeExplainer implements Explainer {
   private readonly operationTrace: OperationTrace;
   private readonly blockers: OperationBlockers;
+  private isClosed = false;
 
   constructor(
     scenario: Scenario,
@@ -41,6 +43,7 @@ export class ClientOutcomeExplainer implements Explainer {
   on(event: EventView): void {
     this.operationTrace.on(event);
     this.blockers.on(event);
+    if (event.id === this.event.cause) this.isClosed = event.data === CONNECTION_CLOSED;
   }
 
   analyze(context: ExplainContext): EventAnalysis {
@@ -71,6 +74,7 @@ export class ClientOutcomeExplainer implements Explainer {
     if (this.event.reason === 'wrong cluster') return RESULTS['wrong cluster']!;
     const { outcome } = this.event;
     const { operationTrace, blockers } = this;
+    if (this.isClosed) return [CLOSED, ...blockers.describe(context)].join(' ');
     const [decider] = blockers.deciders(context);
     if (outcome === 'unknown' && decider !== undefined) {
       const isUnmet = last && decider.leg !== 'route' && (last.end?.outcome ?? outcome) === outcome;
