@@ -5,6 +5,8 @@
  * prefix of it.
  */
 
+import { FileContent } from './file-content';
+
 /** A source of uniform integers in [0, bound). */
 export interface RandomSource {
   below(bound: number): number;
@@ -214,14 +216,10 @@ interface Write {
 /** A change to a file: a write, or a size to truncate to. */
 type Change = Write | number;
 
-const NO_BYTES = new Uint8Array(0);
-
 export class SimulatedFile {
   /** The size including unsynced changes. */
   visibleSize = 0;
-  /** A buffer whose first `size` bytes are the file's durable content. The rest are zeros. */
-  private disk = NO_BYTES;
-  private size = 0;
+  private readonly durable = new FileContent();
   /** Unsynced changes, in order. */
   private changes: Change[] = [];
   /** Writes whose fsync failed. They stay readable, but only the file's size reaches the disk. */
@@ -260,7 +258,8 @@ export class SimulatedFile {
 
   read({ offset, length }: ByteRange = { offset: 0, length: Infinity }): Uint8Array {
     const seen = new Uint8Array(Math.max(0, Math.min(length, this.visibleSize - offset)));
-    for (const change of [{ at: 0, bytes: this.disk.subarray(0, this.size) }, ...this.changes]) {
+    this.durable.read(offset, seen);
+    for (const change of this.changes) {
       if (typeof change === 'number') seen.fill(0, Math.max(0, change - offset));
       else if (change.at - offset < seen.length) {
         const at = change.at - offset;
@@ -277,15 +276,18 @@ export class SimulatedFile {
     // Choose a random byte at which the power fails, and persist only the writes before it.
     const kept = unsynced === 'torn' ? draws.below(weight + 1) : 0;
     const isTorn = unsynced === 'torn' && this.persistPrefix(changes, kept, draws);
-    this.visibleSize = this.size;
+    this.visibleSize = this.durable.size;
     return isTorn ? 'torn' : kept < weight ? 'lost' : undefined;
   }
 
   rot([from, to]: readonly [number, number], draws: RandomSource): number | undefined {
-    const bytes = Math.min(to + 1, this.size) - from;
+    const bytes = Math.min(to + 1, this.durable.size) - from;
     if (bytes <= 0) return undefined;
     const offset = from + draws.below(bytes);
-    this.disk[offset]! ^= 1 << draws.below(8);
+    const byte = new Uint8Array(1);
+    this.durable.read(offset, byte);
+    byte[0]! ^= 1 << draws.below(8);
+    this.durable.write(offset, byte);
     return offset;
   }
 
@@ -309,7 +311,7 @@ export class SimulatedFile {
    */
   private tear(write: Write, keptBytes: number, draws: RandomSource): void {
     this.persist(write, keptBytes);
-    if (draws.below(2) === 1) this.resize(sizeAfter(this.size, write));
+    if (draws.below(2) === 1) this.durable.resize(sizeAfter(this.durable.size, write));
   }
 
   private change(change: Change): void {
@@ -327,22 +329,13 @@ export class SimulatedFile {
   }
 
   private persist(change: Change, keptBytes = Infinity): void {
-    if (typeof change === 'number') this.resize(sizeAfter(this.size, change));
+    const { durable } = this;
+    if (typeof change === 'number') durable.resize(sizeAfter(durable.size, change));
     else {
       const bytes = change.bytes.subarray(0, keptBytes);
-      this.resize(Math.max(this.size, change.at + bytes.length));
-      if (!this.failed.has(change)) this.disk.set(bytes, change.at);
+      durable.resize(Math.max(durable.size, change.at + bytes.length));
+      if (!this.failed.has(change)) durable.write(change.at, bytes);
     }
-  }
-
-  private resize(size: number): void {
-    if (size > this.disk.length) {
-      const larger = new Uint8Array(Math.max(size, 2 * this.disk.length));
-      larger.set(this.disk);
-      this.disk = larger;
-    }
-    if (size < this.size) this.disk.fill(0, size, this.size);
-    this.size = size;
   }
 }
 
