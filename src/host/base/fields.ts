@@ -2,7 +2,7 @@
 
 import { nodeName } from './address';
 import { withCodec } from './struct-codec';
-import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
+import { decodeLatin1, encodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
 /** Local references, because looking up a global is slow in Jest's sandbox. */
 const { imul, floor } = Math;
@@ -187,8 +187,7 @@ export class ByteWriter {
 
   /** Writes one byte per character. All characters must be below U+0100. */
   narrow(text: string): void {
-    const { content, position } = this;
-    for (let i = 0; i < text.length; i++) content[position + i] = text.charCodeAt(i);
+    encodeLatin1(text, this.content, this.position);
     this.position += text.length;
   }
 

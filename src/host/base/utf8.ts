@@ -6,6 +6,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const ARGUMENTS_MAX = 4096;
 const FAST_ENCODE_MAX = 64;
 const FAST_DECODE_MAX = 32;
+const NATIVE_COPY_MIN = 256;
 
 /** Encodes a string as UTF-8. Throws a RangeError if it contains a lone surrogate. */
 export function utf8Bytes(text: string): Uint8Array {
@@ -75,6 +76,16 @@ function isAscii(bytes: Uint8Array): boolean {
   // Use an indexed loop, because an iterator is ten times slower on large values.
   for (let i = bytes.length - 1; i >= 0; i--) if (bytes[i]! > 0x7f) return false;
   return true;
+}
+
+/** Writes one byte per character. All characters must be below U+0100. */
+export function encodeLatin1(text: string, bytes: Uint8Array, start: number): void {
+  const { length } = text;
+  // Only ASCII fits in as many bytes of UTF-8 as it has characters.
+  const isCopied =
+    length >= NATIVE_COPY_MIN &&
+    encoder.encodeInto(text, bytes.subarray(start, start + length)).read === length;
+  if (!isCopied) for (let i = 0; i < length; i++) bytes[start + i] = text.charCodeAt(i);
 }
 
 /** Decodes Latin-1: one character per byte. */
