@@ -9,7 +9,7 @@ import { malformedConf } from './malformed-conf';
 import { pluginAveraging } from './plugin-averaging';
 import { programSearch, requests } from './programs';
 import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
-import { describeAtScale } from './scale/measure';
+import { describeAtScale, describeValueCost } from './scale/measure';
 import { runawayScripts } from './scripts';
 import { search } from './search/speed';
 import { swim } from './swim';
@@ -31,6 +31,8 @@ const BENCHMARKS: readonly Benchmark[] = [
   ['30 nodes with 100,000 keys, in a rolling restart', () => describeAtScale('rolling-restart')],
   ['The same with the production preset, and one crash', () => describeAtScale('production')],
   ['Preloading those keys', () => describeAtScale('preload')],
+  ['Values of 1,000 bytes, in that rolling restart', () => describeValueCost('rolling-restart')],
+  ['Values of 1,000 bytes, with that production preset', () => describeValueCost('production')],
   ['Five idle production nodes', () => describeAtScale('idle')],
   ['`search testcases/production.yaml --faults`', search],
   ['`search examples/ring-store/system.yaml --faults`, whole command', programSearch],

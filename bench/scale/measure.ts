@@ -16,8 +16,13 @@ interface Results {
 }
 
 /** @param build the directory of a built checkout */
-export function runAtScale(name: Name, build = '.', keys = IS_QUICK ? 100 : KEYS) {
+export function runAtScale(
+  name: Name,
+  build = '.',
+  { keys = IS_QUICK ? 100 : KEYS, valueSize = '' } = {},
+) {
   let text = readFileSync(`bench/scale/${name}.yaml`, 'utf8').replace(`${KEYS}`, `${keys}`);
+  if (valueSize) text = text.replace('workload:', `$&\n  valueSize: ${valueSize}`);
   if (IS_QUICK) text = text.replace('100/s', '1/s').replace('3h', '3s');
   const command = [resolve(build, 'Application'), 'run', 'x.yaml', '--no-logs', '--json'];
   const { stdout, ...usage } = usageOf(command, { 'x.yaml': text });
@@ -34,7 +39,7 @@ export function describeAtScale(name: Name): string {
   const { seconds, megabytes, simulatedSeconds, operations } = runAtScale(name);
   const memory = `${formatNumber(megabytes)} MB`;
   if (name === 'preload') {
-    const empty = runAtScale(name, '.', 1);
+    const empty = runAtScale(name, '.', { keys: 1 });
     const micros = (1e6 * (seconds - empty.seconds)) / KEYS;
     const bytes = (2 ** 20 * (megabytes - empty.megabytes)) / KEYS;
     return `${formatNumber(micros)} µs and ${formatNumber(bytes)} bytes per key, ${memory}`;
@@ -43,4 +48,10 @@ export function describeAtScale(name: Name): string {
   const cost =
     operations === 0 ? [] : `${formatNumber((1e6 * seconds) / operations)} µs per operation`;
   return [speed, cost, memory].flat().join(', ');
+}
+
+export function describeValueCost(name: Name): string {
+  const [tiny, large] = [runAtScale(name), runAtScale(name, '.', { valueSize: '1000B' })];
+  const ratio = (figure: 'seconds' | 'megabytes') => formatNumber(large[figure] / tiny[figure], 2);
+  return `${ratio('seconds')} times the CPU time, ${ratio('megabytes')} times the memory`;
 }

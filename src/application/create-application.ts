@@ -163,7 +163,7 @@ function startClients(
   const { cluster } = scenario;
   const preloader =
     clients?.keys.preload === true
-      ? new Preloader(kernel, scenario, deployment, clients.keys.count)
+      ? new Preloader(kernel, scenario, deployment, clients)
       : undefined;
   const runner = clients && new ClientRunner(kernel, clients, serves(cluster, 'create'), preloader);
   for (const client of clientsOf(cluster.coordinator ?? 'node', clients)) {

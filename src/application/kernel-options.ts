@@ -11,7 +11,7 @@ import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import { ProtocolNode } from '../plugins/running/plugin-membership';
 import { linksOf, pluginsIn, usesTcp } from '../scenario/model/cluster-plugins';
 import { hasPlugins } from '../scenario/model/under-test';
-import { appMachines, workloadClientsOf } from '../scenario/model/machines';
+import { appMachines, padsValues, workloadClientsOf } from '../scenario/model/machines';
 import {
   pluginMessagesOf,
   type Scenario,
@@ -25,6 +25,7 @@ import { withSocketMessages } from './apps/app-network';
 import type { PlainCluster } from './plain-cluster';
 import { tcpMessages } from './production/tcp';
 import { clientReactor } from './workload/client-reactors';
+import { PaddingDigest } from './workload/values';
 
 /** Returns the parts that create reactors. They need the kernel, so they exist only once it does. */
 type LaterParts = () => Pick<RunParts, 'apps' | 'deployment' | 'monitors'>;
@@ -46,6 +47,7 @@ export function kernelOptionsOf(
     guarantees: guaranteesOf(scenario),
     cpu: cluster.cpu && { ...cluster.cpu, urgentKinds: urgentKindsOf(cluster) },
     socketReader: socketReader.bind(undefined, parts),
+    digest: padsValues(scenario) ? PaddingDigest : undefined,
     // The built-in code never mutates a message.
     checkMessages: hasPlugins(cluster),
     ...((cluster.store ?? apps) && {

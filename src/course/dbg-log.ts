@@ -10,6 +10,8 @@ import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import type { EventSink, ViewFor } from '../host/base/events';
 import { isPreload } from '../hash-table/messages/request-numbers';
+import { padsValues } from '../scenario/model/machines';
+import { abbreviatePadding } from '../scenario/parts/value-padding';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';
@@ -53,14 +55,17 @@ export class DbgLog implements EventSink {
   ] as const;
   private readonly names: (string | undefined)[];
   private readonly failed: string;
+  private readonly isPadded: boolean;
   /** The latest join text of each member. Many nodes log the same one, so they share the string. */
   private readonly joins: ({ readonly time: number; readonly text: string } | undefined)[];
 
   /** @param onEntry receives each entry */
   constructor(
-    { rubric, cluster }: Scenario,
+    scenario: Scenario,
     private readonly onEntry: (entry: LogEntry) => void,
   ) {
+    const { rubric, cluster } = scenario;
+    this.isPadded = padsValues(scenario);
     // Nodes start from the highest, which would turn an empty array into a slow dictionary.
     this.names = new Array<undefined>(cluster.nodes + 1).fill(undefined);
     this.joins = new Array<undefined>(cluster.nodes + 1).fill(undefined);
@@ -93,12 +98,16 @@ export class DbgLog implements EventSink {
       case 'left':
         return `Node ${this.nameOf(data.member)} ${data.kind} at time ${time}`;
       case 'invoked':
-        return invocation(data, time);
+        return invocation(this.abbreviated(data), time);
       case 'served':
-        return outcome('server', data, time);
+        return outcome('server', this.abbreviated(data), time);
       case 'completed':
-        return outcome('coordinator', data, time);
+        return outcome('coordinator', this.abbreviated(data), time);
     }
+  }
+
+  private abbreviated<T extends { readonly value: string }>(data: T): T {
+    return this.isPadded ? { ...data, value: abbreviatePadding(data.value) } : data;
   }
 
   private joinText(member: Address, time: number): string {

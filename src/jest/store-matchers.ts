@@ -26,6 +26,7 @@ import { notApplicable } from '../analysis/checks/applicability';
 import { NEEDS_STORE } from '../scenario/validate/assertions';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
 import { requireOptions } from '../api/require-options';
+import { quoteValue } from '../common/quote-value';
 
 /** Options for `toReplicate`. */
 export interface Replication {
@@ -239,7 +240,7 @@ function describeOperation(found: ClientOperation, run: ObservedRun): string {
     completedAt === undefined
       ? 'never completed'
       : `completed at ${formatRunTime(completedAt, run)}`;
-  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}${reason === undefined ? '' : `, reason: ${reason}`}`;
+  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${quoteValue(value)}${reason === undefined ? '' : `, reason: ${reason}`}`;
 }
 
 function unknownOperation(id: string, { operations }: ObservedRun): string {

@@ -65,6 +65,8 @@ export interface KernelOptions {
   readonly checkMessages?: boolean;
   /** Whether to compute the run's fingerprint, a hash of all events. Runs are faster without it. */
   readonly hasFingerprint?: boolean;
+  /** Hashes messages, commands and recorded events. Default: `Digest`. */
+  readonly digest?: typeof Digest | undefined;
 }
 
 /** A placeholder digest for runs that compute no fingerprint. */
@@ -101,7 +103,7 @@ export class Kernel {
   private readonly delivery: Delivery;
   private readonly prefetcher: Prefetcher;
   private readonly timerDigests = new TimerDigests();
-  private readonly digest = new Digest();
+  private readonly digest: Digest;
   private eventsAtTickStart = 0;
 
   constructor(private readonly options: KernelOptions) {
@@ -109,7 +111,8 @@ export class Kernel {
     const { nodes, clients } = options;
     const falling = options.nodeOrder === 'falling';
     this.random = new RandomRoot(options.seed);
-    const { hasFingerprint = true } = options;
+    const { hasFingerprint = true, digest: RunDigest = Digest } = options;
+    this.digest = new RunDigest();
     this.log = new EventLog(reactor.events.kinds(), reactor.messages, hasFingerprint);
     this.scheduler = new Scheduler({ lanes: LANES.length, ranks: falling ? nodes + 1 : 1 });
     this.net = new EmulNet(
@@ -122,7 +125,9 @@ export class Kernel {
       options.guarantees,
     );
     const sent =
-      options.checkMessages === true ? new MutationDetector(reactor.messages) : undefined;
+      options.checkMessages === true
+        ? new MutationDetector(reactor.messages, new RunDigest())
+        : undefined;
     this.context = new ExecutionContext(this.log, sent, this.crash.bind(this));
     const slots = nodes + 1 + (clients === undefined ? 0 : clients + 1);
     this.world = {
@@ -132,8 +137,14 @@ export class Kernel {
       random: this.random,
       disk,
       entry: reactor,
-      parcels: new ParcelMaker(reactor.messages, hasFingerprint, sent, reactor.bytesOf),
-      eventDigest: new Digest(),
+      parcels: new ParcelMaker(
+        reactor.messages,
+        new RunDigest(),
+        hasFingerprint,
+        sent,
+        reactor.bytesOf,
+      ),
+      eventDigest: new RunDigest(),
       maxMessageBytes: network.maxMessageBytes,
       boots: new Int32Array(slots),
       reactors: new Array<Reactor | undefined>(slots).fill(undefined),

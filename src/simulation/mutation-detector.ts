@@ -39,12 +39,14 @@ export class MutationDetector {
   private readonly run = Symbol();
   /** The digests of the messages that are frozen, or that another run has stamped. */
   private readonly unstamped = new WeakMap<Message, number>();
-  private readonly digest = new Digest();
   /** The first `heldCount` are the messages that the running handler has received or sent. */
   private readonly held: Message[] = [];
   private heldCount = 0;
 
-  constructor(private readonly messages: Catalog) {}
+  constructor(
+    private readonly messages: Catalog,
+    private readonly digest = new Digest(),
+  ) {}
 
   /** Records a message's digest when it is first sent, for later comparison. */
   onSend(message: Message, low: number, high: number): void {

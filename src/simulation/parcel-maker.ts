@@ -3,7 +3,7 @@
  * is sent several times in a row, they are computed only once.
  */
 
-import { Digest } from '../host/base/fields';
+import type { Digest } from '../host/base/fields';
 import type { Catalog, Message } from '../host/base/message';
 import { messageName } from '../host/base/segment';
 import { unwrap } from './envelope';
@@ -13,7 +13,6 @@ import type { MutationDetector } from './mutation-detector';
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class ParcelMaker {
-  private readonly digest = new Digest();
   private readonly isDigested: boolean;
   /** The message that `parcel` describes. */
   private latest: Message | undefined;
@@ -39,6 +38,7 @@ export class ParcelMaker {
    */
   constructor(
     private readonly messages: Catalog,
+    private readonly digest: Digest,
     hasFingerprint: boolean,
     private readonly sent: MutationDetector | undefined,
     private readonly bytesOf?: (message: Message) => number | undefined,

@@ -21,6 +21,7 @@ import { Deadlines } from '../state/deadlines';
 import { faultTimeline } from '../state/fault-timeline';
 import { formatTime } from '../../common/time-format';
 import { Hosts } from '../state/hosts';
+import { abbreviatePadding } from '../../scenario/parts/value-padding';
 
 const CHECK = 'eventually';
 
@@ -103,7 +104,7 @@ export class Eventually implements EventSink {
         const { name, detail, from, until } = each;
         const first = Math.max(from, deadlines.after(startOf(each)));
         const when = until === Infinity ? 'the end' : time(first);
-        const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
+        const suffix = detail === '' ? '' : `: ${JSON.stringify(abbreviatePadding(detail))}`;
         const description = `${name} did not hold at ${when}, although ${lastOf(startOf(each))}${suffix}`;
         return { code: 'violated', site: name, description };
       });

@@ -12,6 +12,7 @@ import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { propertiesOf } from '../../scenario/model/cluster-plugins';
 import { formatTime } from '../../common/time-format';
+import { abbreviatePadding } from '../../scenario/parts/value-padding';
 
 const CHECK = 'invariants';
 
@@ -24,7 +25,7 @@ export class Invariants implements EventSink {
 
   on({ id, time, node, data }: ViewFor<Invariants>): void {
     const { name, detail } = data;
-    const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
+    const suffix = detail === '' ? '' : `: ${JSON.stringify(abbreviatePadding(detail))}`;
     const description = `${nodeName(node)} violated ${name} at ${formatTime(time, this.scenario.tickMicros)}${suffix}`;
     this.problems.push({ code: 'violated', site: name, description });
     this.evidence.push(id);

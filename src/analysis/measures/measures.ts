@@ -14,6 +14,7 @@ import { CustomMeasureCollector, type Measurement } from './custom-measures';
 import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { UnfinishedService } from '../../simulation/cpu';
 import { Distortions } from './distortions';
+import { TransferNote } from './transfer-note';
 import { workloadClientsOf } from '../../scenario/model/machines';
 
 /** The measurements of a run. Times are in ticks. */
@@ -76,6 +77,7 @@ export class MeasureCollector {
   private readonly store: StoreMeasureCollector | undefined;
   private readonly cache: CacheMeasureCollector | undefined;
   private readonly distortions: Distortions | undefined;
+  private readonly transfers: TransferNote | undefined;
 
   constructor(private readonly scenario: Scenario) {
     const isRecorded = scenario.cluster.recorded !== undefined;
@@ -88,12 +90,15 @@ export class MeasureCollector {
     this.cache = CacheMeasureCollector.of(scenario);
     const clients = scenario.rubric ? undefined : workloadClientsOf(scenario);
     this.distortions = clients && new Distortions(scenario, clients);
+    this.transfers =
+      clients && !scenario.cluster.customStore ? new TransferNote(scenario, clients) : undefined;
     this.sinks = [
       // A partial view omits live nodes by design, so it does not show failure detection.
       ...(runsOnlyPlugin(scenario.cluster) ? [] : [this.detection]),
       this.overload,
       this.custom,
       ...(this.distortions ? [this.distortions] : []),
+      ...(this.transfers ? [this.transfers] : []),
       this.upTime,
       ...(this.store?.sinks ?? []),
       ...(this.cache ? [this.cache] : []),
@@ -112,7 +117,7 @@ export class MeasureCollector {
   ): Measures {
     const { detection, upTime, store, scenario } = this;
     const custom = this.custom.finish();
-    const notes = this.distortions?.notes() ?? [];
+    const notes = [...(this.distortions?.notes() ?? []), ...(this.transfers?.notes(sent) ?? [])];
     const pairHours = (upTime.pairTicks(now) * (scenario.tickMicros ?? 1e6)) / MICROS_PER_HOUR;
     const rateOf = (count: number) => (pairHours === 0 ? 0 : count / pairHours);
     return {

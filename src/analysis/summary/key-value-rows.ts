@@ -50,7 +50,7 @@ function staleRows(measures: StaleReadMeasures | undefined): Row[] {
 function replicationRows({ replication }: KeyValueMeasures, time: FormatTicks): Row[] {
   if (replication === undefined) return [];
   const { underReplicatedTicks, peakKeys, keysAtEnd, ringChangeTicks } = replication;
-  const left = keysAtEnd === 0 ? '' : `, ${keysAtEnd} at the end`;
+  const left = keysAtEnd === 0 ? ', then safe again' : `, ${keysAtEnd} at the end`;
   const short = `up to ${pluralize(peakKeys, 'key')} under-replicated for ${time(underReplicatedTicks)}${left}`;
   const rows: Row[] = peakKeys === 0 ? [] : [['replication', short]];
   const moved = `${pluralize(replication.keysMoved, 'key')}, ${replication.bytesMoved} bytes`;

@@ -5,6 +5,7 @@
  */
 
 import { murmur3 } from '../../host/base/murmur3';
+import { abbreviatePadding } from '../../scenario/parts/value-padding';
 
 /** Filter size in bits (8 MiB). */
 const BITS = 0x400_0000;
@@ -36,7 +37,7 @@ export class WrittenValues {
 }
 
 function bitsOf(key: string, value: string): number[] {
-  const name = JSON.stringify([key, value]);
+  const name = JSON.stringify([key, abbreviatePadding(value)]);
   const first = murmur3(name);
   const step = murmur3(name, 1);
   const bits: number[] = [];

@@ -19,12 +19,18 @@ import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import { isWithoutValue } from '../../scenario/parts/workload';
 import { isBurstRequest } from './burst-runner';
-import { type ClientsOptions, COMMAND_KINDS, type CommandKind } from '../../scenario/parts/clients';
+import {
+  type ClientsOptions,
+  COMMAND_KINDS,
+  type CommandKind,
+  writesIntegers,
+} from '../../scenario/parts/clients';
 import type { ClientOperation } from '../../node/client/client-events';
 import type { Change } from '../../hash-table/data/change';
 import { generateCommand, LOCK_KEY } from './commands';
 import { type KeyChooser, keyChooser } from './key-chooser';
 import type { Preloader } from './preloader';
+import { ValuePadder } from './values';
 import { WATCH_COMMAND } from '../production/procedures';
 
 const RANDOM_RANGE = 0x1_0000_0000;
@@ -65,6 +71,7 @@ export class ClientRunner {
   private readonly clients: Client[] = [];
   private readonly draws: Readonly<Record<'operation' | 'key' | 'gap' | 'command', KeyedRandom>>;
   private readonly chooseKey: KeyChooser;
+  private readonly padder: ValuePadder;
   /** Key names by index; undefined until a client first picks the key. */
   private readonly keyNames: (string | undefined)[];
 
@@ -82,6 +89,7 @@ export class ClientRunner {
       command: random.keyed('client command'),
     };
     this.chooseKey = keyChooser(options, random);
+    this.padder = new ValuePadder(options, random);
     this.keyNames = new Array<string | undefined>(options.keys.count);
     for (let number = 1; number <= options.count; number++) this.clients.push(new Client(number));
     kernel.subscribe({
@@ -174,7 +182,8 @@ export class ClientRunner {
     const command = generateCommand(kind, {
       below: (count) => drawOf(this.draws.command, client, request, draws++) % count,
       now: this.kernel.now,
-      value: this.valueOf(client, request),
+      // A lock's value is only the name of its owner.
+      value: kind === 'lock' ? this.nameOf(client, request) : this.valueOf(client, request),
       seen: client.values.get(key) ?? '',
       acquired: client.acquired,
       watch: client.watched?.watch,
@@ -189,9 +198,13 @@ export class ClientRunner {
     return { ...common, operation: 'put', options: operationOptions({ ttlTicks }) };
   }
 
+  private valueOf(client: Client, request: number): string {
+    return this.padder.written(this.nameOf(client, request), client.number, request);
+  }
+
   /** Values are unique, so a read identifies the write that it saw. */
-  private valueOf({ number }: Client, request: number): string {
-    if ((this.options.mix.increment ?? 0) === 0) return `v${number}.${request}`;
+  private nameOf({ number }: Client, request: number): string {
+    if (!writesIntegers(this.options)) return `v${number}.${request}`;
     // The trailing zeros leave room for increments.
     return `${request}${String(number).padStart(4, '0')}000`;
   }

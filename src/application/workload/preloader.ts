@@ -14,13 +14,12 @@ import type { EventView } from '../../host/base/events';
 import type { StoredRecord } from '../../host/stored-record';
 import type { Node } from '../../node/node';
 import { type Scenario, startingNodes, startTick } from '../../scenario/model/scenario';
-import { COORDINATOR } from '../../scenario/parts/clients';
+import { type ClientsOptions, COORDINATOR } from '../../scenario/parts/clients';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
 import { murmur3 } from '../../host/base/murmur3';
+import { ValuePadder } from './values';
 
-/** No client writes this value, and it is valid for increments. */
-const VALUE = '0';
 /** Limits the writes in flight on a fast disk. Batches do not wait for each other. */
 const BATCH_KEYS = 128;
 /** Large replicas keep their keys in a `HashTrie`, which has this many leaves on its second level. */
@@ -46,6 +45,7 @@ export class Preloader {
   /** The actions that wait for the last batch to end; undefined once it has. */
   private waiting: (() => void)[] | undefined = [];
   private batchesLeft: number;
+  private readonly padder: ValuePadder;
   /** The numbers of the keys, in the order of loading. */
   private readonly order: readonly number[];
   /** The keys that another writer reached first. They keep its value. */
@@ -55,8 +55,10 @@ export class Preloader {
     private readonly kernel: Kernel,
     private readonly scenario: Scenario,
     private readonly deployment: Deployment | undefined,
-    count: number,
+    clients: ClientsOptions,
   ) {
+    const { count } = clients.keys;
+    this.padder = new ValuePadder(clients, kernel.random);
     this.batchesLeft = Math.ceil(count / BATCH_KEYS);
     this.order = loadOrder(count);
     const on = ({ kind, data }: EventView<'served' | 'promised' | 'hinted'>) => {
@@ -90,9 +92,10 @@ export class Preloader {
     for (const number of this.order.slice(first, next)) {
       const [key, request] = [`k${number}`, FIRST_PRELOAD_REQUEST + number];
       if (this.taken.has(key)) continue;
-      const put = { request, key, record: recordOf(number, clock === 'vector'), copies: 0 };
+      const value = this.padder.preloaded(number);
+      const put = { request, key, record: recordOf(number, value, clock === 'vector'), copies: 0 };
       puts.push(put);
-      this.record({ kind: 'invoked', client: 0, request, operation: 'put', key, value: VALUE });
+      this.record({ kind: 'invoked', client: 0, request, operation: 'put', key, value });
       for (const { address } of ring.preferenceList(key, replicas))
         shares.get(address)?.puts.push(put);
     }
@@ -119,7 +122,7 @@ export class Preloader {
         request,
         operation: 'put',
         key,
-        value: VALUE,
+        value: record.value,
         outcome: copies < quorum ? 'unknown' : 'ok',
         reason: copies < quorum ? 'no quorum' : '',
         version: record.version,
@@ -176,14 +179,14 @@ function submit(share: Share): void {
 }
 
 /** Its version is older than that of any other write, whatever the clocks do. */
-function recordOf(number: number, hasSiblings: boolean): StoredRecord {
+function recordOf(number: number, value: string, hasSiblings: boolean): StoredRecord {
   const stamp = versionAt(NO_VERSION, NO_VERSION.storageId, number);
-  if (!hasSiblings) return { version: stamp, deleted: false, value: VALUE, expiresAt: undefined };
+  if (!hasSiblings) return { version: stamp, deleted: false, value, expiresAt: undefined };
   const dot = { actor: 0, counter: 1 };
   return recordFrom({
     stamp,
     vector: [{ ...dot, usedAt: 0, hasSibling: true }],
-    siblings: [{ ...dot, stamp, isRetry: false, value: VALUE, expiresAt: undefined }],
+    siblings: [{ ...dot, stamp, isRetry: false, value, expiresAt: undefined }],
     receipts: [],
   });
 }

@@ -6,6 +6,8 @@ import { InputError } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
 import { estimatedMemory, type MemoryEstimate } from '../../scenario/model/memory-estimate';
 import type { Scenario } from '../../scenario/model/scenario';
+import { workloadClientsOf } from '../../scenario/model/machines';
+import { valueSizeOf } from '../../scenario/parts/clients';
 
 /** Memory limits in bytes. */
 export interface MemoryLimits {
@@ -59,7 +61,14 @@ export function describeFullHeap(scenario: Scenario, now: number): string {
   return `the heap is almost full at ${timeOf(now)} of ${timeOf(scenario.durationTicks)}; if the run does not finish, ${fix}`;
 }
 
-function largestPart({ cluster }: Scenario, { keys, keyBytes, nodeBytes }: MemoryEstimate) {
+function largestPart(scenario: Scenario, estimate: MemoryEstimate) {
+  const { cluster } = scenario;
+  const { keys, keyBytes, nodeBytes, valueBytes } = estimate;
+  if (valueBytes > Math.max(keyBytes, nodeBytes)) {
+    const { maxBytes } = valueSizeOf(workloadClientsOf(scenario))!;
+    const what = `${keys} workload keys with values of up to ${maxBytes} bytes`;
+    return { place: 'workload: valueSize', what };
+  }
   return keyBytes > nodeBytes
     ? { place: 'workload: keys', what: `${keys} workload keys` }
     : { place: 'nodes', what: `${cluster.nodes} nodes running ${cluster.membership.protocol}` };

@@ -3,7 +3,7 @@
 import { pluralize } from '../../common/pluralize';
 import { type Address, nodeName } from '../../host/base/address';
 import { type AppMachine, isServer, placeApps } from '../parts/apps';
-import { clientsOf, type ClientsOptions } from '../parts/clients';
+import { clientsOf, type ClientsOptions, valueSizeOf } from '../parts/clients';
 import type { Scenario } from './scenario';
 
 /** The options of the clients that generate load, if there are any. */
@@ -37,4 +37,9 @@ export function describePrograms(scenario: Scenario): string {
   const apps = appMachines(scenario).map(({ app }) => app);
   const clients = apps.filter(({ client }) => client === true).length;
   return `${pluralize(apps.filter(isServer).length, 'server')}, ${pluralize(clients, 'client')}`;
+}
+
+/** Whether the workload pads its values to `valueSize`. */
+export function padsValues(scenario: Scenario): boolean {
+  return valueSizeOf(workloadClientsOf(scenario)) !== undefined;
 }

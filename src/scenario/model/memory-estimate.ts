@@ -1,10 +1,13 @@
 /** Estimates the memory that a run needs for membership views and keys. */
 
 import { protocolOf } from '../../membership/protocols';
-import { expectedOperationCount } from '../parts/clients';
+import { hasWal } from '../../hash-table/storage/storage-options';
+import { expectedOperationCount, valueSizeOf } from '../parts/clients';
 import { runsOnlyPlugin } from './under-test';
 import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
+import { hasEffect } from './fault-traits';
+import { workloadClientsOf } from './machines';
 import { needsStore } from './check-traits';
 
 /** The estimated memory use of a run. Sizes are in bytes. */
@@ -17,6 +20,8 @@ export interface MemoryEstimate {
   readonly keyBytes: number;
   /** The part of `objects` that is used for nodes and their views. */
   readonly nodeBytes: number;
+  /** The part of `total` that is used for values of a `valueSize`. */
+  readonly valueBytes: number;
   /** Expected number of distinct keys. */
   readonly keys: number;
 }
@@ -37,6 +42,9 @@ const CHECKED_KEY_BYTES = 1200;
 /** Bytes per key that the measures of the store use to track it. */
 const MEASURED_KEY_BYTES = 500;
 
+/** The share of a padded value that is left in the compressed files of a simulated disk. */
+const FILE_SHARE = 0.01;
+
 /** @param isMeasured whether the run computes the measures of the store */
 export function estimatedMemory(scenario: Scenario, isMeasured = false): MemoryEstimate {
   const { cluster, expect, expectFailure } = scenario;
@@ -56,9 +64,36 @@ export function estimatedMemory(scenario: Scenario, isMeasured = false): MemoryE
     (checks.some(({ check }) => needsStore(check)) ? CHECKED_KEY_BYTES : 0);
   const keyBytes = keys * perKey;
   const nodeBytes = nodes * (NODE.objects + view.objects + perPair * nodes);
-  const objects = PROGRAM_BYTES + keyBytes + nodeBytes;
-  const total = objects + nodes * (NODE.columns + view.columns);
-  return { objects, total, keyBytes, nodeBytes, keys };
+  const values = valueMemory(scenario, keys);
+  const objects = PROGRAM_BYTES + keyBytes + nodeBytes + values.objects;
+  const total = objects + nodes * (NODE.columns + view.columns) + values.columns;
+  const valueBytes = values.objects + values.columns;
+  return { objects, total, keyBytes, nodeBytes, valueBytes, keys };
+}
+
+/**
+ * Replicas share the string of a written value, and all preloaded values share one string. Only a
+ * node that reads its values from disk gets copies of its own.
+ */
+function valueMemory(scenario: Scenario, keys: number): { objects: number; columns: number } {
+  const clients = workloadClientsOf(scenario);
+  const sizes = valueSizeOf(clients);
+  if (clients === undefined || sizes === undefined) return { objects: 0, columns: 0 };
+  const { nodes, store, storage } = scenario.cluster;
+  const size = (sizes.minBytes + sizes.maxBytes) / 2;
+  const { read, delete: deletes } = clients.mix;
+  const operations = expectedOperationCount(clients);
+  const writes = operations * (1 - read - deletes);
+  const written = clients.keys.preload === true ? distinctAmong(keys, writes) : keys;
+  if (!hasWal(storage)) return { objects: written * size, columns: 0 };
+  const stored = keys * size * Math.min(nodes, store!.replicas);
+  if (storage.kind === 'lsm') return { objects: 0, columns: stored };
+  const restarts = scenario.faults.reduce((sum, step) => {
+    if ('rollingRestart' in step) return sum + nodes;
+    return sum + Number('restartAfter' in step || hasEffect(step, 'up'));
+  }, 0);
+  const reloaded = stored * Math.min(1, restarts / nodes);
+  return { objects: written * size + reloaded, columns: stored * FILE_SHARE };
 }
 
 const HALVINGS = 10;
@@ -70,10 +105,13 @@ function expectedDistinctKeys({ workload }: Scenario): number {
   const clients = 'clients' in workload ? workload.clients : undefined;
   if (clients === undefined) return 0;
   const { count, preload } = clients.keys;
-  if (preload === true) return count;
+  return preload === true ? count : distinctAmong(count, expectedOperationCount(clients));
+}
+
+function distinctAmong(count: number, operations: number): number {
   // The probability that no operation uses a given key is exp(-operations / count). Approximate it
   // by repeated squaring, because the result of Math.exp differs between JavaScript engines.
-  let missed = Math.max(0, 1 - expectedOperationCount(clients) / count / (1 << HALVINGS));
+  let missed = Math.max(0, 1 - operations / count / (1 << HALVINGS));
   for (let i = 0; i < HALVINGS; i++) missed *= missed;
   return Math.round(count * (1 - missed));
 }

@@ -77,6 +77,11 @@ export interface ClientsOptions {
     readonly script?: number;
     readonly transaction?: number;
   };
+  /**
+   * The size of written and preloaded values, 1 to 1,000,000 bytes. With `maxBytes`, each value gets a
+   * random size in the range. Ignored if the mix has increments. Default: a few bytes.
+   */
+  readonly valueSize?: { readonly minBytes: number; readonly maxBytes?: number };
   /** Time to live of written values, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;
   /**
@@ -107,6 +112,20 @@ export interface ClientsOptions {
  */
 export function stampsWrites({ stamp, retries }: ClientsOptions, { clock }: ClockOptions): boolean {
   return stamp === undefined ? clock === 'vector' && retries > 0 : stamp === 'client';
+}
+
+/** With increments, every value is an integer, because any key may be incremented. */
+export function writesIntegers({ mix }: ClientsOptions): boolean {
+  return (mix.increment ?? 0) > 0;
+}
+
+/** The range of sizes to which values are padded; undefined if they are not. */
+export function valueSizeOf(
+  clients: ClientsOptions | undefined,
+): { readonly minBytes: number; readonly maxBytes: number } | undefined {
+  if (clients?.valueSize === undefined || writesIntegers(clients)) return undefined;
+  const { minBytes, maxBytes = minBytes } = clients.valueSize;
+  return { minBytes, maxBytes };
 }
 
 export function isGrpcClient({ count, grpcCount = 0 }: ClientsOptions, client: number): boolean {

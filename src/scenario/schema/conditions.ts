@@ -13,7 +13,7 @@ import { usesTcp } from '../model/cluster-plugins';
 import { hasAsyncPlugin, hasUserCode } from '../model/under-test';
 import { workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
-import type { ClientsOptions } from '../parts/clients';
+import { type ClientsOptions, writesIntegers } from '../parts/clients';
 import type { Problem } from './core/tree';
 
 /** The settings that a scenario shares with the config file of a real node. */
@@ -179,6 +179,11 @@ const SCENARIO_CONDITIONS: readonly Condition<Scenario>[] = [
     keys: ['workload.ttl'],
     when: 'if the clients write, and not to preloaded values',
     holds: clients(({ keys, mix }) => keys.preload !== true || mix.read < 1),
+  },
+  {
+    keys: ['workload.valueSize'],
+    when: 'if `mix` has no `increment`, which needs values that are integers',
+    holds: clients((options) => !writesIntegers(options)),
   },
   {
     keys: ['workload.stamp'],

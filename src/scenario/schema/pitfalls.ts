@@ -4,8 +4,11 @@
  */
 
 import { parameterOf } from '../../membership/core/parameters';
+import { hasAsyncPlugin } from '../model/under-test';
 import { hasEffect } from '../model/fault-traits';
+import { workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
+import { valueSizeOf } from '../parts/clients';
 import { findIgnoredKeys, type IsSet } from './conditions';
 import type { Problem } from './core/tree';
 
@@ -58,6 +61,15 @@ const PITFALLS: readonly Pitfall[] = [
     key: 'workload.stamp',
     occurs: ({ cluster }) => cluster.store?.atomic === true,
     text: 'does not decide versions with `replication.atomic`, where only library and gRPC clients retry writes',
+  },
+  {
+    key: 'workload.valueSize',
+    cause: 'network.maxMessageSize',
+    occurs: (scenario) =>
+      scenario.cluster.customStore !== undefined &&
+      !hasAsyncPlugin(scenario.cluster) &&
+      (valueSizeOf(workloadClientsOf(scenario))?.maxBytes ?? 0) > scenario.network.maxMessageBytes,
+    text: "the network drops a custom store's messages that carry such a value, unless you raise `network.maxMessageSize`",
   },
   {
     key: 'cluster.ring',

@@ -38,6 +38,9 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   for (const name of ATOMIC_OPERATIONS)
     if ((mix[name] ?? 0) > 0) requireAtomicStore(fieldAt(place, 'mix'), name, scenario.cluster);
   requireServerClients(clients, scenario.cluster);
+  const { minBytes = 1, maxBytes = minBytes } = clients.valueSize ?? {};
+  if (maxBytes < minBytes)
+    throw new InputError(fieldAt('workload', 'valueSize'), '`max` must be at least `min`');
   const sum = Object.values(mix).reduce((all, share) => all + share, 0);
   if (Math.abs(sum - 1) < TOLERANCE) return;
   throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);

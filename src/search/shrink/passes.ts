@@ -5,7 +5,7 @@ import { isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import { mustFinish } from '../../scenario/parts/apps';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
-import { workloadClientsOf } from '../../scenario/model/machines';
+import { padsValues, workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
@@ -197,9 +197,11 @@ export function* fewerSteps(trials: Trials): Task<void> {
  * that does not reproduce the failure, tries the operations on one key at a time.
  */
 function* asOperations(trials: Trials): Task<void> {
+  yield* tinyValues(trials);
   const whole = trials.smallest;
   const { workload } = whole;
-  if ('course' in workload || workload.clients === undefined) return;
+  // A list would spell out every padded value.
+  if ('course' in workload || workload.clients === undefined || padsValues(whole)) return;
   const asked = new ClientRequestRecorder();
   runTrial(whole, trials.seed, [asked]);
   const all = [...workload.operations, ...asked.operations];
@@ -211,6 +213,14 @@ function* asOperations(trials: Trials): Task<void> {
     const make = () => ({ ...whole, faults, workload: { announcements, operations } });
     if (yield* trials.attempt(make)) return;
   }
+}
+
+function* tinyValues(trials: Trials): Task<void> {
+  const { smallest } = trials;
+  if (!padsValues(smallest)) return;
+  const workload = smallest.workload as Script;
+  const { valueSize: _valueSize, ...clients } = workload.clients!;
+  yield* trials.attempt(() => ({ ...smallest, workload: { ...workload, clients } }));
 }
 
 /** Removes the clients from a partition, which would be invalid without them. */

@@ -4,6 +4,7 @@
 
 import { element, findPart } from '../ui/dom';
 import type { NodeStateResponse } from '../worker/protocol';
+import { quoteValue } from '../../common/quote-value';
 
 /** Maximum length, in characters, of a value shown on one line. */
 const LINE_MAX = 160;
@@ -75,7 +76,7 @@ function entriesOf(value: unknown): [name: string, value: unknown][] {
  * is longer than `LINE_MAX`.
  */
 function formatInline(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'string') return quoteValue(value);
   if (typeof value !== 'object' || value === null) return String(value);
   const entries = entriesOf(value);
   if (entries.length === 0) return 'none';

@@ -1,6 +1,7 @@
 import { requireMemory } from '../../../src/cli/process/memory-check';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { estimatedMemory } from '../../../src/scenario/model/memory-estimate';
+import { scenarioOf } from '../../support/yaml-files';
 
 const swim = (nodes: number) =>
   cluster({ nodes, start: 'converged', membership: { protocol: 'swim' } });
@@ -78,4 +79,30 @@ test('blames the workload if its keys need too much memory', () => {
   expect(require(1e9)).toThrow(
     /^workload: keys: 632\d{3} workload keys need about 1\.5 GB, but the Node\.js heap limit is 1\.0 GB; use fewer, or set NODE_OPTIONS=--max-old-space-size=\d{4}$/,
   );
+});
+
+describe('values of 1 MB for 100,000 preloaded keys', () => {
+  const require = (storage: string, mix: string, faults = '') => {
+    const scenario = scenarioOf(`duration: 100s
+cluster: { nodes: 5, replication: {}, storage: { kind: ${storage} } }
+workload: { clients: 1, ratePerClient: 500/s, keys: { count: 100000, preload: true }, valueSize: 1MB, mix: { ${mix}: 100% } }
+faults: [${faults}]`);
+    return () => {
+      requireMemory(scenario, { memory: { all: 8e9, objects: 4e9 } });
+    };
+  };
+
+  test.each(['memory', 'log'])('fit in %s storage if they are only read', (storage) => {
+    expect(require(storage, 'read')).not.toThrow();
+  });
+
+  test.each([
+    ['memory', 'put', '', 38],
+    ['lsm', 'read', '', 300],
+    ['log', 'read', '{ at: 9s, crash: { nodes: n1, restartAfter: 1s } }', 63],
+  ])('do not fit in %s storage with a mix of %s and faults [%s]', (storage, mix, faults, size) => {
+    expect(require(storage, mix, faults)).toThrow(
+      `workload: valueSize: 100000 workload keys with values of up to 1000000 bytes need about ${size} GB; this machine has 8.0 GB`,
+    );
+  });
 });

@@ -14,6 +14,7 @@ import { FORGOTTEN_RETRY, isForgottenRetry } from '../../trackers/forgotten-requ
 import { decodeChange } from '../../../history/change';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';
+import { quoteValue } from '../../../common/quote-value';
 
 const CHECK = 'cacheCoherent';
 
@@ -77,7 +78,7 @@ export class CacheCoherent implements EventSink {
     else this.violations.examined++;
     if (code === undefined) return;
     const reader = client === 0 ? 'a' : `${nodeName(clientAddress(client))}'s`;
-    const result = value === undefined ? 'nothing' : JSON.stringify(value);
+    const result = value === undefined ? 'nothing' : quoteValue(value);
     const what = `${reader} read of ${JSON.stringify(key)} at ${formatTime(begunAt, this.scenario.tickMicros)} returned ${result}`;
     const description = `${what} ${problem}`;
     this.violations.add({ code, key, description }, event, ...(evidence === 0 ? [] : [evidence!]));

@@ -17,6 +17,7 @@ import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict, Problem } from '../../../history/verdict';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';
 import { versionKey } from '../../../history/version-key';
+import { quoteValue } from '../../../common/quote-value';
 
 const CHECK = 'oneVersionPerRequest';
 /** Maximum number of completed writes to remember. Beyond this limit, the oldest is forgotten. */
@@ -169,7 +170,9 @@ function findConflict(
   if (compareVersions(a.version, b.version) !== 0)
     return { code: 'appliedTwice', description: `${what} was applied as two separate writes` };
   if (!isUncontended || a.replaced === undefined || b.replaced === undefined) return undefined;
-  const [before, after] = [a, b].map(({ replaced }) => JSON.stringify(replaced));
-  const description = `${what} reported replacing ${before}, then ${after}`;
-  return before === after ? undefined : { code: 'differentResults', description };
+  const [[before], [after]] = [a.replaced, b.replaced];
+  if (before === after) return undefined;
+  const list = (value: string | undefined) => `[${value === undefined ? '' : quoteValue(value)}]`;
+  const description = `${what} reported replacing ${list(before)}, then ${list(after)}`;
+  return { code: 'differentResults', description };
 }

@@ -5,6 +5,7 @@ import type { Outcome } from '../../../hash-table/messages/store-events';
 import type { Expectation } from '../../../scenario/model/expectation';
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
+import { quoteValue } from '../../../common/quote-value';
 
 interface ScriptedResult {
   readonly event: number;
@@ -35,7 +36,7 @@ export class ScriptedOutcomes implements EventSink {
     }
     const end = this.ends.get(step.request);
     const { outcome, reason } = end ?? (step.coordinator === undefined ? NEVER_BEGAN : NO_RESULT);
-    const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : reason;
+    const what = end?.outcome === 'ok' ? quoteValue(end.value) : reason;
     const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
     // A delete, and a read that found nothing, only echo the value that their step logs.
     const hasValue = step.operation === 'read' ? outcome === 'ok' : step.operation !== 'delete';

@@ -19,6 +19,7 @@ import {
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
+import { quoteValue } from '../../../common/quote-value';
 
 const CHECK = 'readsAreMonotone';
 
@@ -105,7 +106,7 @@ export class ReadsAreMonotone implements EventSink {
     if (order === 'purged') this.violations.excuse('after a tombstone may have been purged');
     else this.violations.examined++;
     if (order !== 'older') return;
-    const what = value === undefined ? 'nothing' : JSON.stringify(value);
+    const what = value === undefined ? 'nothing' : quoteValue(value);
     const where = `a read of ${JSON.stringify(key)} returned ${what} at ${formatTime(time, this.tickMicros)}`;
     const code = value === undefined ? 'missingValue' : 'olderValue';
     const description = `${where}, which is older than the result of an earlier read`;

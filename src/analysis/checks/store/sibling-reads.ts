@@ -11,6 +11,7 @@ import { FORGOTTEN_RETRY } from '../../trackers/forgotten-requests';
 import { Tally } from '../violations';
 import { type SiblingTracker, VALUES_MAX, type WrongRead } from '../../trackers/sibling-tracker';
 import { formatTime } from '../../../common/time-format';
+import { quoteValue } from '../../../common/quote-value';
 
 const CHECKS = {
   noLostUpdates: {
@@ -67,7 +68,7 @@ function describe({ kind, key, value, time }: WrongRead, tickMicros?: number): P
   const read = `a read of ${JSON.stringify(key)} at ${formatTime(time, tickMicros)}`;
   const description =
     kind === 'lost'
-      ? `${read} lacked the acknowledged value ${JSON.stringify(value)}, which no write had seen`
-      : `${read} returned ${JSON.stringify(value)}, which had been ${kind}`;
+      ? `${read} lacked the acknowledged value ${quoteValue(value)}, which no write had seen`
+      : `${read} returned ${quoteValue(value)}, which had been ${kind}`;
   return { code: kind, key, description };
 }

@@ -14,6 +14,7 @@ import { FORGOTTEN_RETRY } from '../../trackers/forgotten-requests';
 import { Tally } from '../violations';
 import { pluralize } from '../../../common/pluralize';
 import { formatTime } from '../../../common/time-format';
+import { quoteValue } from '../../../common/quote-value';
 
 /** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
 export function deletesStayDeleted(ledger: StaleReadDetector, tickMicros?: number): RawVerdict {
@@ -83,7 +84,7 @@ function describeStaleRead(
   { time, key, value, byDelete, supersededBy, failedWrite }: StaleRead,
   tickMicros?: number,
 ): Problem {
-  const what = value === undefined ? 'nothing' : JSON.stringify(value);
+  const what = value === undefined ? 'nothing' : quoteValue(value);
   const read = `a read of ${JSON.stringify(key)} returned ${what} at ${formatTime(time, tickMicros)}`;
   if (failedWrite !== undefined) {
     const description = `${read}, though the write of that value was reported as failed`;

@@ -14,6 +14,7 @@ import { pluralize } from '../../../common/pluralize';
 import { describeMove, describeRejection } from './describe-ring-change';
 import { isPreload } from '../../../hash-table/messages/request-numbers';
 import { quoteValue } from '../../../common/quote-value';
+import { abbreviatePadding } from '../../../scenario/parts/value-padding';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
@@ -307,7 +308,9 @@ export function describeStoreEvent(
   event: Extract<SimulationEvent, { kind: 'storeEvent' }>,
 ): string {
   const fields = Object.entries(event.fields).filter(([, value]) => value !== undefined);
-  const listed = fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(', ');
+  const listed = fields
+    .map(([name, value]) => `${name} ${abbreviatePadding(JSON.stringify(value))}`)
+    .join(', ');
   return `${event.name}${listed === '' ? '' : ` (${listed})`}`;
 }
 

@@ -11,6 +11,7 @@ import { PropertyReader } from './property-reader';
 import type { Targets } from './select-calls';
 import { anchorsOf, isLiveness, StuckWatcher } from './stuck';
 import type { Failure, Read, Story } from './types';
+import { abbreviatePadding } from '../../../scenario/parts/value-padding';
 
 export const PROPERTIES = ['invariants', 'eventually'];
 const ANCHORS_MAX = 12;
@@ -131,5 +132,5 @@ function suspectsOf(reason: string, reads: readonly Read[]): string[] {
 function headlineOf(event: PropertyReader['event']): string | undefined {
   if (event?.kind !== 'invariantViolated') return undefined;
   const { name, detail } = event.data;
-  return `${name} failed${detail && `: ${JSON.stringify(detail)}`}`;
+  return `${name} failed${detail && `: ${JSON.stringify(abbreviatePadding(detail))}`}`;
 }

@@ -1,13 +1,14 @@
 /** Helpers shared by the built-in models. */
 
 import { InputError } from '../../../common/input-error';
+import { abbreviatePadding } from '../../../scenario/parts/value-padding';
 
 /** Longer values are shortened in the middle, because appended values differ at the end. */
 const VALUE_LENGTH_MAX = 60;
 
 export function formatValue(value: unknown): string {
   if (value === undefined || value === null) return 'nil';
-  if (typeof value === 'string') return JSON.stringify(shorten(value));
+  if (typeof value === 'string') return JSON.stringify(shorten(abbreviatePadding(value)));
   const text = JSON.stringify(value, (_, part: unknown) =>
     typeof part === 'bigint' ? String(part) : part,
   );

@@ -4,6 +4,9 @@ import { type ClientOperation, OperationEvents } from '../../../history/operatio
 import type { RunRecord } from '../../../history/run';
 import { formatCsv } from '../../terminal/csv';
 import type { Cell } from '../../terminal/table';
+import { padsValues } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { abbreviatePadding } from '../../../scenario/parts/value-padding';
 
 const FIELDS = [
   'id',
@@ -20,10 +23,10 @@ export class OperationsCsv {
   readonly sink = new OperationEvents();
 
   constructor(
-    private readonly tickMicros: number | undefined,
+    private readonly scenario: Scenario,
     private readonly write: (text: string) => void,
   ) {
-    const unit = tickMicros === undefined ? 'ticks' : 's';
+    const unit = scenario.tickMicros === undefined ? 'ticks' : 's';
     write(formatCsv([[...FIELDS, `start (${unit})`, `latency (${unit})`]]));
   }
 
@@ -36,8 +39,13 @@ export class OperationsCsv {
 
   private rowOf(operation: ClientOperation): Cell[] {
     const { invokedAt, completedAt } = operation;
-    const time = (ticks: number) => (ticks * (this.tickMicros ?? 1e6)) / 1e6;
+    const time = (ticks: number) => (ticks * (this.scenario.tickMicros ?? 1e6)) / 1e6;
     const latency = completedAt === undefined ? '' : time(completedAt - invokedAt);
-    return [...FIELDS.map((field) => operation[field] ?? ''), time(invokedAt), latency];
+    const { value = '' } = operation;
+    const shown = {
+      ...operation,
+      value: padsValues(this.scenario) ? abbreviatePadding(value) : value,
+    };
+    return [...FIELDS.map((field) => shown[field] ?? ''), time(invokedAt), latency];
   }
 }

@@ -62,7 +62,7 @@ export class RunSaver {
     const csvFile = this.openFlagFile('--operations-csv', operationsCsv, inputs);
     this.csv =
       csvFile &&
-      new OperationsCsv(seeded.scenario.tickMicros, (text) => {
+      new OperationsCsv(seeded.scenario, (text) => {
         csvFile.write(basename(operationsCsv!), text);
       });
     this.targets = [

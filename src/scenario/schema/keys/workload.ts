@@ -16,6 +16,7 @@ import {
   mean,
   moment,
   share,
+  size,
   text,
   word,
 } from '../core/scalar-kinds';
@@ -26,6 +27,8 @@ import { CLIENTS_MAX } from '../../../host/base/address';
 
 const KEYS = 20;
 const KEYS_MAX = 1_000_000;
+/** Leaves room for the script or transaction around a value, within the store's limit of 1 MiB. */
+const VALUE_BYTES_MAX = 1_000_000;
 const RETRIES_MAX = 20;
 /** Default start time of clients, late enough for membership to converge. */
 const FROM = '5s';
@@ -47,11 +50,28 @@ const keys = withShorthand(
         },
       ),
       preload: flag(
-        'Whether every key is on its replicas before the clients start, with the value `0` and no TTL. Otherwise the first operation on a key creates it, whatever `mix` says.',
+        'Whether every key is on its replicas before the clients start, with no TTL and the value `0`, padded to `valueSize`. Otherwise the first operation on a key creates it, whatever `mix` says.',
         { implicitDefault: false },
       ),
     },
     { builderDefault: KEYS },
+  ),
+);
+
+const valueSize = withShorthand(
+  size('Size of every value.', { max: VALUE_BYTES_MAX }),
+  'min',
+  map(
+    'Size of the values that `clients` write and that are preloaded. With `min` and `max`, each value gets a random size between them.',
+    { min: size('Smallest size.', { max: VALUE_BYTES_MAX, field: 'minBytes' }) },
+    {
+      max: size('Largest size.', {
+        max: VALUE_BYTES_MAX,
+        implicitDefault: '`min`',
+        field: 'maxBytes',
+      }),
+    },
+    { implicitDefault: 'a few bytes' },
   ),
 );
 
@@ -138,6 +158,7 @@ const clientKeys = {
   }),
   keys,
   mix,
+  valueSize,
   ttl: duration(
     'Time to live of the values that `clients` write. Each scripted operation has its own `ttl`.',
     {

@@ -1,6 +1,7 @@
 /** Fills the memory of a node. Every real node has a memory limit, but few scenarios set one. */
 
 import type { FaultStep } from '../../../scenario/model/fault-plan';
+import { padsValues } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
 import type { RandomRoot } from '../../../simulation/random';
@@ -54,7 +55,7 @@ export function withMemoryLimit(scenario: Scenario, generated: readonly FaultSte
   const { cluster, faults } = scenario;
   const { clients, operations } = scenario.workload as Script;
   const keys = new Set(generated.flatMap((step) => ('burst' in step ? (step.keys ?? []) : [])));
-  const hasOwnValues = operations.length > 0 || faults.some((step) => 'burst' in step);
+  const hasOwnValues = operations.length > 0 || padsValues(scenario) || faults.some((step) => 'burst' in step);
   if (hasOwnValues || keys.size + clients!.keys.count > KEYS_MAX) return scenario;
   const store = { ...cluster.store!, maxMemoryBytes: VALUES * VALUE_BYTES };
   return { ...scenario, cluster: { ...cluster, store } };
