@@ -31,7 +31,7 @@ import { validateScenario } from '../scenario/builder/cluster';
 import { pluginPathsOf } from '../scenario/builder/plugins';
 import type * as Reader from '../scenario/formats/yaml/read-step';
 import type { ActionSpec } from '../scenario/generated/input-types';
-import type { Action } from '../scenario/model/fault-plan';
+import type { Action, FaultStep } from '../scenario/model/fault-plan';
 import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options for running a scenario. */
@@ -91,6 +91,7 @@ export class Simulation implements Observation {
   private readonly ownQuorums: OperationQuorum[];
   /** The states that nodes will have after the faults requested for the current tick. */
   private readonly nextStates = new Map<Address, NodeState>();
+  private readonly addedFaults: FaultStep[] = [];
   /** The IDs of the partitions that were made from code and have not been healed. */
   private readonly partitions = new Set<string>();
   private tick = 0;
@@ -305,7 +306,11 @@ export class Simulation implements Observation {
         record.counts.ticks,
         this.application.unfinishedServices(),
       ),
-      record,
+      // The plan alone does not show which of its steps form a rolling restart.
+      {
+        ...record,
+        scenario: { ...record.scenario, faults: [...record.scenario.faults, ...this.addedFaults] },
+      },
       this.events,
       this.application.sentByNode(),
     );
@@ -318,6 +323,7 @@ export class Simulation implements Observation {
     const faults = actions.map((action) => ({ id: this.nextId(), at: this.tick, ...action }));
     validateScenario({ ...this.scenario, faults });
     for (const step of faults) this.application.addFault(step);
+    this.addedFaults.push(...faults);
     return faults.at(-1)!.id;
   }
 
@@ -506,8 +512,10 @@ const warnedSubjects = new Set<string>();
 export function noteUntriggeredSteps(written: Scenario, { seed, idleSteps }: Run): void {
   const { name, faults, schedule } = written;
   const isOwn = (id: string) => faults.some((step) => step.id === id);
-  const steps = idleSteps.filter(({ id, why, isUnfinished }) =>
-    isUnfinished ?? (isOwn(id) ? why === 'it never came to it' : schedule !== undefined && isScheduled({ id })),
+  const steps = idleSteps.filter(
+    ({ id, why, isUnfinished }) =>
+      isUnfinished ??
+      (isOwn(id) ? why === 'it never came to it' : schedule !== undefined && isScheduled({ id })),
   );
   if (steps.length === 0) return;
   const subject = JSON.stringify([name, faults, schedule, steps.some((step) => step.isUnfinished)]);

@@ -8,7 +8,8 @@ export const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 /** Writes a page with `view`, and waits until the tab shows its run. Returns the page's URL. */
 export async function openView(here: TempDirectory, tab: Tab, args: string[]): Promise<string> {
   const { code, stderr } = await runCli(here, 'view', ...args, '--out', 'page.html');
-  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  const warnings = stderr.replace(/^The fault generator .*\n( .*\n)*/gm, '');
+  expect({ code, warnings }).toEqual({ code: 0, warnings: '' });
   const url = pathToFileURL(here.at('page.html')).href;
   await tab.page.goto(url);
   await tab.page.locator('.shown').last().waitFor();

@@ -2,19 +2,21 @@
  * Defines "during the faults". From the first fault step on, a fault is active while:
  *
  * - a node that has run is stopping, down or paused, or has started but cannot serve yet;
- * - a ring change is pending;
+ * - a ring change is pending, or a rolling restart is between two of its turns;
  * - a step's change to links, load, a disk or a clock's rate lasts, or a window of `network.loss`.
  *
  * Any other step, such as a jump of a clock, has no duration. Every fault counts for at least a
  * second, so that it has operations to show, and one that never ends lasts until the end of the run.
  */
 
+import { groupsOf } from '../../common/group-by';
 import type { RunRecord } from '../../history/run';
 import { type Address, isClient } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { hasEffect, hasTargets } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
+import { isExecutionOf, withoutRepetition } from '../../scenario/model/step-ids';
 import { faultTimeline } from './fault-timeline';
 import { NodeConditions } from './node-conditions';
 
@@ -73,7 +75,13 @@ export class FaultSpans implements EventSink {
     const first = Math.min(steps[0]?.at ?? Infinity, losses[0]?.from ?? Infinity);
     const open = Array.from(this.impairedSince.values(), (from) => ({ from, until: end }));
     const second = Math.ceil(ticksPerSecondOf(scenario));
-    const spans = [...this.ended, ...open, ...spansOfSteps(steps), ...losses]
+    const spans = [
+      ...this.ended,
+      ...open,
+      ...spansOfSteps(steps),
+      ...rollingRestarts(steps, scenario),
+      ...losses,
+    ]
       .filter(({ until }) => until >= first)
       .map((span) => {
         const from = Math.max(first, span.from);
@@ -106,6 +114,16 @@ function spansOfSteps(steps: readonly ResolvedFault[]): TickSpan[] {
     'start' in step || hasEffect(step, 'resume', 'heal', 'device');
   const others = steps.filter((step) => !mayEnd(step));
   return [...changes, ...others.map(({ at }) => ({ from: at, until: at }))];
+}
+
+/** Returns the time from the first to the last turn of each execution of a `rollingRestart`. */
+function rollingRestarts(steps: readonly ResolvedFault[], { faults }: Scenario): TickSpan[] {
+  const ids = faults.filter((step) => 'rollingRestart' in step).map(({ id }) => id);
+  const turns = steps.filter(({ id }) => isExecutionOf(id, (name) => ids.includes(name)));
+  return groupsOf(turns, ({ id }) => withoutRepetition(id)).map((ofOne) => ({
+    from: ofOne[0]!.at,
+    until: ofOne.at(-1)!.at,
+  }));
 }
 
 /** Loss that lasts for the whole run is a property of the network, and not a fault. */

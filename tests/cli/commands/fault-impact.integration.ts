@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { wrapLine } from '../../../src/analysis/wrap-line';
-import { loadScenario, runScenario } from '../../../src/index';
+import { loadScenario, runScenario, simulation } from '../../../src/index';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 
@@ -36,6 +36,43 @@ test.each([
 ])('the faults [%s] are active in %j', (faults, spans) => {
   write(faults, 'replication: {}, storage: { kind: log }');
   expect(spansOf()).toEqual(spans);
+});
+
+test.each([
+  ['replication: {}', 'at: 4s', 1],
+  ['preset: production', 'at: 4s', 1],
+  ['replication: {}', 'every: 7s, from: 3s, to: 11s', 2],
+])('a rolling restart with %s and %s is one span each time', (cluster, when, count) => {
+  write(`{ ${when}, rollingRestart: { nodes: [n2, n3], downFor: 1s, gap: 2s } }`, cluster);
+  const { measures, events } = runScenario(loadScenario(a.here.at('s.yaml')));
+  const { spans, after } = measures.keyValue!.faultImpact!;
+  expect(spans).toHaveLength(count);
+  const lastStart = [...events.where({ kind: 'started' })].at(-1)!.time;
+  expect(spans.at(-1)!.until).toBeGreaterThanOrEqual(lastStart);
+  expect(after).toBeDefined();
+});
+
+test('so is a rolling restart that a test begins', () => {
+  write('');
+  const sim = simulation(loadScenario(a.here.at('s.yaml')));
+  sim.runUntil(4000);
+  sim.rollingRestart({ nodes: ['n2', 'n3'], downFor: '1s', gap: '2s' });
+  expect(sim.finish().measures.keyValue!.faultImpact!.spans).toHaveLength(1);
+});
+
+test('a list of new owners is one span, until the last has joined', () => {
+  const faults = '{ at: 0s, start: [n3, n4] }, { at: 5s, addOwner: [n3, n4] }';
+  write(
+    faults,
+    'replication: { n: 2 }, ring: operator, later: [n3, n4]',
+    'network: { latency: 100ms }',
+  );
+  const { measures, events } = runScenario(loadScenario(a.here.at('s.yaml')));
+  const done = [...events.where({ kind: 'ringChanged' })].find(
+    ({ added, moving }) => added.length === 2 && moving.length === 0,
+  );
+  expect(done!.time).toBeGreaterThan(7000);
+  expect(measures.keyValue!.faultImpact!.spans.at(-1)).toEqual({ from: 5000, until: done!.time });
 });
 
 test('a window of loss is a fault, and constant loss is not', () => {
