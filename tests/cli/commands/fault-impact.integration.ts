@@ -65,7 +65,7 @@ test('a list of new owners is one span, until the last has joined', () => {
   write(
     faults,
     'replication: { n: 2 }, ring: operator, later: [n3, n4]',
-    'network: { latency: 100ms }',
+    'network: { latency: 300ms }',
   );
   const { measures, events } = runScenario(loadScenario(a.here.at('s.yaml')));
   const done = [...events.where({ kind: 'ringChanged' })].find(
