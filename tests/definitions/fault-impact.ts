@@ -32,6 +32,22 @@ function stretchesOf(log: Log, test: (tick: number) => boolean): Span[] {
   return [...marks.matchAll(/x+/g)].map(({ index, 0: text }) => [index, index + text.length]);
 }
 
+/** Returns when a request was first rejected or changed what the ring says about its node. */
+function decisionOn(log: Log, member: number, at: number): number {
+  const rings = eventsOf(log, 'ringChanged').filter(({ data }, i, all) =>
+    all.slice(0, i).every((earlier) => earlier.data.epoch < data.epoch),
+  );
+  const placeIn = (ring: (typeof rings)[number] | undefined) =>
+    (['added', 'taken', 'moving'] as const)
+      .filter((list) => ring?.data[list].includes(member))
+      .join();
+  const times = [
+    ...rings.filter((ring, i) => placeIn(ring) !== placeIn(rings[i - 1])),
+    ...eventsOf(log, 'moveRefused').filter(({ data }) => data.member === member),
+  ].flatMap(({ time }) => (time >= at ? time : []));
+  return times.length === 0 ? at : Math.min(...times);
+}
+
 function spansOf(log: Log, second: number): Span[] {
   const steps = log.run.plan.faults.filter(
     (step) => !Object.values(step).some((value) => Object(value).nodes?.length === 0),
@@ -39,6 +55,8 @@ function spansOf(log: Log, second: number): Span[] {
   const first = steps[0]?.at ?? Infinity;
   const ofSteps = steps.flatMap((step): Span[] => {
     if ('start' in step || 'resume' in step || 'heal' in step) return [];
+    if ('addOwner' in step) return [[step.at, decisionOn(log, step.addOwner, step.at)]];
+    if ('removeOwner' in step) return [[step.at, decisionOn(log, step.removeOwner, step.at)]];
     if (!('link' in step || 'partition' in step)) return [[step.at, step.at]];
     return [[step.at, steps.find((each) => 'heal' in each && each.heal === step.id)?.at]];
   });

@@ -2,7 +2,8 @@
  * Defines "during the faults". From the first fault step on, a fault is active while:
  *
  * - a node that has run is stopping, down or paused, or has started but cannot serve yet;
- * - a ring change is pending, or a rolling restart is between two of its turns;
+ * - a ring change is being agreed or is pending;
+ * - a rolling restart is between two of its turns;
  * - a step's change to links, load, a disk or a clock's rate lasts, or a window of `network.loss`.
  *
  * Any other step, such as a jump of a clock, has no duration. Every fault counts for at least a
@@ -10,13 +11,15 @@
  */
 
 import { groupsOf } from '../../common/group-by';
+import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
 import type { RunRecord } from '../../history/run';
 import { type Address, isClient } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
-import type { ResolvedFault } from '../../scenario/model/fault-plan';
-import { hasEffect, hasTargets } from '../../scenario/model/fault-traits';
+import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+import { hasEffect, hasTargets, targetOf } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { isExecutionOf, withoutRepetition } from '../../scenario/model/step-ids';
+import { nodesIn } from './fault-steps';
 import { faultTimeline } from './fault-timeline';
 import { NodeConditions } from './node-conditions';
 
@@ -31,6 +34,8 @@ export function ticksPerSecondOf({ tickMicros = 1e6 }: Scenario): number {
   return 1e6 / tickMicros;
 }
 
+type RingNames = Pick<RingChangedEvent, 'epoch' | 'added' | 'taken' | 'moving'>;
+
 /** Stands for the ring among the addresses of nodes. */
 const RING = 0;
 
@@ -40,21 +45,36 @@ export class FaultSpans implements EventSink {
   private readonly stopping = new Set<Address>();
   private readonly impairedSince = new Map<Address, number>();
   private readonly ended: TickSpan[] = [];
-  private epoch = 0;
+  private ring: RingNames = { epoch: 0, added: [], taken: [], moving: [] };
+  /** When the owners accepted or rejected a change for a node, or completed it. */
+  private readonly decisions: { readonly member: Address; readonly time: number }[] = [];
 
   constructor(cluster: Scenario['cluster']) {
     this.nodes = new NodeConditions(cluster);
-    this.kinds = [...this.nodes.kinds, 'ringChanged'] as const;
+    this.kinds = [...this.nodes.kinds, 'ringChanged', 'moveRefused'] as const;
   }
 
   on(event: EventView): void {
     const { kind, node, time, data } = event;
-    if (kind === 'ringChanged') {
-      if (data.epoch > this.epoch) this.update(RING, time, data.moving.length > 0);
-      this.epoch = Math.max(this.epoch, data.epoch);
-      return;
+    if (kind === 'ringChanged') this.onRingChanged(data, time);
+    else if (kind === 'moveRefused') this.decisions.push({ member: data.member, time });
+    else if (kind !== 'served' || this.impairedSince.has(node)) this.onNodeEvent(event);
+  }
+
+  private onRingChanged(ring: RingNames, time: number): void {
+    if (ring.epoch <= this.ring.epoch) return;
+    for (const list of ['added', 'taken', 'moving'] as const) {
+      const [before, after] = [this.ring[list], ring[list]];
+      for (const member of [...before, ...after])
+        if (before.includes(member) !== after.includes(member))
+          this.decisions.push({ member, time });
     }
-    if (kind === 'served' && !this.impairedSince.has(node)) return;
+    this.ring = ring;
+    this.update(RING, time, ring.moving.length > 0);
+  }
+
+  private onNodeEvent(event: EventView): void {
+    const { kind, node, time, data } = event;
     const { nodes, stopping } = this;
     nodes.on(event);
     if (isClient(node) || nodes.lifecycles.of(node).length === 0) return;
@@ -79,6 +99,7 @@ export class FaultSpans implements EventSink {
       ...this.ended,
       ...open,
       ...spansOfSteps(steps),
+      ...steps.flatMap((step) => this.agreementOn(step)),
       ...rollingRestarts(steps, scenario),
       ...losses,
     ]
@@ -88,6 +109,17 @@ export class FaultSpans implements EventSink {
         return { from, until: Math.min(end, Math.max(span.until, from + second)) };
       });
     return merged(spans.filter(({ from }) => from < end));
+  }
+
+  /** Returns the time from a step's request for a ring change to the decision, if one followed. */
+  private agreementOn(step: ResolvedFault): TickSpan[] {
+    if (!hasEffect(step, 'ring')) return [];
+    const target = targetOf(step) as Address | Target;
+    const members = typeof target === 'number' ? [target] : nodesIn(target);
+    const decision = this.decisions.find(
+      ({ member, time }) => time >= step.at && members.includes(member),
+    );
+    return decision === undefined ? [] : [{ from: step.at, until: decision.time }];
   }
 
   private update(subject: Address, time: number, isImpaired: boolean): void {
