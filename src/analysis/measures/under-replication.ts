@@ -32,9 +32,10 @@ export class UnderReplication implements EventSink {
   private readonly copies: number;
   private readonly timeoutTicks: number;
   private readonly shortages = new Map<KeyReplication, Shortage>();
-  /** The tick in progress, and what it has changed. Keys are judged at the end of each tick. */
+  /** The tick in progress. Keys are judged at the end of each tick. */
   private tick = 0;
-  private readonly touched = new Set<KeyReplication>();
+  /** What the tick has changed. Judging a key twice is harmless, and cheaper than a set. */
+  private touched: KeyReplication[] = [];
   private isDisturbed = false;
   private nextDisturbance: Disturbance = { at: Infinity };
   /** The changes in the number of keys, by tick, that are not yet part of `total`. */
@@ -48,7 +49,7 @@ export class UnderReplication implements EventSink {
   ) {
     const { replicas, operationTimeoutTicks } = cluster.store!;
     this.tracker = new ReplicaTracker(replicas, ringPlan(cluster));
-    this.tracker.onUpdate = (key) => this.touched.add(key);
+    this.tracker.onUpdate = (key) => this.touched.push(key);
     this.kinds = this.tracker.kinds;
     this.copies = Math.min(replicas, cluster.nodes);
     this.timeoutTicks = operationTimeoutTicks;
@@ -78,7 +79,7 @@ export class UnderReplication implements EventSink {
 
   private endTick(): void {
     for (const key of this.touched) this.judge(key);
-    this.touched.clear();
+    this.touched = [];
     if (!this.isDisturbed) return;
     this.isDisturbed = false;
     this.nextDisturbance.at = this.tick;
@@ -105,8 +106,8 @@ export class UnderReplication implements EventSink {
 
   private lacksLiveReplica({ point }: KeyReplication): boolean {
     const { placement, up } = this.tracker;
-    const replicas = placement.replicasAt(point);
-    return replicas.length < this.copies || replicas.some((node) => !up.has(node));
+    const replicas = placement.ownersAt(point);
+    return replicas.length < this.copies || replicas.some(({ address }) => !up.has(address));
   }
 
   private close(

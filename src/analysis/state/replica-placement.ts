@@ -36,16 +36,16 @@ export class ReplicaPlacement {
 
   /** The key's replicas, primary first. With an operator-managed ring, some of them may be down. */
   replicasOf(key: string): readonly Address[] {
-    return this.replicasAt(this.plan.space.positionOf(key));
-  }
-
-  replicasAt(position: number): readonly Address[] {
-    const owners = this.ring.current.preferenceListAt(position, this.count);
+    const owners = this.ownersAt(this.plan.space.positionOf(key));
     const known = this.addresses.get(owners);
     if (known !== undefined) return known;
     const addresses = owners.map(({ address }) => address);
     this.addresses.set(owners, addresses);
     return addresses;
+  }
+
+  ownersAt(position: number): readonly Owner[] {
+    return this.ring.current.preferenceListAt(position, this.count);
   }
 
   /** The positions that a node replicates while it runs. */

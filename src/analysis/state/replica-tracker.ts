@@ -176,11 +176,13 @@ export class ReplicaTracker implements EventSink {
   /** Whether too few live nodes hold the acknowledged value of a key's state. */
   isUnderReplicated(copies: KeyReplication): boolean {
     if (this.required !== undefined) return this.holders(copies.key, copies).length < this.required;
-    const replicas = this.placement.replicasAt(copies.point);
-    return (
-      replicas.some((node) => this.lacks(copies, node)) ||
-      !replicas.some((node) => this.up.has(node))
-    );
+    let hasLiveReplica = false;
+    for (const { address } of this.placement.ownersAt(copies.point)) {
+      if (!this.up.has(address)) continue;
+      if (!holds(copies, address)) return true;
+      hasLiveReplica = true;
+    }
+    return !hasLiveReplica;
   }
 
   /** The live nodes that hold the key's acknowledged value, in ascending order. */

@@ -92,6 +92,7 @@ export function laterVersion(a: Version, b = NO_VERSION): Version {
 
 /** Whether a record with version `a` contains or supersedes every write in version `b`. */
 export function covers(a: Version, b: Version): boolean {
+  if (a === b) return true;
   if (compareVersions(a, b) < 0) return false;
   return b.vector === undefined || coversVector(a.vector ?? [], b.vector);
 }

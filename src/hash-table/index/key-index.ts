@@ -1,6 +1,5 @@
 /** A token index in memory. */
 
-import { HashTrie } from '../../host/base/hash-trie';
 import type { TokenRange } from '../ring/placement/token-range';
 import { type MerkleItem, MerkleTree, type HashSums } from './merkle-tree';
 import { TokenIndex } from './token-index';
@@ -12,33 +11,29 @@ interface Entry extends MerkleItem {
 }
 
 export class KeyIndex extends TokenIndex {
-  private readonly entries = new HashTrie<Entry>();
   private readonly tree = new MerkleTree<Entry>();
   private added = 0;
 
   get size(): number {
-    return this.entries.size;
+    return this.tree.size;
   }
 
   /** Adds a key to the index, unless it is already there. */
   override add(key: string): void {
-    if (this.entries.has(key)) return;
-    const entry = { key, point: super.tokenOf(key), order: ++this.added, low: 0, high: 0 };
-    this.entries.set(key, entry);
-    this.tree.add(entry);
+    const point = this.tokenOf(key);
+    if (this.entryOf(key, point) !== undefined) return;
+    this.tree.add({ key, point, order: ++this.added, low: 0, high: 0 });
   }
 
   /** Removes a key from the index, if it is there. */
   override remove(key: string): void {
-    const entry = this.entries.get(key);
-    if (entry === undefined) return;
-    this.entries.delete(key);
-    this.tree.remove(entry);
+    const entry = this.entryOf(key);
+    if (entry !== undefined) this.tree.remove(entry);
   }
 
   /** Sets the 64-bit hash of an indexed key, which is initially 0. */
   override setHash(key: string, low: number, high: number): void {
-    this.tree.setHash(this.entries.get(key)!, low, high);
+    this.tree.setHash(this.entryOf(key)!, low, high);
   }
 
   sumsOf(range: TokenRange): HashSums {
@@ -64,9 +59,8 @@ export class KeyIndex extends TokenIndex {
     });
   }
 
-  /** Tokens of indexed keys are cached. */
-  override tokenOf(key: string): number {
-    return this.entries.get(key)?.point ?? super.tokenOf(key);
+  private entryOf(key: string, point = this.tokenOf(key)): Entry | undefined {
+    return this.tree.find(point, (entry) => entry.key === key);
   }
 
   /** The prefix ends on the boundary of a Merkle tree leaf. */

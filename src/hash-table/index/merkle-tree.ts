@@ -41,11 +41,17 @@ class TreeNode<T extends MerkleItem> implements HashSums {
   high = 0;
   /** A leaf's items, in no particular order. Empty for an inner node. */
   items: T[] = [];
+  /** The token of each item as a signed integer, so that a search need not load the items. */
+  points: number[] = [];
   children: readonly TreeNode<T>[] | undefined;
 }
 
 export class MerkleTree<T extends MerkleItem> {
   private readonly root = new TreeNode<T>();
+
+  get size(): number {
+    return this.root.count;
+  }
 
   add(item: T): void {
     let node = this.root;
@@ -55,8 +61,19 @@ export class MerkleTree<T extends MerkleItem> {
       node = childAt(node.children, item.point, shift);
       addItem(node, 1, item);
     }
-    node.items.push(item);
+    append(node, item);
     if (node.items.length > ITEMS_MAX && shift >= 0) splitLeaf(node, shift);
+  }
+
+  /** Returns the item with this token that matches, if there is one. */
+  find(point: number, isMatch: (item: T) => boolean): T | undefined {
+    let node = this.root;
+    for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS)
+      node = childAt(node.children, point, shift);
+    const { points, items } = node;
+    for (let i = 0; i < points.length; i++)
+      if (points[i] === (point | 0) && isMatch(items[i]!)) return items[i];
+    return undefined;
   }
 
   /** Removes an item, which must be in the tree. */
@@ -65,16 +82,19 @@ export class MerkleTree<T extends MerkleItem> {
     addItem(node, -1, item);
     for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS) {
       if (node.count <= COLLAPSE_THRESHOLD) {
-        node.items = itemsOf(node);
+        for (const each of itemsOf(node)) append(node, each);
         node.children = undefined;
       } else {
         node = childAt(node.children, item.point, shift);
         addItem(node, -1, item);
       }
     }
-    const { items } = node;
-    items[items.indexOf(item)] = items.at(-1)!;
+    const { items, points } = node;
+    const index = items.indexOf(item);
+    items[index] = items.at(-1)!;
+    points[index] = points.at(-1)!;
     items.pop();
+    points.pop();
   }
 
   /** Updates the hash of an item, which must be in the tree. */
@@ -104,8 +124,9 @@ export class MerkleTree<T extends MerkleItem> {
         width /= FAN_OUT;
       }
       const end = at - (at % width) + width - 1;
-      const isInside = ({ point }: T) => point >= first && point <= last;
-      if (!visitor(node.items.filter(isInside), Math.min(end, last))) return;
+      const { items, points } = node;
+      const isInside = (_: T, i: number) => points[i]! >>> 0 >= first && points[i]! >>> 0 <= last;
+      if (!visitor(items.filter(isInside), Math.min(end, last))) return;
       at = end + 1;
     }
   }
@@ -132,7 +153,9 @@ export class MerkleTree<T extends MerkleItem> {
       }
       node = next;
     }
-    for (const item of node.items) if (item.point < end) addTo(sums, sign, 1, item);
+    const { items, points } = node;
+    for (let i = 0; i < items.length; i++)
+      if (points[i]! >>> 0 < end) addItem(sums, sign, items[i]!);
   }
 }
 
@@ -144,14 +167,20 @@ function childAt<T extends MerkleItem>(
   return children[(point >>> shift) & (FAN_OUT - 1)]!;
 }
 
+function append<T extends MerkleItem>(leaf: TreeNode<T>, item: T): void {
+  leaf.items.push(item);
+  leaf.points.push(item.point | 0);
+}
+
 function splitLeaf<T extends MerkleItem>(node: TreeNode<T>, shift: number): void {
   const children = Array.from({ length: FAN_OUT }, () => new TreeNode<T>());
   for (const item of node.items) {
     const into = childAt(children, item.point, shift);
     addItem(into, 1, item);
-    into.items.push(item);
+    append(into, item);
   }
   node.items = [];
+  node.points = [];
   node.children = children;
 }
 

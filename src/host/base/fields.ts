@@ -133,6 +133,11 @@ export class Digest {
    */
   addText(text: string): void {
     this.add(text.length);
+    this.addCharacters(text);
+  }
+
+  /** Hashes a part of a text whose whole length has already been added. */
+  addCharacters(text: string): void {
     let { low, high } = this;
     for (let i = 0; i < text.length; i++) {
       const unit = text.charCodeAt(i);

@@ -15,14 +15,18 @@ const HASH_BITS = 32;
 const BITS = 4;
 const FAN_OUT = 1 << BITS;
 
-interface TrieNode<V> {
-  /** The entries of a leaf. Empty once this trie node has split into children. */
-  readonly entries: Map<string, V>;
+/** Has no entries of its own once it has split into children. */
+class TrieNode<V> extends Map<string, V> {
   children: readonly TrieNode<V>[] | undefined;
+
+  /** @param shift the number of bits of a hash that lead to this trie node */
+  constructor(readonly shift: number) {
+    super();
+  }
 }
 
 export class HashTrie<V> {
-  private readonly root = createLeaf<V>();
+  private readonly root = new TrieNode<V>(0);
   private count = 0;
 
   get size(): number {
@@ -30,24 +34,24 @@ export class HashTrie<V> {
   }
 
   has(key: string): boolean {
-    return this.entriesFor(key).has(key);
+    return this.leafOf(key).has(key);
   }
 
   get(key: string): V | undefined {
-    return this.entriesFor(key).get(key);
+    return this.leafOf(key).get(key);
   }
 
   set(key: string, value: V): void {
-    const entries = this.entriesFor(key);
+    const entries = this.leafOf(key);
     const before = entries.size;
     entries.set(key, value);
     this.count += entries.size - before;
-    if (entries.size > KEYS_MAX) this.splitLeaf(key);
+    if (entries.size > KEYS_MAX) split(entries);
   }
 
   /** Deletes a key. Returns false if it was not present. */
   delete(key: string): boolean {
-    const isDeleted = this.entriesFor(key).delete(key);
+    const isDeleted = this.leafOf(key).delete(key);
     if (isDeleted) this.count--;
     return isDeleted;
   }
@@ -65,35 +69,26 @@ export class HashTrie<V> {
     for (const [key] of this) yield key;
   }
 
-  private entriesFor(key: string): Map<string, V> {
-    // A small map consists of a single leaf, so there is no need to hash the key.
-    return this.root.children === undefined ? this.root.entries : this.findLeaf(key).part.entries;
-  }
-
-  private findLeaf(key: string): { part: TrieNode<V>; shift: number } {
-    const hash = murmur3(key);
+  private leafOf(key: string): TrieNode<V> {
     let part = this.root;
-    let shift = 0;
-    for (; part.children !== undefined; shift += BITS) part = childAt(part.children, hash, shift);
-    return { part, shift };
-  }
-
-  /** Splits the leaf that contains a key. */
-  private splitLeaf(key: string): void {
-    const { part, shift } = this.findLeaf(key);
-    // Keys with identical hashes cannot be split any further.
-    if (shift === HASH_BITS) return;
-    const children = Array.from({ length: FAN_OUT }, () => createLeaf<V>());
-    for (const [each, value] of part.entries) {
-      childAt(children, murmur3(each), shift).entries.set(each, value);
-    }
-    part.entries.clear();
-    part.children = children;
+    // A small map consists of a single leaf, so there is no need to hash the key.
+    if (part.children === undefined) return part;
+    const hash = murmur3(key);
+    while (part.children !== undefined) part = childAt(part.children, hash, part.shift);
+    return part;
   }
 }
 
-function createLeaf<V>(): TrieNode<V> {
-  return { entries: new Map(), children: undefined };
+function split<V>(part: TrieNode<V>): void {
+  const { shift } = part;
+  // Keys with identical hashes cannot be split any further.
+  if (shift === HASH_BITS) return;
+  const children = Array.from({ length: FAN_OUT }, () => new TrieNode<V>(shift + BITS));
+  for (const [each, value] of part) {
+    childAt(children, murmur3(each), shift).set(each, value);
+  }
+  part.clear();
+  part.children = children;
 }
 
 function childAt<V>(children: readonly TrieNode<V>[], hash: number, shift: number): TrieNode<V> {
@@ -101,9 +96,9 @@ function childAt<V>(children: readonly TrieNode<V>[], hash: number, shift: numbe
 }
 
 function* entriesOf<V>(part: TrieNode<V>): Generator<readonly [string, V], void> {
-  const { size } = part.entries;
+  const { size } = part;
   const visited: string[] = [];
-  for (const entry of part.entries) {
+  for (const entry of part) {
     // Visit no more entries than the leaf had at the start, so that concurrent inserts cannot
     // prolong the iteration forever.
     if (visited.length === size) break;

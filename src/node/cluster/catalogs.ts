@@ -5,7 +5,6 @@ import {
   clientRequestMessages,
   nodeReplyMessages,
 } from '../../hash-table/messages/client-messages';
-import { type Field, json, text } from '../../host/base/fields';
 import { Catalog } from '../../host/base/message';
 import { type CustomStoreEvent, customStoreEvents } from '../custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
@@ -21,7 +20,8 @@ import type { RingEvent } from '../../hash-table/ring/consensus/ring-events';
 import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/ring-messages';
 import type { StorageEvent } from '../../hash-table/storage/storage-events';
 import { type ClusterEvent, clusterEvents } from './cluster-events';
-import type { Greeting, GreetingReply, Profile } from './greeting';
+import type { Greeting, GreetingReply } from './greeting';
+import { greetingBody } from './greeting-body';
 import { progressMessages } from './ring-progress';
 
 /** The catalog of all messages that running cluster nodes exchange. */
@@ -35,30 +35,6 @@ export const peerMessages = Catalog.union(
 export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }
   | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
-
-/** The JSON of profiles, which are immutable and sent many times each. */
-const profileTexts = new WeakMap<Profile, string>();
-
-/** Like `json`, but serializes each sender's profile only once. `sender` must be the first field. */
-function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
-  const field = text(0xffff);
-  const textOf = ({ sender, ...rest }: T) => {
-    const profile = profileTexts.get(sender) ?? JSON.stringify(sender);
-    profileTexts.set(sender, profile);
-    return `{"sender":${profile},${JSON.stringify(rest).slice(1)}`;
-  };
-  /** A message is measured right after it has been hashed. */
-  let [hashed, hashedLength] = [undefined as T | undefined, 0];
-  return {
-    ...json<T>(),
-    size: (body) => field.size('') + (body === hashed ? hashedLength : textOf(body).length),
-    digest: (body, digest) => {
-      const whole = textOf(body);
-      [hashed, hashedLength] = [body, whole.length];
-      field.digest(whole, digest);
-    },
-  };
-}
 
 export const clusterNodeMessages = Catalog.union(
   peerMessages,

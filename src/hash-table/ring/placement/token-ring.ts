@@ -73,7 +73,7 @@ export class TokenRing {
    * Caches preference lists by the index of their first token. All cached lists have length
    * `count`.
    */
-  private listCache = { count: 0, lists: new Map<number, readonly Owner[]>() };
+  private listCache: { count: number; lists: (readonly Owner[] | undefined)[] } | undefined;
   /** Caches the results of `rangesOf` by address, for the replication factor `count`. */
   private rangeCache: { count: number; ranges: Map<Address, readonly TokenRange[]> } | undefined;
   /** Cached value of `zoned`; null until it is computed. */
@@ -164,13 +164,9 @@ export class TokenRing {
   /** Like `preferenceList`, for a ring position. */
   preferenceListAt(position: number, count: number): readonly Owner[] {
     const first = this.firstAtOrAfter(position);
-    if (count !== this.listCache.count) this.listCache = { count, lists: new Map() };
-    const { lists } = this.listCache;
-    const known = lists.get(first);
-    if (known !== undefined) return known;
-    const list = this.listFrom(first, count);
-    lists.set(first, list);
-    return list;
+    if (count !== this.listCache?.count)
+      this.listCache = { count, lists: new Array<undefined>(this.tokens.length + 1) };
+    return (this.listCache.lists[first] ??= this.listFrom(first, count));
   }
 
   /** Returns the tokens clockwise from a position, up to the one that completes its replicas. */
