@@ -1,6 +1,6 @@
 /** Detects a heap that is about to run out, which would end the process without naming the cause. */
 
-import { runInNewContext } from 'node:vm';
+import { collectGarbageNearLimit } from '../os/engine-flags';
 
 /** Above this share, V8 ends a process that spends most of its time collecting garbage. */
 const FULL_SHARE = 0.8;
@@ -13,11 +13,8 @@ export function isHeapFull(): boolean {
   v8 ??= require('node:v8') as NonNullable<typeof v8>;
   limit ??= configuredLimit() ?? v8.getHeapStatistics().heap_size_limit;
   if (v8.getHeapStatistics().used_heap_size <= FULL_SHARE * limit) return false;
-  // V8 would otherwise end the process while this run's error is on its way out.
-  v8.setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
   // Garbage, such as an earlier run, must not count.
-  v8.setFlagsFromString('--expose-gc');
-  runInNewContext('gc()');
+  collectGarbageNearLimit();
   return v8.getHeapStatistics().used_heap_size > FULL_SHARE * limit;
 }
 

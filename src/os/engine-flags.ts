@@ -1,8 +1,40 @@
-/** The flags of V8 that make simulations faster. The server sets its own in `src/server/process`. */
+/**
+ * The flags of V8 that simulations set. The server sets its own in `src/server/process`.
+ *
+ * A command that has changed a flag does not save its bytecode, so short runs set none.
+ */
 
-import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
 /** V8 would allocate short-lived messages in the old generation, once it has seen many in flight. */
 export function keepMessagesYoung(): void {
-  setFlagsFromString('--no-allocation-site-pretenuring');
+  setFlag('--no-allocation-site-pretenuring');
+}
+
+/**
+ * The built-in cluster has thousands of warm functions and no hot loop. By default, optimizing them
+ * takes longer than running them. A plug-in's small loop gains from the defaults.
+ */
+export function optimizeSparingly(): void {
+  setFlag('--max-inlined-bytecode-size-cumulative=100');
+  // Each is five times the default. Node.js 22 counts calls, and Node.js 20 the bytecode that ran.
+  const countsCalls = parseInt(process.versions.v8) >= 12;
+  setFlag(countsCalls ? '--invocation-count-for-turbofan=15000' : '--interrupt-budget=340000');
+}
+
+/** V8 would let the heap grow to four times the live data before it collects garbage. */
+export function growHeapSlowly(): void {
+  setFlag('--heap-growing-percent=50');
+}
+
+/** Also keeps V8 from ending the process while the error about a full heap is on its way out. */
+export function collectGarbageNearLimit(): void {
+  setFlag('--no-detect-ineffective-gcs-near-heap-limit');
+  setFlag('--expose-gc');
+  runInNewContext('gc()');
+}
+
+function setFlag(flag: string): void {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- it would slow the start of every program
+  (require('node:v8') as typeof import('node:v8')).setFlagsFromString(flag);
 }

@@ -15,6 +15,7 @@ import { type Combination, executeComparison, loadComparedPlugins } from './comp
 import { csvCell, csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
 import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
+import { tuneForManyRuns } from '../../process/tune-engine';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import { formatJson } from '../../terminal/json';
 import { exitCodeOf } from '../../../run/result-rules';
@@ -151,6 +152,7 @@ async function runComparison(
   const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
   for (const scenario of scenarios) requireMemory(scenario, { concurrentRuns: threads });
   const measures = parseMeasures(flags.measures ?? [], scenarios);
+  tuneForManyRuns(scenarios[0]!);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
   for (const line of idleStepLines(runs)) warn(line);
   const compared = combinations.map((combination, i): ComparedRuns => ({

@@ -5,7 +5,7 @@ import { MAX_LOG } from '../../../history/event-log';
 import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
-import { keepMessagesYoung } from '../../../os/engine-flags';
+import { tuneForRun } from '../../process/tune-engine';
 import { isHeapFull } from '../../../io/heap-limit';
 import { describeFullHeap, requireMemory } from '../../process/memory-check';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
@@ -123,12 +123,6 @@ export interface RunFlags extends ReportFlags {
 
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
-/**
- * Clusters of at least this size run without V8's pretenuring. They have so many messages in flight that
- * V8 would allocate new ones in the old generation, where they use memory long after their delivery.
- */
-const LARGE_CLUSTER_NODES = 50_000;
-
 async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.plugins);
   const { page, operationsCsv } = flags.saveOptions;
@@ -155,7 +149,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
   return runAndReport(scenarios, flags, {
     prepare: async (seeded) => {
       requireMemory(seeded.scenario, { isMeasured: flags.json || !flags.quiet });
-      if (seeded.scenario.cluster.nodes >= LARGE_CLUSTER_NODES) keepMessagesYoung();
+      tuneForRun(seeded.scenario);
       if (flags.faults === 'none') return seeded;
       const generated = await withGeneratedFaults(seeded, flags.faults, flags.quiet);
       // A run that throws evaluates no checks.
