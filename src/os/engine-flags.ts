@@ -17,14 +17,11 @@ export function keepMessagesYoung(): void {
  */
 export function optimizeSparingly(): void {
   setFlag('--max-inlined-bytecode-size-cumulative=100');
-  // Each is five times the default. Node.js 22 counts calls, and Node.js 20 the bytecode that ran.
-  const countsCalls = parseInt(process.versions.v8) >= 12;
-  setFlag(countsCalls ? '--invocation-count-for-turbofan=15000' : '--interrupt-budget=340000');
 }
 
-/** V8 would let the heap grow to four times the live data before it collects garbage. */
+/** V8 would let the heap grow to four times the live data, instead of twice, before it collects garbage. */
 export function growHeapSlowly(): void {
-  setFlag('--heap-growing-percent=50');
+  setFlag('--heap-growing-percent=100');
 }
 
 /** Also keeps V8 from ending the process while the error about a full heap is on its way out. */
