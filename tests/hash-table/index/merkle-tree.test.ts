@@ -107,6 +107,8 @@ describe('MerkleTree', () => {
       }),
     );
     expect(Math.max(...added)).toBeLessThan(200);
+    // A sum reads the hashes of items, and not their tokens.
+    for (const item of items) Object.defineProperty(item, 'low', { get: () => ++looks });
     const sums = readsOf(() => tree.sumsOf({ first: 1_000, last: TOKEN_COUNT - 1_000 }));
     expect(sums).toBeGreaterThan(0);
     expect(sums).toBeLessThan(200);
