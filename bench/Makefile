@@ -27,6 +27,7 @@ bench-node: bundles ## Measures one real node with each storage engine
 	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
 	node .build/bench-node.js
 
+# Accepts BASE and DURATION.
 bench-cluster: bundles ## Compares three nodes with etcd and Redis; needs Go
 	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
 	node .build/bench-cluster.js

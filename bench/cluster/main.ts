@@ -9,11 +9,18 @@ import {
   ROUNDS,
   withRanges,
 } from '../report';
+import { selectBase } from '../compare/builds';
 import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { Processes } from './processes';
-import { type Cluster, isAvailable, SYSTEMS } from './systems';
+import { type Cluster, isAvailable, WITH_PEERS, withBase } from './systems';
 
-const PLAN = IS_QUICK ? { warmUp: '0.3s', duration: '0.3s' } : { warmUp: '20s', duration: '15s' };
+const { BASE = '', DURATION = '15s' } = process.env;
+const SYSTEMS = BASE === '' ? WITH_PEERS : withBase(selectBase(BASE).build);
+/** The system of the ratios. */
+const RIVAL = SYSTEMS[1]!.name;
+const PLAN = IS_QUICK
+  ? { warmUp: '0.3s', duration: '0.3s' }
+  : { warmUp: '20s', duration: DURATION };
 
 const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
   SET: { reads: 0 },
@@ -42,11 +49,11 @@ function figures(results: ReadonlyMap<string, readonly Measurement[]>): string[]
     return rangeOf(name, 0, throughput) + (failures === 0 ? '' : ` (${failures} failed)`);
   });
   const both = (digits: number, of: (one: Measurement) => number) =>
-    ['ringsim', 'etcd'].map((system) => medianOf(system, digits, of)).join('/');
+    ['ringsim', RIVAL].map((system) => medianOf(system, digits, of)).join('/');
   const ours = results.get('ringsim')!;
   return [
     ...rates,
-    rangeOf('etcd', 2, (one, round) => throughput(ours[round]!) / throughput(one)),
+    rangeOf(RIVAL, 2, (one, round) => throughput(ours[round]!) / throughput(one)),
     both(1, (one) => one.p99Ms),
     both(0, (one) => one.serverCpuUs / one.operations),
   ];
@@ -54,7 +61,7 @@ function figures(results: ReadonlyMap<string, readonly Measurement[]>): string[]
 
 async function compare(clusters: readonly Cluster[]): Promise<void> {
   const systems = SYSTEMS.map(({ name }) => name);
-  printHeader(['Load, clients', ...systems, 'Ratio to etcd', 'p99, ms', 'CPU, µs/op']);
+  printHeader(['Load, clients', ...systems, `Ratio to ${RIVAL}`, 'p99, ms', 'CPU, µs/op']);
   const order = [...clusters];
   for (const { name, ...load } of WORKLOADS) {
     const isCapable = ({ system }: Cluster) =>

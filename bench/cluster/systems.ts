@@ -31,9 +31,13 @@ export function isAvailable({ needs }: System): boolean {
   return false;
 }
 
-export async function startRingsim(processes: Processes, isRecording = false): Promise<number[]> {
+export async function startRingsim(
+  processes: Processes,
+  isRecording = false,
+  build = join(__dirname, '..'),
+): Promise<number[]> {
   const ports = await freePorts(NODES.length);
-  const program = join(__dirname, '../dist/ringsim.js');
+  const program = join(build, 'dist/ringsim.js');
   for (const node of NODES) {
     const port = ports[node]!;
     const join = node === 0 ? [] : ['--join', `${HOST}:${ports[0]}`];
@@ -81,9 +85,21 @@ async function startRedis(processes: Processes): Promise<number[]> {
   return [main!];
 }
 
+const RINGSIM: System = {
+  name: 'ringsim',
+  protocol: 'resp',
+  start: (processes) => startRingsim(processes),
+};
+
+/** ringsim and another build of it. */
+export function withBase(build: string): readonly System[] {
+  const start: System['start'] = (processes) => startRingsim(processes, false, build);
+  return [RINGSIM, { name: 'base', protocol: 'resp', start }];
+}
+
 /** The main comparison comes first, so that its two systems run back to back in every round. */
-export const SYSTEMS: readonly System[] = [
-  { name: 'ringsim', protocol: 'resp', start: (processes) => startRingsim(processes) },
+export const WITH_PEERS: readonly System[] = [
+  RINGSIM,
   {
     name: 'etcd',
     protocol: 'etcd',

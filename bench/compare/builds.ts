@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 
 /** A problem that is reported without a stack trace. */
 export class BenchError extends Error {}
@@ -58,7 +58,7 @@ export function buildClone(commit: string, directory: string): void {
 }
 
 /** Returns the directory of a build of the commit. Each version of Node.js needs its own build. */
-export function cachedBuild(commit: string): string {
+function cachedBuild(commit: string): string {
   const directory = resolve('node_modules/.cache/bench', `${commit}-${process.version}`);
   const marker = join(directory, '.built');
   if (!existsSync(marker)) {
@@ -78,4 +78,12 @@ export function copyPackage(build: string, directory: string): void {
     cpSync(join(build, file), join(directory, file), { recursive: true });
   }
   symlinkSync(join(build, 'node_modules'), join(directory, 'node_modules'));
+}
+
+/** @param name a commit, or the directory of a built checkout */
+export function selectBase(name: string): { commit: string; build: string } {
+  if (existsSync(join(name, 'dist/ringsim.js')))
+    return { commit: basename(resolve(name)), build: resolve(name) };
+  const commit = resolveCommit(name);
+  return { commit, build: cachedBuild(commit) };
 }

@@ -11,8 +11,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { usageOf } from '../command-usage';
 import { IS_QUICK } from '../report';
-import { runAtScale, SCALE_SCENARIOS } from '../scale/measure';
+import { runAtScale, SCALE_SCENARIOS, type ScaleScenario } from '../scale/measure';
 import { buildClone, copyPackage, execute } from './builds';
 import type { Measurement } from './rounds';
 
@@ -106,7 +107,7 @@ function pluginCommand(directory: string, args: string[], exitCode = 0): Case['p
   };
 }
 
-function atScale(name: (typeof SCALE_SCENARIOS)[number]): Case {
+function atScale(name: ScaleScenario): Case {
   return {
     rounds: 3,
     isOptional: true,
@@ -116,6 +117,18 @@ function atScale(name: (typeof SCALE_SCENARIOS)[number]): Case {
         const { seconds, megabytes, fingerprint } = runAtScale(name, build);
         return { seconds, megabytes, output: `fingerprint ${fingerprint}` };
       },
+  };
+}
+
+function searchWithFaults(name: string): Case {
+  const flags = ['--faults', '--seeds', IS_QUICK ? '1' : '20'];
+  return {
+    rounds: 3,
+    isOptional: true,
+    prepare:
+      ({ build, testcases }) =>
+      () =>
+        usageOf([join(build, 'Application'), 'search', join(testcases, name), ...flags], {}),
   };
 }
 
@@ -148,6 +161,9 @@ export const CASES: Readonly<Record<string, Case>> = {
   course100: { rounds: 5, prepare: courseRun(100) },
   course1000: { rounds: 1, prepare: courseRun(1000) },
   ...Object.fromEntries(SCALE_SCENARIOS.map((name) => [name, atScale(name)])),
+  'lost-node': atScale('lost-node'),
+  faults: searchWithFaults('production.yaml'),
+  zoneFaults: searchWithFaults('zones.yaml'),
   averaging: {
     rounds: 3,
     isOptional: true,

@@ -1,10 +1,10 @@
 /** `make bench BASE=COMMIT`: compares the working tree's build with that of a commit or a directory. */
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { IS_QUICK, printHeader, printRow } from '../report';
-import { BenchError, cachedBuild, resolveCommit } from './builds';
+import { BenchError, resolveCommit, selectBase } from './builds';
 import { CASES } from './cases';
 import { compare } from './rounds';
 
@@ -22,13 +22,6 @@ function parseRounds(text: string): number | undefined {
   if (text === '') return IS_QUICK ? 1 : undefined;
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
   throw new BenchError(`ROUNDS=${text} must be an integer from 1 to 9999.`);
-}
-
-function selectBase(name: string): { commit: string; build: string } {
-  if (existsSync(join(name, 'dist/ringsim.js')))
-    return { commit: basename(resolve(name)), build: resolve(name) };
-  const commit = resolveCommit(name);
-  return { commit, build: cachedBuild(commit) };
 }
 
 function main(temporary: string): void {

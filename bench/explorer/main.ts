@@ -4,11 +4,11 @@
  * rounds alternate with that build instead of with Jest.
  */
 
-import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buildSync } from 'esbuild';
 import { TUNED, writeCase } from '../search/protocols/cases';
-import { cachedBuild, execute, resolveCommit } from '../compare/builds';
+import { execute, selectBase } from '../compare/builds';
 import { IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
 
 const { BASE, CASES = '', STEPS } = process.env;
@@ -61,7 +61,7 @@ function inJest(file: string): string[] {
 }
 
 const own = bundleFor('.', 'own');
-const base = BASE && (existsSync(BASE) ? BASE : cachedBuild(resolveCommit(BASE)));
+const base = BASE && selectBase(BASE).build;
 const commands = [[own], base ? [bundleFor(base, 'base')] : inJest(own)];
 const selected = Object.entries(PROTOCOLS).filter(([name]) => new RegExp(CASES, 'i').test(name));
 const rounds = Array.from({ length: ROUNDS }, (_, i) => {

@@ -6,7 +6,8 @@ import { usageOf } from '../command-usage';
 import { formatNumber, IS_QUICK } from '../report';
 
 export const SCALE_SCENARIOS = ['rolling-restart', 'production', 'preload', 'idle'] as const;
-type Name = (typeof SCALE_SCENARIOS)[number];
+/** `lost-node` confirms gains, and nothing is tuned on it. */
+export type ScaleScenario = (typeof SCALE_SCENARIOS)[number] | 'lost-node';
 
 const KEYS = 100_000;
 
@@ -17,7 +18,7 @@ interface Results {
 
 /** @param build the directory of a built checkout */
 export function runAtScale(
-  name: Name,
+  name: ScaleScenario,
   build = '.',
   { keys = IS_QUICK ? 100 : KEYS, valueSize = '' } = {},
 ) {
@@ -35,7 +36,7 @@ export function runAtScale(
   };
 }
 
-export function describeAtScale(name: Name): string {
+export function describeAtScale(name: ScaleScenario): string {
   const { seconds, megabytes, simulatedSeconds, operations } = runAtScale(name);
   const memory = `${formatNumber(megabytes)} MB`;
   if (name === 'preload') {
@@ -50,7 +51,7 @@ export function describeAtScale(name: Name): string {
   return [speed, cost, memory].flat().join(', ');
 }
 
-export function describeValueCost(name: Name): string {
+export function describeValueCost(name: ScaleScenario): string {
   const [tiny, large] = [runAtScale(name), runAtScale(name, '.', { valueSize: '1000B' })];
   const ratio = (figure: 'seconds' | 'megabytes') => formatNumber(large[figure] / tiny[figure], 2);
   return `${ratio('seconds')} times the CPU time, ${ratio('megabytes')} times the memory`;

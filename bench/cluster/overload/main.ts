@@ -3,13 +3,13 @@
 import { join } from 'node:path';
 import { formatNumber, printHeader, printRow } from '../../report';
 import { Processes } from '../processes';
-import { isAvailable, SYSTEMS } from '../systems';
+import { isAvailable, WITH_PEERS } from '../systems';
 import { measure } from './measure';
 import { PERIODS, type Successes } from './plan';
 import { predict } from './predict';
 
 async function main(): Promise<void> {
-  const systems = SYSTEMS.filter(({ name }) => ['ringsim', 'etcd'].includes(name)).filter(
+  const systems = WITH_PEERS.filter(({ name }) => ['ringsim', 'etcd'].includes(name)).filter(
     isAvailable,
   );
   const results: Successes[] = [];
