@@ -50,7 +50,10 @@ function decisionOn(log: Log, member: number, at: number): number {
 
 function spansOf(log: Log, second: number): Span[] {
   const steps = log.run.plan.faults.filter(
-    (step) => !Object.values(step).some((value) => Object(value).nodes?.length === 0),
+    (step) =>
+      !Object.values(step).some(
+        (value) => (Object(value) as { nodes?: number[] }).nodes?.length === 0,
+      ),
   );
   const first = steps[0]?.at ?? Infinity;
   const ofSteps = steps.flatMap((step): Span[] => {
