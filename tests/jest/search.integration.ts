@@ -105,7 +105,9 @@ expect: [acknowledgedWritesSurvive]`,
   const [, seed = '', reason = ''] = /\(first seed: (\d+)\): (.*)/.exec(found.stdout)!;
   expect(
     messageOf(scenario, 1000, { ...options, shrink: false }).message?.replaceAll('\n  ', ' '),
-  ).toContain(`x, seed ${seed}: acknowledgedWritesSurvive: failed: ${reason}\n\nReplay: `);
+  ).toContain(
+    `x, seed ${seed}: acknowledgedWritesSurvive: failed: ${reason}\nThe fault generator `,
+  );
 });
 
 test('a search that injects no fault is undecided', () => {
