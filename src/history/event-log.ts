@@ -118,13 +118,19 @@ function isField(kind: string, name: string, field: unknown): boolean {
   // number.
   if (name === 'version')
     return kind === 'storageNewer' ? Number.isInteger(field) : isVersion(field);
+  if (name === 'ballot' || name === 'base') return isVersion(field);
+  if (name === 'effects') return Array.isArray(field) && field.every(isObject);
   if (name === 'options') return isOptions(field);
-  if (name === 'message' || name === 'fields') return typeof field === 'object' && field !== null;
+  if (name === 'message' || name === 'fields') return isObject(field);
   if (name === 'places' || name === 'replacing')
     return Array.isArray(field) && field.every(isReplacement);
   if (name === 'zones') return Array.isArray(field) && field.every(isNodeZone);
   if (Array.isArray(field)) return field.every((each) => typeof each === 'string');
   return ['string', 'number'].includes(typeof field);
+}
+
+function isObject(field: unknown): boolean {
+  return typeof field === 'object' && field !== null;
 }
 
 function isReplacement(field: unknown): boolean {

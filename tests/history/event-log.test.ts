@@ -35,6 +35,17 @@ test('the log has a header, one line per event and a footer', () => {
   expect(lines.filter((line) => /[\p{Cc}\p{Bidi_Control}]/u.test(line))).toEqual([]);
 });
 
+test('the events of per-key consensus can be read back', () => {
+  const scenario = scenarioOf(`duration: 2s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 2, from: 1s, thinkTime: 50ms, keys: 1, mix: { read: 50%, increment: 50% } }`);
+  const lines = Array.from(runScenario(scenario, { events: 'protocol' }).events, (event) =>
+    JSON.stringify(event),
+  );
+  const kinds = lines.map((line) => readEventLine(line, line)!.kind);
+  expect(kinds).toEqual(expect.arrayContaining(['promised', 'proposed']));
+});
+
 test('events beyond the limit are counted but not written', () => {
   const all = linesOf(Infinity);
   const some = linesOf(10);
