@@ -37,7 +37,14 @@ import {
 } from '../../scenario/model/fault-plan';
 import { omitUndefined } from '../../common/omit-undefined';
 import type { Faults } from '../../scenario/generated/validators';
-import { type ActionWith, hasEffect, isSeries, kindOf, takesDown, targetOf } from '../../scenario/model/fault-traits';
+import {
+  type ActionWith,
+  hasEffect,
+  isSeries,
+  kindOf,
+  takesDown,
+  targetOf,
+} from '../../scenario/model/fault-traits';
 import { nodesOf } from './targets';
 import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
 import type { ActionRunner } from '../../plugins/running/action-runner';
@@ -289,8 +296,10 @@ export class FaultInjector {
     };
     if (!('rollingRestart' in series)) {
       this.idle.delete(step);
-      // The ring queues the changes, and makes one at a time.
-      for (const [i, change] of singleChangesOf(series).entries()) runPart(change, i);
+      // The ring queues the changes, and makes one at a time. Each part is scheduled on its own, as
+      // in a replay, because a node may handle other events between two steps of one tick.
+      for (const [i, change] of singleChangesOf(series).entries())
+        kernel.at(kernel.now, 'plan', runPart.bind(undefined, change, i));
       return;
     }
     const isAllowed = () => during === undefined || cluster.apps!.window.isOpen;

@@ -4,12 +4,13 @@ import { withHostNames } from '../../analysis/explain/format/host-names';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
-import { nodesIn } from '../../analysis/state/fault-steps';
+import { formatStepName, nodesIn } from '../../analysis/state/fault-steps';
 import type { History } from '../../history/history';
 import { nodeName, isClient } from '../../host/base/address';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { type Lifecycles, type Outage, stateAfter } from '../../analysis/state/lifecycles';
 import { faultTimeline } from '../../analysis/state/fault-timeline';
+import { isExecutionOf, withoutRepetition } from '../../scenario/model/step-ids';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export interface FaultBand {
@@ -26,7 +27,7 @@ export interface FaultBand {
 /** Returns the bands of the link, disk and clock faults, and of the operator's actions. */
 export function faultBands(
   faults: readonly ResolvedFault[],
-  { durationTicks, tickMicros }: Scenario,
+  { durationTicks, tickMicros, faults: written }: Scenario,
 ): FaultBand[] {
   // For an app, `leave` is a signal, which need not cause an outage.
   const signals = faults.flatMap((step) => {
@@ -44,7 +45,20 @@ export function faultBands(
     to: 'stepTicks' in step || 'rot' in step ? step.at : (endedBy?.at ?? durationTicks),
     ...('partition' in step && { sides: step.partition.map(nodesIn) }),
   }));
-  return [...periods, ...signals];
+  const restarts = written.flatMap((step) =>
+    'rollingRestart' in step ? rollingRestartBands(step.id, faults) : [],
+  );
+  return [...periods, ...signals, ...restarts];
+}
+
+/** Returns one band for each repetition of a rolling restart, from its first turn to its last start. */
+function rollingRestartBands(id: string, faults: readonly ResolvedFault[]): FaultBand[] {
+  const turns = faults.filter((step) => isExecutionOf(step.id, (name) => name === id));
+  return [...new Set(turns.map((turn) => withoutRepetition(turn.id)))].map((repetition) => {
+    const parts = faults.filter((step) => step.id.startsWith(`${repetition} #`));
+    const text = `rolling restart (${formatStepName({ id: repetition })})`;
+    return { text, from: parts[0]!.at, to: parts.at(-1)!.at };
+  });
 }
 
 /** Returns one band for each group of hosts that stopped and recovered together. */

@@ -8,6 +8,7 @@ import { replayScenario } from '../../../src/history/replay-scenario';
 import { findHealthProblem } from '../../../src/node/cluster/health';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { materialize } from '../../../src/search/shrink/materialize';
+import { faultBands } from '../../../src/viewer/data/fault-bands';
 import clicker from '../../plugins/clicker';
 import { TempDirectory } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
@@ -144,9 +145,20 @@ test('the nodes of a plug-in restart in turn', () => {
 test('a repetition waits for the one before it', () => {
   const run = runOf('nodes: 3', rolling('nodes: [n2, n3]', 'every: 100ms, from: 3s, to: 3100ms'));
   expect(outline(run)).toBe(inTurn('stopped', 'n2', 'n3', 'n2', 'n3'));
+  const times = lifecycleOf(run).map(({ time }) => time);
+  expect(faultBands(run.plan.faults, run.scenario)).toEqual([
+    { text: 'rolling restart (step "roll #1")', from: times[0], to: times[3] },
+    { text: 'rolling restart (step "roll #2")', from: times[4], to: times[7] },
+  ]);
   expect(materialize(run.record()).faults.map(({ id }) => id)).toEqual(
     ['#1 #1', '#1 #2', '#2 #1', '#2 #2'].map((part) => `roll ${part}`),
   );
+});
+
+test('a replay of a list of ring changes has the same events', () => {
+  const run = runOf('nodes: 5, preset: production', '{ at: 2s, removeOwner: [n5, n1] }', '3s');
+  expect(run.plan.faults.map(({ id }) => id)).toEqual([1, 2].map((n) => `removeOwner at 2s #${n}`));
+  expect(runAsWritten(replayScenario(run)).fingerprint).toBe(run.fingerprint);
 });
 
 test('a run says which node the restart is still waiting for', async () => {
