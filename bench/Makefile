@@ -1,5 +1,5 @@
 # The benchmarks. The main Makefile includes this file, so paths are relative to the repository's root.
-BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-client bench-page \
+BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-restart bench-client bench-page \
   search-planted search-protocols search-programs search-mutants search-coverage
 .PHONY: $(BENCHMARKS)
 
@@ -35,6 +35,10 @@ bench-cluster: bundles ## Compares three nodes with etcd and Redis; needs Go
 bench-overload: bundles ## Overloads three nodes, their simulation and etcd
 	$(BUNDLE) bench/cluster/overload/main.ts $(LAZY) --external:@grpc/grpc-js --outfile=.build/bench-overload.js
 	node .build/bench-overload.js
+
+bench-restart: bundles ## Restarts three nodes in turn, and their simulation
+	$(BUNDLE) bench/cluster/restart/main.ts $(LAZY) --outfile=.build/bench-restart.js
+	node .build/bench-restart.js
 
 bench-client: bundles ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js

@@ -114,7 +114,7 @@ takes the nodes in the order given. \`all\` means every node, or every server if
 | A node with a plug-in | \`leave\` | When its built-in parts, if any, are ready. Use \`gap\` for the time that the plug-in needs |
 | A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
 
-- A simulated process starts at once, so add the startup time of a real one to \`downFor\`.
+- A simulated process starts at once, so add the [startup time](../internals/benchmarks.md#rolling-restart) of a real one to \`downFor\`.
 - If a node never exits or never becomes ready, the restart waits. A run that ends first does not fail for that reason, but
   says so, as in \`steps that did not finish: roll (1 of 4 restarted; n2 was not ready: not a ring owner)\`.
 - A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
