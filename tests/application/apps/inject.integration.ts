@@ -84,13 +84,28 @@ test('inject throws under plain Node.js', () => {
 test('a rolling restart stops a server once the one before it listens again', () => {
   const run = runPrograms([
     server(),
-    server(`import http from 'node:http'; setTimeout(() => http.createServer().listen(80), 300);`, { name: 'slow' }),
+    server(`import http from 'node:http'; setTimeout(() => http.createServer().listen(80), 300);`, {
+      name: 'slow',
+    }),
     injecting(`await inject({ rollingRestart: { nodes: ['slow', 'store'], downFor: '100ms', gap: '0s' } });
 for (const ms of [350, 100, 500]) { await sleep(ms); await show(); }`),
   ]);
   expect(outputOf(run)).toEqual(['a', 'down', 'a']);
   expect(run.idleSteps).toEqual([]);
   expect(runAsWritten(replayScenario(run)).fingerprint).toBe(run.fingerprint);
+});
+
+test('a rolling restart with `during: faults` takes no turn after `withFaults`', () => {
+  const apps = [
+    server(),
+    server(STORE, { name: 'other' }),
+    client(`await withFaults(() => sleep(100)); await sleep(5000);`),
+  ];
+  const step = { id: 'roll', during: 'faults', at: '10ms', rollingRestart: 'all' } as const;
+  const run = runAsWritten(cluster({ apps, faults: [step] }));
+  expect(run.idleSteps).toEqual([
+    { id: 'roll', why: '1 of 2 restarted; `withFaults` had returned', isUnfinished: true },
+  ]);
 });
 
 describe('upgrade', () => {
