@@ -12,8 +12,8 @@ export function keepMessagesYoung(): void {
 }
 
 /**
- * The built-in cluster has thousands of warm functions and no hot loop. By default, optimizing them
- * takes longer than running them. A plug-in's small loop gains from the defaults.
+ * Short runs of the built-in store have thousands of warm functions and no hot loop. By default,
+ * optimizing them takes as long as running them. A long run gains nothing from this flag.
  */
 export function optimizeSparingly(): void {
   setFlag('--max-inlined-bytecode-size-cumulative=100');

@@ -7,14 +7,12 @@ import { hasUserCode } from '../../scenario/model/under-test';
 
 /** From this size on, very many messages are in flight at any time. */
 const LARGE_CLUSTER_NODES = 50_000;
-/** With this many keys, a run takes seconds, and the keys take most of its memory. */
-const MANY_KEYS = 20_000;
+/** With this many keys, they take most of the memory of a run. */
+const MANY_KEYS = 50_000;
 
 export function tuneForRun(scenario: Scenario): void {
   if (scenario.cluster.nodes >= LARGE_CLUSTER_NODES) keepMessagesYoung();
-  if (hasUserCode(scenario) || estimatedMemory(scenario).keys < MANY_KEYS) return;
-  optimizeSparingly();
-  growHeapSlowly();
+  if (estimatedMemory(scenario).keys >= MANY_KEYS) growHeapSlowly();
 }
 
 export function tuneForManyRuns(scenario: Scenario): void {

@@ -20,9 +20,9 @@ test('a small run keeps the flags of V8, so that it saves its bytecode', () => {
   expect(setFlag).not.toHaveBeenCalled();
 });
 
-test('a run with many keys limits inlining and the growth of the heap', () => {
+test('a run with many keys limits the growth of the heap', () => {
   tuneForRun(withKeys(100_000));
-  expect(setFlag.mock.calls.join()).toMatch(/inlined.*heap-growing/);
+  expect(setFlag.mock.calls.join()).toMatch(/^--heap-growing[^,]*$/);
 });
 
 test('a search limits inlining only for the built-in store', () => {
