@@ -87,7 +87,7 @@ export class ReplicaTracker implements EventSink {
   onUpdate: ((copies: KeyReplication) => void) | undefined;
   /** With these indexes, a fault costs only as much as the keys of its nodes. */
   private readonly byPosition = new MerkleTree<KeyReplication>();
-  private readonly byHolder = new Map<Address, Set<KeyReplication>>();
+  private readonly byHolder = new Map<Address, Holdings>();
 
   /**
    * @param replicaCount number of nodes that should hold each key
@@ -158,7 +158,7 @@ export class ReplicaTracker implements EventSink {
     // Without keys, the ring need not be built.
     if (this.keys.size === 0) return undefined;
     if (kind === 'ringChanged') return this.keysIn(this.placement.rangesMovedBy(event.data), []);
-    if (kind === 'recovered') return [...this.heldBy(node)];
+    if (kind === 'recovered') return this.heldBy(node);
     const isLifecycle = kind === 'started' || kind === 'crashed' || kind === 'stopped';
     return isLifecycle ? this.keysOf(node) : undefined;
   }
@@ -168,9 +168,8 @@ export class ReplicaTracker implements EventSink {
     return this.keysIn(this.placement.rangesOf(node), this.heldBy(node));
   }
 
-  heldBy(node: Address): Set<KeyReplication> {
-    if (!this.byHolder.has(node)) this.byHolder.set(node, new Set());
-    return this.byHolder.get(node)!;
+  heldBy(node: Address): readonly KeyReplication[] {
+    return this.byHolder.get(node)?.keys() ?? [];
   }
 
   /** Whether too few live nodes hold the acknowledged value of a key's state. */
@@ -248,13 +247,10 @@ export class ReplicaTracker implements EventSink {
     const { kind, node, time, data } = event;
     if (!storesKey(event) && !dropsKey(event)) return;
     const copies = this.getOrCreate(data.key);
-    if (dropsKey(event)) {
-      copies.held.delete(node);
-      this.heldBy(node).delete(copies);
-    } else {
-      if (!copies.held.has(node)) this.heldBy(node).add(copies);
-      copies.held.set(node, event.data.version);
-    }
+    if (!this.byHolder.has(node)) this.byHolder.set(node, new Holdings(node));
+    const holdings = this.byHolder.get(node)!;
+    if (dropsKey(event)) holdings.drop(copies);
+    else holdings.store(copies, event.data.version);
     if (kind === 'purged') onPurged(copies, data.version);
     copies.changedAt = time;
     this.update(copies, time);
@@ -319,6 +315,34 @@ export class ReplicaTracker implements EventSink {
     if (isLive && this.isUnderReplicated(copies)) copies.underReplicatedSince ??= time;
     else copies.underReplicatedSince = undefined;
     this.onUpdate?.(copies);
+  }
+}
+
+/** The keys that one node stores. A list is much cheaper than a set, and is seldom read. */
+class Holdings {
+  /** Also lists the keys that were dropped since the last reading, and again if they came back. */
+  private listed: KeyReplication[] = [];
+  private drops = 0;
+
+  constructor(private readonly node: Address) {}
+
+  store(copies: KeyReplication, version: Version): void {
+    if (!copies.held.has(this.node)) this.listed.push(copies);
+    copies.held.set(this.node, version);
+  }
+
+  drop(copies: KeyReplication): void {
+    if (copies.held.delete(this.node) && ++this.drops > this.listed.length / 2) this.compact();
+  }
+
+  keys(): readonly KeyReplication[] {
+    if (this.drops > 0) this.compact();
+    return this.listed;
+  }
+
+  private compact(): void {
+    this.listed = [...new Set(this.listed)].filter(({ held }) => held.has(this.node));
+    this.drops = 0;
   }
 }
 

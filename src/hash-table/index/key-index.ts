@@ -10,8 +10,16 @@ interface Entry extends MerkleItem {
   readonly order: number;
 }
 
+/** Bounds the list of keys that wait to be indexed. */
+const WAITING_MAX = 16_384;
+
 export class KeyIndex extends TokenIndex {
-  private readonly tree = new MerkleTree<Entry>();
+  private readonly indexed = new MerkleTree<Entry>();
+  /**
+   * Keys wait until the index is read. Without anti-entropy, that takes a ring change. With it, each
+   * key is indexed at once, when its hash is set.
+   */
+  private readonly waiting: string[] = [];
   private added = 0;
 
   get size(): number {
@@ -20,9 +28,7 @@ export class KeyIndex extends TokenIndex {
 
   /** Adds a key to the index, unless it is already there. */
   override add(key: string): void {
-    const point = this.tokenOf(key);
-    if (this.entryOf(key, point) !== undefined) return;
-    this.tree.add({ key, point, order: ++this.added, low: 0, high: 0 });
+    if (this.waiting.push(key) === WAITING_MAX) this.indexWaitingKeys();
   }
 
   /** Removes a key from the index, if it is there. */
@@ -57,6 +63,19 @@ export class KeyIndex extends TokenIndex {
       for (const { key, point } of entries) visitor(key, point);
       return true;
     });
+  }
+
+  private get tree(): MerkleTree<Entry> {
+    if (this.waiting.length > 0) this.indexWaitingKeys();
+    return this.indexed;
+  }
+
+  private indexWaitingKeys(): void {
+    for (const key of this.waiting.splice(0)) {
+      const point = this.tokenOf(key);
+      if (this.entryOf(key, point) === undefined)
+        this.indexed.add({ key, point, order: ++this.added, low: 0, high: 0 });
+    }
   }
 
   private entryOf(key: string, point = this.tokenOf(key)): Entry | undefined {
