@@ -21,13 +21,25 @@ export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[]
     }
     if (issue.code !== 'invalid_union')
       return [{ path, text: issue.message, ...recoveryHintOf(issue) }];
-    const form = issue.errors.find((each) => !each.some(isWrongForm));
+    const alternatives = alternativesOf(issue);
+    const form = alternatives.find((each) => !each.some(isWrongForm));
     if (form !== undefined) return problemsOf(form, path);
-    const wanted = issue.errors.flatMap((each) => each.filter(isWrongForm));
+    const wanted = alternatives.flatMap((each) => each.filter(isWrongForm));
     const texts = new Set(
       wanted.map(({ message }) => message.replace(/^(is missing: )?expected /, '')),
     );
-    return [{ path, text: `expected ${joinAlternatives([...texts])}` }];
+    const isMissing = wanted.some(({ message }) => message.startsWith('is missing'));
+    const prefix = isMissing ? 'is missing: ' : '';
+    return [{ path, text: `${prefix}expected ${joinAlternatives([...texts])}` }];
+  });
+}
+
+/** Returns the issues of each alternative of a union, and of the unions among those alternatives. */
+function alternativesOf({ errors }: z.core.$ZodIssueInvalidUnion): Issue[][] {
+  return errors.flatMap((issues) => {
+    const [first] = issues;
+    const isUnion = first?.code === 'invalid_union' && first.path.length === 0;
+    return isUnion ? alternativesOf(first) : [issues];
   });
 }
 

@@ -613,6 +613,8 @@ const WRONG: readonly (readonly [string, string])[] = [
     'expect: [{ viewsAgree: { within: 5s } }, ^{ viewsAgree: { after: lastFault, within: 5000ms } }]',
     'expect[1]: viewsAgree is listed twice with the same parameters',
   ],
+  ['faults: [{ at: 5s, removeOwner: { ^nodes: n4 } }]', 'unknown key "nodes", did you mean node?'],
+  ['faults: [{ at: 5s, addOwner: { node: n4, ^replace: n1 } }]', 'did you mean replaces?'],
   ['faults: [{ at: 5s, partition: { groups: [[n1, n2], [n3, ^n2]] } }]', 'n2 is in two groups'],
   ['faults: [{ at: 5s, partition: { groups: [n1, { nodes: ^n1 }] } }]', 'n1 is in two groups'],
   [
@@ -655,7 +657,7 @@ test.each([
   ['duration: 60s', 'x.yaml:1:1: cluster: is missing: expected a map with the keys nodes'],
   [
     'duration: 9s\ncluster: { nodes: 3 }\nexpect:\n  - ',
-    'x.yaml:4:5: expect[0]: expected one of viewsAgree',
+    'x.yaml:4:5: expect[0]: is missing: expected one of viewsAgree',
   ],
   [
     'duration: 60s\ncluster: { nodes: 3 }\nworkload: { course: READ }',
