@@ -170,6 +170,16 @@ test('a run says which node the restart is still waiting for', async () => {
   );
 });
 
+test('a restart that waits for the only introducer advises a second, with which it finishes', () => {
+  const idleWith = (introducers: string) =>
+    runOf(`nodes: 4, membership: { protocol: swim, introducers: [${introducers}] }`, rolling())
+      .idleSteps;
+  expect(idleWith('n1')[0]!.why).toBe(
+    '0 of 4 restarted; n1 was not ready: it knows 1 of 4 running nodes; add a second node to `membership.introducers`',
+  );
+  expect(idleWith('n1, n2')).toEqual([]);
+});
+
 test('a test can begin a rolling restart, and see when it has finished', () => {
   const sim = simulation(scenarioOf(yamlOf('nodes: 3', ''))).runUntil('3s');
   sim.rollingRestart({ downFor: '500ms', gap: '200ms' });
