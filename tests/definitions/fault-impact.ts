@@ -49,8 +49,15 @@ function decisionOn(log: Log, member: number, at: number): number {
 }
 
 function spansOf(log: Log, second: number): Span[] {
-  const steps = log.run.plan.faults.filter(
+  const { faults: plan } = log.run.plan;
+  const isSetting = (step: (typeof plan)[number]) =>
+    'link' in step &&
+    step.at === 0 &&
+    !(step.link.cut ?? step.link.hold) &&
+    !plan.some((each) => 'heal' in each && each.heal === step.id);
+  const steps = plan.filter(
     (step) =>
+      !isSetting(step) &&
       !Object.values(step).some(
         (value) => (Object(value) as { nodes?: number[] }).nodes?.length === 0,
       ),

@@ -18,7 +18,7 @@ import type { EventSink, EventView } from '../../host/base/events';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 import { hasEffect, hasTargets, targetOf } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import { isExecutionOf, withoutRepetition } from '../../scenario/model/step-ids';
+import { healableIds, isExecutionOf, withoutRepetition } from '../../scenario/model/step-ids';
 import { nodesIn } from './fault-steps';
 import { faultTimeline } from './fault-timeline';
 import { NodeConditions } from './node-conditions';
@@ -90,7 +90,9 @@ export class FaultSpans implements EventSink {
   /** Returns the times in which some fault was active, in order and without overlaps. */
   finish({ scenario, plan, counts }: RunRecord): TickSpan[] {
     const end = counts.ticks ?? scenario.durationTicks;
-    const steps = plan.faults.filter((step) => hasTargets(step) && !isHarmless(step));
+    const steps = plan.faults.filter(
+      (step) => hasTargets(step) && !isHarmless(step) && !describesNetwork(step, plan.faults),
+    );
     const losses = lossWindowOf(scenario);
     const first = Math.min(steps[0]?.at ?? Infinity, losses[0]?.from ?? Infinity);
     const open = Array.from(this.impairedSince.values(), (from) => ({ from, until: end }));
@@ -134,6 +136,13 @@ export class FaultSpans implements EventSink {
 
 function isHarmless(step: ResolvedFault): boolean {
   return 'backup' in step || 'act' in step;
+}
+
+/** Links that have a setting for the whole run, such as a bandwidth, are not faulty unless blocked. */
+function describesNetwork(step: ResolvedFault, all: readonly ResolvedFault[]): boolean {
+  if (!('link' in step) || step.at > 0 || step.link.cut || step.link.hold) return false;
+  const names = healableIds(step.id);
+  return !all.some((later) => 'heal' in later && names.includes(later.heal));
 }
 
 function spansOfSteps(steps: readonly ResolvedFault[]): TickSpan[] {

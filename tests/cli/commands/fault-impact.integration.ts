@@ -31,6 +31,9 @@ test.each([
     '{ at: 5s, link: { loss: 5%, for: 2s } }, { at: 6s, pause: { nodes: n1, for: 2s } }, { at: 12s, leave: n3 }',
     ['5000-8000', '12000-16000'],
   ],
+  ['{ at: 0s, link: { bandwidth: 1MB } }, { at: 5s, crash: n2 }', ['5000-16000']],
+  ['{ at: 0s, link: { bandwidth: 1MB, for: 6s } }', ['0-6000']],
+  ['{ at: 0s, link: { from: n1, cut: true } }', ['0-16000']],
   ['{ at: 5s, start: n1 }', undefined],
   ['', undefined],
 ])('the faults [%s] are active in %j', (faults, spans) => {
