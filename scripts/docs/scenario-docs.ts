@@ -110,7 +110,7 @@ takes the nodes in the order given. \`all\` means every node, or every server if
 | Target | How it stops, unless \`crash\` is set | When it is ready |
 |---|---|---|
 | A node with \`preset: production\` | \`stop\` | When [\`/healthz\`](../operations/monitoring.md#health-check) would return 200 |
-| Another built-in node | \`leave\` | When its view has a majority of the running nodes, and its store has replayed its WAL, rebuilt lost data and checked its clock |
+| Another built-in node | \`leave\`. The only introducer crashes instead, because its peers would not contact it again in time | When its view has a majority of the running nodes, and its store has replayed its WAL, rebuilt lost data and checked its clock |
 | A node with a plug-in | \`leave\` | When its built-in parts, if any, are ready. Use \`gap\` for the time that the plug-in needs |
 | A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
 

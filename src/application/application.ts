@@ -18,6 +18,7 @@ import type { UnfinishedService } from '../simulation/cpu';
 import type { Kernel } from '../simulation/kernel';
 import type { Apps } from './apps/apps';
 import type { IdleStep } from './faults/idle-steps';
+import type { ConnectionResets } from './connection-resets';
 import type { FaultInjector, FaultLane } from './faults/injector';
 import { LastHandled } from './last-handled';
 import type { PluginMonitors } from './plugin-monitors';
@@ -55,6 +56,7 @@ export interface RunParts {
    */
   readonly userCode?: { readonly origin: string; readonly handled: LastHandled } | undefined;
   readonly monitors?: PluginMonitors | undefined;
+  readonly resets?: ConnectionResets | undefined;
   readonly apps?: Apps | undefined;
   readonly schedule?: ScheduleRunner | undefined;
 }

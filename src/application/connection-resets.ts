@@ -45,6 +45,18 @@ export class ConnectionResets implements EventSink, Resets {
     this.reset(server, other, (delay) => delayOf(delay, this.draws.next()));
   }
 
+  /** Returns the round trip after which a client's new connection would be refused, if it would. */
+  refusalTicks(server: Address, client: Address): number | undefined {
+    const { kernel, deployment } = this;
+    const isClosed = kernel.isUp(server)
+      ? !kernel.isPaused(server) && deployment?.server(server).reactor!.isServing === false
+      : !kernel.unpowered.has(server);
+    const there = kernel.net.resetDelayOf(client, server);
+    const back = kernel.net.resetDelayOf(server, client);
+    if (!isClosed || there === undefined || back === undefined) return undefined;
+    return delayOf(there, this.draws.next()) + delayOf(back, this.draws.next());
+  }
+
   private reset(server: Address, other: Address, ticksOf: (delay: Delay) => number): void {
     const { kernel } = this;
     if ((isClient(server) && server !== COORDINATOR) || kernel.unpowered.has(server)) return;

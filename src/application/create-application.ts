@@ -17,7 +17,7 @@ import { Apps } from './apps/apps';
 import { ConnectionResets } from './connection-resets';
 import { FaultInjector } from './faults/injector';
 import { Interrupts } from './faults/interrupts';
-import { readinessProblem } from './faults/readiness';
+import { builtInIntroducersOf, readinessProblem } from './faults/readiness';
 import { kernelOptionsOf } from './kernel-options';
 import { LastHandled } from './last-handled';
 import {
@@ -54,7 +54,7 @@ export function createApplication(
   separateZones(kernel, scenario);
 
   const deployment = scenario.cluster.preset && new Deployment(kernel, scenario);
-  if (scenario.network.refuseConnections === true) resetConnections(kernel, scenario, deployment);
+  const resets = resetConnections(kernel, scenario, deployment);
   const userCode = trackPlugins(kernel, scenario, messages);
   const monitors =
     userCode && new PluginMonitors(kernel, fresh.cluster, userCode.handled, scenario.tickMicros);
@@ -81,6 +81,7 @@ export function createApplication(
       zones: scenario.cluster.zones,
       nameOf: hostNamesOf(scenario),
       canStop: deployment !== undefined,
+      introducers: builtInIntroducersOf(scenario),
       problemOf: readinessProblem.bind(undefined, scenario, { kernel, deployment, apps }),
     },
   };
@@ -112,6 +113,7 @@ export function createApplication(
     faults,
     script,
     deployment,
+    resets,
     userCode,
     monitors,
     apps,
@@ -139,11 +141,13 @@ function resetConnections(
   kernel: Kernel,
   scenario: Scenario,
   deployment: Deployment | undefined,
-): void {
+): ConnectionResets | undefined {
+  if (scenario.network.refuseConnections !== true) return undefined;
   const clients = clientsOf('node', workloadClientsOf(scenario));
   const resets = new ConnectionResets(kernel, clients, deployment);
   kernel.subscribe(resets);
   if (deployment) deployment.resets = resets;
+  return resets;
 }
 
 function trackPlugins(kernel: Kernel, scenario: Scenario, messages: Catalog): RunParts['userCode'] {

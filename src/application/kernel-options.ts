@@ -28,7 +28,7 @@ import { clientReactor } from './workload/client-reactors';
 import { PaddingDigest } from './workload/values';
 
 /** Returns the parts that create reactors. They need the kernel, so they exist only once it does. */
-type LaterParts = () => Pick<RunParts, 'apps' | 'deployment' | 'monitors'>;
+type LaterParts = () => Pick<RunParts, 'apps' | 'deployment' | 'monitors' | 'resets'>;
 
 /** Adds plug-ins, clients, servers and apps to the options of a plain cluster. */
 export function kernelOptionsOf(
@@ -79,9 +79,9 @@ function reactorFactory(
     clients: workloadClientsOf(scenario),
   };
   return (host: Host): Reactor => {
-    const { apps, deployment, monitors } = parts();
+    const { apps, deployment, monitors, resets } = parts();
     if (isClient(host.self))
-      return apps?.createReactor(host) ?? clientReactor(host, setting!, deployment);
+      return apps?.createReactor(host) ?? clientReactor(host, setting!, deployment, resets);
     if (deployment !== undefined) return deployment.createReactor(host);
     const customStore = monitors?.of('store');
     const protocol = monitors?.of('protocol');

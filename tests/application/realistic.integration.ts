@@ -139,6 +139,15 @@ describe('refused connections', () => {
     expect(Math.max(...onlyN1(''))).toBeLessThan(100);
   });
 
+  test('let a write that is never repeated try another node, unless it may have been sent', () => {
+    const unknownWith = (faults: string) =>
+      operationsOf(ON + file(PRODUCTION, 'mix: { put: 100% }', '', faults)).filter(
+        ({ outcome }) => outcome === 'unknown',
+      );
+    expect(unknownWith('{ at: 900ms, crash: n1 }')).toEqual([]);
+    expect(unknownWith('{ at: 900ms, crash: { nodes: n1, unsynced: lost } }')).not.toEqual([]);
+  });
+
   test('fail no request that a stopping node has accepted', () => {
     const text = file(PRODUCTION, 'retries: 0', 'latency: 20ms', '{ at: 1500ms, stop: n1 }');
     const accepted = operationsOf(ON + text).filter((each) => each.invokedAt < 1480);

@@ -24,12 +24,13 @@ export function readinessProblem(
     const running = kernel.upNodes();
     const view = new Set(members);
     const known = running.filter((node) => view.has(nodeName(node))).length;
-    if (2 * known <= running.length) {
-      const isOnlySeed = cluster.membership.introducers.every((node) => node === host);
-      const advice = isOnlySeed ? '; add a second node to `membership.introducers`' : '';
-      return `it knows ${known} of ${running.length} running nodes${advice}`;
-    }
+    if (2 * known <= running.length) return `it knows ${known} of ${running.length} running nodes`;
   }
   if (store?.isRebuilding === true) return 'rebuilding lost data from other replicas';
   return clock && findClockProblem(clock);
+}
+
+export function builtInIntroducersOf({ cluster }: Scenario): readonly Address[] | undefined {
+  const isCustom = runsOnlyPlugin(cluster) || customProtocolOf(cluster.membership) !== undefined;
+  return isCustom ? undefined : cluster.membership.introducers;
 }

@@ -16,6 +16,8 @@ export interface RestartedHosts {
   readonly nameOf: (host: Address) => string;
   /** Whether nodes can stop and remain members. If not, the most graceful way to stop is to leave. */
   readonly canStop: boolean;
+  /** The nodes through which a built-in membership protocol joins; undefined for a plug-in's. */
+  readonly introducers: readonly Address[] | undefined;
   /** Returns why a host that is running is not ready, or undefined if it is. */
   readonly problemOf: (host: Address) => string | undefined;
 }
@@ -102,8 +104,11 @@ export class RollingRestart {
 
   private actionOf({ hosts: nodes, step: { crashes, restartAfter } }: Turn): Action {
     if (crashes === true) return { crash: { nodes }, restartAfter };
-    if (this.context.canStop && !nodes.some(isClient)) return { stop: { nodes }, restartAfter };
-    return { leave: { nodes }, restartAfter };
+    const { canStop, introducers } = this.context;
+    if (canStop && !nodes.some(isClient)) return { stop: { nodes }, restartAfter };
+    // The last introducer has no node to join through, and its peers would not contact one that left.
+    const isLast = introducers?.every((node) => nodes.includes(node)) === true;
+    return isLast ? { crash: { nodes }, restartAfter } : { leave: { nodes }, restartAfter };
   }
 
   private obstacleTo({ hosts, step }: Turn): string | undefined {

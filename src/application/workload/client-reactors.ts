@@ -19,6 +19,7 @@ import {
   isGrpcClient,
   stampsWrites,
 } from '../../scenario/parts/clients';
+import type { ConnectionResets } from '../connection-resets';
 import { shuffle } from './shuffle';
 import type { Deployment } from '../production/deployment';
 import { LibraryClient } from '../production/library-client';
@@ -38,6 +39,7 @@ export function clientReactor(
   host: Host,
   setting: ClientSetting,
   deployment?: Deployment,
+  resets?: ConnectionResets,
 ): Reactor {
   const { coordinator, standalone, clients } = setting;
   if (clients === undefined || host.self === COORDINATOR)
@@ -65,6 +67,8 @@ export function clientReactor(
     stamps: !isGrpc && stampsWrites(clients, standalone.store),
     sendsSeenTime: hasHybridTime(standalone.store),
     retriesOnlyReads: !isGrpc && standalone.store.atomic === true,
+    refusalTicks:
+      resets && coordinator === 'node' ? (node) => resets.refusalTicks(node, host.self) : undefined,
     sendsRequestIds: isGrpc,
     sendsOnlyPuts: isGrpc && standalone.store.atomic !== true,
     marksRetries: standalone.store.clock === 'vector',

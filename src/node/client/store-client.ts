@@ -55,6 +55,8 @@ export interface ClientOptions {
   readonly marksRetries?: boolean;
   /** Whether only reads are retried, because a retried write could be applied twice. */
   readonly retriesOnlyReads?: boolean;
+  /** Returns the round trip after which a node would refuse a new connection, if it would. */
+  readonly refusalTicks?: ((node: Address) => number | undefined) | undefined;
   /** Whether writes carry a request ID by which the cluster detects retries, as in gRPC. */
   readonly sendsRequestIds?: boolean;
   /** Whether creates and updates are sent as puts. */
@@ -80,6 +82,8 @@ export class StoreClient implements Reactor {
   private readonly budget: RetryBudget | undefined;
   /** The nodes that have been sent a request since their connections last closed. */
   private readonly connected = new Set<Address>();
+  /** The writes whose latest attempt never left this client. */
+  private readonly unsent = new Set<number>();
   /** The newest timestamp that this client has received in any response. */
   private seen: HybridTime = NO_VERSION;
 
@@ -94,13 +98,14 @@ export class StoreClient implements Reactor {
       contactsOf: () => contacts,
       timeoutOf: () => timeoutTicks,
       send: (call, node, attempt) => {
+        if (this.isRefused(call, node, attempt)) return;
         const operation = this.beginAttempt(call, attempt);
         this.connected.add(node);
         if (node === host.self) this.coordinator?.onOperation(operation, node);
         else host.send(node, operation);
       },
       onFailure: ({ call, number }, reason) => {
-        const mayRetry = call.operation === 'read' || options.retriesOnlyReads !== true;
+        const mayRetry = this.unsent.delete(call.request) || this.isSafeToRepeat(call);
         if (mayRetry && number <= retries && this.budget?.spend() !== false)
           return backoffTicks * (1 << (number - 1));
         this.end(call, { outcome: 'unknown', value: call.value, reason });
@@ -151,6 +156,29 @@ export class StoreClient implements Reactor {
   private readonly closed = new Timer(CONNECTION_CLOSED, (node) => {
     if (this.connected.delete(node)) this.retries.onDisconnected(node);
   });
+
+  private readonly refused = new Timer(CONNECTION_CLOSED, (request) => {
+    const attempt = this.unsent.has(request) ? this.retries.get(request) : undefined;
+    if (attempt !== undefined) this.retries.onRejected(request, attempt.contact, '');
+  });
+
+  private isSafeToRepeat({ operation }: ClientOperation): boolean {
+    return operation === 'read' || this.options.retriesOnlyReads !== true;
+  }
+
+  /**
+   * A write that could be applied twice may still try another node if its connection is refused,
+   * because it has not been sent. The last attempt is sent anyway, so that the log shows its fate.
+   */
+  private isRefused(call: ClientOperation, node: Address, attempt: number): boolean {
+    const { refusalTicks, retries, timeoutTicks } = this.options;
+    if (this.isSafeToRepeat(call) || attempt > retries || this.connected.has(node)) return false;
+    const ticks = refusalTicks?.(node);
+    if (ticks === undefined) return false;
+    this.unsent.add(call.request);
+    if (ticks < timeoutTicks) this.host.setTimer(ticks, this.refused, call.request);
+    return true;
+  }
 
   onDisk(): void {
     return;

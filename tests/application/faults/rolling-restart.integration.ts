@@ -54,16 +54,18 @@ function inTurn(exit: string, ...nodes: string[]): string {
 }
 
 test.each([
-  ['nodes: 3', 'leave'],
-  ['nodes: 3, membership: { protocol: swim }', 'leave'],
+  ['nodes: 3, membership: { protocol: heartbeat, introducers: [n1, n2] }', 'leave'],
+  ['nodes: 3, membership: { protocol: swim, introducers: [n1, n2] }', 'leave'],
   ['nodes: 3, membership: { protocol: phi }', 'crash'],
   ['nodes: 3, replication: {}', 'crash'],
-  ['nodes: 3, replication: {}, storage: { kind: log }', 'leave'],
+  [
+    'nodes: 3, membership: { protocol: swim, introducers: [n1, n2] }, replication: {}, storage: { kind: log }',
+    'leave',
+  ],
   [PRODUCTION, 'stop'],
   [PRODUCTION, 'crash'],
 ])('with `%s`, nodes %s and start in turn, and a replay does the same', (settings, kind) => {
   const crash = kind === 'crash';
-  // An introducer that has left must wait for its former peers to reconnect.
   const duration = settings === PRODUCTION ? '10s' : '40s';
   const run = runOf(settings, rolling(`crash: ${String(crash)}`), duration);
   expect(outline(run)).toBe(inTurn(crash ? 'crashed' : 'stopped', 'n1', 'n2', 'n3'));
@@ -97,9 +99,9 @@ test('a node starts `downFor` after its exit, and the next stops `gap` after it 
 });
 
 test('`byZone` restarts the selected nodes of a zone together', () => {
-  const run = runOf('nodes: 6, zones: 3', rolling('nodes: [n6, n1, n2, n5], byZone: true'));
+  const run = runOf('nodes: 6, zones: 3', rolling('nodes: [n6, n3, n4, n5], byZone: true'));
   const turns = run.plan.faults.flatMap((step) => ('leave' in step ? step.leave : []));
-  expect(turns).toEqual([{ nodes: [6, 5] }, { nodes: [1, 2] }]);
+  expect(turns).toEqual([{ nodes: [6, 5] }, { nodes: [3, 4] }]);
 });
 
 describe('with other faults', () => {
@@ -170,15 +172,12 @@ test('a run says which node the restart is still waiting for', async () => {
   );
 });
 
-test('a restart that waits for the only introducer advises a second, with which it finishes', () => {
-  const idleWith = (introducers: string) =>
-    runOf(`nodes: 4, membership: { protocol: swim, introducers: [${introducers}] }`, rolling())
-      .idleSteps;
-  expect(idleWith('n1')[0]!.why).toBe(
-    '0 of 4 restarted; n1 was not ready: it knows 1 of 4 running nodes; add a second node to `membership.introducers`',
-  );
-  expect(idleWith('n1, n2')).toEqual([]);
-});
+test.each(['heartbeat', 'phi', 'swim', 'lifeguard'])(
+  'a restart with %s gets past the only introducer',
+  (protocol) => {
+    expect(runOf(`nodes: 4, membership: ${protocol}`, rolling()).idleSteps).toEqual([]);
+  },
+);
 
 test('a test can begin a rolling restart, and see when it has finished', () => {
   const sim = simulation(scenarioOf(yamlOf('nodes: 3', ''))).runUntil('3s');
@@ -188,7 +187,7 @@ test('a test can begin a rolling restart, and see when it has finished', () => {
   ]);
   const run = sim.finish();
   expect(run.idleSteps).toEqual([]);
-  expect(outline(run)).toBe(inTurn('stopped', 'n1', 'n2', 'n3'));
+  expect(outline(run)).toBe(`${inTurn('crashed', 'n1')}, ${inTurn('stopped', 'n2', 'n3')}`);
   expect(runAsWritten(replayScenario(run)).fingerprint).toBe(run.fingerprint);
 });
 
