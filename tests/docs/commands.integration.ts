@@ -8,7 +8,7 @@ import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../supp
 import { sweep } from '../support/trials';
 
 /** Pages that other suites in this directory cover, or whose commands need a running cluster. */
-const SKIPPED_PAGES = /README|operations\/|membership/;
+const SKIPPED_PAGES = /README|operations\/|membership|guides\/plan/;
 /** Matches the commands that work without a running cluster. */
 const OFFLINE_COMMAND = /^\.\/Application(?! (serve|cluster|owners|kv|load)\b)/;
 

@@ -100,6 +100,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/http-server/bank.js',
     'examples/http-server/late-reply.yaml',
     'examples/leader-election.mjs',
+    'examples/plan.yaml',
     'examples/quorum-store.ts',
     'examples/quorums.yaml',
     'examples/raft-store.ts',
