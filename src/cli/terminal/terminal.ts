@@ -152,8 +152,11 @@ function writeAboveBar(stream: NodeJS.WriteStream, text: string): void {
 export const SLICE_EVENTS = 100_000;
 
 const PROGRESS_AFTER_SECONDS = 1;
-/** When a log gets a note on the remaining time, and how much must remain. */
-const FORECAST = { afterSeconds: 10, minSeconds: 20 };
+/**
+ * When a log gets a note on the remaining time, how much must remain, and how many times longer than
+ * foreseen the work must take for another note.
+ */
+const FORECAST = { afterSeconds: 10, minSeconds: 20, overrun: 2 };
 const BAR_COLUMNS = 30;
 /** Number of terminal columns reserved for the text next to the progress bar. */
 const TEXT_COLUMNS = 45;
@@ -166,13 +169,14 @@ export class Progress {
   private readonly startedAt = process.uptime();
   private bar: import('cli-progress').SingleBar | undefined;
   private readonly timeLeft: TimeLeft;
+  private foreseenSeconds = 0;
 
-  /** @param forecast names the work in one note on its remaining time, if there is no terminal */
+  /** @param forecast names the work in a note on its remaining time, if there is no terminal */
   constructor(
     private readonly total: number,
     private readonly unit: string,
     private readonly isEnabled: boolean,
-    private forecast?: string,
+    private readonly forecast?: string,
   ) {
     this.timeLeft = new TimeLeft(total);
   }
@@ -184,8 +188,9 @@ export class Progress {
     if (!process.stderr.isTTY) {
       if (this.forecast === undefined || passed < FORECAST.afterSeconds) return;
       if (left === undefined || left < FORECAST.minSeconds) return;
+      if (passed + left <= FORECAST.overrun * this.foreseenSeconds) return;
       warn(`note: ${this.forecast} will take about ${formatRoughDuration(left)} more`);
-      this.forecast = undefined;
+      this.foreseenSeconds = passed + left;
       return;
     }
     const toGo = left === undefined ? '' : `, about ${formatRoughDuration(left)} left`;

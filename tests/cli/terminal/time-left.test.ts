@@ -34,6 +34,12 @@ test('a slow start is not extrapolated to the rest of the run', () => {
   }
 });
 
+test('a steady pace after a costly start gives an estimate long before 1% of a long run', () => {
+  const ms = [6000, 16_000, 27_000, 38_000, 49_000, 60_000, 110_000];
+  const ratios = estimateRatios(3 * 3_600_000, ms, (done) => 20 + done / 3000);
+  for (const ratio of ratios.slice(4)) expect(ratio).toBeCloseTo(1);
+});
+
 test('a fast start is not extrapolated to the rest of the run', () => {
   const secondsAt = (done: number) => Math.max(0.1, done - 10);
   for (const ratio of estimateRatios(100, HUNDREDTHS.slice(20), secondsAt)) {
