@@ -56,7 +56,8 @@ export function replayUntil(run: RunRecord, now: number): Scenario {
   if (hasEnded) return replayed;
   // An `addOwner` step makes its node start as a spare, even if the run never reaches the step.
   const pending = run.scenario.faults.flatMap((step) =>
-    'addOwner' in step && !replayed.faults.some(({ id }) => isExecutionOf(id, (name) => name === step.id))
+    'addOwner' in step &&
+    !replayed.faults.some(({ id }) => isExecutionOf(id, (name) => name === step.id))
       ? { id: step.id, at: now, addOwner: step.addOwner }
       : [],
   );

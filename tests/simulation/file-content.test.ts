@@ -4,7 +4,9 @@ import { BLOCK_BYTES, FileContent } from '../../src/simulation/file-content';
 const SIZE_MAX = 6 * BLOCK_BYTES;
 const position = fc.oneof(
   fc.nat(3 * BLOCK_BYTES),
-  fc.tuple(fc.nat(3), fc.nat(2)).map(([blocks, bytes]) => Math.max(0, blocks * BLOCK_BYTES + bytes - 1)),
+  fc
+    .tuple(fc.nat(3), fc.nat(2))
+    .map(([blocks, bytes]) => Math.max(0, blocks * BLOCK_BYTES + bytes - 1)),
 );
 
 /** Runs of `run` equal bytes. */

@@ -58,7 +58,8 @@ class Nodes {
 
   async stop(node: number): Promise<void> {
     const exited = once(this.running[node]!, 'exit');
-    if (!this.running[node]!.kill('SIGTERM')) throw new Error(`node${node + 1} had already exited.`);
+    if (!this.running[node]!.kill('SIGTERM'))
+      throw new Error(`node${node + 1} had already exited.`);
     await exited;
   }
 
@@ -107,7 +108,8 @@ async function restartInTurn(nodes: Nodes, waits: boolean): Promise<Omit<Measure
     if (waits) await nodes.isHealthy(node);
   }
   for (const node of nodes.ports.keys()) await nodes.isHealthy(node);
-  if (performance.now() - startedAt > WINDOW_MS) throw new Error('The restart outlasted the load; run the benchmark on an idle machine.');
+  if (performance.now() - startedAt > WINDOW_MS)
+    throw new Error('The restart outlasted the load; run the benchmark on an idle machine.');
   return { ms, startupMs: await Promise.all(startups) };
 }
 
@@ -127,7 +129,11 @@ async function connectClients(ports: readonly number[]): Promise<Client[]> {
   }
   for (let i = 0; i < REDIS_CLIENTS; i++) {
     const redis = new RedisClient(ports, i % NODES);
-    clients.push({ isLibrary: false, send: redis.send.bind(redis), close: redis.close.bind(redis) });
+    clients.push({
+      isLibrary: false,
+      send: redis.send.bind(redis),
+      close: redis.close.bind(redis),
+    });
   }
   return clients;
 }

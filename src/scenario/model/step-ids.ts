@@ -44,10 +44,13 @@ export function parentStepOf(id: string, byId: ReadonlyMap<string, FaultStep>) {
     .slice(1)
     .flatMap((name) => byId.get(name) ?? [])
     .find((step) => isSeries(step) && isExecutionOf(occurrence, (name) => name === step.id));
-  return series ?? [byId.get(occurrence), byId.get(withoutRepetition(occurrence))].find((step) => {
-    if (step === undefined || step.id === id) return false;
-    const [isRepeated, isNumbered] = [!('at' in step), occurrence !== step.id];
-    const isUndone = 'for' in step || 'restartAfter' in step;
-    return isRepeated === isNumbered && (id === occurrence || isUndone);
-  });
+  return (
+    series ??
+    [byId.get(occurrence), byId.get(withoutRepetition(occurrence))].find((step) => {
+      if (step === undefined || step.id === id) return false;
+      const [isRepeated, isNumbered] = [!('at' in step), occurrence !== step.id];
+      const isUndone = 'for' in step || 'restartAfter' in step;
+      return isRepeated === isNumbered && (id === occurrence || isUndone);
+    })
+  );
 }

@@ -120,7 +120,11 @@ function latestOf(step: FaultStep): number {
   return 'every' in step ? step.last : Infinity;
 }
 
-function describeRejection({ action, member }: OwnerChange, isAlways: boolean, addsItself: boolean): string {
+function describeRejection(
+  { action, member }: OwnerChange,
+  isAlways: boolean,
+  addsItself: boolean,
+): string {
   const adds = addsItself ? 'starts' : 'adds';
   const [is, undoes] =
     action === 'addOwner' ? ['is already an owner', 'removes'] : ['is not an owner', adds];

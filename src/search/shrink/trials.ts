@@ -265,7 +265,9 @@ export function runTrial(
     const { run, evaluate } = drive(runAndCheck(scenario, source, [ends, ...sinks]));
     const evaluation = evaluate();
     const tick = times.get(Math.max(...(evaluation.expected?.[0]?.verdict.evidence ?? [])));
-    const idle = new Set(application!.idleSteps().flatMap((step) => (step.isUnfinished ? [] : step.id)));
+    const idle = new Set(
+      application!.idleSteps().flatMap((step) => (step.isUnfinished ? [] : step.id)),
+    );
     const failed = evaluation.unmet.find(({ isUndecided }) => !isUndecided);
     const failures = failed?.problems.map((problem) => failureOf(failed, problem)) ?? [];
     const keys = failed?.problems.slice(0, PROBLEMS_MAX).map(({ key }) => key) ?? [];

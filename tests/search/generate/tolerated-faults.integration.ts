@@ -44,7 +44,16 @@ test('every kind of step is generated, unless there is a reason not to', () => {
   );
   // A rolling restart consists of other kinds. `for` and `loss` replace the next three. A forced
   // removal loses writes, and the last three need users' code.
-  const exempt = ['rollingRestart', 'resume', 'heal', 'lose', 'forceRemove', 'interrupt', 'upgrade', 'act'];
+  const exempt = [
+    'rollingRestart',
+    'resume',
+    'heal',
+    'lose',
+    'forceRemove',
+    'interrupt',
+    'upgrade',
+    'act',
+  ];
   expect(FAULT_NAMES.filter((kind) => !generated.has(kind))).toEqual(exempt);
 });
 

@@ -2,7 +2,13 @@
 
 import { nodeName } from '../../../host/base/address';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
-import { hasEffect, hasTargets, isSeries, kindOf, targetOf } from '../../../scenario/model/fault-traits';
+import {
+  hasEffect,
+  hasTargets,
+  isSeries,
+  kindOf,
+  targetOf,
+} from '../../../scenario/model/fault-traits';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { isExecutionOf } from '../../../scenario/model/step-ids';
 import { formatNodeList } from '../../checks/format-nodes';

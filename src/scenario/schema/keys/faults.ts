@@ -28,7 +28,15 @@ import {
 } from '../core/scalar-kinds';
 import { latency } from './latency';
 import { list, map, pair } from '../core/container-kinds';
-import { fixedNodes, groups, nodeOrList, nodeTarget, target, TARGET_OR_ALL, targetOrAll } from './target';
+import {
+  fixedNodes,
+  groups,
+  nodeOrList,
+  nodeTarget,
+  target,
+  TARGET_OR_ALL,
+  targetOrAll,
+} from './target';
 import { LOAD_FACTOR_MAX } from '../../parts/cluster-limits';
 import { INTERRUPTS } from '../../model/app-events';
 import { CALL_NAMES } from '../../../runtime/machine/system-calls';
@@ -38,7 +46,9 @@ const BURST_MAX = 100_000;
 
 const faultDuration = duration('Duration of the fault.');
 const wipe = flag('Erase the disk first.');
-const changedOwner = nodeOrList('Node that joins or leaves the ring, or a list of nodes that do so one after the other.');
+const changedOwner = nodeOrList(
+  'Node that joins or leaves the ring, or a list of nodes that do so one after the other.',
+);
 const by = node('Node that receives the request.', {
   implicitDefault: 'the lowest-numbered live owner',
 });

@@ -130,12 +130,16 @@ export function nodeTarget(
 }
 
 const ALL = 'all';
-const nodesOrAll = z.union([nodeOr('One node, or all.', [ALL]).schema, list(node('A node.').schema)]);
+const nodesOrAll = z.union([
+  nodeOr('One node, or all.', [ALL]).schema,
+  list(node('A node.').schema),
+]);
 
 /** The syntax of a target that can also be `all`, which is its default. */
 export const TARGET_OR_ALL: TargetSyntax = {
   shorthands: [
-    nodeOr('A node, a random node, the busiest server, the introducers, or all.', [ALL, ...WORDS]).schema,
+    nodeOr('A node, a random node, the busiest server, the introducers, or all.', [ALL, ...WORDS])
+      .schema,
     TARGET_SHORTHANDS[1],
   ],
   keys: { ...TARGET_KEYS, nodes: withDescription(nodesOrAll, 'Selects specific nodes, or `all`.') },

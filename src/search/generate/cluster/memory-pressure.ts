@@ -55,7 +55,8 @@ export function withMemoryLimit(scenario: Scenario, generated: readonly FaultSte
   const { cluster, faults } = scenario;
   const { clients, operations } = scenario.workload as Script;
   const keys = new Set(generated.flatMap((step) => ('burst' in step ? (step.keys ?? []) : [])));
-  const hasOwnValues = operations.length > 0 || padsValues(scenario) || faults.some((step) => 'burst' in step);
+  const hasOwnValues =
+    operations.length > 0 || padsValues(scenario) || faults.some((step) => 'burst' in step);
   if (hasOwnValues || keys.size + clients!.keys.count > KEYS_MAX) return scenario;
   const store = { ...cluster.store!, maxMemoryBytes: VALUES * VALUE_BYTES };
   return { ...scenario, cluster: { ...cluster, store } };
