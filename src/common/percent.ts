@@ -12,8 +12,9 @@ const DIGITS_MAX = 12;
 export function formatFixedPercent(share: number, decimals = 1, round?: Rounding): string {
   const percent = Number((100 * share).toPrecision(DIGITS_MAX));
   const shown = Math.max(decimals, decimalsOf(percent));
-  const scaled = Number((percent * 10 ** shown).toPrecision(DIGITS_MAX));
-  return `${((round ?? Math.round)(scaled) / 10 ** shown).toFixed(shown)}%`;
+  const scale = Number(`1e${shown}`);
+  const scaled = Number((percent * scale).toPrecision(DIGITS_MAX));
+  return `${((round ?? Math.round)(scaled) / scale).toFixed(shown)}%`;
 }
 
 /** The same without trailing zeros: `50%`. */

@@ -30,8 +30,8 @@ test('a run lists the changed settings, and counts the added steps by kind', () 
   const [, kinds] = text.split(` added ${added.length} steps: `);
   const counts = [...kinds!.matchAll(/(\d+) (\w+)/g)];
   expect(counts.reduce((sum, [, count]) => sum + Number(count), 0)).toBe(added.length);
-  for (const [, count, kind] of counts)
-    expect(added.filter((step) => kind! in step)).toHaveLength(Number(count));
+  for (const [, count, kind = ''] of counts)
+    expect(added.filter((step) => kind in step)).toHaveLength(Number(count));
   expect(runScenario(load()).generated).toEqual([]);
 });
 
