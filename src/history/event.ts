@@ -652,12 +652,12 @@ export interface StoreEvent extends NodeEvent {
   readonly key?: string;
 }
 
-/** A handler on `node` violated an invariant of a plug-in for the first time. */
+/** `node` violated an invariant of a plug-in, or of the built-in node, for the first time. */
 export interface InvariantViolatedEvent extends NodeEvent {
   readonly kind: 'invariantViolated';
   /** The name of the invariant. */
   readonly name: string;
-  /** The description that the invariant returned; empty if it returned false. */
+  /** The description that the invariant returned, or the key or member in question; may be empty. */
   readonly detail: string;
 }
 

@@ -91,7 +91,7 @@ const NO_OP_LISTENER: MembershipListener = {
 };
 
 export class Node implements Reactor {
-  private readonly membership: Membership;
+  readonly membership: Membership;
   private readonly ring: RingPolicy | undefined;
   /** Undefined if the node runs only the membership protocol. */
   readonly store: ReplicatedStore | undefined;

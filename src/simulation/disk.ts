@@ -226,6 +226,11 @@ export class SimulatedDisk {
     return this.files.rot(file, range, draws);
   }
 
+  /** See `Files.survivors`. */
+  survivors(isPowerLost: boolean): ReadonlyMap<string, Uint8Array> | undefined {
+    return this.files.survivors(isPowerLost);
+  }
+
   /** Copies the content as a process would read it now, including unsynced writes. */
   copy(): DiskImage {
     return { records: new Map(this.records), files: this.files.copy(), table: this.table.copy() };

@@ -54,6 +54,7 @@ export class Files {
   private journal: (readonly Naming[])[] = [];
   /** The unsynced changes that ext4 would have made durable. */
   private readonly committed = new WeakSet<readonly Naming[]>();
+  private hasRot = false;
 
   constructor(private readonly fileSystem: FileSystem = 'posix') {}
 
@@ -80,6 +81,17 @@ export class Files {
   /** The content of every file, as a process would read it now. */
   copy(): ReadonlyMap<string, Uint8Array> {
     return new Map(Array.from(this.root.names.keys(), (name) => [name, this.read(name)!]));
+  }
+
+  /**
+   * The content of every file if the process crashed now, or the power failed. Returns undefined after
+   * bit rot, because the content may then differ from what was written.
+   */
+  survivors(isPowerLost: boolean): ReadonlyMap<string, Uint8Array> | undefined {
+    if (this.hasRot) return undefined;
+    if (!isPowerLost) return this.copy();
+    const files = this.root.durable as Map<string, SimulatedFile>;
+    return new Map(Array.from(files, ([name, file]) => [name, file.readDurable()]));
   }
 
   sync(name: string): void {
@@ -179,6 +191,7 @@ export class Files {
    * undefined if the file has no durable data in the range.
    */
   rot(name: string, range: readonly [number, number], draws: RandomSource): number | undefined {
+    this.hasRot = true;
     return this.file(name)?.rot(range, draws);
   }
 
@@ -228,6 +241,13 @@ export class SimulatedFile {
 
   get unsyncedBytes(): number {
     return this.weight;
+  }
+
+  /** Copies the content that survives a power failure. */
+  readDurable(): Uint8Array {
+    const bytes = new Uint8Array(this.durable.size);
+    this.durable.read(0, bytes);
+    return bytes;
   }
 
   append(bytes: Uint8Array): void {

@@ -6,7 +6,7 @@
 
 import { type Address, clientNumber, isClient, nodeName } from '../host/base/address';
 import { Digest } from '../host/base/fields';
-import type { Reactor, TimerKind } from '../host/host';
+import type { Reactor, TimerId, TimerKind } from '../host/host';
 import type { Message, RecordedEvent } from '../host/base/message';
 import { ExecutionContext } from './execution-context';
 import { Cpu, type CpuModel } from './cpu';
@@ -317,6 +317,11 @@ export class Kernel {
   machineOf(node: Address): { readonly clock: NodeClock; readonly disk: SimulatedDisk } {
     const { clock, storage } = this.host(node).machine;
     return { clock, disk: storage };
+  }
+
+  /** Whether a timer of a running node has neither fired nor been canceled. */
+  isPending(node: Address, timer: TimerId): boolean {
+    return this.scheduler.has(this.host(node).machine.rescheduledTimers.get(timer) ?? timer);
   }
 
   /** Returns undefined for a host with unlimited speed. */

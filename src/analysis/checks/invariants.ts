@@ -1,4 +1,4 @@
-/** Checks that the invariants of a plug-in held throughout a run. */
+/** Checks that the invariants of a plug-in, or of the built-in node, held throughout a run. */
 
 import {
   nothingToCheck,
@@ -11,6 +11,7 @@ import { nodeName } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { propertiesOf } from '../../scenario/model/cluster-plugins';
+import { hasBuiltInInvariants } from '../../scenario/model/under-test';
 import { formatTime } from '../../common/time-format';
 import { abbreviatePadding } from '../../scenario/parts/value-padding';
 
@@ -34,6 +35,8 @@ export class Invariants implements EventSink {
   verdict(): RawVerdict {
     const { problems, evidence, scenario } = this;
     if (problems.length > 0) return reportProblems(CHECK, 'fail', problems, evidence);
+    if (hasBuiltInInvariants(scenario.cluster))
+      return pass(CHECK, 'the invariants of the built-in node always held');
     const names = propertiesOf(scenario.cluster, CHECK);
     if (names.length === 0) return nothingToCheck(CHECK, 'plug-in with invariants');
     return pass(CHECK, `${names.join(', ')} always held`);

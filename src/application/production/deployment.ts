@@ -17,10 +17,12 @@ import { nodeZonesOf } from '../../scenario/parts/zones';
 import type { Host } from '../../host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { isSpare } from '../../scenario/model/fault-plan';
+import { isAudited } from '../../scenario/model/under-test';
 import { samplesWork } from '../../scenario/model/expectation';
 import type { Kernel } from '../../simulation/kernel';
 import { typicalLinkTicks } from '../../simulation/network/delay';
 import { runOn } from './action-timer';
+import { Auditor } from './audit/auditor';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';
 import type { LibraryClient } from './library-client';
@@ -55,6 +57,7 @@ export class Deployment {
   readonly clients = new Map<Address, LibraryClient>();
   private readonly servers = new Map<Address, Server>();
   private readonly founders: readonly Address[];
+  private readonly auditor: Auditor | undefined;
 
   constructor(
     private readonly kernel: Kernel,
@@ -68,6 +71,7 @@ export class Deployment {
       },
     });
     if (samplesWork(scenario)) this.sampleWork();
+    if (isAudited(scenario)) this.auditor = new Auditor(kernel, scenario.cluster);
   }
 
   server(node: Address): Server {
@@ -118,6 +122,7 @@ export class Deployment {
       this.resets,
     );
     server.reactor = reactor;
+    this.auditor?.watch(reactor);
     return reactor;
   }
 

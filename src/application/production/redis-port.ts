@@ -10,7 +10,7 @@ import { runOn } from '../production/action-timer';
 import type { Endpoint } from './tcp';
 
 export class RedisPort {
-  private readonly service: RedisService;
+  readonly service: RedisService;
   private streams = 0;
 
   /** @param onIdle called when the last connection has closed */

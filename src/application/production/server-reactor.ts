@@ -160,6 +160,14 @@ export class ServerReactor implements Reactor {
     return this.exit === undefined && this.active?.store.status().isRecovered === true;
   }
 
+  /** Whether admission control or a connection holds anything on behalf of an operation. */
+  get holdsSlots(): boolean {
+    const { small, large } = this.admission;
+    const redis = this.redisPort?.service.admission;
+    const lanes = redis === undefined ? [small, large] : [small, large, redis.small, redis.large];
+    return [...lanes, ...this.connections.values()].some(({ isIdle }) => !isIdle);
+  }
+
   private exitIfIdle(): void {
     if (
       this.isDrained &&

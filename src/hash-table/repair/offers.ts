@@ -4,6 +4,7 @@
  * batches, with a limit on the number outstanding. Nodes that are down are skipped.
  */
 
+import type { Audit } from '../../host/base/audit';
 import type { Address } from '../../host/base/address';
 import { HashTrie } from '../../host/base/hash-trie';
 import type { Host, TimerId } from '../../host/host';
@@ -126,6 +127,11 @@ export class Offers {
     this.next = undefined;
     this.offerNextBatch();
   });
+
+  audit(audit: Audit): void {
+    if ([...this.unacknowledged].some(([, owners]) => owners.some(this.isUp)))
+      audit.requireTimer(this.retry ?? this.next, 'offersAreResent');
+  }
 
   inspect(): unknown {
     return Array.from(this.unacknowledged, ([key, owners]) => ({ key, owners }));

@@ -5,6 +5,7 @@
  * Retries resend only the versions, and duplicates are harmless because records are merged.
  */
 
+import type { Audit } from '../../host/base/audit';
 import type { Address } from '../../host/base/address';
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
@@ -185,6 +186,23 @@ export class Stabilizer {
   untrack(key: string): void {
     this.state.offers.untrack(key);
     this.acknowledged.delete(key);
+  }
+
+  audit(audit: Audit, keys: readonly string[]): void {
+    const { offers } = this.state;
+    if (this.changed.length > 0) {
+      audit.requireTimer(this.next, 'unownedKeysAreHandedOff');
+      return;
+    }
+    offers.audit(audit);
+    if (this.options.rebalance === false || this.ring.mayHoldLastCopies(this.host.self)) return;
+    const { isWriting } = this.state.replica;
+    for (const key of keys) {
+      if (this.isOwnedHere(key)) continue;
+      const awaited = offers.awaitedOwners(key);
+      const isLeaving = awaited !== undefined && (awaited.length > 0 || isWriting);
+      audit.require(isLeaving, 'unownedKeysAreHandedOff', key);
+    }
   }
 
   /** Timer that checks the next batch of keys for re-replication. */

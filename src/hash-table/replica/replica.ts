@@ -7,6 +7,7 @@
  * The exception is a tombstone that is being purged, which reads still return.
  */
 
+import type { Audit } from '../../host/base/audit';
 import { InFlightMap } from '../../host/base/in-flight-map';
 import type { Address } from '../../host/base/address';
 import type { Host } from '../../host/host';
@@ -422,6 +423,33 @@ export class Replica {
       this.finishRemoval(removed);
     }
     return write !== undefined || removed !== undefined;
+  }
+
+  /**
+   * Needs the records in memory.
+   * @param isCollected whether a later step of garbage collection has taken over a tombstone
+   */
+  audit(audit: Audit, isCollected: (key: string) => boolean, isClockTrusted: boolean): void {
+    const sums = { bytes: 0, tombstoneBytes: 0, expiring: 0 };
+    for (const { key, record } of this.writes.values()) sums.bytes += recordBytes(key, record);
+    for (const [key, record] of this.records as HashTrie<StoredRecord>) {
+      sums.bytes += recordBytes(key, record);
+      if (record.deleted) sums.tombstoneBytes += recordBytes(key, record);
+      if (record.expiresAt !== undefined) sums.expiring++;
+      if (!this.accepted.has(key) && !this.removing.has(key) && !isCollected(key))
+        this.expiryScheduler.audit(audit, key, record, isClockTrusted);
+    }
+    audit.require(
+      sums.bytes === this.memory.status().usedBytes &&
+        sums.tombstoneBytes === this.tombstoneBytes &&
+        sums.expiring === this.expiringKeys,
+      'memoryUseMatchesRecords',
+    );
+    const held = this.accepted.size + this.removing.size + this.expiriesInFlight;
+    audit.require(
+      this.isWriting || held + [...this.waiting.values()].length === 0,
+      'idleReplicaHoldsNoWrite',
+    );
   }
 
   inspect(): Record<string, StoredRecord> {

@@ -4,6 +4,7 @@
  * owners to do the same, because only a key's primary replica can start the purge.
  */
 
+import type { Audit } from '../../host/base/audit';
 import type { Address } from '../../host/base/address';
 import { recordEvent } from '../../host/base/events';
 import { HashTrie } from '../../host/base/hash-trie';
@@ -99,6 +100,14 @@ export class Retention {
     if (ticks >= retentionOf(options) || now - this.reportedAt < REPORT_TICKS) return;
     this.reportedAt = now;
     recordEvent(host, { kind: 'retentionShortened', member: from, ticks });
+  }
+
+  isRetained(key: string): boolean {
+    return this.bucketOfKey.get(key)?.retained.has(key) === true;
+  }
+
+  audit(audit: Audit): void {
+    if (this.buckets.size > 0) audit.requireTimer(this.timer, 'deadlinesAreScheduled');
   }
 
   private readonly reviewDue = new Timer('retention', () => {

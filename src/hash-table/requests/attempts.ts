@@ -3,6 +3,7 @@
  * reported as failed. A deliberate retry of a failed write runs again.
  */
 
+import type { Audit } from '../../host/base/audit';
 import type { Version } from '../../host/stored-record';
 import { RequestMap } from '../messages/request-map';
 import type { RequestId } from '../messages/store-messages';
@@ -25,6 +26,11 @@ export class Attempts {
 
   get isBusy(): boolean {
     return this.running.values().next().done !== true;
+  }
+
+  audit(audit: Audit, limitTicks: number): void {
+    for (const attempt of this.running.values())
+      audit.requireEnd(limitTicks, 'attemptsEnd', attempt);
   }
 
   /**

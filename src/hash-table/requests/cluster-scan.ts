@@ -8,6 +8,7 @@
  * therefore lists every key that a read would find.
  */
 
+import type { Audit } from '../../host/base/audit';
 import type { Address } from '../../host/base/address';
 import { firstRequestOf } from '../messages/request-numbers';
 import { counter, listOf, oneOf, optional, struct, text, unsigned } from '../../host/base/fields';
@@ -137,6 +138,14 @@ export class ClusterScan {
     private readonly source: ScanSource,
   ) {
     this.nextRequest = firstRequestOf(host.boot);
+  }
+
+  get isBusy(): boolean {
+    return this.pending.size + this.delayed.size > 0;
+  }
+
+  audit(audit: Audit): void {
+    for (const { timeout } of this.pending.values()) audit.requireTimer(timeout, 'scansEnd');
   }
 
   /**

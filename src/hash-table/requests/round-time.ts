@@ -31,6 +31,10 @@ export class RoundTime {
     return Math.min(this.ticks, Math.floor(this.timeoutTicks / 4));
   }
 
+  get isTiming(): boolean {
+    return this.writes.size > 0;
+  }
+
   /** Starts timing the write of a promise or an accept. Returns the function to call when it ends. */
   beginWrite(): () => void {
     const write = { startedAt: this.host.monotonicNow() };

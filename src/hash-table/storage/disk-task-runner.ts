@@ -25,6 +25,10 @@ export class DiskTaskRunner {
 
   constructor(private readonly host: Host) {}
 
+  get isIdle(): boolean {
+    return this.inFlight.size + this.paused.length + this.backingOff.length === 0;
+  }
+
   start<T>(task: DiskTask<T>, then: (value: T) => void): void {
     const resume = (result: DiskResult) => {
       const { done, value } = task.next(result);

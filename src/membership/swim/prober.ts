@@ -24,12 +24,13 @@ const NO_TARGET = -1;
 const SEQUENCES = 0x1_0000_0000;
 
 export class Prober {
+  /** The sequence number of the latest probe. */
+  sequence = 0;
   private isRunning = false;
   /** The order in which members are probed. */
   private round: Permutation | undefined;
   /** Index of the member being probed, or NO_TARGET. At most one probe is in flight. */
   private target = NO_TARGET;
-  private sequence = 0;
   /** The target's incarnation when it was pinged. */
   private incarnation = 0;
   private deadline = 0;

@@ -10,6 +10,7 @@
  * - `JoinManager` contacts seed nodes and heals partitions.
  */
 
+import type { Audit } from '../../host/base/audit';
 import type { Address } from '../../host/base/address';
 import type { Host, TimerKind } from '../../host/host';
 import type { Message } from '../../host/base/message';
@@ -167,6 +168,19 @@ export class Swim implements Membership, SwimNode {
 
   inspect(): unknown {
     return new MemberView(this.members).inspect();
+  }
+
+  audit(audit: Audit): void {
+    const { members, options } = this;
+    const states = Array.from({ length: members.size }, (_, index) => members.stateAt(index));
+    audit.require(
+      states.filter(isInView).length === members.viewSize &&
+        states.filter((state) => state === DEAD).length === this.states.deadCount,
+      'memberCountsMatchTable',
+    );
+    const slowestTicks = options.probeIntervalTicks * options.awarenessMax;
+    if (members.viewSize > 1)
+      audit.requireEnd(slowestTicks, 'probesContinue', this.prober.sequence);
   }
 
   send(to: Address, message: SwimMessage): void {

@@ -16,6 +16,7 @@ import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
 import { ClusterScan, type ScanMessage } from '../../hash-table/requests/cluster-scan';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
+import type { NodeObserver } from './node-observer';
 import { Ownership } from './ownership';
 import { type ProgressMessage, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
@@ -56,6 +57,7 @@ export class ActiveNode {
   readonly cancelable = new InFlightMap<number, Cancel>();
   /** The latest report on a ring change from the node that coordinates it. */
   progress: ProgressMessage | undefined;
+  observer: NodeObserver | undefined;
   private readonly ownership: Ownership;
   private readonly departures = new Departures();
   /** The number of client commands in progress. */
@@ -146,8 +148,10 @@ export class ActiveNode {
   submit(command: Command, done: Done): Cancel | undefined {
     const { dispatcher, forwarder } = this.store;
     this.commands++;
+    this.observer?.onSubmitted(command);
     dispatcher.submit(command, (result) => {
       this.commands--;
+      this.observer?.onAnswered(command);
       this.blockedKeys.onResult(command.key, result);
       done(result);
     });
@@ -203,6 +207,7 @@ export class ActiveNode {
   }
 
   onMessage(from: Address, message: Message): void {
+    this.observer?.onReceived(message, from);
     if (dispatch(this, from, message)) return;
     this.node.onMessage(from, message);
     if (message.kind === 'ringStreamed') this.broadcastProgress();
@@ -315,6 +320,7 @@ export class ActiveNode {
       abort: host.abort.bind(host),
       reboot: () => host.restart(),
       send: (to, message) => {
+        this.observer?.onSent(message, to);
         const endpoint = peers.admitted(to);
         if (endpoint !== undefined)
           host.sendTo(endpoint, peers.hasSizeLimits(to) ? message : withoutSizeLimit(message));
@@ -323,6 +329,7 @@ export class ActiveNode {
       },
       record: (event) => {
         host.record(event);
+        this.observer?.onEvent(event);
         if (this.departures.mayCauseDeparture(event)) host.setTimer(0, this.membersChanged);
       },
     };

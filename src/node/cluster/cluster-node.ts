@@ -25,6 +25,8 @@ export class ClusterNode implements NodeBoundary {
   /** The components that serve requests; undefined until the node has passed its startup checks. */
   active: ActiveNode | undefined;
   queries: NodeQueries | undefined;
+  /** Called before the components start, so that the simulator can observe them. */
+  onActivated: ((active: ActiveNode) => void) | undefined;
   /**
    * The handler of the current startup phase. Undefined while a node with an empty data directory
    * is saving its initial identity.
@@ -153,6 +155,7 @@ export class ClusterNode implements NodeBoundary {
           handshake.announce.bind(handshake),
         );
         this.queries = queriesOf(this.active, this.session.id);
+        this.onActivated?.(this.active);
         this.active.node.start();
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),

@@ -20,6 +20,16 @@ export function hasPlugins(cluster: Selection): boolean {
   return pluginsIn(cluster).length > 0;
 }
 
+/** Whether the check `invariants` applies to the built-in node, instead of to a plug-in. */
+export function hasBuiltInInvariants(cluster: Scenario['cluster']): boolean {
+  return cluster.preset !== undefined && cluster.recorded === undefined && !hasPlugins(cluster);
+}
+
+export function isAudited({ cluster, expect, expectFailure }: Scenario): boolean {
+  const isListed = [...expect, ...expectFailure].some(({ check }) => check === 'invariants');
+  return isListed && hasBuiltInInvariants(cluster);
+}
+
 export function hasAsyncPlugin(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ isAsync }) => isAsync);
 }

@@ -11,7 +11,7 @@ import { promisesAvailability, type RunShape } from './cluster/run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
 import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
-import { runsOnlyPlugin } from '../../scenario/model/under-test';
+import { hasBuiltInInvariants, hasPlugins, runsOnlyPlugin } from '../../scenario/model/under-test';
 
 /**
  * Returns the scenario's checks that must hold under faults, with their options, plus the checks
@@ -21,6 +21,8 @@ export function checksOf(scenario: Scenario): Expectation[] {
   const goals = scenario.expect.filter(({ check }) => check === 'sometimes');
   const own = scenario.expect.filter((each) => each.check !== 'sometimes');
   const store = isSafe(scenario) ? guaranteedChecks(scenario) : [];
+  if (isSafe(scenario) && hasBuiltInInvariants(scenario.cluster))
+    store.push({ check: 'invariants' });
   const implied: Expectation[] =
     scenario.apps === undefined ? [...clusterChecks(scenario), ...store] : [{ check: 'appsPass' }];
   const added = implied.filter((each) => !own.some(({ check }) => check === each.check));
@@ -102,7 +104,7 @@ function clusterChecks(scenario: Scenario): Expectation[] {
   return selectChecks<GuaranteeOn<'views' | 'ring'>>({
     viewsAgree: viewsConverge,
     failedRemoved: viewsConverge,
-    newerIncarnations: false,
+    newerIncarnations: cluster.nodes < PAIRS_NODES_MAX && !hasPlugins(cluster),
     oneRingPerEpoch: hasConsensus && keepsVotes,
     ringChangesFinish: hasConsensus && keepsVotes && !stopsNodes && !separatesNodes,
   });

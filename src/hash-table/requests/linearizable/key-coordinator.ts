@@ -1,5 +1,6 @@
 /** Coordinates the commands that nodes forward to this one, with a queue for each busy key. */
 
+import type { Audit } from '../../../host/base/audit';
 import { InFlightMap } from '../../../host/base/in-flight-map';
 import type { Address } from '../../../host/base/address';
 import { isProcedure } from '../../data/procedure';
@@ -136,6 +137,17 @@ export class KeyCoordinator {
   /** Restarts the rounds that use the previous ring version. */
   onRing(): void {
     for (const round of this.context.rounds.values()) round.check();
+  }
+
+  audit(audit: Audit): void {
+    const { options, rounds } = this.context;
+    // A command can enter a round just before its deadline.
+    const limitTicks = 3 * options.operationTimeoutTicks;
+    this.attempts.audit(audit, limitTicks);
+    for (const round of rounds.values()) audit.requireEnd(limitTicks, 'roundsEnd', round);
+    if (this.isBusy || !this.acceptor.isIdle) return;
+    for (const key of this.queues.keys())
+      audit.requireEnd(limitTicks, 'idleKeyHasNoQueue', this.queues.get(key), key);
   }
 
   private sweep(): void {

@@ -103,6 +103,10 @@ export class Lane {
     );
   }
 
+  get isIdle(): boolean {
+    return this.limit.isIdle && this.inFlightBytes === 0 && this.ready.size === 0;
+  }
+
   /** Starts the operation, or leaves it in its connection's share until there is capacity. */
   submit(applicant: Applicant, share: Share): void {
     const goesFirst = applicant.isContinuation === true && this.limit.isCongested();

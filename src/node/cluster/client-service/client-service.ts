@@ -69,6 +69,10 @@ export class ClientService {
     this.cacheable = new CacheableReads(context, view.readers);
   }
 
+  get isCommitting(): boolean {
+    return this.commits.values().next().done !== true;
+  }
+
   /** Executes a request. Calls `respond` exactly once, possibly before it returns. */
   onRequest(
     message: ClientRequestMessage,

@@ -58,6 +58,10 @@ export class ConcurrencyLimit {
     this.batch = BATCH_TICKS / perMessageTicks;
   }
 
+  get isIdle(): boolean {
+    return this.inFlight === 0;
+  }
+
   /** @param isContinuation see `Applicant.isContinuation` */
   hasRoom(isContinuation: boolean): boolean {
     this.limit = this.isCongested()

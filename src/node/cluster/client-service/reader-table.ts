@@ -4,6 +4,7 @@
  * memory: ending a session is always safe, because its client then drops all of the session's keys.
  */
 
+import type { Audit } from '../../../host/base/audit';
 import type { Host } from '../../../host/host';
 import { covers, isSameVersion } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
@@ -112,6 +113,21 @@ export class ReaderTable {
   /** Ends all sessions. Called when this node may stop receiving the writes of tracked keys. */
   clear(): void {
     for (const session of this.sessions.values()) this.end(session);
+  }
+
+  audit(audit: Audit): void {
+    const sums = { bytes: 0, keys: 0 };
+    for (const { id, polledAt, held, versions, unacknowledged } of this.sessions.values()) {
+      audit.requireEnd(IDLE_TICKS, 'cacheSessionsEnd', `${id} ${polledAt}`);
+      if (held !== undefined) audit.requireEnd(2 * HOLD_TICKS, 'cacheSessionsEnd', held);
+      for (const key of [...versions.keys(), ...unacknowledged]) sums.bytes += bytesOf(key);
+      sums.keys += versions.size;
+    }
+    for (const { size } of this.byKey.values()) sums.keys -= size;
+    audit.require(
+      sums.bytes === this.bytes && sums.keys === 0 && this.byReader.size === this.sessions.size,
+      'cacheTableMatchesSessions',
+    );
   }
 
   status(): ReaderStatus {

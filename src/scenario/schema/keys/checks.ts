@@ -266,7 +266,9 @@ export const CHECKS = {
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
     { value: text('Value that the operation must have read or written.'), ...exemptKeys },
   ),
-  invariants: check('The invariants of a plug-in always hold. Added automatically.'),
+  invariants: check(
+    'The invariants of a plug-in always hold. Added automatically. With `preset: production` and no plug-in, those of the built-in node do, and only a search with generated faults adds it.',
+  ),
   eventually: check(
     'The eventual properties of a plug-in hold once faults have stopped. Added automatically.',
   ),

@@ -1,0 +1,21 @@
+import type { TimerId } from '../host';
+
+/**
+ * Receives the invariants that a component states about itself. Only the simulator asks for them,
+ * between handlers. Unlike those of `invariant`, they may therefore be slow, and may cover a state
+ * from which a real node would recover. Stating them must have no side effects.
+ *
+ * Each `name` is a constant that docs/internals/invariants.md lists.
+ */
+export interface Audit {
+  /** @param detail the key or the member in question */
+  require(holds: boolean, name: string, detail?: string): void;
+  /** Requires that a timer has been set, and has neither fired nor been canceled. */
+  requireTimer(timer: TimerId | undefined, name: string): void;
+  /**
+   * Reports something that is in progress. It must not be reported at every audit for longer than
+   * `ticks`, unless the node is paused meanwhile.
+   * @param subject tells it from others of its name, and from its successor
+   */
+  requireEnd(ticks: number, name: string, subject: unknown, detail?: string): void;
+}
