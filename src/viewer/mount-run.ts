@@ -3,33 +3,58 @@
 import { findPart } from './ui/dom';
 import { Player } from './player';
 import { RunView } from './run-view';
+import type { ViewState } from './view-state';
 import type { ViewerRun } from './worker/protocol';
 import { cloneTemplate, simulate } from './worker/client';
 
-/**
- * Replaces the contents of `container` with the viewer. Returns a function that stops and removes
- * it.
- * @param onEnd called when the simulation finishes or fails, before the first draw
- */
-export function mountRun(container: HTMLElement, run: ViewerRun, onEnd?: () => void): () => void {
+export interface MountHooks {
+  /** Returns the state in which the view opens. It is called just before `onEnd`. */
+  readonly resume?: () => ViewState | undefined;
+  /** Called when the simulation finishes or fails, before the first draw. */
+  readonly onEnd?: () => void;
+  /** Called on the first draw, and when the selected node, its state or the selected key changes. */
+  readonly onSelect?: (state: ViewState) => void;
+}
+
+export interface MountedRun {
+  /** An empty element beside the ring, for the caller's buttons. */
+  readonly actions: HTMLElement;
+  /** Returns undefined until the simulation has finished. */
+  readonly state: () => ViewState | undefined;
+  /** Stops and removes the view. */
+  readonly unmount: () => void;
+}
+
+/** Replaces the contents of `container` with the viewer. */
+export function mountRun(
+  container: HTMLElement,
+  run: ViewerRun,
+  { resume, onEnd, onSelect }: MountHooks = {},
+): MountedRun {
   const controller = new AbortController();
   const { signal } = controller;
   const view = cloneTemplate('run-view');
   const controls = cloneTemplate('player');
   findPart(view, 'time').append(controls);
   container.replaceChildren(view);
+  let shown: RunView | undefined;
   void simulate(view, run, signal, {
     show: (outcome, ask) => {
+      const resumed = resume?.();
       onEnd?.();
       const player = new Player(controls, run.scenario.tickMicros, signal);
-      const shown = new RunView(view, run, outcome, ask, player, signal);
-      shown.open();
+      shown = new RunView(view, run, outcome, ask, player, signal);
+      shown.open(resumed, onSelect);
       return shown;
     },
     ...(onEnd && { onFailure: onEnd }),
   });
-  return () => {
-    controller.abort();
-    view.remove();
+  return {
+    actions: findPart(view, 'actions'),
+    state: () => shown?.viewState,
+    unmount: () => {
+      controller.abort();
+      view.remove();
+    },
   };
 }

@@ -149,7 +149,11 @@ export class Player {
     event.preventDefault();
   }
 
-  private play(isOn: boolean): void {
+  get isPlaying(): boolean {
+    return this.lastFrameAt !== undefined;
+  }
+
+  play(isOn: boolean): void {
     if (isOn === (this.lastFrameAt !== undefined)) return;
     const button = findPart(this.controls, 'play');
     button.classList.toggle('playing', isOn);

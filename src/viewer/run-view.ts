@@ -41,6 +41,7 @@ import type {
 } from './worker/protocol';
 import { showExplanation, showEventDetails } from './panels/event-details';
 import { Timeline } from './timeline/timeline';
+import type { ViewState } from './view-state';
 import { TimeZoom } from './diagram/pan-zoom';
 
 /** Approximate number of events that the diagram shows at its initial zoom level. */
@@ -101,6 +102,9 @@ export class RunView implements PlayerListener {
   private hasFailurePanel = false;
   /** The node whose internal state is displayed. */
   private inspectedNode: Address | undefined;
+  private onSelect: ((state: ViewState) => void) | undefined;
+  /** The selection that `onSelect` last received, as JSON. */
+  private reported = '';
 
   /**
    * Creates the view of a finished run.
@@ -154,9 +158,10 @@ export class RunView implements PlayerListener {
   }
 
   /** Explains the first failed check. If none failed, jumps to where the run has something to show. */
-  open(): void {
+  open(resumed?: ViewState, onSelect?: (state: ViewState) => void): void {
     const { checks, columns, faults } = this.outcome;
-    const { moment } = this.run;
+    const moment = resumed?.moment ?? this.run.moment;
+    this.onSelect = onSelect;
     // In a large cluster, the diagram shows the events of only HOSTS_MAX hosts, so lengthen the
     // time range to show about as many events.
     const events = INITIAL_EVENTS * Math.max(1, columns.hosts.length / HOSTS_MAX);
@@ -176,6 +181,25 @@ export class RunView implements PlayerListener {
       this.selectKey(columns.keys[columns.key[event]!]!);
       this.jump(event, undefined);
     }
+    if (resumed === undefined) return;
+    if (resumed.key !== '') this.selectKey(resumed.key);
+    if (this.outcome.ring.includes(resumed.node ?? -1)) this.selectNode(resumed.node);
+    this.player.play(resumed.isPlaying);
+  }
+
+  get viewState(): ViewState {
+    const { moment, inspectedNode: node } = this;
+    this.state.goTo(indexAfter(this.outcome.columns.at, moment));
+    const nodeState = node === undefined ? undefined : this.state.stateOf(node);
+    return { moment, isPlaying: this.player.isPlaying, node, nodeState, key: this.keyText };
+  }
+
+  private reportSelection(): void {
+    const { viewState } = this;
+    const selection = JSON.stringify([viewState.node, viewState.nodeState, viewState.key]);
+    if (selection === this.reported) return;
+    this.reported = selection;
+    this.onSelect?.(viewState);
   }
 
   showFailure(response: ExplanationResponse): void {
@@ -492,6 +516,7 @@ export class RunView implements PlayerListener {
     showNodes(this.view, rows, outcome, moment, (node) => {
       this.selectNode(node);
     });
+    this.reportSelection();
     if (this.inspectedNode !== undefined)
       this.states.request({ stateOf: this.inspectedNode, at: index });
     if (outcome.hasPluginState === true)

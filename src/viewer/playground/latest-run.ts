@@ -29,13 +29,14 @@ export class LatestRun {
     unmount(this.next);
     const box = element('div', this.shown === undefined ? '' : 'next');
     this.container.prepend(box);
-    const end = mountRun(box, { ...run, ...this.momentFor(run) }, () => {
+    const onEnd = () => {
       if (this.next?.box !== box) return;
       unmount(this.shown);
       box.className = '';
       this.shown = this.next;
       this.next = undefined;
-    });
+    };
+    const { unmount: end } = mountRun(box, { ...run, ...this.momentFor(run) }, { onEnd });
     this.next = { box, end };
   }
 
