@@ -133,6 +133,8 @@ export interface Host<M extends Message = AnyKinded> {
   readonly storageId: number;
   /** The largest encoded message that `send` accepts, in bytes. */
   readonly maxMessageBytes: number;
+  /** The sizes and limits that a simulated run has lowered, by name. A real node has none. */
+  readonly knobs?: Readonly<Record<string, number>> | undefined;
   /** Returns the monotonic clock in ticks. Use it for timeouts and durations. */
   monotonicNow(): number;
   /** Returns the wall clock in ticks. It may jump, so use it only for timestamps. */

@@ -11,7 +11,7 @@ type Members<T> = T extends number | ((...args: never) => unknown)
   : { readonly [K in keyof T]-?: Members<NonNullable<T[K]>> };
 
 /** To record a new member, list it here. A function's arguments and result must be plain data. */
-const MEMBERS: Members<Omit<ClusterHost, keyof Clocks>> = {
+const MEMBERS: Members<Omit<ClusterHost, keyof Clocks | 'knobs'>> = {
   maxMessageBytes: true,
   disk: { submit: true, table: { get: true, scan: true, setAside: true } },
   random: { below: true },

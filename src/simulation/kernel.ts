@@ -43,6 +43,7 @@ export interface KernelOptions {
   readonly disk: DiskOptions;
   /** The speed of the nodes. Default: unlimited, as that of clients always is. */
   readonly cpu?: CpuModel | undefined;
+  readonly knobs?: World['knobs'];
   readonly reactor: ReactorEntry;
   /** Number of nodes. Addresses start at 1, and no node runs until it is started. */
   readonly nodes: number;
@@ -146,6 +147,7 @@ export class Kernel {
       ),
       eventDigest: new RunDigest(),
       maxMessageBytes: network.maxMessageBytes,
+      knobs: options.knobs,
       boots: new Int32Array(slots),
       reactors: new Array<Reactor | undefined>(slots).fill(undefined),
       paused: new Set(),

@@ -70,6 +70,7 @@ export interface World {
   readonly parcels: ParcelMaker;
   readonly eventDigest: Digest;
   readonly maxMessageBytes: number;
+  readonly knobs?: Host['knobs'];
   /** Each node's boot number, indexed by `slotOf`; 0 if the node has never started. */
   readonly boots: Int32Array;
   /** Each node's running reactor, indexed by `slotOf`; undefined while the node is down. */
@@ -143,6 +144,10 @@ export class SimulatedHost extends Stream implements Host {
 
   get maxMessageBytes(): number {
     return this.world.maxMessageBytes;
+  }
+
+  get knobs(): Host['knobs'] {
+    return this.world.knobs;
   }
 
   monotonicNow(): number {

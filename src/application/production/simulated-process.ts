@@ -156,6 +156,7 @@ export class SimulatedProcess {
     return {
       ...environment,
       maxMessageBytes: machine.maxMessageBytes,
+      knobs: machine.knobs,
       random: machine.random,
       monotonicNow: machine.monotonicNow.bind(machine),
       wallNow: machine.wallNow.bind(machine),

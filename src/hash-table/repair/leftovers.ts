@@ -6,11 +6,12 @@
 
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
+import { knob } from '../../host/knob';
 import { mergeRanges, subtractRange, type TokenRange } from '../ring/placement/token-range';
 import type { RingVersion } from '../ring/ring-version';
 import type { KeyListDependencies } from './key-lists';
 
-const KEYS_PER_BATCH = 1_000;
+const KEYS_PER_BATCH = knob('leftovers.keysPerBatch', 1_000, 1);
 
 export class Leftovers {
   /** The token ranges that remain to be cleared. Only a replica with a table works in batches. */
@@ -50,7 +51,7 @@ export class Leftovers {
 
   private readonly batchDue = new Timer('dropLeftovers', () => {
     this.timer = undefined;
-    if (this.state.replica.removalCount < KEYS_PER_BATCH) this.dropNextBatch();
+    if (this.state.replica.removalCount < KEYS_PER_BATCH.on(this.host)) this.dropNextBatch();
     this.advance();
   });
 
@@ -60,7 +61,10 @@ export class Leftovers {
   }
 
   private dropNextBatch(): boolean {
-    const { first, rest } = this.state.index.splitRanges(this.remaining, KEYS_PER_BATCH);
+    const { first, rest } = this.state.index.splitRanges(
+      this.remaining,
+      KEYS_PER_BATCH.on(this.host),
+    );
     this.remaining = rest;
     return this.drop(first) || rest.length > 0;
   }

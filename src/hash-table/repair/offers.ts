@@ -9,17 +9,18 @@ import type { Address } from '../../host/base/address';
 import { HashTrie } from '../../host/base/hash-trie';
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
+import { knob } from '../../host/knob';
 import type { RecordExchange } from './record-exchange';
 import type { Replica } from '../replica/replica';
 import type { KeyVersion } from '../messages/store-messages';
 
 /** The number of keys advertised per batch: a few milliseconds of work. */
-const KEYS_PER_BATCH = 1_000;
+const KEYS_PER_BATCH = knob('offers.keysPerBatch', 1_000, 1);
 /**
  * If more advertised keys than this are unacknowledged, the next batch waits for acknowledgments or
  * the retry timer.
  */
-const UNANSWERED_MAX = 4_000;
+const UNANSWERED_MAX = knob('offers.unansweredKeys', 4_000, 1);
 
 export class Offers {
   /**
@@ -139,7 +140,7 @@ export class Offers {
 
   private offerNextBatch(): void {
     const keys: string[] = [];
-    while (this.offering !== undefined && keys.length < KEYS_PER_BATCH) {
+    while (this.offering !== undefined && keys.length < KEYS_PER_BATCH.on(this.host)) {
       const next = this.offering.next();
       if (next.done === true) this.offering = undefined;
       else keys.push(next.value);
@@ -149,7 +150,7 @@ export class Offers {
   }
 
   private scheduleNextBatch(): void {
-    if (this.offering === undefined || this.unanswered > UNANSWERED_MAX) return;
+    if (this.offering === undefined || this.unanswered > UNANSWERED_MAX.on(this.host)) return;
     this.next ??= this.host.setTimer(0, this.batchDue);
   }
 

@@ -3,6 +3,7 @@
 import type { Address } from '../../host/base/address';
 import { coversTombstone, isSameVersion, tombstone } from '../data/record';
 import type { Host } from '../../host/host';
+import { knob } from '../../host/knob';
 import {
   type KeyVersion,
   LIST_HEADER_BYTES,
@@ -29,7 +30,7 @@ export interface PurgeView {
  * With a table, the number of tombstones in GC above which further ones wait on disk. It includes
  * those whose removal is in flight, which pile up if the disk is slow or full.
  */
-export const WINDOW_KEYS = 10_000;
+export const WINDOW_KEYS = knob('purge.windowKeys', 10_000, 2);
 
 export class PurgeParticipant {
   constructor(
@@ -67,7 +68,8 @@ export class PurgeParticipant {
   /** Phase 2: purges tombstones that all replicas have stored. */
   onForget(from: Address, entries: readonly KeyVersion[]): void {
     // The primary repeats a request that is not acknowledged.
-    if (this.replica.table !== undefined && this.replica.removalCount >= WINDOW_KEYS) return;
+    if (this.replica.table !== undefined && this.replica.removalCount >= WINDOW_KEYS.on(this.host))
+      return;
     this.afterMarking(entries, () => {
       for (const entry of entries) if (this.holds(entry)) this.replica.purge(entry.key);
       this.send(from, { kind: 'forgotten', entries });

@@ -8,6 +8,7 @@ import type { Address } from '../../host/base/address';
 import { counter } from '../../host/base/fields';
 import type { Host } from '../../host/host';
 import { utf8Length } from '../../host/base/utf8';
+import { knob } from '../../host/knob';
 import { keyField, valuesLength, versionField } from '../data/record';
 import type { Replica } from '../replica/replica';
 import {
@@ -28,10 +29,10 @@ export interface ExchangeOptions {
  * The maximum number of bytes of records to send to a peer at once. It bounds the memory used by
  * the send buffer.
  */
-export const BURST_BYTES = 48 * 1024 * 1024;
+export const BURST_BYTES = knob('repair.burstBytes', 48 * 1024 * 1024, 64);
 
 /** With a table, the maximum number of requested records that have not arrived yet. */
-const REQUESTED_MAX = 10_000;
+const REQUESTED_MAX = knob('repair.requestedRecords', 10_000, 2);
 
 export class RecordExchange {
   /**
@@ -95,7 +96,7 @@ export class RecordExchange {
       if (record === undefined) continue;
       this.send(to, { kind: 'copy', key, record, generation });
       bytes += valuesLength(record);
-      if (bytes >= BURST_BYTES) return;
+      if (bytes >= BURST_BYTES.on(this.host)) return;
     }
   }
 
@@ -148,7 +149,7 @@ export class RecordExchange {
   }
 
   private canRequest(): boolean {
-    return this.replica.table === undefined || this.requestedAt.size < REQUESTED_MAX;
+    return this.replica.table === undefined || this.requestedAt.size < REQUESTED_MAX.on(this.host);
   }
 
   /** Marks the key as requested. Returns false if a request for it is already in flight. */

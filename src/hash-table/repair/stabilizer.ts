@@ -9,6 +9,7 @@ import type { Audit } from '../../host/base/audit';
 import type { Address } from '../../host/base/address';
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
+import { knob } from '../../host/knob';
 import { type TokenRange, subtractRange, mergeRanges } from '../ring/placement/token-range';
 import { NO_RING, type Owner, type RingVersion } from '../ring/ring-version';
 import type { ExchangeOptions } from './record-exchange';
@@ -53,11 +54,11 @@ export interface StabilizerRules {
 }
 
 /** The number of keys checked for re-replication per batch: a few milliseconds of work. */
-const KEYS_PER_BATCH = 1_000;
+const KEYS_PER_BATCH = knob('stabilizer.keysPerBatch', 1_000, 1);
 /**
  * With a table, no further keys are checked while this many are being re-replicated or removed.
  */
-const WINDOW_KEYS = 4_000;
+const WINDOW_KEYS = knob('stabilizer.windowKeys', 4_000, 1);
 /** The interval at which a full window is checked for free capacity. */
 const WINDOW_TICKS = 20;
 
@@ -254,11 +255,11 @@ export class Stabilizer {
   private reviewNextBatch(): void {
     const { index, offers, replica } = this.state;
     const isWindowed = replica.table !== undefined;
-    if (isWindowed && offers.size + replica.removalCount >= WINDOW_KEYS) {
+    if (isWindowed && offers.size + replica.removalCount >= WINDOW_KEYS.on(this.host)) {
       this.next ??= this.host.setTimer(WINDOW_TICKS, this.reviewDue);
       return;
     }
-    const { first, rest } = index.splitRanges(this.changed, KEYS_PER_BATCH);
+    const { first, rest } = index.splitRanges(this.changed, KEYS_PER_BATCH.on(this.host));
     this.changed = rest;
     const keys = index.keysIn(first);
     for (const key of keys) this.reviewKey(key, this.ownersBefore(key));

@@ -310,6 +310,7 @@ export class ActiveNode {
       boot,
       storageId,
       maxMessageBytes: host.maxMessageBytes,
+      knobs: host.knobs,
       disk: this.disk,
       random: host.random,
       monotonicNow: host.monotonicNow.bind(host),
