@@ -29,6 +29,7 @@ import { fillsMemory, withMemoryLimit, withoutRetention } from './cluster/memory
 import { oneOf } from './random-choice';
 import { withFastBackgroundWork, withOverlapKeys } from './cluster/overlap';
 import { triggersOf, withoutCpu, withTrigger } from './cluster/overload';
+import { withSteadyLoad } from './cluster/rolling-restarts';
 import { withSmallLimits } from './cluster/small-limits';
 import { withoutRepair } from './cluster/disable-repair';
 import {
@@ -308,6 +309,7 @@ function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario):
 
 function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunShape): Scenario {
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
+  if (shape === 'rolling restart') return withSteadyLoad(loaded, random);
   // Only the plug-in knows which of its timeouts and limits are safe to lower.
   if (runsOnlyPlugin(scenario.cluster)) return loaded;
   // Shorter intervals would add background work for which the CPUs have no time.

@@ -42,18 +42,9 @@ test('every kind of step is generated, unless there is a reason not to', () => {
       .flatMap((settings) => generatedSteps(production(settings)))
       .map(kindOf),
   );
-  // A rolling restart consists of other kinds. `for` and `loss` replace the next three. A forced
-  // removal loses writes, and the last three need users' code.
-  const exempt = [
-    'rollingRestart',
-    'resume',
-    'heal',
-    'lose',
-    'forceRemove',
-    'interrupt',
-    'upgrade',
-    'act',
-  ];
+  // `for` and `loss` replace the first three. A forced removal loses writes, and the last three need
+  // users' code.
+  const exempt = ['resume', 'heal', 'lose', 'forceRemove', 'interrupt', 'upgrade', 'act'];
   expect(FAULT_NAMES.filter((kind) => !generated.has(kind))).toEqual(exempt);
 });
 

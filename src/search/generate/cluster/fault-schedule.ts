@@ -23,6 +23,7 @@ import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
 import { logUniform, oneOf } from '../random-choice';
 import { OVERLOAD_KINDS } from './overload';
 import { RING_KINDS } from './ring-kinds';
+import { CONGESTION, ROLLING_RESTARTS, rollingKinds } from './rolling-restarts';
 import { ZONE_KINDS } from './zone-kinds';
 import { withinBounds } from '../plugins/stated-bounds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
@@ -45,6 +46,8 @@ const KINDS: FaultKinds = {
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
   ...OVERLAP_KINDS,
+  ...ROLLING_RESTARTS,
+  ...CONGESTION,
   ...KINDS,
   ...SINGLE_FAULTS,
   ...SINGLE_FAULT_LOADS,
@@ -120,7 +123,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const counted = named?.filter((name) => name !== 'split-read');
   const leastProbability = counted === undefined ? 0 : NAMED_PER_RUN / counted.length;
   const { table, required } = kindsFor(random.stream('search: main fault'), settings);
-  const isSingle = shape === 'single fault';
+  const isSingle = shape === 'single fault' || shape === 'rolling restart';
   const hasWaves = shape === 'episodes' || shape === 'overlap';
   const focus =
     isSingle || hasWaves ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
@@ -187,6 +190,7 @@ export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [strin
     'single fault': SINGLE_FAULTS,
     episodes: LINK_KINDS,
     overlap: STALL_KINDS,
+    'rolling restart': ROLLING_RESTARTS,
   }[shape];
   return Object.entries<FaultKind>(table).filter(([, kind]) => isTolerated(kind, tolerance));
 }
@@ -196,6 +200,7 @@ function kindsFor(
   draw: Stream,
   { shape, required, tolerance, targets }: FaultSettings,
 ): { table: FaultKinds; required: readonly string[] } {
+  if (shape === 'rolling restart') return rollingKinds(draw, targets);
   const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
   const ofZones = Object.entries(ZONE_KINDS).filter(([, kind]) =>
     isPossible(kind, tolerance, targets),

@@ -5,6 +5,7 @@
 
 import { spareRoundTripTicks } from '../../../analysis/state/cluster-health';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import { hasUserCode } from '../../../scenario/model/under-test';
 import { maxClockSkew } from './clock-skew';
 import type { RandomRoot } from '../../../simulation/random';
 import { exceedsTolerance, isSafe, losesData } from '../../fault-tolerance';
@@ -24,12 +25,15 @@ export type RunShape =
   /** Many keys get a few close operations each, while each link has its own faults. */
   | 'episodes'
   /** Streams, rebuilds, purges and compactions run at once, while messages stall and nodes crash. */
-  | 'overlap';
+  | 'overlap'
+  /** One node or zone restarts after another, under steady load. */
+  | 'rolling restart';
 
 /** One run in this many has episodes. They cost more than others, which must keep most of the time. */
 const RUNS_PER_EPISODE_RUN = 5;
 /** One in this many of the other runs is an overlap run. */
 const RUNS_PER_OVERLAP_RUN = 3;
+const RUNS_PER_ROLLING_RUN = 6;
 
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
@@ -70,6 +74,8 @@ export function runShapeOf(scenario: Scenario, random: RandomRoot): RunShape {
     startingNodes(scenario.cluster).length >= 3 &&
     !(stopsNodes || separatesNodes || losesData(scenario) || exceedsTolerance(scenario));
   if (!hasSpareNode) return 'recovery';
+  const rolls = random.stream('search: rolling run').below(RUNS_PER_ROLLING_RUN) === 0;
+  if (rolls && !hasUserCode(scenario)) return 'rolling restart';
   if (
     random.stream('search: overlap run').below(RUNS_PER_OVERLAP_RUN) === 0 &&
     allowsOverlap(scenario)
