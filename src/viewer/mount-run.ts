@@ -4,15 +4,15 @@ import { findPart } from './ui/dom';
 import { Player } from './player';
 import { RunView } from './run-view';
 import type { ViewState } from './view-state';
-import type { ViewerRun } from './worker/protocol';
+import type { ViewerOutcome, ViewerRun } from './worker/protocol';
 import { cloneTemplate, simulate } from './worker/client';
 
 export interface MountHooks {
   /** Returns the state in which the view opens. It is called just before `onEnd`. */
-  readonly resume?: () => ViewState | undefined;
+  readonly resume?: (outcome: ViewerOutcome) => ViewState | undefined;
   /** Called when the simulation finishes or fails, before the first draw. */
   readonly onEnd?: () => void;
-  /** Called on the first draw, and when the selected node, its state or the selected key changes. */
+  /** Called on the first draw, and when the selection, its state or the active faults change. */
   readonly onSelect?: (state: ViewState) => void;
 }
 
@@ -40,7 +40,7 @@ export function mountRun(
   let shown: RunView | undefined;
   void simulate(view, run, signal, {
     show: (outcome, ask) => {
-      const resumed = resume?.();
+      const resumed = resume?.(outcome);
       onEnd?.();
       const player = new Player(controls, run.scenario.tickMicros, signal);
       shown = new RunView(view, run, outcome, ask, player, signal);

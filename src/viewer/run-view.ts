@@ -9,7 +9,7 @@ import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram/diagram';
 import { element, link, findPart } from './ui/dom';
 import { fitRange, type TimeRange } from './diagram/fit-range';
 import { type CausalHighlight, findHighlight } from './data/causal-highlight';
-import { nodeRows, showNodes } from './panels/node-table';
+import { activeFaults, nodeRows, showNodes } from './panels/node-table';
 import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
@@ -196,7 +196,8 @@ export class RunView implements PlayerListener {
 
   private reportSelection(): void {
     const { viewState } = this;
-    const selection = JSON.stringify([viewState.node, viewState.nodeState, viewState.key]);
+    const faults = activeFaults(this.outcome.faults, this.moment);
+    const selection = JSON.stringify([viewState.node, viewState.nodeState, viewState.key, faults]);
     if (selection === this.reported) return;
     this.reported = selection;
     this.onSelect?.(viewState);

@@ -35,6 +35,7 @@ import {
   listException,
 } from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
+import { scriptedResults } from './worker/scripted-results';
 import { pluginRingAt } from './worker/plugin-ring';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { runsOnlyPlugin } from '../scenario/model/under-test';
@@ -197,6 +198,7 @@ function runOnce(given: ViewerRun): void {
     ]
       .map((band) => ({ ...band, text: renamerOf(scenario)(band.text) }))
       .sort((a, b) => a.from - b.from),
+    scripted: scriptedResults(history, run),
     queues: queueLengths(history, scenario),
     ring: ringOrder(scenario),
     stabilization: stabilizationOf(

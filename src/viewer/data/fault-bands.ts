@@ -20,6 +20,8 @@ export interface FaultBand {
   readonly to: number;
   /** True for a crash, leave or pause, which the node table already shows as a node state. */
   readonly isState?: true;
+  /** For a partition, the id by which a step can heal it. */
+  readonly id?: string;
   /** For a partition, the nodes on each side. */
   readonly sides?: readonly (readonly number[])[];
 }
@@ -43,7 +45,7 @@ export function faultBands(
     from: step.at,
     // Nothing ends a clock step or bit rot, so a bar for each would soon fill the chart.
     to: 'stepTicks' in step || 'rot' in step ? step.at : (endedBy?.at ?? durationTicks),
-    ...('partition' in step && { sides: step.partition.map(nodesIn) }),
+    ...('partition' in step && { id: step.id, sides: step.partition.map(nodesIn) }),
   }));
   const restarts = written.flatMap((step) =>
     'rollingRestart' in step ? rollingRestartBands(step.id, faults) : [],

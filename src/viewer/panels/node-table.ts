@@ -93,7 +93,7 @@ function isUnhealthy({ state, isDoubted }: NodeRow): boolean {
   return state !== 'up' || isDoubted;
 }
 
-function activeFaults(faults: readonly FaultBand[], moment: number): FaultBand[] {
+export function activeFaults(faults: readonly FaultBand[], moment: number): FaultBand[] {
   return faults.filter(({ from, to }) => from <= moment && moment < to);
 }
 

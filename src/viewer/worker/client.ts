@@ -15,6 +15,12 @@ import type {
 } from './protocol';
 
 const simulatorUrl = embeddedScriptUrl('simulator');
+let spare: Promise<Worker> | undefined;
+
+/** Starts the worker of the next run, which then need not wait for its script to load. */
+export function prepareWorker(): Promise<Worker> {
+  return (spare ??= simulatorUrl.then((url) => new Worker(url)));
+}
 
 /** Clones the `<template>` element with the given id. */
 export function cloneTemplate(template: string): HTMLElement {
@@ -59,9 +65,13 @@ export async function simulate(
   const size = nodes === 0 ? describePrograms(scenario) : `${formatNumber(nodes)} nodes, ${length}`;
   findPart(view, 'facts').textContent = `${name}${origin}, ${size}`;
   findPart(view, 'verdict').textContent = 'Running…';
-  const url = await simulatorUrl;
-  if (signal.aborted) return;
-  const simulator = new Worker(url);
+  const prepared = prepareWorker();
+  spare = undefined;
+  const simulator = await prepared;
+  if (signal.aborted) {
+    simulator.terminate();
+    return;
+  }
   const request = (what: WorkerRequest) => {
     simulator.postMessage(what);
   };

@@ -12,6 +12,7 @@ import type { QueueLengths } from '../data/queue-lengths';
 import type { FaultBand } from '../data/fault-bands';
 import type { Story } from '../../analysis/explain/story/types';
 import type { Shape } from '../diagram/story-diagram';
+import type { ScriptedResult } from './scripted-results';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
 import type { ByPlugin } from '../../scenario/builder/plugins';
@@ -160,6 +161,7 @@ export interface ViewerOutcome {
   readonly checks: readonly ViewerCheck[];
   readonly conflict: ViewerConflict | undefined;
   readonly faults: readonly FaultBand[];
+  readonly scripted?: readonly ScriptedResult[];
   readonly queues?: readonly QueueLengths[];
   readonly stabilization?: Stabilization;
   /** Node addresses, in the order of their tokens if each has only one. */

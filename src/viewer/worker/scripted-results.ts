@@ -1,0 +1,37 @@
+/** Describes how each operation that a scenario lists has ended. */
+
+import { describeResult } from '../../analysis/explain/format/describe-event';
+import { quoteValue } from '../../common/quote-value';
+import type { History } from '../../history/history';
+import type { RunRecord } from '../../history/run';
+import { nodeName } from '../../host/base/address';
+
+export interface ScriptedResult {
+  /** The id of the operation. */
+  readonly id: string;
+  /** The tick at which it ended, or at which it began if it never ended. */
+  readonly at: number;
+  /** A sentence about the operation and its result. */
+  readonly text: string;
+}
+
+export function scriptedResults(history: History, { plan }: RunRecord): ScriptedResult[] {
+  if (plan.operations.length === 0) return [];
+  const ends = history.where({ kind: 'completed', client: 0 });
+  const byRequest = new Map(ends.map((event) => [event.request, event]));
+  return plan.operations.map(({ id, at, request, operation, key, coordinator }) => {
+    const through = coordinator === undefined ? '' : ` through ${nodeName(coordinator)}`;
+    const name = `The ${operation === 'put' ? 'write' : operation} of ${quoteValue(key)}${through}`;
+    const end = byRequest.get(request);
+    if (end === undefined) {
+      const why = coordinator === undefined ? 'its coordinator was down' : 'it got no answer';
+      return { id, at, text: `${name} failed: ${why}.` };
+    }
+    const { outcome, reason, siblings = [] } = end;
+    const values = siblings.length > 1 && `returned ${siblings.map(quoteValue).join(' and ')}`;
+    const why = outcome === 'ok' || ['', 'no such key'].includes(reason) ? '' : `: ${reason}`;
+    const unknown = operation === 'read' ? 'failed' : 'may or may not have taken effect';
+    const result = outcome === 'unknown' ? unknown : values || describeResult(end);
+    return { id, at: end.time, text: `${name} ${result}${why}.` };
+  });
+}
