@@ -8,7 +8,14 @@ import {
   completionKeymap,
   type CompletionResult,
 } from '@codemirror/autocomplete';
-import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+import {
+  defaultKeymap,
+  history,
+  historyKeymap,
+  isolateHistory,
+  undo,
+  undoDepth,
+} from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
 import { EditorState } from '@codemirror/state';
@@ -23,6 +30,7 @@ import {
 import { tags } from '@lezer/highlight';
 import { element } from '../ui/dom';
 import type { Suggestion } from '../../scenario/formats/yaml/completion';
+import { addedSteps, markAdded } from './added-steps';
 import { callParser } from './parser-client';
 import { confCompletions } from './conf-completions';
 import type { EditorDiagnostic } from './draft';
@@ -61,6 +69,35 @@ export class Editor {
     this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(isYaml) }));
   }
 
+  /** Replaces the text in one change that can be undone, and points out the steps that it adds. */
+  addSteps(text: string, steps: readonly string[]): void {
+    const added = steps.map((step) => {
+      const from = text.lastIndexOf(step);
+      return { from, to: from + step.length };
+    });
+    this.view.dispatch({
+      changes: changeBetween(this.text, text),
+      annotations: isolateHistory.of('full'),
+      effects: markAdded.of(added),
+    });
+    // The editor's own scrolling would also scroll the page, away from the ring.
+    this.view.requestMeasure({
+      read: (view) => view.lineBlockAt(Math.min(added.at(-1)!.to, view.state.doc.length)).bottom,
+      write: (bottom, { scrollDOM }) => {
+        scrollDOM.scrollTop = bottom - scrollDOM.clientHeight / 2;
+      },
+    });
+  }
+
+  get canUndo(): boolean {
+    return undoDepth(this.view.state) > 0;
+  }
+
+  /** Returns false if there is nothing to undo. */
+  undo(): boolean {
+    return undo(this.view);
+  }
+
   show(found: readonly EditorDiagnostic[]): void {
     this.view.dispatch({ effects: setDiagnostics.of(found) });
   }
@@ -78,6 +115,7 @@ export class Editor {
       yaml(),
       syntaxHighlighting(highlightStyle),
       diagnosticsField,
+      addedSteps,
       autocompletion({ override: [isYaml ? completions : confCompletions] }),
       isYaml ? [faultCheckboxes, hoverTooltip(hoverDocs)] : [],
       keymap.of([...closeBracketsKeymap, ...completionKeymap, ...defaultKeymap, ...historyKeymap]),
@@ -86,6 +124,16 @@ export class Editor {
       }),
     ];
   }
+}
+
+/** Returns the change from one text to another, without their common start and end. */
+function changeBetween(before: string, after: string) {
+  const most = Math.min(before.length, after.length);
+  let from = 0;
+  while (from < most && before[from] === after[from]) from++;
+  let kept = 0;
+  while (from + kept < most && before.at(-1 - kept) === after.at(-1 - kept)) kept++;
+  return { from, to: before.length - kept, insert: after.slice(from, after.length - kept) };
 }
 
 async function completions(context: CompletionContext): Promise<CompletionResult | null> {

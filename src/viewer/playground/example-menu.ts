@@ -2,19 +2,24 @@
 
 import { element } from '../ui/dom';
 import type { Draft } from './draft';
+import { type Lesson, parseLesson } from './lesson';
 
-/** Menu headings by subdirectory of `testcases`. The `course` group holds the `.conf` files. */
-const GROUPS: Readonly<Record<string, string>> = {
-  '': 'Scenarios',
-  course: 'Course test cases',
-  anomalies: 'Anomalies and their fixes',
-  twins: 'Misconfigured variants',
+const LESSONS = /^lessons\//;
+/** The menu's headings. An example is listed under the first whose pattern matches its path. */
+const GROUPS: Readonly<Record<string, RegExp>> = {
+  Lessons: LESSONS,
+  'Course test cases': /\.conf$/,
+  'Nodes that fail, join and leave': /^(churn|crash-restart|detectors|growing|pause|scripted)\./,
+  'Network faults': /^(capacity|duplicates|hold|loss|minority|one-way|rough)\./,
+  'Replicas, clocks and disks': /^([\w-]*(replicas|clock|disk)[\w-]*|zones)\./,
+  'Clients and load': /^([\w-]*(coordinator|retries)|cache|overload)\./,
+  'Atomic operations and the production server': /^(atomic|production|commands|scripts)\b/,
+  'Anomalies and their fixes': /^anomalies\//,
+  'Misconfigured variants': /^twins\//,
+  'Other scenarios': /^/,
 };
-/**
- * The example that opens by default. It quickly shows a stale read, which the user can fix by
- * setting the read quorum to `r: 3`.
- */
-const FIRST = 'anomalies/S01-stale-read.fault.yaml';
+/** The example that opens by default. */
+const FIRST = 'lessons/1-gossip.yaml';
 
 /** Scenario texts by path relative to `testcases`. */
 export type ExampleTexts = Readonly<Record<string, string>>;
@@ -32,12 +37,12 @@ export class ExampleMenu {
     this.changed.hidden = true;
     menu.replaceChildren(
       this.changed,
-      ...Object.entries(GROUPS).map(([group, label]) => {
+      ...Object.keys(GROUPS).flatMap((label) => {
         const created = element('optgroup', '');
         created.label = label;
-        const files = Object.keys(this.texts).filter((file) => groupOf(file) === group);
+        const files = Object.keys(this.texts).filter((file) => groupOf(file) === label);
         created.append(...files.map((file) => this.optionOf(file)));
-        return created;
+        return files.length === 0 ? [] : created;
       }),
     );
     menu.addEventListener('change', () => {
@@ -49,20 +54,32 @@ export class ExampleMenu {
     return { file: FIRST, text: this.textOf(FIRST)!, seed: '1' };
   }
 
+  /** Returns the text to edit. The comment of a lesson is shown apart from it. */
   textOf(file: string): string | undefined {
-    return Object.hasOwn(this.texts, file) ? unwrapComments(this.texts[file]!) : undefined;
+    if (!Object.hasOwn(this.texts, file)) return undefined;
+    return this.lessonOf(file)?.scenario ?? unwrapComments(this.texts[file]!);
+  }
+
+  lessonOf(file: string): Lesson | undefined {
+    const isLesson = LESSONS.test(file) && Object.hasOwn(this.texts, file);
+    return isLesson ? parseLesson(this.texts[file]!) : undefined;
   }
 
   /** Selects the menu entry that matches the editor's text. */
   choose({ file, text }: Draft): void {
-    this.changed.textContent = `${shortName(file)} (modified)`;
+    this.changed.textContent = `${this.lessonOf(file) ? this.titleOf(file) : shortName(file)} (modified)`;
     this.menu.value = text === this.textOf(file) ? file : '';
   }
 
+  private titleOf(file: string): string {
+    const [, name] = /^name: (.*)$/m.exec(this.texts[file]!) ?? [];
+    const short = shortName(file);
+    if (name === undefined) return short;
+    return LESSONS.test(file) ? `Lesson ${parseInt(short)}: ${name}` : `${short}: ${name}`;
+  }
+
   private optionOf(file: string): HTMLOptionElement {
-    const [, name] = /^name: (.*)$/m.exec(this.textOf(file)!) ?? [];
-    const words = name === undefined ? shortName(file) : `${shortName(file)}: ${name}`;
-    const option = element('option', '', words);
+    const option = element('option', '', this.titleOf(file));
     option.value = file;
     return option;
   }
@@ -74,7 +91,7 @@ function unwrapComments(text: string): string {
 }
 
 function groupOf(file: string): string {
-  return file.endsWith('.conf') ? 'course' : file.replace(/\/?[^/]*$/, '');
+  return Object.keys(GROUPS).find((label) => GROUPS[label]!.test(file))!;
 }
 
 function shortName(file: string): string {

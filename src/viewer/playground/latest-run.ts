@@ -3,56 +3,75 @@
  * finishes.
  */
 
-import { element, findPart } from '../ui/dom';
-import { mountRun } from '../mount-run';
-import type { ViewerRun } from '../worker/protocol';
+import { element } from '../ui/dom';
+import { type MountedRun, mountRun } from '../mount-run';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { ViewState } from '../view-state';
+import { prepareWorker } from '../worker/client';
+import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
 
-interface Mounted {
+export interface FinishedRun extends MountedRun {
+  readonly scenario: Scenario;
+  readonly outcome: ViewerOutcome;
+}
+
+/** Returns the state in which a run opens, given that of the run that it replaces. */
+export type Opening = (
+  previous: ViewState | undefined,
+  outcome: ViewerOutcome,
+) => ViewState | undefined;
+
+interface Mounted extends MountedRun {
   readonly box: HTMLElement;
-  readonly end: () => void;
 }
 
 export class LatestRun {
+  /** Undefined while the latest run is being simulated, or if its simulation has failed. */
+  finished: FinishedRun | undefined;
   private key = '';
-  private name = '';
   private shown: Mounted | undefined;
   private next: Mounted | undefined;
 
-  constructor(private readonly container: HTMLElement) {}
+  /** @param onSelect called when a run is first drawn, and when its selection changes */
+  constructor(
+    private readonly container: HTMLElement,
+    private readonly onSelect: () => void,
+  ) {
+    void prepareWorker();
+  }
 
-  show(run: ViewerRun): void {
-    const key = JSON.stringify(run);
+  show(run: ViewerRun, opening: Opening): void {
+    const key = JSON.stringify([run.scenario, run.seed]);
     // Skip the rerun if the edit did not change the scenario, for example if it only changed a
     // comment.
     if (key === this.key) return;
     this.key = key;
-    unmount(this.next);
+    this.finished = undefined;
+    remove(this.next);
     const box = element('div', this.shown === undefined ? '' : 'next');
     this.container.prepend(box);
-    const onEnd = () => {
-      if (this.next?.box !== box) return;
-      unmount(this.shown);
-      box.className = '';
-      this.shown = this.next;
-      this.next = undefined;
-    };
-    const { unmount: end } = mountRun(box, { ...run, ...this.momentFor(run) }, { onEnd });
-    this.next = { box, end };
-  }
-
-  /**
-   * Returns the playback time at which to open the new run. After an edit to the same scenario, the
-   * time is kept, so that the user sees the effect of the edit.
-   */
-  private momentFor({ scenario }: ViewerRun): Pick<ViewerRun, 'moment'> {
-    const isDifferentScenario = scenario.name !== this.name;
-    this.name = scenario.name;
-    if (isDifferentScenario || this.shown === undefined) return {};
-    return { moment: (findPart(this.shown.box, 'slider') as HTMLInputElement).valueAsNumber };
+    const mounted = mountRun(box, run, {
+      resume: (outcome) => {
+        this.finished = { ...mounted, scenario: run.scenario, outcome };
+        return opening(this.shown?.state(), outcome);
+      },
+      onEnd: () => {
+        if (this.next?.box !== box) return;
+        remove(this.shown);
+        box.className = '';
+        this.shown = this.next;
+        this.next = undefined;
+      },
+      onSelect: () => {
+        this.onSelect();
+        void prepareWorker();
+      },
+    });
+    this.next = { ...mounted, box };
   }
 }
 
-function unmount(mounted: Mounted | undefined): void {
-  mounted?.end();
+function remove(mounted: Mounted | undefined): void {
+  mounted?.unmount();
   mounted?.box.remove();
 }

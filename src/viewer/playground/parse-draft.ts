@@ -4,6 +4,7 @@ import { readConf } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { readYaml } from '../../scenario/formats/yaml/read';
+import { toYaml } from '../../scenario/formats/yaml/write';
 import { findViewerLimit } from '../viewer-limits';
 import { type Draft, isConfFile, type EditorDiagnostic } from './draft';
 
@@ -30,6 +31,13 @@ export function readDraft({ file, text, seed }: Draft): ParsedDraft {
     if (!(error instanceof InputError)) throw error;
     return { remarks: error.message.split('\n').map((line) => remark(line, true)) };
   }
+}
+
+/** Returns the same run as a YAML scenario, or undefined if the text has errors. */
+export function convertToYaml(draft: Draft): Draft | undefined {
+  const { scenario } = readDraft(draft);
+  const file = draft.file.replace(/\.conf$/, '.yaml');
+  return scenario && { ...draft, file, text: toYaml(scenario) };
 }
 
 function readFile(file: string, bytes: Uint8Array, given: string) {

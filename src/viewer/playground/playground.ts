@@ -1,9 +1,13 @@
 /** Entry point of the playground: a scenario editor next to a viewer that reruns on every edit. */
 
+import { formatTime } from '../../common/time-format';
 import { byId } from '../ui/dom';
+import type { TimedAction } from './action';
+import { ActionBar } from './action-bar';
+import { showLesson } from './lesson';
 import { callParser } from './parser-client';
 import { Editor } from './editor';
-import { LatestRun } from './latest-run';
+import { LatestRun, type Opening } from './latest-run';
 import { decodeLink, encodeLink } from './share-link';
 import { type Draft, isConfFile } from './draft';
 import { embeddedText } from '../worker/embedded-script';
@@ -11,7 +15,10 @@ import { ExampleMenu, type ExampleTexts } from './example-menu';
 
 /** Debounce delay between the last edit and parsing. */
 const DEBOUNCE_MS = 300;
-const HINT = 'Edit the scenario to rerun it.';
+const HINT = 'Each action becomes a step below. Edit the text to rerun it.';
+const CONF_HINT = 'A .conf file has no steps. To act on this run, convert it to YAML.';
+/** The last fraction of a tick, at which all its events are shown. */
+const END_OF_TICK = 1 - 2 ** -20;
 
 const seed = byId('seed') as HTMLInputElement;
 const examples = embeddedText('scenarios').then(
@@ -22,10 +29,18 @@ const examples = embeddedText('scenarios').then(
       openExample,
     ),
 );
-const latestRun = new LatestRun(byId('runs'));
+const actionBar = new ActionBar((action) => {
+  report(act(action));
+});
+const latestRun = new LatestRun(byId('runs'), showControls);
 const editor = new Editor(byId('text'), readSoon);
 let file = '';
 let pause: ReturnType<typeof setTimeout> | undefined;
+/** Whether the latest run is that of the text as it is now. Only then can the user act on it. */
+let isCurrent = false;
+
+/** After an edit, the time and the selection are kept, so that the user sees its effect. */
+const asBefore: Opening = (previous) => previous;
 
 function draft(): Draft {
   return { file, text: editor.text, seed: seed.value === '' ? '1' : seed.value };
@@ -36,12 +51,18 @@ function showStatus(line: string, isProblem = false): void {
   byId('state').classList.toggle('fail', isProblem);
 }
 
-function open(opened: Draft): void {
-  showStatus(HINT);
+function showControls(): void {
+  actionBar.show(isCurrent ? latestRun.finished : undefined);
+  byId('undo').ariaDisabled = String(!editor.canUndo);
+}
+
+function open(opened: Draft, menu: ExampleMenu): void {
   file = opened.file;
+  showLesson(byId('lesson'), menu.lessonOf(file));
+  byId('convert').hidden = !isConfFile(file);
   seed.value = opened.seed;
   editor.open(opened.text, !isConfFile(file));
-  readNow();
+  readNow(() => undefined);
 }
 
 function openExample(chosen: string): void {
@@ -55,38 +76,53 @@ function openExample(chosen: string): void {
 
 async function openLink(): Promise<void> {
   const { hash } = location;
+  const menu = await examples;
   try {
-    const opened = await decodeLink(hash.slice(1), await examples);
+    const opened = await decodeLink(hash.slice(1), menu);
     // Ignore the result if the user has navigated to another link in the meantime.
-    if (location.hash === hash) open(opened);
+    if (location.hash === hash) open(opened, menu);
   } catch (error) {
-    if (file === '') open((await examples).first);
+    if (file === '') open(menu.first, menu);
     showStatus(`Cannot open this link: ${(error as Error).message}.`, true);
   }
 }
 
 function readSoon(): void {
+  isCurrent = false;
+  showControls();
   clearTimeout(pause);
   pause = setTimeout(() => {
-    showStatus(HINT);
-    readNow();
+    readNow(asBefore);
   }, DEBOUNCE_MS);
 }
 
-function readNow(): void {
-  read().catch((error: unknown) => {
+function readNow(opening: Opening): void {
+  isCurrent = false;
+  showControls();
+  clearTimeout(pause);
+  showStatus(isConfFile(file) ? CONF_HINT : HINT);
+  actionBar.say('');
+  report(read(opening));
+}
+
+function report(work: Promise<void>): void {
+  work.catch((error: unknown) => {
     showStatus(`Internal error: ${(error as Error).message}`, true);
   });
 }
 
-async function read(): Promise<void> {
+function isLatest(written: Draft): boolean {
+  return JSON.stringify(written) === JSON.stringify(draft());
+}
+
+async function read(opening: Opening): Promise<void> {
   const written = draft();
-  const isLatest = () => JSON.stringify(written) === JSON.stringify(draft());
-  (await examples).choose(written);
+  const menu = await examples;
+  menu.choose(written);
   const { scenario, seed: named, remarks } = await callParser('readDraft', written);
-  const link = await encodeLink(written, await examples);
+  const link = await encodeLink(written, menu);
   // Discard the result if the user has edited the text in the meantime.
-  if (!isLatest()) return;
+  if (!isLatest(written)) return;
   editor.show(remarks);
   if (link !== undefined) history.replaceState(undefined, '', `#${link}`);
   if (scenario === undefined) {
@@ -96,7 +132,46 @@ async function read(): Promise<void> {
   seed.disabled = named !== undefined;
   if (named !== undefined) seed.value = named;
   document.title = `${scenario.name}, seed ${draft().seed}`;
-  latestRun.show({ scenario, seed: draft().seed });
+  // A lesson plays from its start.
+  const start = menu.lessonOf(file) && { moment: 0 };
+  latestRun.show({ scenario, seed: draft().seed, ...start }, (previous, outcome) => {
+    actionBar.rememberFocus();
+    return opening(previous, outcome);
+  });
+  isCurrent = true;
+  showControls();
+}
+
+/** Adds an action to the text, and shows the new run at the moment when it has had its effect. */
+async function act(action: TimedAction): Promise<void> {
+  if (isConfFile(file)) {
+    actionBar.say(CONF_HINT, true);
+    return;
+  }
+  const before = draft();
+  const { scenario, outcome: earlier } = latestRun.finished!;
+  const written = await callParser('writeAction', before, action);
+  if (!isLatest(before)) return;
+  if ('problem' in written) {
+    actionBar.say(written.problem, true);
+    return;
+  }
+  editor.addSteps(written.text, written.steps);
+  const known = new Set(earlier.scripted!.map(({ id }) => id));
+  readNow((previous, { scripted }) => {
+    const result = scripted!.find(({ id }) => 'key' in action && !known.has(id));
+    const time = formatTime(action.at, scenario.tickMicros);
+    actionBar.say(result?.text ?? `Added a step at ${time}. Press Play to see what follows.`);
+    const moment = (result?.at ?? action.at) + END_OF_TICK;
+    const node = action.kind === 'add' ? scenario.cluster.nodes + 1 : previous!.node;
+    return { ...previous!, moment, node, ...('key' in action && { key: action.key }) };
+  });
+}
+
+async function convert(): Promise<void> {
+  const converted = await callParser('convertToYaml', draft());
+  // Navigate by URL, so that the browser's Back button restores the .conf file.
+  if (converted !== undefined) location.hash = (await encodeLink(converted, await examples))!;
 }
 
 async function copyLink(): Promise<void> {
@@ -116,6 +191,12 @@ async function copyLink(): Promise<void> {
 }
 
 seed.addEventListener('input', readSoon);
+byId('undo').addEventListener('click', () => {
+  if (editor.undo()) readNow(asBefore);
+});
+byId('convert').addEventListener('click', () => {
+  report(convert());
+});
 byId('copy').addEventListener('click', () => void copyLink());
 addEventListener('hashchange', () => void openLink());
 // Keep keys pressed in the editor pane from triggering the player's shortcuts.

@@ -1,9 +1,10 @@
 /** The web worker that parses scenarios, so that a large text does not block typing. */
 
 import { completionAt, descriptionAt } from '../../scenario/formats/yaml/completion';
-import { readDraft } from './parse-draft';
+import { convertToYaml, readDraft } from './parse-draft';
+import { writeAction } from './write-action';
 
-const handlers = { readDraft, completionAt, meaningAt: descriptionAt };
+const handlers = { readDraft, convertToYaml, writeAction, completionAt, meaningAt: descriptionAt };
 
 export type ParserApi = typeof handlers;
 

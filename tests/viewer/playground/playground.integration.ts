@@ -15,7 +15,7 @@ describeInBrowser('the playground in a browser', () => {
     const { code, stderr } = await runCli(a.here, 'view', '--out', 'playground.html', '--no-open');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     url = pathToFileURL(a.here.at('playground.html')).href;
-    await tab.page.goto(url);
+    await tab.page.goto(`${url}#file=${STALE.replace('testcases/', '')}`);
     await verdict('The run failed its expectation.');
   });
 
@@ -38,7 +38,9 @@ describeInBrowser('the playground in a browser', () => {
     await verdict('The run met its expectation.');
     await tab.page.getByLabel(/^Enable fault/).uncheck();
     await tab.page.locator('.cm-line', { hasText: '# - { at: 9s' }).waitFor();
-    expect(tab.requests.filter((each) => each !== url && !each.startsWith('blob:'))).toEqual([]);
+    expect(
+      tab.requests.filter((each) => !each.startsWith(url) && !each.startsWith('blob:')),
+    ).toEqual([]);
   });
 
   test('shows the same error as validate at its line and keeps the last valid run', async () => {

@@ -1,0 +1,46 @@
+/** What the user can do to a run with a click, and when that is possible. */
+
+import type { Address } from '../../host/base/address';
+import type { Scenario } from '../../scenario/model/scenario';
+
+/** A partition that is in effect. */
+export interface Cut {
+  readonly id: string;
+  readonly sides: readonly (readonly Address[])[];
+  /** The tick at which it ends, which may be the end of the run. */
+  readonly to: number;
+}
+
+export type Action =
+  | {
+      readonly kind: 'crash' | 'start' | 'restart' | 'pause' | 'resume' | 'cut' | 'reconnect';
+      readonly node: Address;
+    }
+  | { readonly kind: 'add' }
+  | {
+      readonly kind: 'put' | 'read';
+      readonly key: string;
+      readonly value: string;
+      readonly coordinator: Address | undefined;
+    };
+
+/** An action with its tick, and the partitions at that tick. */
+export type TimedAction = Action & { readonly at: number; readonly cuts: readonly Cut[] };
+
+/** Returns the partitions that separate a node from their largest side. Of equal sides, the last counts. */
+export function cutsOf(node: Address, cuts: readonly Cut[]): Cut[] {
+  return cuts.filter(({ sides }) => sides.flat().includes(node) && !mainSide(sides).includes(node));
+}
+
+export function mainSide(sides: Cut['sides']): readonly Address[] {
+  return sides.reduce((largest, side) => (side.length >= largest.length ? side : largest));
+}
+
+/** Returns why keys cannot be written or read in a scenario, or undefined if they can. */
+export function whyNoOperations({ cluster, workload }: Scenario): string | undefined {
+  if (cluster.store === undefined)
+    return 'This cluster stores no keys. To write and read, add "replication: {}" to "cluster".';
+  return 'course' in workload
+    ? 'A course test makes its own requests. To write and read, delete its "workload".'
+    : undefined;
+}

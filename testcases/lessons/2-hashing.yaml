@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../../scenario.schema.json
+# A hash gives each node and each key a fixed token, its place on the ring. A key belongs to the
+# first node clockwise from it. A new node takes over only the arc that ends at its token, so most
+# keys stay where they are.
+#
+# 1. Press Play. n5 joins at 8 s, between plum and its owner n2. It is now the first node after
+#    plum, so plum moves from n2 to n5. No other key moves.
+# 2. Go to 15 s and add a node. Which key will n6 take?
+# 3. Crash n1, and read pear 10 s later. It is lost, because it had only one replica.
+name: Consistent hashing
+duration: 40s
+cluster:
+  nodes: 5
+  later: [n5]
+  membership: { fail: 3s, remove: 6s }
+  ring: { policy: auto, hash: murmur3, tokens: 1 }
+  replication: { n: 1, r: 1, w: 1, timeout: 2s, offerRetry: 1s }
+network: { latency: 300ms }
+workload:
+  operations:
+    - { at: 4s, operation: put, key: plum, value: purple }
+    - { at: 4s, operation: put, key: lime, value: green }
+    - { at: 4s, operation: put, key: mango, value: orange }
+    - { at: 4s, operation: put, key: pear, value: brown }
+    - { at: 4s, operation: put, key: lemon, value: yellow }
+faults:
+  - { at: 8s, start: n5 }
