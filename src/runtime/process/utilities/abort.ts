@@ -103,7 +103,9 @@ export class EventTarget {
 
   static {
     listenersOf = (target, type) =>
-      target.#listeners.flatMap((each) => (each.type === type ? each.listener : []));
+      target.#listeners
+        .flatMap((each) => (each.type === type ? each.listener : []))
+        .filter((each) => each !== callOnAbort || Reflect.get(target, 'onabort') !== null);
   }
 
   addEventListener(type: string, listener: Listener, given?: ListenerOptions): void {
@@ -147,6 +149,10 @@ export class EventTarget {
   }
 }
 
+function callOnAbort(this: AbortSignal, event: Event): void {
+  this.onabort?.(event);
+}
+
 export class AbortSignal extends EventTarget {
   declare readonly aborted: boolean;
   declare readonly reason: unknown;
@@ -159,7 +165,7 @@ export class AbortSignal extends EventTarget {
   constructor() {
     super();
     setFields<AbortSignal>(this, { aborted: false });
-    this.addEventListener('abort', (event) => this.onabort?.(event));
+    this.addEventListener('abort', callOnAbort);
   }
 
   throwIfAborted(): void {

@@ -1,17 +1,34 @@
-/** The module `events`: the package of that name, and the helpers that Node.js added later. */
+/** The module `events`: `EventEmitter`, with the helpers for emitters and event targets. */
 
-import { EventEmitter } from 'events';
-import { abortable, abortError, type AbortSignal, type EventTarget, listenersOf } from './abort';
-import { nextTick, queueMicrotask } from '../jobs';
+import type { EventEmitter as Emitter } from 'events';
+import { abortable, abortError, AbortSignal, type EventTarget, listenersOf } from './abort';
+import { EventEmitter, requireLimit, requireListener } from './event-emitter';
+import { queueMicrotask } from '../jobs';
+import { integerOf, invalidType, outOfRange } from '../node-errors';
 
-type Source = EventEmitter | EventTarget;
+type Source = Emitter | EventTarget;
 type Listener = (...args: unknown[]) => void;
+
+/**
+ * Returns whether the source is an emitter, which has the given method. Throws unless it is one or
+ * an event target.
+ */
+function isEmitter(source: unknown, method: keyof Emitter): source is Emitter {
+  const methods = Object(source) as Record<string, unknown>;
+  if (typeof methods[method as string] === 'function') return true;
+  if (typeof methods['addEventListener'] === 'function') return false;
+  throw invalidType('emitter', 'EventEmitter or EventTarget');
+}
+
+function requireSignal(signal: unknown): void {
+  if (!('aborted' in Object(signal))) throw invalidType('signal', 'AbortSignal');
+}
 
 /** Returns a function that removes the listeners. */
 function listen(source: Source, listeners: [name: string, Listener][]): () => void {
   const callAll = (method: string, ofTarget: 'addEventListener' | 'removeEventListener') => {
     for (const [name, listener] of listeners) {
-      if ('on' in source) source[method as 'on'](name, listener);
+      if (isEmitter(source, 'on')) source[method as 'on'](name, listener);
       else source[ofTarget](name, listener);
     }
   };
@@ -21,10 +38,11 @@ function listen(source: Source, listeners: [name: string, Listener][]): () => vo
 
 /** Only an emitter's `error` event is special. */
 const onError = (source: Source, name: string, listener: Listener): [string, Listener][] =>
-  name !== 'error' && 'on' in source ? [['error', listener]] : [];
+  name !== 'error' && isEmitter(source, 'on') ? [['error', listener]] : [];
 
 function once(source: Source, name: string, options?: { signal?: AbortSignal }): Promise<unknown> {
   return abortable(options?.signal, (resolve, reject) => {
+    if (options?.signal !== undefined) requireSignal(options.signal);
     const listener: Listener = (...args) => {
       resolve(args);
     };
@@ -37,11 +55,22 @@ interface OnOptions {
   readonly close?: readonly string[];
   readonly highWaterMark?: number;
   readonly lowWaterMark?: number;
+  /** The spellings of earlier releases of Node.js. */
+  readonly highWatermark?: number;
+  readonly lowWatermark?: number;
+}
+
+function waterMarkOf(given: number, name: string): number {
+  if (integerOf(given, name) === 0) throw outOfRange(name);
+  return given;
 }
 
 export function on(source: Source, name: string, options: OnOptions = {}) {
-  const { signal, close = [], highWaterMark = Infinity, lowWaterMark = 1 } = options;
+  const { signal, close = [], highWatermark = Number.MAX_SAFE_INTEGER, lowWatermark = 1 } = options;
+  if (signal !== undefined) requireSignal(signal);
   if (signal?.aborted) throw abortError(signal);
+  const highWaterMark = waterMarkOf(options.highWaterMark ?? highWatermark, 'highWaterMark');
+  const lowWaterMark = waterMarkOf(options.lowWaterMark ?? lowWatermark, 'lowWaterMark');
   const flow = source as unknown as Record<'pause' | 'resume', () => void>;
   const unread: unknown[][] = [];
   const readers: ((result: Promise<IteratorResult<unknown[]>>) => void)[] = [];
@@ -85,69 +114,47 @@ export function on(source: Source, name: string, options: OnOptions = {}) {
     signal && listen(signal, [['abort', abort]]),
   ];
   const iterator = { next, return: end, [Symbol.asyncIterator]: () => iterator };
+  // As in Node.js, `throw` returns no promise, so the type of an async iterator cannot have it.
+  Object.assign(iterator, {
+    throw(error: unknown) {
+      if (!(error instanceof Error)) throw invalidType('error', 'Error');
+      fail(error);
+    },
+  });
   return iterator;
 }
 
 function addAbortListener(signal: AbortSignal, listener: Listener): object {
+  requireSignal(signal);
+  requireListener(listener);
   if (signal.aborted) queueMicrotask(listener);
-  return { [Symbol.dispose]: listen(signal, [['abort', listener]]) };
+  else signal.addEventListener('abort', listener, { once: true });
+  return {
+    [Symbol.dispose]() {
+      signal.removeEventListener('abort', listener);
+    },
+  };
 }
 
-const errorMonitor = Symbol('events.errorMonitor');
-const captureRejectionSymbol = Symbol.for('nodejs.rejection');
-const capturing = new WeakSet<object>();
-const Base = EventEmitter;
-const emit = Reflect.get(Base.prototype, 'emit');
+/** The limits of event targets, which cause no warnings here. */
+const limits = new WeakMap<EventTarget, number>();
 
-/** Not a class, because older code calls it without `new`. */
-function Emitter(this: EventEmitter, options?: { captureRejections?: boolean }): void {
-  Reflect.apply(Base, this, []);
-  if (options?.captureRejections === true || events.captureRejections) capturing.add(this);
-}
-
-function reportRejection(emitter: EventEmitter, error: unknown, event: unknown[]): void {
-  const handler: unknown = Reflect.get(emitter, captureRejectionSymbol);
-  if (typeof handler === 'function') handler.call(emitter, error, ...event);
-  else emitter.emit('error', error);
-}
-
-Emitter.prototype = Object.assign(Base.prototype, {
-  emit(this: EventEmitter, name: string, ...args: unknown[]): boolean {
-    if (name === 'error') emit.call(this, errorMonitor, ...args);
-    if (name === 'error' || !capturing.has(this)) return emit.call(this, name, ...args);
-    const listeners = this.rawListeners(name);
-    for (const listener of listeners) {
-      const result = listener.apply(this, args) as Partial<PromiseLike<unknown>> | undefined;
-      void result?.then?.(undefined, (error: unknown) => {
-        nextTick(reportRejection.bind(undefined, this, error, [name, ...args]));
-      });
+export const events = Object.assign(EventEmitter, {
+  ...{ on, once, addAbortListener },
+  kMaxEventTargetListeners: Symbol('events.maxEventTargetListeners'),
+  getEventListeners: (source: Source, name: string) =>
+    isEmitter(source, 'listeners') ? source.listeners(name) : listenersOf(source, name),
+  getMaxListeners(source: Source): number {
+    if (isEmitter(source, 'getMaxListeners')) return source.getMaxListeners();
+    const byDefault = source instanceof AbortSignal ? 0 : EventEmitter.defaultMaxListeners;
+    return limits.get(source) ?? byDefault;
+  },
+  setMaxListeners(limit = EventEmitter.defaultMaxListeners, ...sources: Source[]): void {
+    requireLimit(limit, 'setMaxListeners');
+    if (sources.length === 0) EventEmitter.defaultMaxListeners = limit;
+    for (const source of sources) {
+      if (isEmitter(source, 'setMaxListeners')) source.setMaxListeners(limit);
+      else limits.set(source, limit);
     }
-    return listeners.length > 0;
   },
 });
-Object.defineProperty(Base.prototype, 'constructor', { value: Emitter });
-Object.defineProperty(Emitter, 'name', { value: 'EventEmitter' });
-// Streams find their base class here.
-Object.assign(Base, { EventEmitter: Emitter });
-
-export const events = Object.assign(
-  Object.defineProperties(Emitter, {
-    defaultMaxListeners: {
-      ...Object.getOwnPropertyDescriptor(Base, 'defaultMaxListeners'),
-      configurable: true,
-    },
-  }),
-  Base as object,
-  {
-    ...{ on, once, addAbortListener },
-    ...{ errorMonitor, captureRejectionSymbol, captureRejections: false },
-    kMaxEventTargetListeners: Symbol('events.maxEventTargetListeners'),
-    getEventListeners: (source: Source, name: string) =>
-      'on' in source ? source.listeners(name) : listenersOf(source, name),
-    // The limit only causes warnings, so an `EventTarget` has none.
-    getMaxListeners: (source: Source) => ('on' in source ? source.getMaxListeners() : 0),
-    setMaxListeners(limit: number, ...sources: Source[]): void {
-      for (const source of sources) if ('on' in source) source.setMaxListeners(limit);
-    },
-  },
-);
