@@ -70,6 +70,11 @@ type Common = (typeof COMMON)[number];
 type FileKeys = Exclude<keyof ScenarioSpec, Common>;
 type TickKeys = Exclude<keyof ClusterOptions, Common>;
 
+/** The options of `cluster`, in either syntax. */
+export type AnyClusterOptions =
+  | ((TimedOptions | ProgramOptions) & Without<Exclude<TickKeys, FileKeys>>)
+  | (ClusterOptions & Without<Exclude<FileKeys, TickKeys>>);
+
 /**
  * Builds a scenario.
  *
@@ -111,6 +116,12 @@ export function cluster(
   options: ClusterOptions & Without<Exclude<FileKeys, TickKeys>>,
   building?: PluginOptions,
 ): Scenario;
+/**
+ * Builds a scenario from options in either syntax. If options fit none of four or more overloads,
+ * TypeScript reports only its error for the last one, which this one keeps short.
+ */
+// eslint-disable-next-line @typescript-eslint/unified-signatures -- It must be the last overload.
+export function cluster(options: AnyClusterOptions, building?: BuildOptions): FluentScenario;
 export function cluster(
   options: ClusterOptions | TimedOptions | ProgramOptions,
   building: BuildOptions = {},
