@@ -10,7 +10,7 @@ import { limitHandlerTime } from './io/handler-time-limit';
 limitHandlerTime();
 
 export { InputError } from './common/input-error';
-export { type BuildOptions, cluster, type Without } from './api/cluster';
+export { type AnyClusterOptions, type BuildOptions, cluster, type Without } from './api/cluster';
 export { loadScenario, type LoadOptions } from './io/load-scenario';
 export { loadRecording, type RecordingOptions } from './api/load-recording';
 export type { RecordedRun } from './run/recorded-run';
@@ -75,7 +75,7 @@ export type {
 export type { Measurement } from './analysis/measures/custom-measures';
 export type { WithOptional } from './plugins/running/field-types';
 export type { TicksOrDuration } from './scenario/parts/ticks';
-export type { CrashOptions, PartitionHandle } from './application/simulation';
+export type { CrashOptions, FaultTarget, PartitionHandle } from './application/simulation';
 export type { StoreReference } from './plugins/running/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {

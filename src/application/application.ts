@@ -63,6 +63,7 @@ export interface RunParts {
 
 export class Application {
   readonly kernel: Kernel;
+  readonly faults: FaultInjector;
   readonly deployment: Deployment | undefined;
   readonly userCode: RunParts['userCode'];
   readonly monitors: PluginMonitors | undefined;
@@ -76,6 +77,7 @@ export class Application {
     private readonly parts: RunParts,
   ) {
     this.kernel = parts.kernel;
+    this.faults = parts.faults;
     this.deployment = parts.deployment;
     this.userCode = parts.userCode;
     this.monitors = parts.monitors;
@@ -129,7 +131,7 @@ export class Application {
    * @param lane `plan` runs the step exactly as if it were the scenario's last, as a replay will
    */
   addFault(step: FaultStep, lane: FaultLane = 'faults'): void {
-    this.parts.faults.add(step, lane);
+    this.faults.add(step, lane);
   }
 
   /** Schedules an operation. Its tick must not have been processed yet. */
@@ -144,7 +146,7 @@ export class Application {
 
   /** Returns the fault steps that have had no effect so far. */
   idleSteps(): IdleStep[] {
-    return [...(this.schedule?.idle ?? []), ...this.parts.faults.idleSteps()];
+    return [...(this.schedule?.idle ?? []), ...this.faults.idleSteps()];
   }
 
   /** Returns the number and encoded size of the messages sent so far, by message kind. */
@@ -182,7 +184,7 @@ export class Application {
       plan: {
         announcements: this.parts.timeline.announcements,
         operations: [...this.parts.script.resolved],
-        faults: [...this.parts.faults.resolved],
+        faults: [...this.faults.resolved],
       },
       counts: {
         events: log.count,

@@ -3,6 +3,8 @@
 import type { RunRecord } from '../history/run';
 import type { ExpectationResult, Verdict } from '../history/verdict';
 import type { IdleStep } from './faults/idle-steps';
+import { currentReplicas } from '../analysis/state/current-replicas';
+import type { NodeName } from '../host/base/address';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
 import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../course/dbg-log';
@@ -101,6 +103,11 @@ export class Run implements Observation {
 
   record(): RunRecord {
     return this.plain;
+  }
+
+  /** Returns the nodes that should store a key at the end of the run. See `Simulation.replicasOf`. */
+  replicasOf(key: string): NodeName[] {
+    return currentReplicas(key, this.scenario, this.events);
   }
 
   /** Formats the recorded events as dbg.log, the log file that the course's grader reads. */

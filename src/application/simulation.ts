@@ -3,6 +3,8 @@ import { createApplication } from './create-application';
 import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
 import type { IdleStep } from './faults/idle-steps';
+import { stepValueOf } from './faults/call-arguments';
+import { currentReplicas } from '../analysis/state/current-replicas';
 import { Grader } from '../course/grade/grade';
 import { withKeyValueMeasures } from '../analysis/measures/replayed-measures';
 import { MeasureCollector } from '../analysis/measures/measures';
@@ -27,11 +29,12 @@ import { type EventList, eventListOf } from '../history/event-list';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';
-import { validateScenario } from '../scenario/builder/cluster';
 import { pluginPathsOf } from '../scenario/builder/plugins';
 import type * as Reader from '../scenario/formats/yaml/read-step';
 import type { ActionSpec } from '../scenario/generated/input-types';
-import type { Action, FaultStep } from '../scenario/model/fault-plan';
+import type { Action, FaultStep, Target } from '../scenario/model/fault-plan';
+import { isHealable } from '../scenario/model/fault-traits';
+import type { TargetSpec } from '../scenario/parts/value-input-types';
 import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options for running a scenario. */
@@ -59,6 +62,9 @@ export interface PartitionHandle {
   readonly id: string;
 }
 
+/** A node, a list of nodes, or any other target of a fault step, such as `{ zone: 'a' }`. */
+export type FaultTarget = string | readonly string[] | Exclude<TargetSpec, string>;
+
 /** Options for `Simulation.crash`. */
 export interface CrashOptions {
   /**
@@ -66,6 +72,10 @@ export interface CrashOptions {
    * (`torn`). By default, only the process crashes.
    */
   readonly unsynced?: 'lost' | 'torn';
+  /** Delay before the nodes restart. By default, they stay down. */
+  readonly restartAfter?: TicksOrDuration;
+  /** Whether to erase their disks. */
+  readonly wipe?: boolean;
 }
 
 type NodeState = 'up' | 'down' | 'paused';
@@ -92,8 +102,8 @@ export class Simulation implements Observation {
   /** The states that nodes will have after the faults requested for the current tick. */
   private readonly nextStates = new Map<Address, NodeState>();
   private readonly addedFaults: FaultStep[] = [];
-  /** The IDs of the partitions that were made from code and have not been healed. */
-  private readonly partitions = new Set<string>();
+  /** The partitions that were made from code, with the ticks at which they end by themselves. */
+  private readonly partitions = new Map<string, number>();
   private tick = 0;
   private steps = 0;
 
@@ -175,40 +185,57 @@ export class Simulation implements Observation {
   }
 
   /**
-   * Runs one of the protocol's `actions` on a node in the current tick.
+   * Returns the nodes that should store a key, primary first. It uses the cluster's ring, and not
+   * one node's view of it. That is the newest ring that any node has adopted, whose owners may be
+   * down. With `ring: auto`, it is the ring of the nodes that are up. A fault that was requested in
+   * the current tick does not count yet.
+   */
+  replicasOf(key: string): NodeName[] {
+    return currentReplicas(key, this.scenario, this.events);
+  }
+
+  /**
+   * Runs one of the protocol's `actions` on nodes in the current tick.
    * @param value the number that the action receives; by default, one more than the highest so far
-   * @throws InputError if the node or the action does not exist, the node is down, or the run has ended
+   * @throws InputError if a node or the action does not exist, the nodes are down, or the run has ended
    */
-  act(name: string, action: string, value?: number): void {
-    const node = this.nodeIn('act', name, ['up', 'paused']);
-    this.addFault({ act: action, to: { nodes: [node] }, ...(value !== undefined && { value }) });
+  act(target: FaultTarget, action: string, value?: number): void;
+  /** Runs an `act` step, such as `'propose'` or `{ name: 'propose', to: 'n1' }`, in the current tick. */
+  act(step: ActionSpec['act']): void;
+  act(first: FaultTarget | ActionSpec['act'], name?: string, value?: number): void {
+    const step = this.read('act', name === undefined ? first : { name, to: first, value });
+    const nodes = this.nodesIn('act', step.to ?? { random: 1 }, ['up', 'paused']);
+    this.addFault({ ...step, to: { nodes } });
   }
 
   /**
-   * Crashes a node in the current tick. The node still handles that tick's messages and timers, but
-   * not its client operations.
-   * @throws InputError if the node does not exist or is down, or the run has ended
+   * Crashes nodes in the current tick. They still handle that tick's messages and timers, but not
+   * its client operations.
+   * @throws InputError if an argument is invalid, the nodes are all down, or the run has ended
    */
-  crash(name: string, options?: CrashOptions): void {
-    const node = this.nodeIn('crash', name, ['up', 'paused']);
-    // `names.forEach(sim.crash, sim)` passes an index.
-    const given = typeof options === 'number' ? {} : (options ?? {});
-    requireKnownOptions('crash', given, ['unsynced']);
-    this.addFault({ crash: { nodes: [node] }, ...given });
-    this.nextStates.set(node, 'down');
+  crash(target: FaultTarget | Exclude<ActionSpec['crash'], string>, options?: CrashOptions): void {
+    const names = ['unsynced', 'restartAfter', 'wipe'];
+    const step = this.read('crash', stepValueOf('crash', target, options, names));
+    const nodes = this.nodesIn('crash', step.crash, ['up', 'paused']);
+    this.addFault({ ...step, crash: { nodes } });
+    this.setStates(nodes, 'down');
   }
 
   /**
-   * Starts a node in the current tick, crashing it first if it is running. It keeps its disk, unless
-   * `wipe` is set.
-   * @throws InputError if the node does not exist, or the run has ended
+   * Starts nodes in the current tick, after crashing those that are running. They keep their disks,
+   * unless `wipe` is set.
+   * @throws InputError if an argument is invalid, or the run has ended
    */
-  restart(name: string, options: { readonly wipe?: boolean } = {}): void {
-    const node = this.nodeIn('restart', name, ['up', 'paused', 'down']);
-    requireKnownOptions('restart', options, ['wipe']);
-    const crash = this.stateOf(node) === 'down' ? [] : [{ crash: { nodes: [node] } }];
-    this.addFault(...crash, { start: { nodes: [node] }, ...options });
-    this.nextStates.set(node, 'up');
+  restart(
+    target: FaultTarget | Exclude<ActionSpec['start'], string>,
+    options?: { readonly wipe?: boolean },
+  ): void {
+    const step = this.read('start', stepValueOf('restart', target, options, ['wipe']), 'restart');
+    const nodes = this.nodesIn('restart', step.start, ['up', 'paused', 'down']);
+    const running = nodes.filter((node) => this.stateOf(node) !== 'down');
+    if (running.length > 0) this.addFault({ crash: { nodes: running } });
+    this.addFault({ ...step, start: { nodes } });
+    this.setStates(nodes, 'up');
   }
 
   /**
@@ -220,68 +247,70 @@ export class Simulation implements Observation {
   rollingRestart(options?: ActionSpec['rollingRestart']): void;
   rollingRestart(options: ActionSpec['rollingRestart'] = {}, extra?: unknown): void {
     rejectExtraArgument('rollingRestart', extra, 'put the nodes and options in one object');
-    this.requireNotEnded('rollingRestart');
-    // eslint-disable-next-line @typescript-eslint/no-require-imports, no-restricted-globals -- A static import would load zod for every scenario.
-    const { readStep } = require('../scenario/formats/yaml/read-step') as typeof Reader;
-    const seed = `${this.seed} step ${this.steps + 1}`;
-    this.addFault(readStep({ rollingRestart: options }, this.scenario, seed).action);
+    this.addFault(this.read('rollingRestart', options));
   }
 
   /**
-   * Pauses a node in the current tick. Its messages, timers and operations wait for `resume`.
-   * @throws InputError if the node does not exist, is down or is paused, or the run has ended
+   * Pauses nodes in the current tick. Their messages, timers and operations wait until `resume`, or
+   * until the time `for` has passed.
+   * @throws InputError if an argument is invalid, the nodes are all down or paused, or the run has ended
    */
-  pause(name: string): void;
-  pause(name: string, extra?: unknown): void {
-    rejectExtraArgument('pause', extra, 'it takes one node; call resume to end the pause');
-    const node = this.nodeIn('pause', name, ['up']);
-    this.addFault({ pause: { nodes: [node] } });
-    this.nextStates.set(node, 'paused');
+  pause(
+    target: FaultTarget | Exclude<ActionSpec['pause'], string>,
+    options?: { readonly for?: TicksOrDuration },
+  ): void {
+    const step = this.read('pause', stepValueOf('pause', target, options, ['for']));
+    const nodes = this.nodesIn('pause', step.pause, ['up']);
+    this.addFault({ ...step, pause: { nodes } });
+    this.setStates(nodes, 'paused');
   }
 
   /**
-   * Resumes a paused node in the current tick.
-   * @throws InputError if the node does not exist or is not paused, or the run has ended
+   * Resumes paused nodes in the current tick.
+   * @throws InputError if the target is invalid, none of the nodes is paused, or the run has ended
    */
-  resume(name: string): void;
-  resume(name: string, extra?: unknown): void {
-    rejectExtraArgument('resume', extra, 'it takes one node');
-    const node = this.nodeIn('resume', name, ['paused']);
-    this.addFault({ resume: { nodes: [node] } });
-    this.nextStates.set(node, 'up');
+  resume(target: FaultTarget): void;
+  resume(target: FaultTarget, extra?: unknown): void {
+    rejectExtraArgument('resume', extra, 'put several nodes in a list');
+    const nodes = this.nodesIn('resume', this.read('resume', target).resume, ['paused']);
+    this.addFault({ resume: { nodes } });
+    this.setStates(nodes, 'up');
   }
 
   /**
-   * Drops all messages between groups of nodes, from the current tick until `heal`. Nodes that are in
-   * no group are unaffected. With `oneWay`, it drops only the messages that the first group sends.
+   * Drops all messages between groups of nodes, from the current tick until `heal`, or until the time
+   * `for` has passed. Nodes that are in no group are unaffected. With `oneWay`, it drops only the
+   * messages that the first group sends.
    * @param groups two or more disjoint groups, such as `[['n1'], ['n2', 'n3']]`
-   * @throws InputError if the groups are invalid, or the run has ended
+   * @throws InputError if an argument is invalid, or the run has ended
    */
   partition(
-    groups: readonly (readonly string[])[],
-    options: { readonly oneWay?: boolean } = {},
+    groups: readonly FaultTarget[] | ActionSpec['partition'],
+    options?: { readonly oneWay?: boolean; readonly for?: TicksOrDuration },
   ): PartitionHandle {
-    this.requireNotEnded('partition');
-    const isGroup = (group: unknown) => Array.isArray(group) && group.length > 0;
-    if (!isGroup(groups) || !groups.every(isGroup))
-      throw new InputError('partition', "expected groups of nodes, such as [['n1'], ['n2', 'n3']]");
-    requireKnownOptions('partition', options, ['oneWay']);
-    const partition = groups.map((group) => ({ nodes: group.map((name) => this.addressOf(name)) }));
-    const id = this.addFault({ partition, ...options });
-    this.partitions.add(id);
+    const value = stepValueOf('partition', groups, options, ['oneWay', 'for'], 'groups');
+    const step = this.read('partition', value);
+    const id = this.addFault(step);
+    this.partitions.set(id, this.tick + (step.for ?? Infinity));
     return { id };
   }
 
   /**
    * Ends a partition in the current tick. By default, it ends all those that `partition` has made.
+   * @param partition the result of `partition`, or the `id` of a step that a `heal` step could name
    * @throws InputError if there is no such partition, or the run has ended
    */
-  heal(partition?: PartitionHandle): void {
+  heal(partition?: PartitionHandle | string): void {
     this.requireNotEnded('heal');
-    const ids = [...this.partitions].filter((id) => partition === undefined || id === partition.id);
+    const named = typeof partition === 'string' ? partition : partition?.id;
+    const own = [...this.partitions].flatMap(([id, end]) => (end > this.tick ? id : []));
+    const listed = this.scenario.faults.filter((step) => isHealable(step)).map(({ id }) => id);
+    const ids = partition === undefined ? own : [...own, ...listed].filter((id) => id === named);
     if (ids.length === 0) throw new InputError('heal', `no such partition at tick ${this.tick}`);
-    this.addFault(...ids.map((heal) => ({ heal })));
-    for (const id of ids) this.partitions.delete(id);
+    for (const heal of ids) {
+      this.addFault({ heal });
+      this.partitions.delete(heal);
+    }
   }
 
   record(): RunRecord {
@@ -318,13 +347,27 @@ export class Simulation implements Observation {
     return new Run(record, this.events, verdicts, expected, grade, measures, this.idleSteps);
   }
 
-  /** Schedules all of the actions for the current tick, or none. Returns the ID of the last. */
-  private addFault(...actions: Action[]): string {
-    const faults = actions.map((action) => ({ id: this.nextId(), at: this.tick, ...action }));
-    validateScenario({ ...this.scenario, faults });
-    for (const step of faults) this.application.addFault(step);
-    this.addedFaults.push(...faults);
-    return faults.at(-1)!.id;
+  /** Validates the value of a step, in the syntax of a scenario file, and returns its action. */
+  private read<K extends keyof ActionSpec>(kind: K, value: unknown, call: string = kind) {
+    this.requireNotEnded(call);
+    // eslint-disable-next-line @typescript-eslint/no-require-imports, no-restricted-globals -- A static import would load zod for every scenario.
+    const { readStep } = require('../scenario/formats/yaml/read-step') as typeof Reader;
+    const seed = `${this.seed} step ${this.steps + 1}`;
+    const { action } = readStep({ [kind]: value ?? null }, this.scenario, seed);
+    this.application.faults.trackEvents(action, this.events);
+    return action as Extract<Action, Record<K, unknown>>;
+  }
+
+  /** Schedules an action for the current tick, and returns the ID of its step. */
+  private addFault(action: Action): string {
+    const step = { id: this.nextId(), at: this.tick, ...action };
+    this.application.addFault(step);
+    this.addedFaults.push(step);
+    return step.id;
+  }
+
+  private setStates(nodes: readonly Address[], state: NodeState): void {
+    for (const node of nodes) this.nextStates.set(node, state);
   }
 
   private stateOf(node: Address): NodeState {
@@ -333,14 +376,21 @@ export class Simulation implements Observation {
     return this.nextStates.get(node) ?? (kernel.isUp(node) ? running : 'down');
   }
 
-  /** Returns a node's address, if the node is in a state that allows the call. */
-  private nodeIn(call: string, name: string, allowed: readonly NodeState[]): Address {
-    const node = this.addressOf(name);
-    this.requireNotEnded(call);
-    const state = this.stateOf(node);
-    if (allowed.includes(state)) return node;
-    const problem = state === 'up' ? 'not paused' : state;
-    throw new InputError(call, `${nodeName(node)} is ${problem} at tick ${this.tick}`);
+  /**
+   * Returns the nodes of a target whose state allows the call. It selects them at once, so that
+   * later calls in the same tick know their states.
+   */
+  private nodesIn(call: string, target: Target, allowed: readonly NodeState[]): Address[] {
+    const isUp = (node: Address) => this.stateOf(node) !== 'down';
+    const selected = this.application.faults.select(target, `step ${this.steps + 1}`, isUp);
+    const nodes = selected.filter((node) => allowed.includes(this.stateOf(node)));
+    if (nodes.length > 0) return nodes;
+    const problems = selected.map((node) => {
+      const state = this.stateOf(node);
+      return `${nodeName(node)} is ${state === 'up' ? 'not paused' : state}`;
+    });
+    const problem = problems.join(', ') || 'the target selects no node';
+    throw new InputError(call, `${problem} at tick ${this.tick}`);
   }
 
   private addOperation(step: Omit<Step, 'id' | 'at'>): OperationHandle {

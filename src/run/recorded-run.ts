@@ -1,5 +1,7 @@
 /** The merged history of a real cluster, as `loadRecording` returns it. */
 
+import { currentReplicas } from '../analysis/state/current-replicas';
+import type { NodeName } from '../host/base/address';
 import { type EventList, eventListOf } from '../history/event-list';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
@@ -52,6 +54,11 @@ export class RecordedRun implements Observation {
 
   record(): RunRecord {
     return this.plain;
+  }
+
+  /** Returns the nodes that should store a key in the newest recorded ring, primary first. */
+  replicasOf(key: string): NodeName[] {
+    return currentReplicas(key, this.scenario, this.events);
   }
 
   /** @internal Returns as much of the run as the viewer can show. */

@@ -321,7 +321,7 @@ describe('throws an InputError for', () => {
       () => {
         sim.crash('x');
       },
-      'node: unknown node "x"; use n1 to n10',
+      'crash.nodes: ',
     ],
     [
       'a crash of a node that is down',

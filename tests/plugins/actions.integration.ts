@@ -129,6 +129,11 @@ test('a synchronous protocol has actions too, and a cluster without one has none
   const options = { nodes: 2, duration: '1s' } as const;
   runScenario(cluster(options, { protocol }).at('5ms').act({ name: 'note', to: 'n2' }));
   expect(seen).toEqual([[2, 1]]);
+  const sim = simulation(cluster(options, { protocol }));
+  sim.runUntil('5ms').act(['n1', 'n2'], 'note', 7);
+  sim.act({ name: 'note', to: 'n1', value: 8 });
+  sim.finish();
+  expect(seen.slice(1).map(String)).toEqual(['1,7', '2,7', '1,8']);
   expect(() => cluster(options).at('5ms').act('note')).toThrow('needs a `protocol` that defines');
 });
 

@@ -1,6 +1,6 @@
 /** Reports which nodes of a ring store the given keys. */
 
-import { formatIdAndPort } from '../../host/base/address';
+import { formatIdAndPort, nodeName, type NodeName } from '../../host/base/address';
 import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
 
 /**
@@ -13,6 +13,8 @@ export interface Placement {
   readonly primary: string | null;
   readonly secondary: string | null;
   readonly tertiary: string | null;
+  /** The names of all replicas, such as `n3`, primary first. */
+  readonly replicas: readonly NodeName[];
   /** The zones of all replicas, primary first; null for no zone. Only if the ring has zones. */
   readonly zones?: readonly (string | null)[];
 }
@@ -32,6 +34,8 @@ export function placements(
       formatIdAndPort(address),
     );
     const zones = ring.hasZones && { zones: list.map(({ zone }) => zone ?? null) };
-    return { key, position: ring.positionOf(key), primary, secondary, tertiary, ...zones };
+    const names = list.map(({ address }) => nodeName(address));
+    const position = ring.positionOf(key);
+    return { key, position, primary, secondary, tertiary, replicas: names, ...zones };
   });
 }

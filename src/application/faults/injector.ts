@@ -1,10 +1,11 @@
 /** Applies a fault plan to a simulation, and records the tick and the target nodes of each step. */
 
-import { type Address, isClient, nodeName } from '../../host/base/address';
+import { type Address, allNodes, isClient, nodeName } from '../../host/base/address';
 import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring';
 import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/ring-messages';
 import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
 import type { EventSink, EventView } from '../../host/base/events';
+import type { History } from '../../history/history';
 import { DISK_DELAYS } from '../../simulation/disk';
 import { cutBetween, type LinkRule } from '../../simulation/network/links';
 import { filterOf } from '../../simulation/network/message-filter';
@@ -185,7 +186,7 @@ export class FaultInjector {
   /** Schedules an additional fault step, for the current tick or later. */
   add(step: FaultStep, lane: FaultLane): void {
     this.idle.set(step, 'it never came to it');
-    for (const target of targetsOf(step)) if ('nodeOf' in target) this.trackEvent(target.nodeOf);
+    this.trackEvents(step);
     if (step.during === undefined) this.queue(step, lane);
     else
       this.cluster.apps!.window.whenOpened((origin) => {
@@ -196,14 +197,30 @@ export class FaultInjector {
       });
   }
 
-  private trackEvent(kind: string): void {
-    if (this.eventNodes.has(kind)) return;
-    this.eventNodes.set(kind, 0);
-    const pattern = { kind };
-    const on = (event: EventView) => {
-      if (matchesPattern(event, pattern)) this.eventNodes.set(kind, event.node);
-    };
-    this.kernel.subscribe({ kinds: kindsOfPattern(pattern), on });
+  /**
+   * Follows the events that the `nodeOf` targets of an action name.
+   * @param past the events so far, if the run has begun
+   */
+  trackEvents(action: Action, past?: Pick<History, 'replayInto'>): void {
+    const kinds = targetsOf(action).flatMap((target) => ('nodeOf' in target ? target.nodeOf : []));
+    for (const kind of kinds) {
+      if (this.eventNodes.has(kind)) continue;
+      this.eventNodes.set(kind, 0);
+      const pattern = { kind };
+      const on = (event: EventView) => {
+        if (matchesPattern(event, pattern)) this.eventNodes.set(kind, event.node);
+      };
+      const sink = { kinds: kindsOfPattern(pattern), on };
+      past?.replayInto(sink);
+      this.kernel.subscribe(sink);
+    }
+  }
+
+  /** Returns the hosts that a target of the step `id` selects now, if `isUp` tells which ones run. */
+  select(target: Target, id: string, isUp: (host: Address) => boolean): Address[] {
+    const { nodes, apps } = this.cluster;
+    const hosts = nodes === 0 || 'busiest' in target ? apps!.upServers() : allNodes(nodes);
+    return this.nodesOf(target, id, hosts.filter(isUp));
   }
 
   /**

@@ -10,7 +10,7 @@ import { utf8Length } from '../../host/base/utf8';
 import { type Placement, placements } from '../../analysis/summary/placement';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { defaultReplicas } from '../../scenario/parts/ring-options';
-import { ringPlan } from '../../scenario/model/scenario';
+import { isCourseScenario, ringPlan } from '../../scenario/model/scenario';
 import { allNodes } from '../../host/base/address';
 import { command, requirePositionals, collectPositionals } from '../flags/command';
 import { formatJson } from '../terminal/json';
@@ -60,19 +60,24 @@ interface Cluster {
   /** The replication factor, N. */
   readonly replicas: number;
   readonly description: string;
+  /** Whether to show nodes as the course does, such as `3:0`. */
+  readonly isCourse: boolean;
 }
 
 function loadCluster(file: string | undefined): Cluster {
   if (file === undefined) {
     const ring = ringOf(createTokenSpace(COURSE_RING), allNodes(10));
-    return { ring, replicas: defaultReplicas(undefined), description: "the course's placement" };
+    const description = "the course's placement";
+    return { ring, replicas: defaultReplicas(undefined), description, isCourse: true };
   }
-  const { cluster, name } = readRingScenario(file);
+  const scenario = readRingScenario(file);
+  const { cluster, name } = scenario;
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   return {
     ring: ringOf(space, owners),
     replicas: cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset),
     description: `the placement of ${escapeControlCharacters(name)}`,
+    isCourse: isCourseScenario(scenario),
   };
 }
 
@@ -99,20 +104,20 @@ const COLUMNS: readonly Column[] = [
 
 function printPlacements(
   found: readonly Placement[],
-  { ring, replicas, description }: Cluster,
+  { ring, replicas, description, isCourse }: Cluster,
 ): void {
   const nodes = ring.owners.length;
   printLine(
     `${pluralize(nodes, 'node')} on a ring of ${ring.space.size} positions: ${description}`,
   );
-  const rows = found.map(({ key, position, primary, secondary, tertiary, zones }) => [
-    escapeControlCharacters(key),
-    position,
-    primary ?? '-',
-    secondary ?? '-',
-    tertiary ?? '-',
-    ...(zones === undefined ? [] : [zones.map((zone) => zone ?? '-').join(' ')]),
-  ]);
+  const rows = found.map(
+    ({ key, position, primary, secondary, tertiary, replicas: names, zones }) => [
+      escapeControlCharacters(key),
+      position,
+      ...[primary, secondary, tertiary].map((address, i) => (isCourse ? address : names[i]) ?? '-'),
+      ...(zones === undefined ? [] : [zones.map((zone) => zone ?? '-').join(' ')]),
+    ],
+  );
   printLine(
     formatTable(ring.hasZones ? [...COLUMNS, { head: 'zones', align: 'left' }] : COLUMNS, rows),
   );

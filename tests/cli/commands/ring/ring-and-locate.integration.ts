@@ -1,3 +1,5 @@
+import { simulation } from '../../../../src';
+import { scenarioOf } from '../../../support/yaml-files';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 
@@ -226,10 +228,26 @@ test("locate uses the scenario's hash function and tokens", async () => {
   };
   const [, position, ...names] = cells(lines[2]);
   const arc = ring.arcs.find(({ last }) => last >= Number(position))!;
-  expect(names).toEqual(arc.replicas.map((name) => `${name.slice(1)}:0`));
+  expect(names).toEqual(arc.replicas);
 });
 
 describe('locate', () => {
+  test.each([
+    'ring: auto',
+    'preset: production, zones: 3',
+    'replication: { n: 5 }, ring: { hash: murmur3, tokens: 8 }',
+  ])('agrees with replicasOf in a cluster with %s', async (setting) => {
+    const text = `duration: 1s\ncluster: { nodes: 6, ${setting} }\n`;
+    a.here.write('x.yaml', text);
+    const keys = ['apple', 'k', 'user:7'];
+    const result = await runCli(a.here, 'locate', ...keys, '--scenario', 'x.yaml', '--json');
+    const sim = simulation(scenarioOf(text));
+    const placed = (of: Pick<typeof sim, 'replicasOf'>) =>
+      keys.map((key) => ({ replicas: of.replicasOf(key) }));
+    expect(result.json()).toMatchObject(placed(sim));
+    expect(result.json()).toMatchObject(placed(sim.finish()));
+  });
+
   test('shows the ring position and the three replicas of each key', async () => {
     const { code, stderr, lines } = await runCli(a.here, 'locate', 'abcde', 'user:7', '007', '7');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -250,7 +268,14 @@ describe('locate', () => {
     const { code, stderr, ...result } = await runCli(a.here, 'locate', 'invalidKey', '--json');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(JSON.parse(result.stdout)).toEqual([
-      { key: 'invalidKey', position: 33, primary: '4:0', secondary: '5:0', tertiary: '1:0' },
+      {
+        key: 'invalidKey',
+        position: 33,
+        primary: '4:0',
+        secondary: '5:0',
+        tertiary: '1:0',
+        replicas: ['n4', 'n5', 'n1'],
+      },
     ]);
   });
 
@@ -279,9 +304,9 @@ describe('locate', () => {
   });
 
   test.each([
-    ['replication: { n: 5 }', /^k +\d+ +\d:0 +\d:0 +\d:0$/, '5 replicas each (first three shown)'],
-    ['replication: { n: 2 }', /^k +\d+ +\d:0 +\d:0 +-$/, '2 replicas each'],
-    ['ring: { preset: dstore }', /^k +\d+ +\d:0 +- +-$/, '1 replica each'],
+    ['replication: { n: 5 }', /^k +\d+ +n\d +n\d +n\d$/, '5 replicas each (first three shown)'],
+    ['replication: { n: 2 }', /^k +\d+ +n\d +n\d +-$/, '2 replicas each'],
+    ['ring: { preset: dstore }', /^k +\d+ +n\d +- +-$/, '1 replica each'],
   ])('shows the replica count of a cluster with %s', async (setting, row, replicas) => {
     a.here.write('x.yaml', `duration: 9s\ncluster: { nodes: 6, ${setting} }\n`);
     const { lines, lastLine } = await runCli(a.here, 'locate', 'k', '--scenario', 'x.yaml');
