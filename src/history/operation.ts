@@ -28,8 +28,11 @@ export interface ClientOperation {
   readonly operation: OperationName;
   /** The key that the operation reads or writes. */
   readonly key: string;
-  /** The value to write or, once a read or increment has succeeded, the value that it returned. */
-  readonly value: string;
+  /**
+   * The value to write, or the value that a read or an increment returned. Undefined for a read or
+   * an increment that has not succeeded.
+   */
+  readonly value: string | undefined;
   /** For a successful put, the previous value; undefined if there was none. */
   readonly replaced?: string | undefined;
   /**
@@ -79,12 +82,15 @@ function withEnd(
 ): ClientOperation {
   const isUnsent = end === undefined && coordinator === undefined;
   const reason = isUnsent ? 'coordinator down' : (end?.reason ?? '');
+  const outcome = end?.outcome ?? (isUnsent ? 'fail' : 'unknown');
+  // The event of a read without a quorum has the value of the replicas that did respond.
+  const lacksResult = outcome !== 'ok' && ['read', 'increment'].includes(asked.operation);
   return {
     ...asked,
-    value: end?.value ?? asked.value,
+    value: lacksResult ? undefined : (end?.value ?? asked.value),
     coordinator: coordinator === undefined ? undefined : nodeName(coordinator),
     completedAt: end?.time,
-    outcome: end?.outcome ?? (isUnsent ? 'fail' : 'unknown'),
+    outcome,
     ...(reason === '' ? {} : { reason }),
     ...(replaced === undefined ? {} : { replaced: replaced[0] }),
   };

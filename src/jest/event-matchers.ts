@@ -4,6 +4,7 @@ import { type MatcherContext, type MatcherResult, subsetTesters } from './matche
 import type { SimulationEvent } from '../history/event';
 import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
+import { EVENT_LEVELS } from '../history/history';
 import { requireRun, resolveContained } from './observation';
 import { isRecord } from '../api/require-options';
 import { buildResult } from './result';
@@ -74,6 +75,11 @@ function resolveEvent(expected: ExpectedEvent, events: EventList): ExpectedEvent
   if (isAsymmetric(expected))
     return resolveContained(expected, (fields) => resolveEvent(fields, events));
   const { kind } = expected as Pattern;
+  if (isAsymmetric(kind) && !events.kinds.some((each) => kind.asymmetricMatch(each))) {
+    // This throws a more precise error for a kind that exists, but is not recorded.
+    events.resolveKinds(EVENT_LEVELS.messages.filter((each) => kind.asymmetricMatch(each)));
+    throw new TypeError('kind: the matcher accepts no kind of event');
+  }
   if (typeof kind !== 'string') return events.resolvePattern(expected);
   const kinds = events.resolveKinds([kind]);
   return events.resolvePattern({ ...expected, kind: kinds[0] }, kinds);

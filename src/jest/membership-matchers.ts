@@ -21,7 +21,7 @@ import { type By, formatSeen, ObserverSelection } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { evaluateCheck, findCheckToExplain } from './evaluate-check';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
-import { requireOptions } from '../api/require-options';
+import { isRecord, requireOptions } from '../api/require-options';
 
 /** Bounds the time that a longer replay adds, as a multiple of the run's length. */
 const EXTENSION_MAX = 10;
@@ -45,17 +45,21 @@ export interface Observers {
 export function toHaveJoined(
   this: MatcherContext,
   received: unknown,
-  node?: string,
-  observers: Observers = {},
+  first?: string | Observers,
+  second?: Observers,
 ): MatcherResult {
   const run = requireRun(received, 'toHaveJoined');
+  const [node, observers = {}] =
+    isRecord(first) && second === undefined
+      ? [undefined, first]
+      : [first as string | undefined, second];
   requireOptions(observers, ['by', 'within']);
   const finding = decide(this, run, observers, (each) =>
     node === undefined
       ? checkAllJoined(each, observers)
       : checkJoined(each, node, observers, this.isNot === true),
   );
-  const args = node === undefined ? [] : [node, isEmpty(observers) ? undefined : observers];
+  const args = [node, isEmpty(observers) ? undefined : observers];
   const toExplain = () => {
     if (this.isNot === true) return undefined;
     const about = node === undefined ? undefined : addressOf(node, run);
@@ -112,6 +116,10 @@ export function toHaveRemoved(
   observers: Observers = {},
 ): MatcherResult {
   const run = requireRun(received, 'toHaveRemoved');
+  if (isRecord(node))
+    throw new TypeError(
+      'toHaveRemoved needs a node; to check every failed node, use failedRemoved',
+    );
   requireOptions(observers, ['by', 'within']);
   const finding = decide(this, run, observers, (each) =>
     checkRemoved(each, node, observers, this.isNot === true),

@@ -54,14 +54,25 @@ export function addressOf(name: unknown, run: ObservedRun): Address {
   throw new TypeError(`unknown node ${JSON.stringify(name)}; the cluster has ${all}`);
 }
 
+/** Returns the type of value that an asymmetric matcher compares, such as `string`. */
+export function expectedTypeOf(matcher: object): string {
+  return (matcher as { getExpectedType?: () => string }).getExpectedType?.() ?? 'any';
+}
+
 /**
  * Returns a copy of an `expect.objectContaining` that compares the resolved fields instead. Any other
  * asymmetric matcher is opaque, and stays as it is.
+ * @throws TypeError if the matcher is not for objects, because its result would then be fixed
  */
 export function resolveContained<M extends object>(
   matcher: M,
   resolve: (fields: Pattern) => object,
 ): M {
+  const type = expectedTypeOf(matcher);
+  if (['string', 'number', 'boolean', 'array'].includes(type))
+    throw new TypeError(
+      `a matcher of ${type}s cannot match a whole event or operation; use it for one field`,
+    );
   if (!/^Object(Not)?Containing$/.test((matcher as { toString(): string }).toString()))
     return matcher;
   const copy = Object.create(Reflect.getPrototypeOf(matcher)) as M;

@@ -12,6 +12,7 @@ import { omitUndefined } from '../common/omit-undefined';
 import { containsPattern, isAsymmetric, type Pattern, resolveNode } from '../history/event-pattern';
 import { ALL_OPERATIONS, REASONS } from '../hash-table/messages/store-messages';
 import {
+  expectedTypeOf,
   formatRunDuration,
   formatRunTime,
   names,
@@ -154,7 +155,10 @@ const PROPERTIES: Readonly<Record<keyof ClientOperation, Validator>> = {
   reason: oneOf(...REASONS.filter((reason) => reason !== ''), 'coordinator down'),
 };
 
-/** An outcome, or a subset of an operation's properties. Values may be asymmetric matchers. */
+/**
+ * An outcome, or a subset of an operation's properties. An asymmetric matcher may stand for either,
+ * or for the value of a property.
+ */
 export type ExpectedOutcome = Outcome | { readonly [K in keyof ClientOperation]?: unknown };
 
 export function toHaveOutcome(
@@ -172,7 +176,8 @@ export function toHaveOutcome(
       `unknown outcome ${JSON.stringify(outcome)}; expected one of: ${OUTCOMES.join(', ')}`,
     );
   }
-  const expected = typeof outcome === 'string' ? { outcome } : resolveProperties(outcome, run);
+  const isOutcome = typeof outcome === 'string' || comparesOutcomes(outcome);
+  const expected = resolveProperties(isOutcome ? { outcome } : outcome, run);
   const testers = subsetTesters(this);
   const pass = found !== undefined && this.equals(found, expected, testers);
   return buildResult(this, run, 'toHaveOutcome', [id, outcome], {
@@ -186,6 +191,21 @@ export function toHaveOutcome(
   });
 }
 
+/**
+ * Whether `expected` is an asymmetric matcher for an outcome, and not for a whole operation. A custom
+ * matcher declares no type, so it counts if it tells outcomes apart.
+ */
+function comparesOutcomes(expected: unknown): boolean {
+  if (!isAsymmetric(expected)) return false;
+  if (expectedTypeOf(expected) === 'string') return true;
+  try {
+    return new Set(OUTCOMES.map((each) => expected.asymmetricMatch(each))).size > 1;
+  } catch {
+    // A matcher for operations need not accept a string.
+    return false;
+  }
+}
+
 /** Returns the properties with the coordinator's usual name. Throws if no operation can have them. */
 function resolveProperties(expected: Pattern, run: ObservedRun): Pattern {
   if (isAsymmetric(expected))
@@ -195,7 +215,9 @@ function resolveProperties(expected: Pattern, run: ObservedRun): Pattern {
     const value = expected[name];
     if (value !== undefined && !isAsymmetric(value)) validate(value, name);
   }
-  const { coordinator } = expected;
+  const { coordinator, outcome } = expected;
+  if (isAsymmetric(outcome) && !OUTCOMES.some((each) => outcome.asymmetricMatch(each)))
+    throw new TypeError(`the matcher accepts none of the outcomes: ${OUTCOMES.join(', ')}`);
   if (typeof coordinator !== 'string') return expected;
   return { ...expected, coordinator: resolveNode('coordinator', coordinator, run.scenario) };
 }
@@ -240,7 +262,7 @@ function describeOperation(found: ClientOperation, run: ObservedRun): string {
     completedAt === undefined
       ? 'never completed'
       : `completed at ${formatRunTime(completedAt, run)}`;
-  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${quoteValue(value)}${reason === undefined ? '' : `, reason: ${reason}`}`;
+  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}${value === undefined ? '' : `, value ${quoteValue(value)}`}${reason === undefined ? '' : `, reason: ${reason}`}`;
 }
 
 function unknownOperation(id: string, { operations }: ObservedRun): string {

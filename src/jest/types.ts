@@ -48,6 +48,8 @@ export interface RingsimMatchers<R> extends CheckMatchers<R> {
    * @param node `n3`, `3:0` or `3.0.0.0:0`
    */
   toHaveJoined(node?: string, observers?: Observers): R;
+  /** Asserts that the other nodes added every node that started to their membership views. */
+  toHaveJoined(observers: Observers): R;
   /**
    * Asserts that a failed node was removed by the live nodes that had it in their views. With
    * `.not` and no `by` option, asserts that no node removed it.

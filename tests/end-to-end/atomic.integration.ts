@@ -37,7 +37,7 @@ test('a simulated node runs atomic operations', () => {
     'ok 7',
     'fail stale',
     'ok text',
-    'fail 1',
+    'fail undefined',
     'ok text',
   ]);
 });

@@ -26,7 +26,7 @@ test('operations are listed in invocation order with their outcomes', () => {
   expect(sim.finish().operations).toEqual([
     { ...of(1, 30, 'create', 'k'), value: 'v', coordinator: 'n3', outcome: 'ok' },
     { ...of(2, 40, 'read', 'k'), value: 'v', coordinator: 'n2', outcome: 'ok' },
-    { ...of(3, 40, 'read', 'none'), value: '', coordinator: 'n5', ...missing },
+    { ...of(3, 40, 'read', 'none'), value: undefined, coordinator: 'n5', ...missing },
     { ...of(4, 50, 'update', 'k'), value: 'w', coordinator: 'n2', outcome: 'ok' },
     { ...of(5, 50, 'update', 'none'), value: 'w', coordinator: 'n2', ...missing },
     { ...of(6, 60, 'delete', 'k'), value: '', coordinator: 'n2', outcome: 'ok' },
@@ -63,7 +63,38 @@ test('an operation that times out without a quorum has an unknown outcome', () =
   sim.node('n3').read('k');
   expect(sim.finish().operations).toMatchObject([
     { outcome: 'unknown', completedAt: 40 },
-    { outcome: 'unknown', completedAt: 40, value: '' },
+    { outcome: 'unknown', completedAt: 40, value: undefined },
+  ]);
+});
+
+test('a read without a quorum has no value, although one replica returned it', () => {
+  const sim = simulation(SCENARIO).runUntil(30);
+  const [first, ...others] = sim.replicasOf('k');
+  sim.node(first!).create('k', 'v');
+  sim.runUntil(40).crash(others);
+  sim.node(first!).read('k');
+  const run = sim.finish();
+  expect(run.events.where({ kind: 'completed', operation: 'read' })).toMatchObject([
+    { value: 'v' },
+  ]);
+  expect(run.operations[1]).toMatchObject({ outcome: 'unknown', value: undefined });
+});
+
+test('an increment has a value only once it has succeeded', () => {
+  const sim = simulation(cluster({ nodes: 3, duration: '2s', preset: 'production' }));
+  sim.runUntil('1s').node('n1').put('text', 'v');
+  sim.runUntil('1500ms').node('n1').increment('text', 5);
+  sim.node('n1').increment('count', 5);
+  const values = () => sim.operations.slice(1).map(({ outcome, value }) => [outcome, value]);
+  sim.runUntil('1501ms');
+  expect(values()).toEqual([
+    ['unknown', undefined],
+    ['unknown', undefined],
+  ]);
+  sim.finish();
+  expect(values()).toEqual([
+    ['fail', undefined],
+    ['ok', '5'],
   ]);
 });
 
@@ -100,7 +131,8 @@ describe('workload client operations', () => {
     for (const { client, request, operation, key, value, outcome, time } of answers) {
       const id = `client ${client}, request ${request}`;
       const found = own.filter((each) => each.id === id);
-      const end = { value, outcome, completedAt: time };
+      const isMiss = operation === 'read' && outcome !== 'ok';
+      const end = { value: isMiss ? undefined : value, outcome, completedAt: time };
       expect(found).toMatchObject([{ client, request, operation, key, ...end }]);
     }
     // A put reports the value that it replaced.

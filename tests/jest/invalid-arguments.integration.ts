@@ -103,6 +103,16 @@ describe('matchers', () => {
     ['toHaveOutcome', [put, { value: 1 }], 'value: cannot be 1: expected a string'],
     ['toHaveOutcome', [put, { coordinator: 'n9' }], 'there is no n9'],
     ['toHaveOutcome', [put, expect.objectContaining({ vaule: 'v' })], 'invalid option "vaule"'],
+    ['toHaveOutcome', [put, expect.stringMatching(/okay/)], 'accepts none of the outcomes'],
+    ['toHaveOutcome', [put, expect.any(Number)], 'cannot match a whole event or operation'],
+    ['toHaveEventsInOrder', [[expect.stringMatching(/crash/)]], 'cannot match a whole event'],
+    [
+      'toHaveEventsInOrder',
+      [[{ kind: expect.stringMatching(/crsh/) as unknown }]],
+      'accepts no kind',
+    ],
+    ['toHaveJoined', [expect.any(String)], 'invalid option'],
+    ['toHaveRemoved', [{ within: 5 }], 'toHaveRemoved needs a node'],
     ['toHaveOutcome', [{ id: 'step 9' }, 'ok'], 'unknown operation "step 9"'],
     ['outcome', [{ operation: 'step 9', is: 'ok' }], 'no operation has the id "step 9"'],
     ['availability', [{ atLeast: 1, from: 9, to: 8 }], '`from` is after `to`'],
@@ -120,6 +130,26 @@ describe('matchers', () => {
     expect(() => {
       negated[name]!(...args);
     }).toThrow(message);
+  });
+
+  test.each<[unknown, boolean]>([
+    [expect.stringMatching(/fail/), true],
+    [expect.not.stringContaining('fail'), false],
+    [expect.any(String), true],
+    [expect.any(Object), true],
+    [expect.not.objectContaining({ outcome: 'ok' }), true],
+    [{ asymmetricMatch: (outcome: string) => outcome !== 'fail' }, false],
+    [{ asymmetricMatch: ({ key }: { key: string }) => key.startsWith('no') }, true],
+  ])('toHaveOutcome applies %p to an outcome or an operation', (matcher, matches) => {
+    (matches ? expect(run) : expect(run).not).toHaveOutcome(miss, matcher as object);
+  });
+
+  test('a matcher of kinds must accept one that is recorded', () => {
+    const kind = expect.stringMatching(/^sent$/) as unknown;
+    expect(run).toHaveEventsInOrder([{ kind }]);
+    expect(() => {
+      expect(simulation(STORE)).not.toHaveEventsInOrder([{ kind }]);
+    }).toThrow('"sent" events are not recorded');
   });
 
   test('toHaveOutcome compares the reason', () => {
@@ -214,7 +244,7 @@ test.each<[() => unknown, string]>([
 
 function withExtra(target: object, method: string, ...args: unknown[]): unknown {
   const call = Reflect.get(target, method) as (...all: unknown[]) => unknown;
-  return call.call(target, ...args, { restartAfter: '1s' });
+  return call.call(target, ...args, { extra: true });
 }
 
 function checkRead(fields: object, options: object = {}): unknown {
