@@ -25,6 +25,11 @@ export function hasBuiltInInvariants(cluster: Scenario['cluster']): boolean {
   return cluster.preset !== undefined && cluster.recorded === undefined && !hasPlugins(cluster);
 }
 
+/** Whether a search tests the built-in production node, and not a plug-in or an app. */
+export function testsBuiltInNode({ apps, cluster }: Scenario): boolean {
+  return apps === undefined && hasBuiltInInvariants(cluster);
+}
+
 export function isAudited({ cluster, expect, expectFailure }: Scenario): boolean {
   const isListed = [...expect, ...expectFailure].some(({ check }) => check === 'invariants');
   return isListed && hasBuiltInInvariants(cluster);

@@ -75,6 +75,8 @@ export interface FaultTargets {
   /** Whether the workload has clients. */
   readonly hasLoad: boolean;
   readonly isProduction: boolean;
+  /** Whether the search tests the built-in production node, and not a plug-in or `apps`. */
+  readonly testsBuiltInNode: boolean;
   /** Whether the nodes have no memory limit yet, and keep only one value per key. */
   readonly mayLimitMemory: boolean;
   readonly hasOperatorRing: boolean;
@@ -113,6 +115,9 @@ export interface Observed {
   readonly events: readonly string[];
 }
 
+/** Minimum duration of a fault, which leaves room for a start, a middle and an end step. */
+export const TICKS_MIN = 3;
+
 export interface Period {
   readonly at: number;
   readonly ticks: number;
@@ -126,6 +131,8 @@ export interface Span extends Period {
    * from this tick through `at`, so it ends about as early as a scheduled one.
    */
   readonly since: number;
+  /** Whether it is this kind's turn, so that the fault must not be left out at random. */
+  readonly isDue?: boolean;
 }
 
 /**
@@ -157,7 +164,9 @@ export interface FaultKind {
   /** Whether the fault's duration is based on the failure detection time, not on store timeouts. */
   readonly testsDetection?: true;
   /** Kinds that prevent this one if the run has them. They must be defined before this kind. */
-  readonly conflicts?: (targets: FaultTargets) => readonly string[];
+  readonly conflicts?: (
+    targets: Pick<FaultTargets, 'hasOperatorRing' | 'testsBuiltInNode'>,
+  ) => readonly string[];
   /**
    * Whether this kind of fault can be injected into the given cluster. If omitted, it always can.
    */

@@ -21,7 +21,15 @@ import { checksOf, skippedChecks, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './cluster/clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './cluster/run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './cluster/workload';
-import { type GeneratedFaults, generateFaults, mainFaultsOf } from './cluster/fault-schedule';
+import { withRealisticConnections } from './cluster/connections';
+import { type Turn, turnOf, withTourSettings } from './cluster/rounds';
+import {
+  dueKindsOf,
+  GENERATED_KINDS,
+  type GeneratedFaults,
+  generateFaults,
+  mainFaultsOf,
+} from './cluster/fault-schedule';
 import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './cluster/fault-targets';
 import { withEpisodes } from './cluster/episodes';
 import { maxClockSkew } from './cluster/clock-skew';
@@ -118,23 +126,25 @@ export function generate(
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
   if (scenario.cluster.cpu !== undefined) {
     // Seeds take turns, so that even a short search has each kind of run.
-    const turn = /^\d+$/.test(seed)
+    const number = /^\d+$/.test(seed)
       ? Number(seed.slice(-2))
       : random.stream('search: turn').below(4);
-    if (turn % 2 === 1 && triggersOf(scenario, named).length > 0)
+    if (number % 2 === 1 && triggersOf(scenario, named).length > 0)
       return generateOverload(scenario, random, tolerance, named);
     // Only nodes with unlimited speed can have varied settings, and must always be available.
-    if (turn % 4 === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance)))
+    if (number % 4 === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance)))
       return generate(withoutCpu(written), seed, { beyond, kinds: named });
   }
-  const drawn = runShapeOf(scenario, random);
+  const turn = turnOf(scenario, seed, random);
+  const drawn = runShapeOf(scenario, random, turn);
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)
     ? scenario
-    : withVariedSettings(scenario, random, shape);
+    : withRealisticConnections(withVariedSettings(scenario, random, shape, turn), random);
   const { steps, deferred, kinds, waves } = faultsFor(scenario, limited, random, {
     beyond,
     shape,
+    turn,
     tolerance,
   });
   const has = (kind: string) => (kinds.get(kind)?.length ?? 0) > 0;
@@ -307,7 +317,12 @@ function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario):
   );
 }
 
-function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunShape): Scenario {
+function withVariedSettings(
+  scenario: Scenario,
+  random: RandomRoot,
+  shape: RunShape,
+  turn: Turn | undefined,
+): Scenario {
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
   if (shape === 'rolling restart') return withSteadyLoad(loaded, random);
   // Only the plug-in knows which of its timeouts and limits are safe to lower.
@@ -318,7 +333,11 @@ function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunSh
     shape === 'liveness' || shape === 'single fault' ? withLibraryClient(loaded) : loaded;
   const limited = withSmallLimits(served, random, roundTripTicksOf(scenario), shape);
   return withoutRepair(
-    shape === 'overlap' ? withFastBackgroundWork(scenario, limited, random) : limited,
+    shape === 'overlap'
+      ? withFastBackgroundWork(scenario, limited, random)
+      : turn?.subject === 'tour'
+        ? withTourSettings(limited, random)
+        : limited,
     random,
   );
 }
@@ -331,18 +350,26 @@ function faultsFor(
   scenario: Scenario,
   limited: Scenario,
   random: RandomRoot,
-  { beyond, shape, tolerance }: { beyond: boolean; shape: RunShape; tolerance: FaultTolerance },
+  {
+    beyond,
+    shape,
+    turn,
+    tolerance,
+  }: { beyond: boolean; shape: RunShape; turn?: Turn | undefined; tolerance: FaultTolerance },
   isFixed = false,
 ): GeneratedFaults {
   const { cluster, expect, apps } = scenario;
   const { nodes, store } = limited.cluster;
   const detectionTicks = noticeTicksOf(limited);
   const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
+  const due = dueKindsOf(turn);
+  const losesNode = due.some((name) => GENERATED_KINDS[name]!.needs.includes('crash'));
   // Bootstrap needs every node, so faults during it would often keep the cluster from forming.
   const disturbsBootstrap =
     cluster.preset !== undefined &&
     apps === undefined &&
     shape === 'recovery' &&
+    !losesNode &&
     random.stream('search: bootstrap').below(8) === 0;
   const formedTick =
     cluster.preset === undefined ? startTick(scenario, nodes) + detectionTicks : BOOTSTRAP_TICKS;
@@ -358,6 +385,7 @@ function faultsFor(
       lastTick: lastFaultTickOf(scenario),
     },
     scenario,
+    due.includes('lost disk on the first node'),
   );
   const timeoutsTicks = TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity);
   // These scenarios keep their slow failure detector, so few faults of that scale would fit.
@@ -374,6 +402,7 @@ function faultsFor(
   return generateFaults(random, {
     prefix: prefixFor(scenario.faults),
     shape,
+    turn,
     targets: {
       ...(shape === 'liveness' ? withOutsiders(targets, random) : targets),
       shortTicks,

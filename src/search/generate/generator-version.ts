@@ -4,12 +4,15 @@
  */
 
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
-import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
+import { hasPrograms, makesSystemCalls, testsBuiltInNode } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
-/** Libraries change the explorer's budget, system calls add faults, and programs have their own. */
-const VERSIONS = { libraries: 11, programs: 16, upgrades: 17, systemCalls: 18 };
+/**
+ * Libraries change the explorer's budget, and system calls add faults. Programs and the built-in
+ * production node have faults of their own.
+ */
+const VERSIONS = { libraries: 11, programs: 16, upgrades: 17, systemCalls: 18, builtInNode: 19 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 
@@ -17,6 +20,7 @@ export function generatorVersionOf(scenario: Scenario): number {
   if (scenario.apps?.some((app) => app.upgrade !== undefined)) return VERSIONS.upgrades;
   if (hasPrograms(scenario)) return VERSIONS.programs;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
+  if (testsBuiltInNode(scenario)) return VERSIONS.builtInNode;
   return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries
     : GENERATOR_VERSION;

@@ -12,7 +12,7 @@ import {
 import { formatLcov, validateCoverage } from '../../../search/lcov';
 import { describeSubject } from '../../../search/subject';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
-import { hasPlugins, makesSystemCalls } from '../../../scenario/model/under-test';
+import { hasPlugins, makesSystemCalls, testsBuiltInNode } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { requirePositionals } from '../../flags/command';
@@ -165,7 +165,7 @@ function withGenerator({ found }: SavedSearch, search: Search, scenario: Scenari
   if (found.runs === 0 || search.generator === generator) return { ...search, generator };
   throw new InputError(
     '--resume',
-    `cannot resume this search, because the seeds of programs, and of a plug-in with libraries, sockets or files, have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
+    `cannot resume this search, because the seeds of production clusters, of programs, and of a plug-in with libraries, sockets or files, have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
   );
 }
 
@@ -187,7 +187,8 @@ export async function mergeCommand(
   if (!isJson) printTitle(scenario, formatSeedRange(seeds));
   // A generator that still serves other scenarios may have been replaced for this one.
   const isReplaced =
-    makesSystemCalls(scenario) && whole.search.generator !== generatorVersionOf(scenario);
+    (makesSystemCalls(scenario) || testsBuiltInNode(scenario)) &&
+    whole.search.generator !== generatorVersionOf(scenario);
   const search = isReplaced ? { ...whole.search, generator: undefined } : whole.search;
   const { found, missing } = whole;
   const context = { search, missing, scenarioFor, seedsLeft: countOf(seeds) - found.runs };

@@ -11,6 +11,7 @@ import {
   FOCUSES,
   type Observed,
   type Period,
+  TICKS_MIN,
 } from '../fault-kind';
 import { AIMED_KINDS } from './aimed-kinds';
 import { BASIC_KINDS } from './basic-kinds';
@@ -24,6 +25,8 @@ import { logUniform, oneOf } from '../random-choice';
 import { OVERLOAD_KINDS } from './overload';
 import { RING_KINDS } from './ring-kinds';
 import { CONGESTION, ROLLING_RESTARTS, rollingKinds } from './rolling-restarts';
+import { dealtKinds, inTurn, tourPeriods, type Turn } from './rounds';
+import { UNPROTECTED_KINDS } from './unprotected-kinds';
 import { ZONE_KINDS } from './zone-kinds';
 import { withinBounds } from '../plugins/stated-bounds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
@@ -42,6 +45,7 @@ const KINDS: FaultKinds = {
   ...AIMED_KINDS,
   ...CALL_KINDS,
   ...OVERLOAD_KINDS,
+  ...UNPROTECTED_KINDS,
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
@@ -58,8 +62,6 @@ export const GENERATED_KINDS: FaultKinds = {
 
 /** Maximum number of faults of one kind in a run. */
 const FAULTS_MAX = 200;
-/** Minimum duration of a fault, which leaves room for a start, a middle and an end step. */
-const TICKS_MIN = 3;
 /**
  * The probability that a run enables a given fault kind. `main` applies to kinds in the test area
  * that the run concentrates on, `minor` to all other kinds, and `equal` if the run has no such
@@ -78,6 +80,8 @@ export interface FaultSettings {
   /** Prepended to every step ID. */
   readonly prefix: string;
   readonly shape: RunShape;
+  /** Undefined if the run draws all of its kinds at random. */
+  readonly turn: Turn | undefined;
   readonly targets: FaultTargets;
   readonly tolerance: FaultTolerance;
   /** Whether faults may start or restart nodes. */
@@ -127,6 +131,11 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const hasWaves = shape === 'episodes' || shape === 'overlap';
   const focus =
     isSingle || hasWaves ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
+  const due = dueKindsOf(settings.turn);
+  const tour =
+    settings.turn?.subject === 'tour'
+      ? tourPeriods(random.stream('search: tour'), table, targets)
+      : undefined;
   const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
   const waves = hasWaves
     ? wavesOf(random, targets, shape === 'overlap' ? OVERLAP_WAVE_ROUND_TRIPS : undefined)
@@ -142,14 +151,17 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     const role = isMain ? 'main' : focus === undefined && shape !== 'episodes' ? 'equal' : 'minor';
     const isChosen =
       draw.between(0, 1) < Math.max(PROBABILITIES[role], leastProbability) ||
-      required.includes(name);
+      required.includes(name) ||
+      due.includes(name);
     const isEnabled = isChosen && !conflicts?.(targets).some((other) => kinds.get(other)?.length);
-    const periods = isEnabled ? periodsOf(draw, kind, isMain, settings, waves) : [];
+    const periods = isEnabled
+      ? (tour?.get(name) ?? periodsOf(draw, kind, isMain, settings, waves))
+      : [];
     const ids = periods.flatMap((period, i) => {
       const id = `${settings.prefix}${name} ${i + 1}`;
       const since = periods[i - 1]?.at ?? targets.firstTick;
       const own = random.stream(`search: ${name} ${i + 1}`);
-      const span = { id, since, ...period };
+      const span = { id, since, isDue: due.includes(name), ...period };
       if (kind.observes) {
         deferred.push({
           at: span.at,
@@ -195,29 +207,50 @@ export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [strin
   return Object.entries<FaultKind>(table).filter(([, kind]) => isTolerated(kind, tolerance));
 }
 
+/** Returns the kinds whose turn it is to be mixed into a run. */
+export function dueKindsOf(turn: Turn | undefined): string[] {
+  const tables: Partial<Record<Turn['subject'], FaultKinds>> = {
+    tour: KINDS,
+    'single fault': SINGLE_FAULT_LOADS,
+    episodes: EPISODE_KINDS,
+    overlap: OVERLAP_KINDS,
+    'rolling restart': CONGESTION,
+  };
+  return turn === undefined ? [] : dealtKinds(turn, tables[turn.subject] ?? {});
+}
+
 /** Returns the kinds that a run of this shape may have, and those that it must have. */
 function kindsFor(
   draw: Stream,
-  { shape, required, tolerance, targets }: FaultSettings,
+  { shape, turn, required, tolerance, targets }: FaultSettings,
 ): { table: FaultKinds; required: readonly string[] } {
   if (shape === 'rolling restart') return rollingKinds(draw, targets);
+  const pick = <T>(choices: readonly T[]) => (turn ? inTurn(turn, choices) : oneOf(draw, choices));
   const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
+  if (turn?.subject === 'tour') {
+    const names = [...dueKindsOf(turn), ...required];
+    const toured = Object.entries(KINDS).filter(
+      ([name, kind]) => names.includes(name) && isPossible(kind, tolerance, targets),
+    );
+    return { table: Object.fromEntries(toured), required };
+  }
   const ofZones = Object.entries(ZONE_KINDS).filter(([, kind]) =>
     isPossible(kind, tolerance, targets),
   );
   const mayLoseZone = (shape === 'recovery' && required.length === 0) || shape === 'single fault';
-  if (mayLoseZone && ofZones.length > 0 && draw.below(2) === 0) {
-    const [name, kind] = oneOf(draw, ofZones);
+  if (mayLoseZone && ofZones.length > 0 && (turn ? turn.subject === 'zone' : draw.below(2) === 0)) {
+    const [name, kind] = pick(ofZones);
     return { table: { [name]: kind }, required: [name] };
   }
   if (shape === 'recovery') {
-    const only = ISOLATED_KINDS[draw.below(RUNS_PER_ISOLATED_KIND)];
+    const drawn = ISOLATED_KINDS[draw.below(RUNS_PER_ISOLATED_KIND)];
+    const only = turn?.subject === 'isolated' ? pick(ISOLATED_KINDS) : turn ? undefined : drawn;
     if (only === undefined || !isPossible(KINDS[only]!, tolerance, targets))
       return { table: KINDS, required };
     return { table: { [only]: KINDS[only]!, ...needed }, required: [only, ...required] };
   }
   const isSingle = shape === 'single fault';
-  const [name, kind] = oneOf(draw, mainFaultsOf(shape, tolerance));
+  const [name, kind] = pick(mainFaultsOf(shape, tolerance));
   if (shape === 'episodes')
     return {
       table: { ...EPISODE_KINDS, ...AIMED_KINDS, ...needed },

@@ -11,7 +11,7 @@ import { storeMessages } from '../../../hash-table/messages/store-messages';
 import { atomicMessages } from '../../../hash-table/requests/linearizable/messages';
 import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
 import { appMachines } from '../../../scenario/model/machines';
-import { hasPlugins } from '../../../scenario/model/under-test';
+import { hasPlugins, testsBuiltInNode } from '../../../scenario/model/under-test';
 import {
   expendableZones,
   ringPlan,
@@ -60,6 +60,7 @@ export function faultTargetsOf(
   { classes, lostDisks, lostNodes, kinds }: FaultTolerance,
   window: Pick<FaultTargets, 'firstTick' | 'lastTick'>,
   written = scenario,
+  losesFirstNode = false,
 ): FaultTargets {
   const { cluster, workload, faults, network } = scenario;
   const { store, membership } = cluster;
@@ -81,7 +82,9 @@ export function faultTargetsOf(
   // A ring change cannot finish while an owner that gains keys is dead.
   const maxStopped = changesRing ? 0 : lostNodes;
   // Lost disks and lost nodes count toward the same limit, so both come from the front of one list.
-  const unreliable = someOf(random.stream('search: lost disks'), nodes, nodes.length);
+  const unreliable = losesFirstNode
+    ? nodes
+    : someOf(random.stream('search: lost disks'), nodes, nodes.length);
   // Keep one introducer, through which restarted nodes can join.
   const introducer = isProduction ? undefined : membership.introducers[0];
   const mayGrow = cluster.nodes < TARGETS_MAX && (mayChangeRing || !hasOperatorRing);
@@ -138,6 +141,7 @@ export function faultTargetsOf(
     hasCpu: cluster.cpu !== undefined,
     hasLoad: 'clients' in scenario.workload,
     isProduction,
+    testsBuiltInNode: testsBuiltInNode(scenario),
     mayLimitMemory: store?.maxMemoryBytes === undefined && store?.clock !== 'vector',
     hasOperatorRing,
     firstFaultTick:

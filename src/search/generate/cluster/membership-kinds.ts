@@ -20,6 +20,7 @@ const RING_CHANGES = [
   'dead ring member removal',
   'ring member replacement',
   'competing ring changes',
+  'ring change with lost consensus messages',
   'late join',
 ];
 

@@ -21,9 +21,10 @@ export const memoryPressure: FaultKind = {
   timing: 'once',
   appliesTo: ({ isProduction, mayLimitMemory, clients }) =>
     isProduction && mayLimitMemory && clients.length > 0,
-  steps: (draw, { id, at }, { clients, victim, keyOn, lastTick }) => {
+  conflicts: ({ testsBuiltInNode }) => (testsBuiltInNode ? ['corrupt snapshot'] : []),
+  steps: (draw, { id, at, isDue }, { clients, victim, keyOn, lastTick }) => {
     // A run with large values cannot have frequent snapshots, so such runs are kept rare.
-    if (draw.below(2) === 0) return [];
+    if (draw.below(2) === 0 && isDue !== true) return [];
     const burst = someOf(draw, clients, 3);
     const keys = Array.from({ length: VALUES }, (_, i) => keyOn(victim, `full${i + 1}-`));
     const operations = ['put', 'read', 'put', 'delete'] as const;

@@ -26,14 +26,7 @@ export const RING_KINDS: FaultKinds = {
   'ring member removal': {
     needs: ['membership'],
     appliesTo: ({ spareOwners }) => spareOwners > 0,
-    steps: (draw, { id, at, ticks }, { nodes }) => {
-      const owner = oneOf(draw, nodes);
-      const [first, second] = [oneOf(draw, nodes), oneOf(draw, nodes)];
-      return [
-        { id, at, removeOwner: owner, by: first },
-        { id: `${id} ends`, at: at + ticks, addOwner: owner, by: second },
-      ];
-    },
+    steps: removal,
   },
   // Removes a crashed node from the ring. Its token ranges are streamed from several replicas, one
   // of which has missed writes.
@@ -79,15 +72,40 @@ export const RING_KINDS: FaultKinds = {
   'consensus message loss': {
     needs: ['loss', 'delay'],
     focuses: ['consensus'],
-    appliesTo: ({ spareOwners }) => spareOwners > 0,
-    steps: (draw, { id, at, ticks }, { nodes }) => {
-      const messages = someOf(draw, CONSENSUS_MESSAGES, draw.integer(1, 3));
-      const link = oneOf(draw, [{ loss: 0.5 }, { loss: 1 }, { hold: true }]);
-      const side = { [oneOf(draw, ['from', 'to'])]: someNodes(draw, nodes) };
-      return [{ id, at, link, ...side, messages, for: ticks }];
-    },
+    // The built-in node gets this fault together with a ring change, without which it does nothing.
+    appliesTo: ({ spareOwners, testsBuiltInNode }) => spareOwners > 0 && !testsBuiltInNode,
+    steps: consensusLoss,
+  },
+  'ring change with lost consensus messages': {
+    needs: ['membership', 'loss', 'delay'],
+    focuses: ['consensus'],
+    appliesTo: ({ spareOwners, testsBuiltInNode }) => spareOwners > 0 && testsBuiltInNode,
+    steps: (draw, span, targets) => [
+      ...consensusLoss(draw, span, targets),
+      ...removal(draw, { ...span, id: `${span.id} removal` }, targets),
+    ],
   },
 };
+
+function removal(draw: Stream, { id, at, ticks }: Span, { nodes }: FaultTargets): FaultStep[] {
+  const owner = oneOf(draw, nodes);
+  const [first, second] = [oneOf(draw, nodes), oneOf(draw, nodes)];
+  return [
+    { id, at, removeOwner: owner, by: first },
+    { id: `${id} ends`, at: at + ticks, addOwner: owner, by: second },
+  ];
+}
+
+function consensusLoss(
+  draw: Stream,
+  { id, at, ticks }: Span,
+  { nodes }: FaultTargets,
+): FaultStep[] {
+  const messages = someOf(draw, CONSENSUS_MESSAGES, draw.integer(1, 3));
+  const link = oneOf(draw, [{ loss: 0.5 }, { loss: 1 }, { hold: true }]);
+  const side = { [oneOf(draw, ['from', 'to'])]: someNodes(draw, nodes) };
+  return [{ id, at, link, ...side, messages, for: ticks }];
+}
 
 /**
  * Two nodes propose different changes for the same epoch. The first proposer reaches only some of

@@ -5,7 +5,6 @@
 
 import { spareRoundTripTicks } from '../../../analysis/state/cluster-health';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
-import { hasUserCode } from '../../../scenario/model/under-test';
 import { maxClockSkew } from './clock-skew';
 import type { RandomRoot } from '../../../simulation/random';
 import { exceedsTolerance, isSafe, losesData } from '../../fault-tolerance';
@@ -13,6 +12,7 @@ import { lastingFaultsOf } from '../../lasting-faults';
 import { roundTripTicksOf } from './fault-targets';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { oneOf } from '../random-choice';
+import type { Turn } from './rounds';
 import { allowsGeneratedOperations } from './workload';
 
 export type RunShape =
@@ -33,7 +33,6 @@ export type RunShape =
 const RUNS_PER_EPISODE_RUN = 5;
 /** One in this many of the other runs is an overlap run. */
 const RUNS_PER_OVERLAP_RUN = 3;
-const RUNS_PER_ROLLING_RUN = 6;
 
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
@@ -64,23 +63,42 @@ function allowsOverlap(scenario: Scenario): boolean {
   );
 }
 
-export function runShapeOf(scenario: Scenario, random: RandomRoot): RunShape {
-  const isDrawn = random.stream('search: episode run').below(RUNS_PER_EPISODE_RUN) === 0;
-  if (isDrawn && allowsEpisodes(scenario)) return 'episodes';
+/** Whether one more node may fail, while the others must keep serving. */
+function hasSpareNode(scenario: Scenario): boolean {
   const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
-  const hasSpareNode =
+  return (
     promisesAvailability(scenario) &&
     !('course' in scenario.workload) &&
     startingNodes(scenario.cluster).length >= 3 &&
-    !(stopsNodes || separatesNodes || losesData(scenario) || exceedsTolerance(scenario));
-  if (!hasSpareNode) return 'recovery';
-  const rolls = random.stream('search: rolling run').below(RUNS_PER_ROLLING_RUN) === 0;
-  if (rolls && !hasUserCode(scenario)) return 'rolling restart';
-  if (
-    random.stream('search: overlap run').below(RUNS_PER_OVERLAP_RUN) === 0 &&
-    allowsOverlap(scenario)
-  )
-    return 'overlap';
+    !(stopsNodes || separatesNodes || losesData(scenario) || exceedsTolerance(scenario))
+  );
+}
+
+const IS_ALLOWED: Readonly<Record<RunShape, (scenario: Scenario) => boolean>> = {
+  recovery: () => true,
+  liveness: hasSpareNode,
+  'single fault': hasSpareNode,
+  'rolling restart': hasSpareNode,
+  episodes: allowsEpisodes,
+  overlap: (scenario) => hasSpareNode(scenario) && allowsOverlap(scenario),
+};
+
+export function runShapeOf(scenario: Scenario, random: RandomRoot, turn?: Turn): RunShape {
+  const shape = turn === undefined ? drawShape(scenario, random) : shapeOf(turn, random);
+  return IS_ALLOWED[shape](scenario) ? shape : 'recovery';
+}
+
+function shapeOf({ subject }: Turn, random: RandomRoot): RunShape {
+  if (subject === 'isolated' || subject === 'tour') return 'recovery';
+  if (subject !== 'zone') return subject;
+  return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
+}
+
+function drawShape(scenario: Scenario, random: RandomRoot): RunShape {
+  const isDrawn = (shape: RunShape, stream: string, runs: number) =>
+    random.stream(stream).below(runs) === 0 && IS_ALLOWED[shape](scenario);
+  if (isDrawn('episodes', 'search: episode run', RUNS_PER_EPISODE_RUN)) return 'episodes';
+  if (isDrawn('overlap', 'search: overlap run', RUNS_PER_OVERLAP_RUN)) return 'overlap';
   return oneOf(random.stream('search: shape'), [
     'recovery',
     'recovery',
