@@ -25,6 +25,8 @@ const peer = contact.extend({
   hasLeft: z.boolean().optional(),
   supportsAtomic: z.boolean().optional(),
   zone: zone.optional(),
+  isWaiting: z.boolean().optional(),
+  hasBegunJoin: z.boolean().optional(),
 });
 const peers = z.array(peer);
 
@@ -48,6 +50,7 @@ const profile = contact.extend({
       restores: count,
       isRebuilding: z.boolean(),
       isAtomic: z.boolean().optional(),
+      isWaiting: z.boolean().optional(),
       conditions: z.array(z.string()).optional(),
     })
     .optional(),

@@ -103,7 +103,8 @@ function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment
   const server = deployment.server(node);
   const { reactor } = server;
   const check = () => {
-    const hasJoined = server.directory.identity?.isMember === true;
+    const isMoving = reactor!.active?.ringFacts().state.moving.includes(node) === true;
+    const hasJoined = server.directory.identity?.isMember === true && !isMoving;
     if (hasJoined || server.reactor !== reactor || !kernel.isUp(node)) return;
     if (reactor!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
       kernel.at(kernel.now + OPERATOR_TICKS, 'faults', check);

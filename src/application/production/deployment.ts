@@ -44,7 +44,9 @@ interface Server {
 export interface Discovery {
   readonly flags: (
     node: Address,
-  ) => Partial<Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect' | 'settings' | 'zone'>>;
+  ) => Partial<
+    Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect' | 'settings' | 'zone' | 'address'>
+  >;
   /** Returns the machines that a name currently resolves to on a node. */
   readonly lookup: (node: Address, name: string) => readonly string[];
 }

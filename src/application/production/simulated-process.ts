@@ -173,7 +173,8 @@ export class SimulatedProcess {
         environment.setTimer(1, RESOLVED);
       },
       sendTo: ({ host, port, session }, message) => {
-        this.send(this.machineAt(host)!, port, session, message);
+        const to = this.machineAt(host) ?? this.machineAt(environment.lookup?.(host)[0] ?? host);
+        if (to !== undefined) this.send(to, port, session, message);
       },
       sendToSelf: (message) => {
         this.send(machine.self, this.port, this.node.session.id, message);

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../host/base/address';
+import type { Contact } from '../../host/base/contact';
 import { rebuildSourceCount } from './rebuild-sources';
 import { countPositions } from './placement/token-range';
 import type { RingCondition } from './consensus/ring-messages';
@@ -28,6 +29,7 @@ export const NODE_CONDITIONS = [
   'saturated',
   'streamStalled',
   'needsSalvage',
+  'unreachable',
 ] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
@@ -46,6 +48,12 @@ export interface RingFacts {
   readonly members?: readonly Address[];
   /** The zone with which a member was started. */
   readonly zoneOf?: ((node: Address) => string | undefined) | undefined;
+  /** The address that a member advertises. */
+  readonly contactOf?: (node: Address) => Contact | undefined;
+  /** Whether a member answers this node at that address. */
+  readonly isConnected?: (node: Address) => boolean;
+  /** Whether a member is running, but some of its peers cannot reach it at that address. */
+  readonly isUnreachable?: (node: Address) => boolean;
   readonly isUp: (node: Address) => boolean;
   readonly conditionsOf: (node: Address) => readonly (RingCondition | NodeCondition)[];
 }
@@ -69,6 +77,7 @@ export type RingProblemCause =
   | 'diskStalled'
   | 'noSpace'
   | 'keysBlocked'
+  | 'unreachable'
   | 'ownerDown'
   | 'leaverDown'
   | 'rebuilding'
@@ -97,6 +106,7 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const rebuilding = nodesWith(facts, 'rebuilding').filter((node) => !damaged.includes(node));
   const problems: DiagnosedProblem[] = [
     { cause: 'needsSalvage', nodes: damaged },
+    { cause: 'unreachable', nodes: [...known].filter((node) => facts.isUnreachable?.(node)) },
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
     { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
     { cause: 'noSpace', nodes: nodesWith(facts, 'noSpace') },

@@ -147,7 +147,7 @@ export class OperatorRing implements RingPolicy {
   private readonly incarnations = new Map<Address, number>();
   private hasChanged = false;
   /** Operator commands, oldest first. Each stays queued until it is decided or rejected. */
-  private readonly commands: QueuedCommand[] = [];
+  private commands: QueuedCommand[] = [];
   /**
    * This node's proposal for epoch `consensus.newest.epoch + 1`. Cleared when any state is decided.
    */
@@ -188,8 +188,8 @@ export class OperatorRing implements RingPolicy {
           then(isDurable);
         });
       },
-      decided: (state) => {
-        this.onDecided(state);
+      decided: (state, hasSkipped) => {
+        this.onDecided(state, hasSkipped);
       },
       stored: (state) => {
         this.state = state;
@@ -408,7 +408,7 @@ export class OperatorRing implements RingPolicy {
     this.movement = isMoving(state) ? new Movement(state, initial, replicas) : undefined;
   }
 
-  private onDecided(state: RingState): void {
+  private onDecided(state: RingState, hasSkipped: boolean): void {
     const { proposed } = this;
     this.proposed = undefined;
     this.trackMovement(state);
@@ -421,6 +421,11 @@ export class OperatorRing implements RingPolicy {
         this.commands.shift();
       }
     }
+    // A node's request must not outlast its join, or it would undo a cancellation.
+    this.commands = this.commands.filter(
+      ({ isOwnRequest, member }) =>
+        isOwnRequest !== true || !(hasSkipped || state.moving.includes(member)),
+    );
     this.proposeNext();
   }
 

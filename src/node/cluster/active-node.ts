@@ -53,12 +53,12 @@ export class ActiveNode {
   readonly ringMonitor: RingMonitor;
   readonly blockedKeys: BlockedKeys;
   readonly drain: Drain;
+  readonly ownership: Ownership;
   /** The commands from the host that can still be canceled, by their IDs. */
   readonly cancelable = new InFlightMap<number, Cancel>();
   /** The latest report on a ring change from the node that coordinates it. */
   progress: ProgressMessage | undefined;
   observer: NodeObserver | undefined;
-  private readonly ownership: Ownership;
   private readonly departures = new Departures();
   /** The number of client commands in progress. */
   private commands = 0;
@@ -72,7 +72,7 @@ export class ActiveNode {
     readonly identityStore: IdentityStore,
     private readonly announce: () => void,
   ) {
-    const { settings, isSpare, address } = session.options;
+    const { settings, address } = session.options;
     const { identity, peers: table } = identityStore;
     this.disk = new DiskMonitor(session.host);
     this.saturation = new SaturationMonitor(table);
@@ -104,7 +104,6 @@ export class ActiveNode {
         reportsHealth: true,
       },
     });
-    const owners = () => node.status().ring!.owners;
     this.host = host;
     this.node = node;
     this.store = node.store!;
@@ -137,11 +136,7 @@ export class ActiveNode {
       facts: () => this.ringFacts(),
       stalledSources: () => repairs.streaming.stalledSources(),
     });
-    this.ownership = new Ownership(
-      host,
-      identityStore,
-      () => isSpare || owners().includes(nodeName(host.self)),
-    );
+    this.ownership = new Ownership(host, session, identityStore, node);
   }
 
   /** Executes a client's command; see `Dispatcher.submit`. A read has nothing to cancel. */
@@ -182,14 +177,21 @@ export class ActiveNode {
     if (this.needsSalvage) conditions.push('needsSalvage');
     if (this.drain.hasBegun) conditions.push('stopping');
     if (this.saturation.isSaturated) conditions.push('saturated');
+    if (this.ownership.reachability.isUnreachable) conditions.push('unreachable');
     return conditions;
   }
 
   ringFacts(): RingFacts {
     const facts = this.node.ringFacts()!;
+    const { self } = this.host;
+    const { peers } = this.identityStore;
     return {
       ...facts,
-      members: [this.host.self, ...this.identityStore.peers.present.map(({ number }) => number)],
+      members: [self, ...peers.present.map(({ number }) => number)],
+      contactOf: (each) => (each === self ? this.session.options.address : peers.get(each)),
+      isConnected: (each) => each === self || peers.isConnected(each),
+      isUnreachable: (each) =>
+        each === self ? this.ownership.reachability.isUnreachable : peers.isUnreachable(each),
       conditionsOf: (each) => [...facts.conditionsOf(each), ...this.conditionsOf(each)],
     };
   }
@@ -208,6 +210,7 @@ export class ActiveNode {
 
   onMessage(from: Address, message: Message): void {
     this.observer?.onReceived(message, from);
+    this.ownership.reachability.onMessage(from);
     if (dispatch(this, from, message)) return;
     this.node.onMessage(from, message);
     if (message.kind === 'ringStreamed') this.broadcastProgress();
@@ -344,7 +347,7 @@ const dispatch = dispatchTable<ActiveNode, OwnMessage>({
   scanResponse: ({ scan }, from, message) => scan.onMessage(from, message),
   scanDeclined: ({ scan }, from, message) => scan.onMessage(from, message),
   ringProgress: (active, _, progress) => (active.progress = progress),
-  addOwner: ({ node }, _, command) => node.onCommand(command),
+  addOwner: ({ ownership }, from) => ownership.onRequest(from),
 });
 
 /** A coordinator of a release before 0.5 executes a command whatever the size of the value. */

@@ -377,7 +377,7 @@ export class Bootstrap {
     // A returning node is not new and has a boot number above 1, so its store rebuilds the lost data.
     const isNew = known === undefined || (known.boot === 0 && known.storageId === storageId);
     const boot = isNew ? 0 : known.boot + BOOTS_SKIPPED;
-    const isMember = known !== undefined && known.hasLeft !== true;
+    const isMember = known !== undefined && known.hasLeft !== true && known.isWaiting !== true;
     const own = { number, id, ...withZone(this.session.options.zone), storageId };
     this.done({ ...cluster, peers, ...own, boot, history: [], isMember, isNew });
   }

@@ -57,6 +57,8 @@ export interface MemberProfile {
   readonly isRebuilding: boolean;
   /** See `Identity.isAtomic`. */
   readonly isAtomic?: boolean | undefined;
+  /** Whether the node is still to add itself to the ring; see `Identity.isMember`. */
+  readonly isWaiting?: boolean | undefined;
   /** The node's `NodeCondition`s, if it has any. Receivers ignore names that they do not know. */
   readonly conditions?: readonly string[] | undefined;
 }
@@ -100,7 +102,8 @@ export interface GreetingReply {
   readonly heardFrom?: readonly string[] | undefined;
 }
 
-export function peerOf(profile: Profile, { number, boot, history, restores }: MemberProfile): Peer {
+export function peerOf(profile: Profile, member: MemberProfile): Peer {
+  const { number, boot, history, restores, isWaiting } = member;
   const { id, host, port, storageId, supportsAtomic, zone } = profile;
   const { session, checkpoint } = history.at(-1) ?? {};
   // Every handshake builds this record, and a literal is far cheaper than spreads.
@@ -116,5 +119,6 @@ export function peerOf(profile: Profile, { number, boot, history, restores }: Me
     boot,
     session,
     checkpoint,
+    isWaiting,
   };
 }

@@ -45,6 +45,13 @@ export interface Peer extends Contact {
   /** Whether the peer's latest known boot can take part in atomic operations. */
   readonly supportsAtomic?: boolean | undefined;
   readonly zone?: string | undefined;
+  /** See `MemberProfile.isWaiting`. */
+  readonly isWaiting?: boolean | undefined;
+  /**
+   * Whether a join of the peer has begun and not finished. It stays set if the join is canceled, so
+   * that the peer cannot add itself again, even with an empty data directory.
+   */
+  readonly hasBegunJoin?: boolean | undefined;
 }
 
 /** A node that has no data and belongs to no cluster yet. */
@@ -82,8 +89,8 @@ export interface Identity {
   /** This node's network address when a peer last accepted it as a member. */
   readonly address?: Contact | undefined;
   /**
-   * Whether the node has ever owned tokens or run as a spare (a member without tokens). Once this
-   * is true, the node never asks to be added to the ring automatically.
+   * Whether the node has ever owned tokens, begun to join the ring, or run as a spare (a member
+   * without tokens). Once this is true, the node never asks to be added to the ring automatically.
    */
   readonly isMember: boolean;
   /**

@@ -206,6 +206,7 @@ export class MemberHandshake {
       restores,
       isRebuilding,
       isAtomic: isAtomic || undefined,
+      isWaiting: !identity.isMember || undefined,
       conditions: conditions?.length === 0 ? undefined : conditions,
     };
     this.built = { inputs, profile: { ...this.session.profile(storageId), member } };
@@ -310,7 +311,10 @@ export class MemberHandshake {
       session.reportDuplicate(duplicate);
     }
     const { address } = session.options;
-    const isAdmitted = this.ownRecords.get(sender.id)?.session === session.id;
+    const own = this.ownRecords.get(sender.id);
+    if (own?.hasBegunJoin === true && !identity.isMember)
+      this.identityStore.change({ isMember: true });
+    const isAdmitted = own?.session === session.id;
     if (isAdmitted && (identity.address === undefined || this.hasMoved))
       this.identityStore.change({ address });
   }

@@ -1,42 +1,81 @@
 /**
- * Asks peers to add this node to the ring when it first joins the cluster. A node that is later
- * removed from the ring does not ask again.
+ * Lets a new node add itself to the ring, once the owners can reach it. It does so only once: after a
+ * canceled join or a removal, only an operator can add it. A node may be down or lose its disk before it
+ * learns that its join began, so its peers remember that too.
  */
 
+import type { Address } from '../../host/base/address';
 import type { Host } from '../../host/host';
+import type { QueuedCommand } from '../../hash-table/ring/consensus/change-queue';
 import type { RingCommand } from '../../hash-table/ring/consensus/ring-messages';
+import { isOwner, type RingState, votersOf } from '../../hash-table/ring/consensus/ring-state';
+import type { Node } from '../node';
 import type { IdentityStore } from './identity-store';
+import { Reachability } from './reachability';
+import type { NodeSession } from './session';
 
 /** Interval between requests to be added to the ring, in units of `ROUND_TICKS`. */
 const REQUEST_ROUNDS = 4;
 
 export class Ownership {
-  private rounds = 0;
+  readonly reachability: Reachability;
+  private roundsSinceRequest = 0;
+  private requests = 0;
 
-  /** @param isSettled returns true if the node owns tokens or is configured to run without any */
   constructor(
     private readonly host: Host,
+    private readonly session: NodeSession,
     private readonly identityStore: IdentityStore,
-    private readonly isSettled: () => boolean,
-  ) {}
+    private readonly node: Node,
+  ) {
+    this.reachability = new Reachability(host, session, identityStore, node.isUp.bind(node));
+  }
 
-  /**
-   * Persists the `isMember` flag as soon as this node owns tokens or runs as a spare. Without the
-   * flag, a node that was removed from the ring while it was down would add itself again on
-   * restart.
-   */
+  /** Persists which nodes must no longer add themselves. */
   update(): void {
-    if (!this.identityStore.identity.isMember && this.isSettled())
-      this.identityStore.change({ isMember: true });
+    const { host, identityStore, state } = this;
+    const isInRing = state && (isOwner(state, host.self) || state.moving.includes(host.self));
+    if (!identityStore.identity.isMember && (this.session.options.isSpare || isInRing === true))
+      identityStore.change({ isMember: true });
+    if (state === undefined) return;
+    const { peers } = identityStore;
+    for (const { number } of peers.all) {
+      if (isOwner(state, number)) peers.setJoinBegun(number, false);
+      else if (state.moving.includes(number)) peers.setJoinBegun(number, true);
+    }
   }
 
   onRound(): void {
-    const { host, identityStore } = this;
+    const { host, identityStore, reachability } = this;
+    if (reachability.hasEnded) return;
+    this.roundsSinceRequest++;
+    const { state } = this;
+    if (state === undefined) return;
     this.update();
-    if (identityStore.identity.isMember || ++this.rounds % REQUEST_ROUNDS !== 0) return;
-    const peers = identityStore.peers.present;
-    const peer = peers[(this.rounds / REQUEST_ROUNDS) % peers.length];
-    const request: RingCommand = { kind: 'addOwner', member: host.self };
-    if (peer !== undefined) host.send(peer.number, request);
+    if (isOwner(state, host.self)) {
+      reachability.end();
+      return;
+    }
+    const owners = reachability.check(votersOf(state));
+    if (owners.length === 0) return;
+    if (identityStore.identity.isMember) reachability.end();
+    else if (this.roundsSinceRequest >= REQUEST_ROUNDS) {
+      this.roundsSinceRequest = 0;
+      const request: RingCommand = { kind: 'addOwner', member: host.self };
+      host.send(owners[++this.requests % owners.length]!, request);
+    }
+  }
+
+  /** Handles a peer's request to join. Releases before 0.11 send it without any check of their own. */
+  onRequest(member: Address): void {
+    const { peers } = this.identityStore;
+    if (!peers.isConnected(member) || peers.get(member)!.hasBegunJoin === true) return;
+    const command: QueuedCommand = { kind: 'addOwner', member, isOwnRequest: true };
+    this.node.onCommand(command);
+  }
+
+  /** The newest ring, or undefined until the stored one has been read. */
+  private get state(): RingState | undefined {
+    return this.node.store!.replica.recovering ? undefined : this.node.ringFacts()!.state;
   }
 }

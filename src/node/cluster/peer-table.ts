@@ -12,6 +12,8 @@ import { NODE_CONDITIONS, type NodeCondition } from '../../hash-table/ring/diagn
 interface Link extends Endpoint {
   /** When the peer last replied; -Infinity while there is no connection to it. */
   repliedAt: number;
+  /** When the peer last replied or, if it never has, when it was admitted. */
+  unansweredSince: number;
   conditions: readonly NodeCondition[];
   /** When the peer last reported its conditions. */
   reportedAt: number;
@@ -119,6 +121,17 @@ export class PeerTable {
     );
   }
 
+  /**
+   * Whether a peer is running, but cannot be reached at its advertised address. Either it says so, or
+   * it keeps greeting this node without answering any greeting.
+   */
+  isUnreachable(number: Address): boolean {
+    const link = this.links.get(number);
+    if (link === undefined || this.now() - link.reportedAt >= SILENCE_TICKS) return false;
+    const isDeaf = link.reportedAt - link.unansweredSince >= SILENCE_TICKS;
+    return link.conditions.includes('unreachable') || (isDeaf && !this.isSaturated(number));
+  }
+
   setConditions(number: Address, session: number, reported: readonly string[] = []): void {
     const link = this.links.get(number);
     // A node never resumes after it began to stop, so a report without `stopping` was reordered.
@@ -133,6 +146,7 @@ export class PeerTable {
         ...contactOf(peer),
         session,
         repliedAt: -Infinity,
+        unansweredSince: this.now(),
         conditions: [],
         reportedAt: -Infinity,
         protocol,
@@ -165,6 +179,7 @@ export class PeerTable {
       if (!isSameAddress(link, contact)) continue;
       if (link.session !== session && link.repliedAt > -Infinity) lost.push(number);
       link.repliedAt = link.session === session ? this.now() : -Infinity;
+      link.unansweredSince = Math.max(link.unansweredSince, link.repliedAt);
     }
     return lost;
   }
@@ -177,6 +192,14 @@ export class PeerTable {
     if (peer !== undefined) this.put({ ...peer, hasLeft: true });
   }
 
+  /** Sets `Peer.hasBegunJoin` of a known peer. */
+  setJoinBegun(number: Address, hasBegun: boolean): void {
+    const peer = this.records.get(number)!;
+    if ((peer.hasBegunJoin === true) === hasBegun) return;
+    this.records.set(number, { ...peer, hasBegunJoin: hasBegun || undefined });
+    this.changed();
+  }
+
   /** Stops exchanging messages with the peers that do not support atomic operations. */
   expelUnsupported(): void {
     for (const { number, supportsAtomic } of this.records.values())
@@ -185,7 +208,7 @@ export class PeerTable {
 
   private put(peer: Peer): void {
     const known = this.records.get(peer.number);
-    this.records.set(peer.number, peer);
+    this.records.set(peer.number, known?.hasBegunJoin ? { ...peer, hasBegunJoin: true } : peer);
     const isSame =
       known?.boot === peer.boot &&
       known.restores === peer.restores &&

@@ -55,7 +55,7 @@ export class RingMonitor {
     const { identity, peers } = this.identityStore;
     const owners = votersOf(state);
     const isIsolated =
-      !identity.isMember &&
+      (!identity.isMember || state.moving.includes(identity.number)) &&
       owners.every((owner) => owner !== identity.number && !peers.isConnected(owner));
     this.isolatedChecks = isIsolated ? this.isolatedChecks + 1 : 0;
     if (this.isolatedChecks !== CHECKS) return;

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../host/base/address';
+import { addressOf } from '../../host/base/contact';
 import {
   diagnose,
   exposureOf,
@@ -173,6 +174,11 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `owners ${isOwner(state, member) ? 'add' : 'remove'} ${list([member])}`,
       ];
     }
+    case 'unreachable':
+      return [
+        `These nodes are running, but their peers cannot reach them: ${nodes.map((node) => withAddress(node, facts, list)).join(', ')}. A new node waits until they can, and then joins the ring.`,
+        FIX_ADDRESS,
+      ];
     case 'rebuildStuck':
       return outage('A node cannot finish rebuilding its data, because a source replica is down.');
     case 'joinerDown':
@@ -262,6 +268,23 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
   }
 }
 
+/** Returns why a running node cannot be added to the ring, if its peers cannot reach it. */
+export function describeUnreachable(
+  node: Address,
+  facts: RingFacts,
+  list: ListIds,
+): string | undefined {
+  const isCutOff = facts.isUp(node) && facts.isConnected?.(node) === false;
+  if (!isCutOff && facts.isUnreachable?.(node) !== true) return undefined;
+  return `cannot reach ${withAddress(node, facts, list)}; check that it is running, and that its --advertise address is right`;
+}
+
+function withAddress(node: Address, { contactOf }: RingFacts, list: ListIds): string {
+  return `${list([node])} at ${addressOf(contactOf!(node)!)}`;
+}
+
+const FIX_ADDRESS =
+  'Restart each with the right address in --advertise, or allow connections to that address.';
 const ADD_NODES = 'Start new nodes with --join to restore the replication factor.';
 
 /**

@@ -13,6 +13,7 @@ import type { RingStatus } from '../../hash-table/ring/ring-status';
 import type { Info } from '../../node/redis/commands/info';
 import {
   describeRingRejection,
+  describeUnreachable,
   diagnosisFields,
   forceWarnings,
   type ListIds,
@@ -263,6 +264,8 @@ export class RingOperator implements RingControl {
     const { member } = change;
     // Adding an owner that is leaving cancels its removal, for which it need not be up.
     const isLeaving = ring!.owners.includes(nameOf(member)) && isChanging(member);
+    const unreachable = describeUnreachable(ids.get(member)!, this.node.facts(), this.list);
+    if (!isLeaving && unreachable !== undefined) return unreachable;
     if (!isLeaving && !members.includes(nameOf(member))) return `${member} is down; start it first`;
     if (!isChanging(member)) {
       return willBeOwner(ring!, nameOf(member)) ? `${member} is already an owner` : undefined;

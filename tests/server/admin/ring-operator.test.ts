@@ -3,6 +3,7 @@ import type {
   ForceCommand,
   RingCommand,
 } from '../../../src/hash-table/ring/consensus/ring-messages';
+import type { RingFacts } from '../../../src/hash-table/ring/diagnosis';
 import type { RingStatus } from '../../../src/hash-table/ring/ring-status';
 import { Departures } from '../../../src/node/cluster/departures';
 import type { OwnerChange, RingOutcome } from '../../../src/node/redis/commands/ring-control';
@@ -14,14 +15,21 @@ const GOES = { member: 'n3', change: 'goes' } as const;
 const NAMES = ['n1', 'n2', 'n3', 'n4'] as const;
 
 /** A RingOperator on a stub node that records commands without applying them. */
-function operatorOf(ring: RingStatus, members: readonly (typeof NAMES)[number][] = NAMES) {
+function operatorOf(
+  ring: RingStatus,
+  members: readonly (typeof NAMES)[number][] = NAMES,
+  facts: Partial<RingFacts> = {},
+) {
   const commands: (RingCommand | ForceCommand)[] = [];
   const node = { ring };
   const operator = new RingOperator({
     status: () => ({ members, ring: node.ring }),
-    facts: () => {
-      throw new Error('ordinary changes need no diagnosis');
-    },
+    facts: () =>
+      ({
+        isUp: (node: number) => members.includes(NAMES[node - 1]!),
+        contactOf: () => ({ host: 'wrong', port: 7000 }),
+        ...facts,
+      }) as RingFacts,
     info: () => ({}),
     ids: () => new Map(NAMES.map((name, i) => [`node${name.slice(1)}`, i + 1])),
     command: (command) => commands.push(command),
@@ -63,6 +71,17 @@ test('a node that is down is not added', () => {
   const { ask, outcomes } = operatorOf(OWNERS, ['n1', 'n2', 'n3']);
   ask({ kind: 'add', member: 'node4' });
   expect(outcomes).toEqual([{ outcome: 'refused', reason: 'node4 is down; start it first' }]);
+});
+
+test.each<[OwnerChange, Partial<RingFacts>]>([
+  [{ kind: 'add', member: 'node4' }, { isConnected: () => false }],
+  [{ kind: 'replace', replaced: 'node2', member: 'node4' }, { isUnreachable: () => true }],
+])('%j is rejected if the node cannot be reached', (change, facts) => {
+  const { ask, outcomes, commands } = operatorOf(OWNERS, NAMES, facts);
+  ask(change);
+  const reason = expect.stringMatching(/^cannot reach node4 at wrong:7000.*--advertise/) as string;
+  expect(outcomes).toEqual([{ outcome: 'refused', reason }]);
+  expect(commands).toEqual([]);
 });
 
 test('a change is reported as started only once it appears in the ring', () => {

@@ -27,8 +27,12 @@ export interface ChangeQueueResult {
   readonly refused: readonly RejectedChange[];
 }
 
-/** A command, with the entry of `RingState.zones` that a joining member needs, if any. */
-export type QueuedCommand = RingCommand & { readonly zone?: string | undefined };
+export type QueuedCommand = RingCommand & {
+  /** The entry of `RingState.zones` that a joining member needs, if any. */
+  readonly zone?: string | undefined;
+  /** Whether a new node asks to be added, which it repeats until its join begins. */
+  readonly isOwnRequest?: boolean;
+};
 
 export class ChangeQueue {
   /**

@@ -26,7 +26,7 @@ import {
   Proposer,
   type Vote,
 } from './paxos';
-import type { PaxosMessage, RingStateMessage } from './ring-messages';
+import { type PaxosMessage, RING_PROBE, type RingStateMessage } from './ring-messages';
 import {
   addressesIn,
   isForceRemoved,
@@ -46,8 +46,11 @@ export interface ConsensusOptions {
    * complete in order.
    */
   persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
-  /** Called as soon as this node learns that a newer ring state has been decided. */
-  decided(state: RingState): void;
+  /**
+   * Called as soon as this node learns that a newer ring state has been decided.
+   * @param hasSkipped whether this node has missed the states before it
+   */
+  decided(state: RingState, hasSkipped: boolean): void;
   /** Called when a decided ring state has been written to disk. */
   stored(state: RingState): void;
 }
@@ -188,12 +191,9 @@ export class RingConsensus {
     this.backoffPeriods = 0;
   }
 
-  /**
-   * Checks whether a node is alive by sending it a Paxos prepare request for epoch 0. The request
-   * has no effect, but a live node responds to it.
-   */
+  /** Checks whether a node is alive. */
   probe(node: Address): void {
-    this.send(node, { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised });
+    this.send(node, RING_PROBE);
   }
 
   /** Sends the newest ring state to a node, which responds with its own if that is newer. */
@@ -375,6 +375,7 @@ export class RingConsensus {
    */
   private learn(state: RingState, recipients: readonly TokenRange[] = []): void {
     const { self, boot } = this.host;
+    const hasSkipped = state.epoch > this.newest.epoch + 1;
     this.newest = state;
     this.vote = NO_VOTE;
     this.round = 0;
@@ -382,7 +383,7 @@ export class RingConsensus {
     if (state.coordinator === self && state.boot === boot) this.isVoter = true;
     for (const node of addressesIn(recipients)) if (node !== self) this.sendState(node);
     this.persistState(() => undefined);
-    this.options.decided(state);
+    this.options.decided(state, hasSkipped);
   }
 
   private persistState(then: () => void): void {

@@ -13,7 +13,7 @@ import {
 } from '../../../host/base/fields';
 import { Catalog } from '../../../host/base/message';
 import { type TokenRange, countPositions } from '../placement/token-range';
-import type { Ballot, Proposal } from './paxos';
+import { type Ballot, NO_VOTE, type Proposal } from './paxos';
 import type { ForcedChange, TokenAssignment, RingState } from './ring-state';
 import { OWNERS_MAX } from '../placement/token-ring';
 import { type NodeZone, ZONE_LENGTH_MAX } from '../placement/zones';
@@ -81,6 +81,9 @@ export type PaxosMessage =
     }
   /** The sender cannot vote, because it lost its acceptor state along with its storage. */
   | { readonly kind: 'ringForgotten' };
+
+/** A prepare request for epoch 0. It has no effect, but every release answers it with its ring state. */
+export const RING_PROBE: PaxosMessage = { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised };
 
 /** The sender has finished streaming for the ring change that began in `epoch`. */
 export interface RingStreamed {
