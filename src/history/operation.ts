@@ -29,10 +29,11 @@ export interface ClientOperation {
   /** The key that the operation reads or writes. */
   readonly key: string;
   /**
-   * The value to write, or the value that a read or an increment returned. Undefined for a read or
-   * an increment that has not succeeded.
+   * The value to write, or the value that a read or an increment returned. It is empty if a read found
+   * no such key, and undefined if a read or an increment has not succeeded for another reason. The
+   * type omits that case, so that tests which were written for earlier releases still compile.
    */
-  readonly value: string | undefined;
+  readonly value: string;
   /** For a successful put, the previous value; undefined if there was none. */
   readonly replaced?: string | undefined;
   /**
@@ -84,10 +85,12 @@ function withEnd(
   const reason = isUnsent ? 'coordinator down' : (end?.reason ?? '');
   const outcome = end?.outcome ?? (isUnsent ? 'fail' : 'unknown');
   // The event of a read without a quorum has the value of the replicas that did respond.
-  const lacksResult = outcome !== 'ok' && ['read', 'increment'].includes(asked.operation);
+  const isAnswered = outcome === 'ok' || reason === 'no such key';
+  const lacksResult = !isAnswered && ['read', 'increment'].includes(asked.operation);
+  const value = lacksResult ? undefined : (end?.value ?? asked.value);
   return {
     ...asked,
-    value: lacksResult ? undefined : (end?.value ?? asked.value),
+    value: value!,
     coordinator: coordinator === undefined ? undefined : nodeName(coordinator),
     completedAt: end?.time,
     outcome,

@@ -256,7 +256,8 @@ function idOf(operation: unknown): string {
 }
 
 function describeOperation(found: ClientOperation, run: ObservedRun): string {
-  const { operation, key, value, coordinator, outcome, reason, invokedAt, completedAt } = found;
+  const { operation, key, coordinator, outcome, reason, invokedAt, completedAt } = found;
+  const { value }: Partial<ClientOperation> = found;
   const what = `${operation} of ${JSON.stringify(key)} via ${coordinator ?? 'a node that was down'}`;
   const end =
     completedAt === undefined

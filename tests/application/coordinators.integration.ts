@@ -62,7 +62,7 @@ describe.each(['node', 'client', 'server'] as const)('coordinated by a %s', (coo
       ['read', 'ok', 'three'],
       ['put', 'ok', 'four'],
       ['delete', 'ok', ''],
-      ['gone', 'fail', undefined],
+      ['gone', 'fail', ''],
     ]);
     for (const { verdict } of run.verdicts) expect(verdict).toBe('pass');
   });

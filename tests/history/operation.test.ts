@@ -26,7 +26,7 @@ test('operations are listed in invocation order with their outcomes', () => {
   expect(sim.finish().operations).toEqual([
     { ...of(1, 30, 'create', 'k'), value: 'v', coordinator: 'n3', outcome: 'ok' },
     { ...of(2, 40, 'read', 'k'), value: 'v', coordinator: 'n2', outcome: 'ok' },
-    { ...of(3, 40, 'read', 'none'), value: undefined, coordinator: 'n5', ...missing },
+    { ...of(3, 40, 'read', 'none'), value: '', coordinator: 'n5', ...missing },
     { ...of(4, 50, 'update', 'k'), value: 'w', coordinator: 'n2', outcome: 'ok' },
     { ...of(5, 50, 'update', 'none'), value: 'w', coordinator: 'n2', ...missing },
     { ...of(6, 60, 'delete', 'k'), value: '', coordinator: 'n2', outcome: 'ok' },
@@ -131,7 +131,7 @@ describe('workload client operations', () => {
     for (const { client, request, operation, key, value, outcome, time } of answers) {
       const id = `client ${client}, request ${request}`;
       const found = own.filter((each) => each.id === id);
-      const isMiss = operation === 'read' && outcome !== 'ok';
+      const isMiss = operation === 'read' && outcome === 'unknown';
       const end = { value: isMiss ? undefined : value, outcome, completedAt: time };
       expect(found).toMatchObject([{ client, request, operation, key, ...end }]);
     }
