@@ -187,6 +187,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   want: ({ repairs }, from, { keys, generation }) => repairs.onWant(from, keys, generation),
   copy: ({ store }, from, copy) => store.onCopy(from, copy),
   held: ({ repairs, eventual }, from, { entries, mayHavePromised }) => {
+    repairs.exchange.senderTo(from).onHeld(entries);
     repairs.stabilizer.onHeld(from, entries);
     eventual.coordinator.repairs.onHeld(from, entries, mayHavePromised);
     repairs.hints?.onHeld(from, entries);

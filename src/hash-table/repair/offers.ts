@@ -1,7 +1,8 @@
 /**
  * Tracks which replicas may lack which local keys, and advertises those keys and their versions in
  * `offer` messages until they are acknowledged. There may be millions of keys, so they are sent in
- * batches, with a limit on the number outstanding. Nodes that are down are skipped.
+ * batches, with a limit on the number outstanding. Nodes that are down, or have yet to
+ * work through earlier offers, are skipped.
  */
 
 import type { Audit } from '../../host/base/audit';
@@ -10,6 +11,8 @@ import { HashTrie } from '../../host/base/hash-trie';
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
 import { knob } from '../../host/knob';
+import { SMALL_RETRY_BYTES } from './backlog';
+import { bytesOfEntries } from './key-lists';
 import type { RecordExchange } from './record-exchange';
 import type { Replica } from '../replica/replica';
 import type { KeyVersion } from '../messages/store-messages';
@@ -34,6 +37,10 @@ export class Offers {
    */
   private offering: Iterator<string, void> | undefined;
   private unanswered = 0;
+  /** The size of the offers to each peer since the last retry, and the time of the latest. */
+  private readonly offered = new Map<Address, { bytes: number; at: number }>();
+  /** The peers that get no offers until a probe has passed those sent up to the given time. */
+  private readonly paused = new Map<Address, number>();
   private retry: TimerId | undefined;
   private next: TimerId | undefined;
 
@@ -47,7 +54,9 @@ export class Offers {
     private readonly replica: Replica,
     private readonly exchange: RecordExchange,
     private readonly isUp: (node: Address) => boolean,
-  ) {}
+  ) {
+    exchange.backlog.onDrained(this.onDrained.bind(this));
+  }
 
   /**
    * Returns the replicas that have not yet confirmed that they store a key, or undefined if the key
@@ -96,8 +105,11 @@ export class Offers {
       }
     }
     for (const [owner, entries] of offers) {
-      this.exchange.sendOffer(owner, entries);
       this.unanswered += entries.length;
+      if (this.paused.has(owner)) continue;
+      this.exchange.sendOffer(owner, entries);
+      const bytes = (this.offered.get(owner)?.bytes ?? 0) + bytesOfEntries(entries);
+      this.offered.set(owner, { bytes, at: this.host.monotonicNow() });
     }
     if (offers.size > 0) this.retryLater();
   }
@@ -118,9 +130,8 @@ export class Offers {
 
   private readonly retryDue = new Timer('offer', () => {
     this.retry = undefined;
-    this.unanswered = 0;
-    this.offering ??= this.unacknowledged.keys();
-    this.offerNextBatch();
+    this.pauseBusyPeers();
+    this.resume();
   });
 
   /** Timer that advertises the next batch of keys to the replicas that may lack them. */
@@ -136,6 +147,33 @@ export class Offers {
 
   inspect(): unknown {
     return Array.from(this.unacknowledged, ([key, owners]) => ({ key, owners }));
+  }
+
+  private pauseBusyPeers(): void {
+    for (const [peer, { bytes, at }] of this.offered)
+      if (bytes > SMALL_RETRY_BYTES) this.paused.set(peer, at);
+    this.offered.clear();
+    for (const [peer, at] of this.paused) {
+      if (this.size === 0 || !this.isUp(peer)) this.paused.delete(peer);
+      else this.exchange.backlog.probe(peer, at);
+    }
+  }
+
+  private onDrained(peer: Address): void {
+    const at = this.paused.get(peer);
+    if (at === undefined || !this.exchange.backlog.hasDrained(peer, at)) return;
+    // The peer acknowledges the keys whose records have yet to be sent when it has stored them.
+    if (this.exchange.senderTo(peer).hasQueue) return;
+    this.paused.delete(peer);
+    this.resume();
+  }
+
+  private resume(): void {
+    this.unanswered = 0;
+    // The rest of a pass may offer nothing, although its earlier keys need a retry.
+    if (this.offering !== undefined) this.retryLater();
+    this.offering ??= this.unacknowledged.keys();
+    this.offerNextBatch();
   }
 
   private offerNextBatch(): void {

@@ -9,7 +9,7 @@ import { counter } from '../../host/base/fields';
 import type { Host } from '../../host/host';
 import { utf8Length } from '../../host/base/utf8';
 import { knob } from '../../host/knob';
-import { keyField, valuesLength, versionField } from '../data/record';
+import { keyField, versionField } from '../data/record';
 import type { Replica } from '../replica/replica';
 import {
   type KeyVersion,
@@ -17,29 +17,37 @@ import {
   LIST_MAX,
   type StabilizationMessage,
 } from '../messages/store-messages';
-
-export type Copy = Extract<StabilizationMessage, { kind: 'copy' }>;
+import { Backlog } from './backlog';
+import { CopySender } from './copy-sender';
+import { type Copy, SendWindow } from './send-window';
 
 export interface ExchangeOptions {
   /** Ticks after which a requested record that has not arrived may be requested again. */
   readonly offerRetryTicks: number;
 }
 
-/**
- * The maximum number of bytes of records to send to a peer at once. It bounds the memory used by
- * the send buffer.
- */
-export const BURST_BYTES = knob('repair.burstBytes', 48 * 1024 * 1024, 64);
-
 /** With a table, the maximum number of requested records that have not arrived yet. */
 const REQUESTED_MAX = knob('repair.requestedRecords', 10_000, 2);
 
+/** Up to this many outstanding requests can be repeated to another peer without a probe. */
+const FEW_REQUESTS = 128;
+/** The number of retry periods for which a busy node remembers a request. */
+const BUSY_PERIODS = 30;
+
+interface Request {
+  readonly from: Address;
+  /** On the monotonic clock. */
+  readonly at: number;
+}
+
 export class RecordExchange {
+  readonly backlog: Backlog;
+  private readonly senders = new Map<Address, CopySender>();
   /**
-   * The monotonic time at which each key's record was requested from a peer. The key is not
-   * requested again until `offerRetryTicks` have passed.
+   * The records that have been requested and not yet stored, by key. `mayRepeat` says when a key
+   * can be requested again.
    */
-  private readonly requestedAt = new Map<string, number>();
+  private readonly requests = new Map<string, Request>();
 
   constructor(
     private readonly host: Host,
@@ -49,7 +57,35 @@ export class RecordExchange {
     private readonly lacksPurgeGuard: (node: Address) => boolean = () => false,
     /** See `Repairs.isSettled`. */
     private readonly isSettled: (key: string) => boolean = () => true,
-  ) {}
+  ) {
+    this.backlog = new Backlog(host, options.offerRetryTicks, replica);
+    this.backlog.onDrained((peer) => this.senders.get(peer)?.onDrained());
+  }
+
+  /** Whether the records that this node has requested may be overdue only because it is slow. */
+  get isBusy(): boolean {
+    return this.backlog.isBehind || this.requests.size > FEW_REQUESTS;
+  }
+
+  senderTo(peer: Address): CopySender {
+    let sender = this.senders.get(peer);
+    if (sender === undefined) {
+      // Records then arrive well before they would be requested again.
+      const targetTicks = this.options.offerRetryTicks / 2;
+      const window = new SendWindow(this.host, peer, targetTicks, this.backlog);
+      sender = new CopySender(window, this.replica);
+      this.senders.set(peer, sender);
+    }
+    return sender;
+  }
+
+  /**
+   * Drops the requests that peers made under an earlier ring. This node may no longer be a replica
+   * of their keys, and so may miss a purge.
+   */
+  onNewRing(): void {
+    for (const sender of this.senders.values()) sender.dropRequests();
+  }
 
   sendOffer(to: Address, entries: readonly KeyVersion[]): void {
     for (const part of this.splitIntoMessages(entries, bytesOfEntry)) {
@@ -76,28 +112,13 @@ export class RecordExchange {
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
     if (keys.length > 0 && !this.canRequest()) this.pruneTimedOut();
     const wanted = keys.filter(
-      (key) => this.canRequest() && mayFit(key) && this.markRequested(key),
+      (key) => this.canRequest() && mayFit(key) && this.markRequested(key, to),
     );
     const isGuarded = this.isAtomic() && !this.lacksPurgeGuard(to);
     const generation = isGuarded ? this.replica.purged.generation : undefined;
     const headerBytes = LIST_HEADER_BYTES + (isGuarded ? counter.size(0) : 0);
     for (const part of this.splitIntoMessages(wanted, bytesOfKey, headerBytes))
       this.send(to, { kind: 'want', keys: part, generation });
-  }
-
-  /**
-   * Sends the records that a peer has requested, up to `BURST_BYTES`. The peer requests the rest
-   * again later.
-   */
-  sendCopies(to: Address, keys: readonly string[], generation?: number): void {
-    let bytes = 0;
-    for (const key of keys) {
-      const record = this.replica.get(key);
-      if (record === undefined) continue;
-      this.send(to, { kind: 'copy', key, record, generation });
-      bytes += valuesLength(record);
-      if (bytes >= BURST_BYTES.on(this.host)) return;
-    }
   }
 
   /**
@@ -111,17 +132,21 @@ export class RecordExchange {
     const mayBeBelowMark = replica.peek(key)?.deleted !== false && !this.isSettled(key);
     if (!mayBeBelowMark && !replica.mayHavePurged(key, record.version)) return false;
     if (generation !== undefined) return !replica.purged.reachesBackTo(generation);
-    return !(this.lacksPurgeGuard(from) && this.requestedAt.has(key));
+    return !(this.lacksPurgeGuard(from) && this.requests.has(key));
   }
 
   onCopy(key: string): void {
-    this.requestedAt.delete(key);
+    const asked = this.requests.get(key);
+    if (asked !== undefined) this.backlog.onDelivered(asked.at);
+    this.requests.delete(key);
   }
 
   /** Removes timed-out requests, so that records that never arrive do not leak memory. */
   pruneTimedOut(): void {
-    for (const [key, asked] of this.requestedAt) {
-      if (this.hasTimedOut(asked)) this.requestedAt.delete(key);
+    const mayKeep = this.isBusy && this.canRequest();
+    const oldest = this.host.monotonicNow() - BUSY_PERIODS * this.options.offerRetryTicks;
+    for (const [key, { at }] of this.requests) {
+      if (this.hasTimedOut(at) && !(mayKeep && at > oldest)) this.requests.delete(key);
     }
   }
 
@@ -149,19 +174,31 @@ export class RecordExchange {
   }
 
   private canRequest(): boolean {
-    return this.replica.table === undefined || this.requestedAt.size < REQUESTED_MAX.on(this.host);
+    return this.replica.table === undefined || this.requests.size < REQUESTED_MAX.on(this.host);
   }
 
   /** Marks the key as requested. Returns false if a request for it is already in flight. */
-  private markRequested(key: string): boolean {
-    const asked = this.requestedAt.get(key);
-    if (asked !== undefined && !this.hasTimedOut(asked)) return false;
-    this.requestedAt.set(key, this.host.monotonicNow());
+  private markRequested(key: string, from: Address): boolean {
+    const asked = this.requests.get(key);
+    if (asked !== undefined && !this.mayRepeat(asked, from)) return false;
+    this.requests.set(key, { from, at: this.host.monotonicNow() });
     return true;
   }
 
+  private mayRepeat({ from, at }: Request, peer: Address): boolean {
+    const hasDrained = this.backlog.hasDrained(peer, at);
+    // A peer ignores a request for a record that it has in flight, but another peer cannot know.
+    if (peer === from) return hasDrained || this.hasTimedOut(at);
+    if (!this.hasTimedOut(at)) return false;
+    if (hasDrained || this.requests.size <= FEW_REQUESTS) return true;
+    // The record may be in this node's own queue, which a probe of any peer passes through.
+    this.backlog.probe(peer, at);
+    return false;
+  }
+
   private hasTimedOut(asked: number): boolean {
-    return this.host.monotonicNow() - asked >= this.options.offerRetryTicks;
+    const isOverdue = this.host.monotonicNow() - asked >= this.options.offerRetryTicks;
+    return isOverdue && !this.backlog.isBehind;
   }
 
   private send(to: Address, message: StabilizationMessage): void {

@@ -141,6 +141,7 @@ export class Repairs {
         { ...options, ...hints },
         offerRetryTicks,
         store.systemRecords,
+        exchange,
         { isUp, isOwner, isPostponed: postponement(host, peers) },
         store.clock.wall,
       );
@@ -202,7 +203,7 @@ export class Repairs {
    * If there is none, nothing would ever acknowledge the hint.
    */
   onWant(from: Address, keys: readonly string[], generation?: number): void {
-    this.exchange.sendCopies(from, keys, generation);
+    this.exchange.senderTo(from).onWant(keys, generation);
     if (generation === undefined) return;
     for (const key of keys)
       if (this.store.replica.peek(key) === undefined) this.hints?.discard(from, key);

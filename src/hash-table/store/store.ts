@@ -14,7 +14,7 @@ import type {
   ReplicaRequest,
   SiblingsRequest,
 } from '../messages/store-messages';
-import type { Copy } from '../repair/record-exchange';
+import type { Copy } from '../repair/send-window';
 import { DotIssuer } from '../replica/dot-issuer';
 import { retentionOf } from '../replica/expiry';
 import type { MemoryStatus } from '../replica/memory-budget';
@@ -166,8 +166,10 @@ export class Store {
 
   onRing(version: RingVersion): void {
     const { repairs, recovery } = this;
-    if (version.next !== undefined && version.name !== this.ringName)
-      this.replica.purged.onMovement();
+    if (version.name !== this.ringName) {
+      if (version.next !== undefined) this.replica.purged.onMovement();
+      repairs.exchange.onNewRing();
+    }
     this.ringName = version.name;
     repairs.stabilizer.onRing(version);
     repairs.streaming.onRing(version);

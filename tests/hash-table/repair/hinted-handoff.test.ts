@@ -1,5 +1,6 @@
 import { ADDRESS_MAX } from '../../../src/host/base/address';
 import { HintedHandoff } from '../../../src/hash-table/repair/hinted-handoff';
+import { RecordExchange } from '../../../src/hash-table/repair/record-exchange';
 import { SystemRecords } from '../../../src/hash-table/storage/system-records';
 import { KEY_BYTES_MAX, SYSTEM_KEY_EXTRA_BYTES } from '../../../src/hash-table/data/record';
 import type { StoredRecord } from '../../../src/host/stored-record';
@@ -12,6 +13,7 @@ import { MemoryStorage } from '../../../src/hash-table/storage/memory-storage';
 import { utf8Length } from '../../../src/host/base/utf8';
 import { fireTimer } from '../../../src/host/timer';
 import { completeDisk, FakeHost } from '../../host/support/fake-host';
+import { answerProbes, IDLE_REPLICA } from '../support/answer-probes';
 
 const HOME = 9;
 const COORDINATOR = 8;
@@ -43,7 +45,8 @@ function setUp(
   });
   const options = { windowTicks: WINDOW, countTowardW: false, ...more };
   const side = new SystemRecords(storage);
-  const hints: HintedHandoff = new HintedHandoff(host, options, RETRY, side, {
+  const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, IDLE_REPLICA);
+  const hints: HintedHandoff = new HintedHandoff(host, options, RETRY, side, exchange, {
     isPostponed: () => false,
     isUp: (node) => up.has(node),
     isOwner: (node) => !retired.has(node),
@@ -71,14 +74,16 @@ function setUp(
     settle();
   };
   const held = (timestamp: number, key = 'k') => {
-    hints.onHeld(HOME, [{ key, version: recordOf(timestamp).version }]);
+    const entries = [{ key, version: recordOf(timestamp).version }];
+    exchange.senderTo(HOME).onHeld(entries);
+    hints.onHeld(HOME, entries);
     settle();
   };
   storage.recover();
   settle();
   /** The keys of the current hints. */
   const kept = () => (hints.inspect() as { keys: string[] }[]).flatMap(({ keys }) => keys);
-  const of = { host, hints, side, up, retired, records };
+  const of = { exchange, host, hints, side, up, retired, records };
   return { ...of, settle, passUntil, copies, told, keep, held, kept };
 }
 
@@ -263,8 +268,8 @@ describe('a hint', () => {
 describe('many hints', () => {
   const KEYS = Array.from({ length: 2_500 }, (_, i) => `key ${i}`);
 
-  test('are sent in batches, each after the previous one is acknowledged or times out', () => {
-    const { host, hints, up, keep, passUntil } = setUp();
+  test('are sent in batches, each after the previous one is acknowledged or lost', () => {
+    const { exchange, host, hints, up, keep, passUntil } = setUp();
     for (const key of KEYS) keep(5, key);
     const given = () => {
       return host.take().map(({ message }) => (message as unknown as { key: string }).key);
@@ -274,22 +279,21 @@ describe('many hints', () => {
     const first = given();
     expect(first).toHaveLength(1_000);
     const held = (keys: readonly string[]) => {
-      hints.onHeld(
-        HOME,
-        keys.map((key) => ({ key, version: recordOf(5).version })),
-      );
+      const entries = keys.map((key) => ({ key, version: recordOf(5).version }));
+      exchange.senderTo(HOME).onHeld(entries);
+      hints.onHeld(HOME, entries);
     };
     held(first.slice(1));
     expect(given()).toEqual([]);
     held(first.slice(0, 1));
     const second = given();
     expect(second).toHaveLength(1_000);
-    // The second batch is lost.
+    // The second batch is lost, and is sent again once a probe has passed it.
     passUntil(host.now + RETRY + 1);
-    const third = given();
-    expect(new Set([...first, ...second, ...third])).toEqual(new Set(KEYS));
+    expect(new Set([...first, ...second, ...given()])).toEqual(new Set(KEYS));
     passUntil(host.now + RETRY + 1);
-    expect(given()).toHaveLength(1_000);
+    answerProbes(host, exchange.backlog);
+    expect(given()).not.toEqual([]);
   });
 
   test('expire in batches', () => {

@@ -1,9 +1,9 @@
 import type { KeyVersion } from '../../../src/hash-table/messages/store-messages';
 import { RecordExchange } from '../../../src/hash-table/repair/record-exchange';
 import { Offers } from '../../../src/hash-table/repair/offers';
-import type { Replica } from '../../../src/hash-table/replica/replica';
 import { fireTimer } from '../../../src/host/timer';
 import { FakeHost } from '../../host/support/fake-host';
+import { answerProbes, IDLE_REPLICA } from '../support/answer-probes';
 
 const RETRY = 5;
 const RECORD = { version: { timestamp: 1, storageId: 1, counter: 1 }, deleted: false, value: 'v' };
@@ -13,13 +13,14 @@ function setUp() {
   const host = new FakeHost(1);
   host.maxMessageBytes = 1_000_000;
   const down = new Set<number>();
-  const replica = { peek: () => RECORD } as unknown as Replica;
+  const replica = Object.assign({ peek: () => RECORD }, IDLE_REPLICA);
   const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, replica);
   const offers = new Offers(host, RETRY, replica, exchange, (node) => !down.has(node));
   return {
     host,
     down,
     offers,
+    exchange,
     /** The keys offered since the last call, as `k to n2`. */
     offered: () => {
       return host.take().flatMap(({ to, message }) => {
@@ -54,7 +55,7 @@ test('offers go to live nodes that lack a key, and to down nodes once they retur
 });
 
 test('offers are sent in batches, with at most a few thousand unanswered', () => {
-  const { host, offers, offered, fire } = setUp();
+  const { host, offers, exchange, offered, fire } = setUp();
   const keys = Array.from({ length: 20_000 }, (_, i) => `key ${i}`);
   for (const key of keys) offers.set(key, [2]);
   const seen = new Set<string>();
@@ -71,13 +72,16 @@ test('offers are sent in batches, with at most a few thousand unanswered', () =>
   expect(Math.max(...sizes)).toBe(1_000);
   expect(seen.size).toBeGreaterThan(3_000);
   expect(seen.size).toBeLessThan(6_000);
-  // Both responses and timeouts allow more offers to be sent.
+  // Responses allow more offers to be sent. So do timeouts, once a probe has passed the offers.
   offers.onAnswered(seen.size);
   const before = seen.size;
   while (fire()) note();
   expect(seen.size).toBeGreaterThan(before + 3_000);
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 3; round++) {
     host.now += RETRY;
+    while (fire());
+    answerProbes(host, exchange.backlog);
+    note();
     while (fire()) note();
   }
   expect(seen.size).toBe(keys.length);

@@ -120,6 +120,11 @@ function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, b
         node.store(...want.keys.filter((key) => source.keys.has(key)));
       }
     },
+    /** Delivers the probe that the last retry interval has caused, and its answer. */
+    answerProbe: () => {
+      for (const probe of take(node, 'streamRequest')) source.streams.onRequest(1, probe);
+      for (const answer of take(source, 'streamKeys')) node.streams.onKeys(2, answer);
+    },
     /** Advances time by one retry interval. */
     wait: () => {
       node.host.now += RETRY;
@@ -167,11 +172,11 @@ test('a stream completes when all ranges are listed, in any order, and all copie
 });
 
 test('a retry requests only unlisted ranges, and late replies still count', () => {
-  const { source, node, ends, requests, list, hear, wait } = streaming(SIX);
+  const { source, node, ends, requests, list, hear, wait, answerProbe } = streaming(SIX);
   const told = list(requests()[0]!);
   hear(told[0]!);
   wait();
-  wait();
+  answerProbe();
   // An extra key changes where the lists are split.
   source.store('5:x');
   const again = list(requests()[0]!);
@@ -181,6 +186,16 @@ test('a retry requests only unlisted ranges, and late replies still count', () =
   hear(again[0]!, again[1]!);
   expect(ends).toEqual([true]);
   expect([...node.keys].sort()).toEqual([...SIX, '5:x'].sort());
+});
+
+test('a silent source gets only probes, and late answers to them cause one retry', () => {
+  const { requests, list, node, wait } = streaming(SIX);
+  requests();
+  for (let i = 0; i < 5; i++) wait();
+  const probes = requests();
+  expect(probes.map(({ stream }) => stream)).toEqual([0, 0, 0, 0, 0]);
+  for (const answer of probes.flatMap(list)) node.streams.onKeys(2, answer);
+  expect(requests()).toMatchObject([{ arcs: ALL }]);
 });
 
 test('keys are listed page by page, each after the previous page is stored', () => {
@@ -271,13 +286,13 @@ test('starting several streams sends one request per source and shares one timer
 });
 
 test('a listed key that the source has since dropped does not block completion', () => {
-  const { source, ends, requests, list, hear, wait } = streaming(SIX);
+  const { source, ends, requests, list, hear, wait, answerProbe } = streaming(SIX);
   const told = list(requests()[0]!);
   source.drop('3:d');
   hear(...told);
   expect(ends).toEqual([]);
   wait();
-  wait();
+  answerProbe();
   const [request] = requests();
   expect(request!.arcs).toEqual([{ first: 3, last: 3 }]);
   hear(...list(request!));

@@ -131,7 +131,10 @@ export class AntiEntropyMonitor implements Monitor {
         this.unoffered.add(key);
     }
     if (replica.memory.isExhausted) return;
-    const retryAt = context.host.monotonicNow() - context.options.offerRetryTicks;
+    // A busy node waits for the records that it has requested, however long ago.
+    const retryAt = store.repairs.exchange.isBusy
+      ? -Infinity
+      : context.host.monotonicNow() - context.options.offerRetryTicks;
     for (const [key, version] of theirs) {
       const own = replica.get(key)?.version;
       if (own !== undefined && covers(own, version)) continue;

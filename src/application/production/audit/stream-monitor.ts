@@ -1,6 +1,7 @@
 /** The invariants of streaming, for ring changes and rebuilds. */
 
 import { covers } from '../../../hash-table/data/record';
+import { PROBE_STREAM } from '../../../hash-table/repair/backlog';
 import type { ReplicatedStore } from '../../../hash-table/replicated-store';
 import type { RingSettings } from '../../../hash-table/ring/placement/ring-settings';
 import {
@@ -55,6 +56,7 @@ export class StreamMonitor implements Monitor {
 
   readonly sent: Monitor['sent'] = {
     streamRequest: ({ stream, epoch, arcs }, source) => {
+      if (stream === PROBE_STREAM) return;
       const session = this.open.get(stream) ?? { source, epoch, ranges: [] };
       session.ranges = mergeRanges([...session.ranges, ...arcs]);
       this.open.set(stream, session);

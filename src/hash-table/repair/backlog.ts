@@ -1,0 +1,90 @@
+/**
+ * Tells a slow transfer from a lost one. A timeout cannot: if the data is waiting for a link, a CPU
+ * or a disk, a retry only lengthens that queue. So a retry first sends a small probe through the
+ * same queues. Once the probe has returned, whatever was sent before it has arrived or is lost.
+ *
+ * A probe is a `streamRequest` for a single token, because every release answers one. The token is
+ * the time of the probe, and the answer repeats it.
+ */
+
+import type { Address } from '../../host/base/address';
+import type { Host } from '../../host/host';
+import type { StreamKeys, StreamRequest } from '../messages/store-messages';
+import type { Replica } from '../replica/replica';
+
+/** The stream number of a probe. No session has it. */
+export const PROBE_STREAM = 0;
+
+/** A retry of at most this many bytes costs little more than a probe, so it needs none. */
+export const SMALL_RETRY_BYTES = 4096;
+
+export class Backlog {
+  private readonly listeners: ((peer: Address) => void)[] = [];
+  private readonly probedAt = new Map<Address, number>();
+  /** When the latest probe that each peer has answered was sent. */
+  private readonly drainedAt = new Map<Address, number>();
+  private lateAt = -Infinity;
+  /** The number of answers to probes that are waiting for this node's disk. */
+  private awaitingDisk = 0;
+  /** A probe can overtake the messages of this many ticks before it, so it says nothing about them. */
+  private readonly reorderTicks: number;
+
+  constructor(
+    private readonly host: Host,
+    private readonly retryTicks: number,
+    private readonly replica: Replica,
+  ) {
+    this.reorderTicks = retryTicks / 2;
+  }
+
+  /** Whether this node is still working through overdue answers, so that others may be behind them. */
+  get isBehind(): boolean {
+    return this.awaitingDisk > 0 || this.host.monotonicNow() - this.lateAt < this.retryTicks;
+  }
+
+  /** Called when this node has received data that it requested at the given time. */
+  onDelivered(requestedAt: number): void {
+    const now = this.host.monotonicNow();
+    if (now - requestedAt > this.retryTicks) this.lateAt = now;
+  }
+
+  /** Whether the messages sent to a peer until the given time, and their answers, have left all queues. */
+  hasDrained(peer: Address, sentAt: number): boolean {
+    return sentAt + this.reorderTicks <= (this.drainedAt.get(peer) ?? -Infinity);
+  }
+
+  /** Sends a probe, unless it would be too early to settle `hasDrained`, or has just been sent. */
+  probe(peer: Address, sentAt: number): void {
+    const now = this.host.monotonicNow();
+    if (now < Math.max(sentAt, this.probedAt.get(peer) ?? -Infinity) + this.reorderTicks) return;
+    this.probedAt.set(peer, now);
+    const token = now >>> 0;
+    const request: StreamRequest = {
+      kind: 'streamRequest',
+      epoch: 0,
+      stream: PROBE_STREAM,
+      partial: true,
+      arcs: [{ first: token, last: token }],
+    };
+    this.host.send(peer, request);
+  }
+
+  /** Registers a function to call whenever a peer has answered a probe. */
+  onDrained(listener: (peer: Address) => void): void {
+    this.listeners.push(listener);
+  }
+
+  /** Handles the answer to a probe, once the records that arrived before it are stored. */
+  onAnswer(peer: Address, { lists }: StreamKeys): void {
+    const now = this.host.monotonicNow();
+    // A peer with damaged files lists no range, so its answer counts for the latest probe.
+    const sentAt = now - ((now - (lists[0]?.first ?? this.probedAt.get(peer) ?? now)) >>> 0);
+    this.awaitingDisk++;
+    this.replica.afterWrites(() => {
+      this.awaitingDisk--;
+      if (sentAt <= (this.drainedAt.get(peer) ?? -Infinity)) return;
+      this.drainedAt.set(peer, sentAt);
+      for (const listener of this.listeners) listener(peer);
+    });
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * Sends the records that a peer has requested, as its send window allows. Only the keys wait, and a
+ * record is read when it is sent. There is no timer, because the peer repeats its requests.
+ */
+
+import { covers } from '../data/record';
+import type { KeyVersion } from '../messages/store-messages';
+import type { Replica } from '../replica/replica';
+import type { SendWindow } from './send-window';
+
+/** Keys in the order of their requests, each with the `generation` of its latest `want`. */
+type Requests = Map<string, number | undefined>;
+
+export class CopySender {
+  private readonly queued: Requests = new Map();
+  /** Requests for records in flight. They are served if those records turn out to be lost. */
+  private readonly repeated: Requests = new Map();
+
+  constructor(
+    readonly window: SendWindow,
+    private readonly replica: Replica,
+  ) {}
+
+  get hasQueue(): boolean {
+    return this.queued.size > 0;
+  }
+
+  onWant(keys: readonly string[], generation: number | undefined): void {
+    for (const key of keys) this.queued.set(key, generation);
+    this.sendQueued();
+    if (this.queued.size + this.repeated.size > 0) this.window.probe();
+  }
+
+  onHeld(entries: readonly KeyVersion[]): void {
+    for (const entry of entries) {
+      if (!this.window.onHeld(entry)) continue;
+      this.repeated.delete(entry.key);
+      const stored = this.queued.has(entry.key) ? this.replica.peek(entry.key) : undefined;
+      if (stored !== undefined && covers(entry.version, stored.version))
+        this.queued.delete(entry.key);
+    }
+    this.sendQueued();
+  }
+
+  onDrained(): void {
+    this.window.onDrained();
+    for (const [key, generation] of this.repeated) this.queued.set(key, generation);
+    this.repeated.clear();
+    this.sendQueued();
+  }
+
+  dropRequests(): void {
+    this.queued.clear();
+    this.repeated.clear();
+  }
+
+  private sendQueued(): void {
+    for (const [key, generation] of this.queued) {
+      if (!this.window.hasRoom) return;
+      this.queued.delete(key);
+      const record = this.replica.get(key);
+      if (record !== undefined && !this.window.send({ kind: 'copy', key, record, generation }))
+        this.repeated.set(key, generation);
+    }
+  }
+}

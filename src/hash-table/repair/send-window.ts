@@ -1,0 +1,99 @@
+/**
+ * Flow control for the records that streaming and repair send to one peer. The peer acknowledges a
+ * record once it has stored it, so the window follows the slowest of its link, CPU and disk.
+ */
+
+import type { Address } from '../../host/base/address';
+import type { Host } from '../../host/host';
+import { knob } from '../../host/knob';
+import type { Version } from '../../host/stored-record';
+import { covers, isSameVersion, valuesLength } from '../data/record';
+import type { KeyVersion, StabilizationMessage } from '../messages/store-messages';
+import { type Backlog, SMALL_RETRY_BYTES } from './backlog';
+
+export type Copy = Extract<StabilizationMessage, { kind: 'copy' }>;
+
+/** What a record costs besides its value, so that the window also bounds the number of messages. */
+const OVERHEAD_BYTES = 256;
+/** The first and smallest window. It has room for a page of small records. */
+const WINDOW_BYTES_MIN = knob('repair.minWindowBytes', 320 * 1024, 1);
+/** The largest window. It bounds the memory used by the send buffer. */
+const WINDOW_BYTES_MAX = knob('repair.maxWindowBytes', 48 * 1024 * 1024, 64);
+
+interface Unacknowledged {
+  readonly version: Version;
+  readonly bytes: number;
+  readonly sentAt: number;
+  /** The value of `SendWindow.delivered` at that time. */
+  readonly delivered: number;
+}
+
+export class SendWindow {
+  /** By key, in the order of sending. */
+  private readonly inFlight = new Map<string, Unacknowledged>();
+  private bytes = 0;
+  /** The bytes that the peer has acknowledged so far. */
+  private delivered = 0;
+  /** The bytes that the peer can store within `targetTicks`, at its measured rate. */
+  private capacity = 0;
+
+  /** @param targetTicks how long a record should take to be acknowledged, at most */
+  constructor(
+    private readonly host: Host,
+    private readonly peer: Address,
+    private readonly targetTicks: number,
+    private readonly backlog: Backlog,
+  ) {}
+
+  get hasRoom(): boolean {
+    const limit = Math.max(this.capacity, WINDOW_BYTES_MIN.on(this.host));
+    return this.bytes < Math.min(limit, WINDOW_BYTES_MAX.on(this.host));
+  }
+
+  /** Sends a record, unless it may still be on its way. Returns whether it was sent. */
+  send(copy: Copy): boolean {
+    const { key, record } = copy;
+    const earlier = this.inFlight.get(key);
+    const isRepeated = earlier !== undefined && isSameVersion(earlier.version, record.version);
+    if (isRepeated && this.bytes > SMALL_RETRY_BYTES) return false;
+    this.release(key);
+    const bytes = OVERHEAD_BYTES + valuesLength(record);
+    const sentAt = this.host.monotonicNow();
+    this.inFlight.set(key, { version: record.version, bytes, sentAt, delivered: this.delivered });
+    this.bytes += bytes;
+    this.host.send(this.peer, copy);
+    return true;
+  }
+
+  /** Returns whether this acknowledges a record in flight. */
+  onHeld({ key, version }: KeyVersion): boolean {
+    const sent = this.inFlight.get(key);
+    if (sent === undefined || !covers(version, sent.version)) return false;
+    this.release(key);
+    this.delivered += sent.bytes;
+    const ticks = Math.max(1, this.host.monotonicNow() - sent.sentAt);
+    const measured = ((this.delivered - sent.delivered) * this.targetTicks) / ticks;
+    // A low rate without a delay shows only that there was little to send.
+    this.capacity = ticks > this.targetTicks ? measured : Math.max(this.capacity, measured);
+    return true;
+  }
+
+  /** Finds out whether the oldest records in flight are lost. Call it when a record has to wait. */
+  probe(): void {
+    const [oldest] = this.inFlight.values();
+    if (oldest !== undefined) this.backlog.probe(this.peer, oldest.sentAt);
+  }
+
+  /** Gives up the records that a probe has passed. They were lost or refused. */
+  onDrained(): void {
+    for (const [key, { sentAt }] of this.inFlight) {
+      if (!this.backlog.hasDrained(this.peer, sentAt)) return;
+      this.release(key);
+    }
+  }
+
+  private release(key: string): void {
+    this.bytes -= this.inFlight.get(key)?.bytes ?? 0;
+    this.inFlight.delete(key);
+  }
+}

@@ -1,0 +1,74 @@
+import { RecordExchange } from '../../../src/hash-table/repair/record-exchange';
+import type { Copy } from '../../../src/hash-table/repair/send-window';
+import type { Replica } from '../../../src/hash-table/replica/replica';
+import { FakeHost } from '../../host/support/fake-host';
+import { answerProbes, IDLE_REPLICA } from '../support/answer-probes';
+
+const RETRY = 1000;
+const version = { timestamp: 1, storageId: 1, counter: 1 };
+const KEYS = Array.from({ length: 2000 }, (_, i) => `k${i}`);
+
+/** Sends records of 100 kB, of which the first window holds four. */
+function setUp() {
+  const host = new FakeHost(1);
+  const record = { version, deleted: false, value: 'v'.repeat(100_000) };
+  const { afterWrites } = IDLE_REPLICA as { afterWrites: unknown };
+  const replica = { afterWrites, get: () => record, peek: () => record } as unknown as Replica;
+  const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, replica);
+  const sender = exchange.senderTo(2);
+  const copies = () => host.take().map(({ message }) => (message as Copy).key);
+  const acknowledge = (keys: readonly string[], after: number) => {
+    host.now += after;
+    sender.onHeld(keys.map((key) => ({ key, version })));
+    return copies();
+  };
+  return { host, exchange, sender, copies, acknowledge };
+}
+
+test('the window grows with the rate of acknowledgments, up to its limit, and shrinks with it', () => {
+  const { sender, copies, acknowledge } = setUp();
+  sender.onWant(KEYS, undefined);
+  let sent = copies();
+  const sizes = [sent.length];
+  for (const ticks of [50, 1, 5_000, 50_000]) {
+    sent = acknowledge(sent, ticks);
+    sizes.push(sent.length);
+  }
+  expect(sizes).toEqual([4, 40, 503, 51, 4]);
+});
+
+test('a record in flight is sent again only once a probe has passed it', () => {
+  const { host, exchange, sender, copies, acknowledge } = setUp();
+  sender.onWant(['a', 'b'], undefined);
+  expect(copies()).toEqual(['a', 'b']);
+  host.now += RETRY;
+  sender.onWant(['a', 'b'], undefined);
+  const probes = host.take();
+  expect(acknowledge(['a'], 1)).toEqual([]);
+  host.sent.push(...probes);
+  answerProbes(host, exchange.backlog);
+  expect(copies()).toEqual(['b']);
+});
+
+test('a probe says nothing about the records that were sent after it', () => {
+  const { host, exchange, sender, copies } = setUp();
+  sender.onWant(['a'], undefined);
+  host.now += RETRY;
+  copies();
+  sender.onWant(['a'], undefined);
+  const probes = host.take();
+  sender.onWant(['b'], undefined);
+  sender.onWant(['b'], undefined);
+  expect(copies()).toEqual(['b']);
+  host.now += 10 * RETRY;
+  host.sent.push(...probes);
+  answerProbes(host, exchange.backlog);
+  expect(copies()).toEqual(['a']);
+});
+
+test('requests from an earlier ring are not served', () => {
+  const { exchange, sender, copies, acknowledge } = setUp();
+  sender.onWant(KEYS, undefined);
+  exchange.onNewRing();
+  expect(acknowledge(copies(), 1)).toEqual([]);
+});
