@@ -135,7 +135,7 @@ function scenarioOf(seed: string): Document {
 const seen = new Set<string>();
 
 /** Few seeds have a stale read under vector clocks. */
-const STALE_SIBLINGS_SEED = 51;
+const STALE_SIBLINGS_SEED = 87;
 /** A replica has a value, but lacks a concurrent delete. */
 const CONCURRENT_DELETE_SEED = 20_013;
 const PINNED = [STALE_SIBLINGS_SEED, CONCURRENT_DELETE_SEED];
