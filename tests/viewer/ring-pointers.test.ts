@@ -1,4 +1,4 @@
-import { describePointers, pointersOf, turnsOf } from '../../src/viewer/panels/ring-pointers';
+import { describePointers, pointersOf, turnsOf } from '../../src/viewer/ring/ring-pointers';
 
 /** Node i + 1 has the successors at index i. All nodes are at the same position. */
 const ringOf = (lists: string) =>

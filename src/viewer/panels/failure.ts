@@ -4,7 +4,7 @@ import { formatSource } from '../../analysis/explain/story/format-source';
 import { Debugger, svgOf } from './debugger';
 import type { Shape } from '../diagram/story-diagram';
 import { drawSource, nameOfSite } from './source';
-import { describePointers, pointersOf } from './ring-pointers';
+import { describePointers, pointersOf } from '../ring/ring-pointers';
 import { element, findPart, link } from '../ui/dom';
 import type {
   ExplanationResponse,

@@ -5,7 +5,7 @@ import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import type { ClusterState, PeerStatusCounts } from '../data/cluster-state';
 import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import type { FaultBand } from '../data/fault-bands';
-import { type RingNode, STATE_COLORS } from './ring';
+import { type RingNode, STATE_COLORS } from '../ring/ring-picture';
 import { formatNumber } from '../ui/format';
 import type { ViewerOutcome } from '../worker/protocol';
 

@@ -4,7 +4,7 @@ import { nodeName } from '../../host/base/address';
 import { element } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { KeyPlacement } from '../worker/key-holdings';
-import { roleOf } from './ring';
+import { roleOf } from './ring-picture';
 
 /** After this many tokens, only those of replicas are listed. */
 const TOKENS_MAX = 12;
