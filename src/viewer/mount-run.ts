@@ -9,7 +9,7 @@ import { cloneTemplate, simulate } from './worker/client';
 
 export interface MountHooks {
   /** Returns the state in which the view opens. It is called just before `onEnd`. */
-  readonly resume?: (outcome: ViewerOutcome) => ViewState | undefined;
+  readonly resume?: (outcome: ViewerOutcome) => Partial<ViewState> | undefined;
   /** Called when the simulation finishes or fails, before the first draw. */
   readonly onEnd?: () => void;
   /** Called on the first draw, and when the selection, its state or the active faults change. */
@@ -35,7 +35,7 @@ export function mountRun(
   const { signal } = controller;
   const view = cloneTemplate('run-view');
   const controls = cloneTemplate('player');
-  findPart(view, 'time').append(controls);
+  findPart(view, 'time').prepend(controls);
   container.replaceChildren(view);
   let shown: RunView | undefined;
   void simulate(view, run, signal, {

@@ -4,7 +4,8 @@
  */
 
 import { formatTime } from '../common/time-format';
-import { findPart } from './ui/dom';
+import { element, findPart } from './ui/dom';
+import { type Milestone, MILESTONES } from './data/notable-events';
 import type { TimeRange } from './diagram/fit-range';
 
 /** A view that follows the player's current time. */
@@ -19,10 +20,16 @@ export interface PlayerListener {
   show(moment: number, range: TimeRange, isSelected: boolean): void;
   /** Returns the time of the next or previous visible event, or undefined if there is none. */
   next(by: 1 | -1): number | undefined;
+  /** Returns the time of the next event of a kind, or undefined if there is none. */
+  nextMilestone(milestone: Milestone): number | undefined;
 }
 
-/** Playback speed, as the number of real seconds that it takes to play the visible time range. */
-const SECONDS_PER_SCREEN = 4;
+/** Playback speeds, as multiples of real time. */
+const SPEEDS = [0.001, 0.01, 0.1, 0.25, 0.5, 1, 2, 5, 10, 100];
+/** What counts as real time in a scenario whose ticks have no length. */
+const TICKS_PER_SECOND = 10;
+/** A short run starts at the highest speed at which it plays for this many seconds. */
+const PLAY_SECONDS_MIN = 10;
 export const MIN_RANGE_TICKS = 4;
 /** CSS selector for input fields, in which keyboard shortcuts are disabled. */
 const FIELDS = 'textarea, select, input:not([type=range], [type=checkbox]), [contenteditable=true]';
@@ -36,6 +43,8 @@ export class Player {
   /** Timestamp of the previous animation frame, or undefined while paused. */
   private lastFrameAt: number | undefined;
   private readonly slider: HTMLInputElement;
+  private readonly speeds: HTMLSelectElement;
+  private readonly jumps: ReadonlyMap<Milestone, HTMLButtonElement>;
 
   /**
    * Attaches the player to its controls.
@@ -51,6 +60,12 @@ export class Player {
     this.slider.addEventListener('input', () => {
       this.goTo(Number(this.slider.value));
     });
+    this.speeds = findPart(controls, 'speed') as HTMLSelectElement;
+    const labelOf = (speed: number) =>
+      tickMicros === undefined ? `${speed * TICKS_PER_SECOND} ticks/s` : `${speed}×`;
+    this.speeds.append(...SPEEDS.map((speed) => new Option(labelOf(speed), String(speed))));
+    this.jumps = new Map(MILESTONES.map((milestone) => [milestone, this.jumpButton(milestone)]));
+    findPart(controls, 'jumps').append(...this.jumps.values());
     const on = (name: string, action: () => void) => {
       findPart(controls, name).addEventListener('click', action);
     };
@@ -68,7 +83,7 @@ export class Player {
     };
     document.addEventListener('keydown', onKey, { signal });
     signal.addEventListener('abort', () => {
-      this.play(false);
+      this.lastFrameAt = undefined;
     });
   }
 
@@ -80,6 +95,25 @@ export class Player {
     this.listeners = listeners;
     this.length = this.clampLength(length);
     this.slider.max = String(this.durationTicks);
+    const fastest = Math.min(1, this.durationTicks / this.realTicksPerSecond / PLAY_SECONDS_MIN);
+    this.speed = SPEEDS.findLast((speed) => speed <= fastest) ?? SPEEDS[0]!;
+  }
+
+  get speed(): number {
+    return Number(this.speeds.value);
+  }
+
+  set speed(speed: number) {
+    this.speeds.value = String(speed);
+  }
+
+  /** The number of ticks that playback covers in a second. */
+  get ticksPerSecond(): number {
+    return this.speed * this.realTicksPerSecond;
+  }
+
+  private get realTicksPerSecond(): number {
+    return this.tickMicros === undefined ? TICKS_PER_SECOND : 1e6 / this.tickMicros;
   }
 
   goTo(moment: number): void {
@@ -126,6 +160,26 @@ export class Player {
     this.slider.setAttribute('aria-valuetext', label);
     const range = { middle, length: this.length };
     for (const listener of this.listeners) listener.show(this.moment, range, isSelected);
+    // A disabled button would lose the focus.
+    for (const [milestone, button] of this.jumps) {
+      const isLast = String(this.timeOfNext(milestone) === Infinity);
+      if (button.ariaDisabled !== isLast) button.ariaDisabled = isLast;
+    }
+  }
+
+  private jumpButton(milestone: Milestone): HTMLButtonElement {
+    const button = element('button', '', milestone);
+    button.type = 'button';
+    button.ariaLabel = `Next ${milestone}`;
+    button.addEventListener('click', () => {
+      const moment = this.timeOfNext(milestone);
+      if (moment < Infinity) this.selectAt(moment);
+    });
+    return button;
+  }
+
+  private timeOfNext(milestone: Milestone): number {
+    return Math.min(...this.listeners.map((each) => each.nextMilestone(milestone) ?? Infinity));
   }
 
   private step(by: 1 | -1): void {
@@ -159,7 +213,11 @@ export class Player {
     button.classList.toggle('playing', isOn);
     button.setAttribute('aria-label', isOn ? 'Pause' : 'Play');
     this.lastFrameAt = isOn ? performance.now() : undefined;
-    if (!isOn) return;
+    if (!isOn) {
+      // Views skip some work during playback.
+      this.show(this.moment, false);
+      return;
+    }
     if (this.moment >= this.durationTicks) this.moment = 0;
     requestAnimationFrame(() => {
       this.advanceFrame();
@@ -171,7 +229,7 @@ export class Player {
     const now = performance.now();
     const seconds = (now - this.lastFrameAt) / 1000;
     this.lastFrameAt = now;
-    this.show(this.moment + (seconds * this.length) / SECONDS_PER_SCREEN, false);
+    this.show(this.moment + seconds * this.ticksPerSecond, false);
     if (this.moment >= this.durationTicks) {
       this.play(false);
       return;

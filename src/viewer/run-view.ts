@@ -1,29 +1,30 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
-import { type Address, isClient, nodeName } from '../host/base/address';
+import { type Address, isClient } from '../host/base/address';
 import { hostNamesOf } from '../scenario/model/machines';
 import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
-import { findInFlight, indexAfter } from './data/event-columns';
+import { indexAfter } from './data/event-columns';
 import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram/diagram';
 import { element, link, findPart } from './ui/dom';
 import { fitRange, type TimeRange } from './diagram/fit-range';
 import { type CausalHighlight, findHighlight } from './data/causal-highlight';
-import { activeFaults, nodeRows, showNodes } from './panels/node-table';
+import { type Milestone, NotableEvents } from './data/notable-events';
+import { activeFaults, type NodeRow, nodeRows, showNodes } from './panels/node-table';
 import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
-import { describePlacement, drawRing, hostNear, type HostPositions } from './ring/ring-picture';
-import { tokenWalkItems } from './ring/token-walk';
+import { News } from './ring/news';
+import { pluginScene, RingPicture } from './ring/ring-picture';
+import { RingScreen } from './ring/ring-screen';
 import { showConflict } from './panels/conflict-timeline';
 import type { Debugger } from './panels/debugger';
 import type { StateTable } from './worker/state-table';
 import { showFailure } from './panels/failure';
 import { drawStoreStates } from './panels/store-states';
-import { describePointers, pointersOf } from './ring/ring-pointers';
 import { findOpeningEvent } from './data/opening-event';
 import { showKeys } from './panels/key-table';
-import type { KeyPlacement, KeysResponse } from './worker/key-holdings';
+import type { KeysResponse } from './worker/key-holdings';
 import { StateView } from './panels/node-state-tree';
 import type {
   ExplanationResponse,
@@ -52,6 +53,9 @@ const INITIAL_EVENTS = 120;
  */
 const CAUSES_SHOWN = 6;
 const ZOOM = 2;
+/** For how many seconds of playback a message leaves a trail, and major news stays. */
+const TRAIL_SECONDS = 0.4;
+const NEWS_SECONDS = 2;
 const HINT = 'Click an event or a message to see its causes and effects.';
 const RESULTS: Readonly<Record<ViewerCheck['result'], string>> = {
   pass: 'passed',
@@ -76,8 +80,6 @@ export class RunView implements PlayerListener {
   /** Only keys that contain this text are shown. An empty string disables the filter. */
   private keyText = '';
   private shownKeys: ReadonlySet<number> = new Set();
-  private placement: KeyPlacement | undefined;
-  private pluginRing: readonly PlacedNode[] | undefined;
   private drawFailureRing: (() => void) | undefined;
   /**
    * Whether a redraw is scheduled. It is initially true, to defer drawing until `ClusterState` has
@@ -88,8 +90,12 @@ export class RunView implements PlayerListener {
   private readonly diagram: Diagram;
   private readonly diagramZoom: TimeZoom;
   private readonly timeLine: Timeline;
-  /** Positions of the nodes and clients on the ring canvas, for hit testing. */
-  private positions: HostPositions = new Map();
+  private readonly ring: RingScreen;
+  readonly news: News;
+  private readonly notable: NotableEvents;
+  /** The nodes as last drawn, and what they were drawn from. */
+  private nodes: { readonly basis: string; readonly rows: readonly NodeRow[] } | undefined;
+  private isDiagramInView = true;
   private readonly keys: RequestThrottle<KeysRequest>;
   private readonly states: RequestThrottle<NodeStateRequest>;
   private readonly storeStates: RequestThrottle<StoreStatesRequest>;
@@ -126,11 +132,25 @@ export class RunView implements PlayerListener {
     const { columns } = outcome;
     const { cluster, durationTicks } = run.scenario;
     this.state = new ClusterState(columns, cluster.nodes, cluster.recorded?.all);
-    this.timeLine = new Timeline(findPart(view, 'time-line') as HTMLCanvasElement, run, outcome);
-    const diagram = findPart(view, 'diagram') as HTMLCanvasElement;
+    this.notable = new NotableEvents(columns, cluster.later);
+    this.ring = new RingScreen(view, run.scenario, outcome, this.state, () => {
+      this.draw();
+    });
+    const { tickMicros } = run.scenario;
+    this.news = new News(findPart(view, 'news'), columns, this.state, tickMicros, request);
+    const canvas = (name: string) => findPart(view, name) as HTMLCanvasElement;
+    this.timeLine = new Timeline(
+      [canvas('time-line'), canvas('charts')],
+      run,
+      outcome,
+      (moment) => {
+        player.goTo(moment);
+      },
+    );
+    const diagram = canvas('diagram');
     this.diagram = new Diagram(diagram, columns, run.scenario);
     this.durationTicks = durationTicks;
-    this.tickMicros = run.scenario.tickMicros;
+    this.tickMicros = tickMicros;
     this.lengthMax = durationTicks * Math.min(1, EVENTS_MAX / columns.at.length);
     const lengths = [MIN_RANGE_TICKS, this.lengthMax] as const;
     this.diagramZoom = new TimeZoom(diagram, durationTicks, lengths, (range) => {
@@ -153,12 +173,12 @@ export class RunView implements PlayerListener {
       this.draw();
     });
     setTimeout(() => {
-      this.timeLine.draw();
+      this.watchLayout();
     });
   }
 
   /** Explains the first failed check. If none failed, jumps to where the run has something to show. */
-  open(resumed?: ViewState, onSelect?: (state: ViewState) => void): void {
+  open(resumed?: Partial<ViewState>, onSelect?: (state: ViewState) => void): void {
     const { checks, columns, faults } = this.outcome;
     const moment = resumed?.moment ?? this.run.moment;
     this.onSelect = onSelect;
@@ -174,6 +194,9 @@ export class RunView implements PlayerListener {
       // The explanation goes above the timeline, which would otherwise move when it arrives.
       this.view.classList.add('explaining');
       this.request({ explainCheck: failed });
+    } else if (this.outcome.nodes.length > 0) {
+      // With nothing to explain, the ring comes first.
+      findPart(this.view, 'shown').append(findPart(this.view, 'checks').parentElement!);
     }
     if (event === undefined || failed >= 0) this.player.goTo(moment ?? this.durationTicks / 2);
     else {
@@ -182,16 +205,19 @@ export class RunView implements PlayerListener {
       this.jump(event, undefined);
     }
     if (resumed === undefined) return;
-    if (resumed.key !== '') this.selectKey(resumed.key);
-    if (this.outcome.ring.includes(resumed.node ?? -1)) this.selectNode(resumed.node);
-    this.player.play(resumed.isPlaying);
+    this.ring.change(resumed);
+    this.player.speed = resumed.speed ?? this.player.speed;
+    this.player.play(resumed.isPlaying === true);
   }
 
   get viewState(): ViewState {
-    const { moment, inspectedNode: node } = this;
+    const { moment } = this;
+    const { isPlaying, speed } = this.player;
+    const { settings } = this.ring;
+    const node = isClient(settings.node ?? 0) ? undefined : settings.node;
     this.state.goTo(indexAfter(this.outcome.columns.at, moment));
     const nodeState = node === undefined ? undefined : this.state.stateOf(node);
-    return { moment, isPlaying: this.player.isPlaying, node, nodeState, key: this.keyText };
+    return { ...settings, moment, isPlaying, speed, node, nodeState };
   }
 
   private reportSelection(): void {
@@ -233,8 +259,11 @@ export class RunView implements PlayerListener {
     const { event } = this.cause!;
     this.state.goTo(event + 1);
     const rows = nodeRows(this.outcome, this.state, columns.at[event]!);
-    const canvas = findPart(this.view, 'failure-ring') as HTMLCanvasElement;
-    return () => drawRing(canvas, rows, [], columns, 0, [], undefined, ring);
+    const picture = new RingPicture(findPart(this.view, 'failure-ring'));
+    const scene = pluginScene(rows, ring);
+    return () => {
+      picture.draw(scene);
+    };
   }
 
   showStoreStates(states: StateTable, ring?: readonly PlacedNode[]): void {
@@ -242,10 +271,7 @@ export class RunView implements PlayerListener {
     const panel = findPart(this.view, 'store-panel');
     panel.replaceChildren(...drawStoreStates('Plug-in state', states));
     panel.hidden = panel.childElementCount === 0;
-    if (ring === undefined) return;
-    this.pluginRing = ring;
-    findPart(this.view, 'pointers').textContent = describePointers(pointersOf(ring));
-    this.draw();
+    if (ring !== undefined) this.ring.showPluginRing(ring);
   }
 
   show(moment: number, range: TimeRange, isSelected: boolean): void {
@@ -264,6 +290,11 @@ export class RunView implements PlayerListener {
     let event = by === 1 ? next : (this.highlight?.event ?? next) - 1;
     while (event >= 0 && event < at.length && !this.isShown(event)) event += by;
     return at[event];
+  }
+
+  nextMilestone(milestone: Milestone): number | undefined {
+    const { at } = this.outcome.columns;
+    return at[this.notable.next(milestone, indexAfter(at, this.moment)) ?? -1];
   }
 
   /**
@@ -292,14 +323,7 @@ export class RunView implements PlayerListener {
     showKeys(this.view, keys, (key) => {
       this.selectKey(key);
     });
-    const { placement } = keys;
-    if (JSON.stringify(placement) === JSON.stringify(this.placement)) return;
-    this.placement = placement;
-    findPart(this.view, 'replicas').textContent = placement ? describePlacement(placement) : '';
-    findPart(this.view, 'token-walk').replaceChildren(
-      ...(placement ? tokenWalkItems(placement) : []),
-    );
-    this.draw();
+    this.ring.showHoldings(keys.selected);
   }
 
   showState(inspectedNode: NodeStateResponse): void {
@@ -310,20 +334,20 @@ export class RunView implements PlayerListener {
     this.stateView.show(inspectedNode);
   }
 
-  private selectNode(node: Address | undefined): void {
-    findPart(this.view, 'inside').hidden = node === undefined;
-    if (node !== undefined) {
-      const title = findPart(this.view, 'inside-title');
-      title.textContent = `State of ${nodeName(node)}`;
-      // Focusing scrolls the panel into view; it may be far from the clicked node.
-      title.focus();
-      if (node !== this.inspectedNode) {
+  /** Requests the internal state of the selected node. */
+  private inspect(node: Address | undefined, at: number): void {
+    if (node !== this.inspectedNode) {
+      this.inspectedNode = node;
+      findPart(this.view, 'inside').hidden = node === undefined;
+      if (node !== undefined) {
+        const name = hostNamesOf(this.run.scenario)(node);
+        findPart(this.view, 'inside-title').textContent = `State of ${name}`;
         const waiting = element('li', 'muted', 'Replaying the run to this point…');
-        findPart(this.view, 'node-state').replaceChildren(waiting);
+        if (node !== this.stateView.node)
+          findPart(this.view, 'node-state').replaceChildren(waiting);
       }
     }
-    this.inspectedNode = node;
-    this.draw();
+    if (node !== undefined) this.states.request({ stateOf: node, at });
   }
 
   private selectKey(key: string): void {
@@ -335,6 +359,7 @@ export class RunView implements PlayerListener {
     this.keyText = text;
     const { keys } = this.outcome.columns;
     this.shownKeys = new Set(keys.flatMap((key, i) => (i > 0 && matches(key) ? [i] : [])));
+    if (this.shownKeys.size === 1) this.ring.change({ key: keys[[...this.shownKeys][0]!]! });
     this.draw();
   }
 
@@ -366,7 +391,8 @@ export class RunView implements PlayerListener {
       findPart(this.view, name).addEventListener('click', action);
     };
     on('close', () => {
-      this.selectNode(undefined);
+      this.ring.change({ node: undefined });
+      findPart(this.view, 'node-choice').focus();
     });
     on('closer', () => {
       this.player.zoom(1 / ZOOM);
@@ -379,26 +405,11 @@ export class RunView implements PlayerListener {
     key.addEventListener('input', () => {
       this.filterKeys(key.value);
     });
-    findPart(this.view, 'time-line').addEventListener('click', ({ offsetX }) => {
-      this.player.goTo(this.timeLine.timeAt(offsetX));
-    });
-    findPart(this.view, 'ring').addEventListener('click', ({ offsetX, offsetY }) => {
-      const node = hostNear(this.positions, offsetX, offsetY);
-      if (node !== undefined) this.selectNode(node);
-    });
     findPart(this.view, 'diagram').addEventListener('click', ({ offsetX, offsetY }) => {
       const event = this.diagram.eventNear(offsetX, offsetY);
       if (event !== undefined) this.selectEvent(event);
     });
-    const drawAll = () => {
-      this.drawFailureRing?.();
-      this.timeLine.draw();
-      this.draw();
-    };
     addEventListener('keydown', (event) => this.debugger?.onKey(event), { signal, capture: true });
-    addEventListener('resize', drawAll, { signal });
-    const colorScheme = matchMedia('(prefers-color-scheme: dark)');
-    colorScheme.addEventListener('change', drawAll, { signal });
     mountFilterMenu(
       findPart(this.view, 'hosts') as HTMLDetailsElement,
       this.outcome.columns.hosts.map((host) => [host, hostNamesOf(this.run.scenario)(host)]),
@@ -420,6 +431,37 @@ export class RunView implements PlayerListener {
       },
       signal,
     );
+  }
+
+  /** Redraws when the view changes its size, its position or its colors. */
+  private watchLayout(): void {
+    const { signal, view } = this;
+    if (signal.aborted) return;
+    const screen = findPart(view, 'screen');
+    const drawAll = () => {
+      // The ring fills the rest of the window, or a window of its own if it starts further down.
+      const top = screen.getBoundingClientRect().top + scrollY;
+      screen.style.setProperty('--above', `${top < innerHeight / 2 ? top : 0}px`);
+      this.drawFailureRing?.();
+      this.timeLine.draw();
+      this.nodes = undefined;
+      this.draw();
+    };
+    drawAll();
+    addEventListener('resize', drawAll, { signal });
+    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAll, { signal });
+    // A scroll bar changes the width that is left for the grid of beliefs.
+    const sizes = new ResizeObserver(() => requestAnimationFrame(drawAll));
+    for (const name of ['ring', 'belief-legend', 'failure-panel'])
+      sizes.observe(findPart(view, name));
+    const visibility = new IntersectionObserver((entries) => {
+      this.isDiagramInView = entries.at(-1)!.isIntersecting;
+    });
+    visibility.observe(findPart(view, 'diagram'));
+    signal.addEventListener('abort', () => {
+      sizes.disconnect();
+      visibility.disconnect();
+    });
   }
 
   /** Returns a note on why the diagram is empty or incomplete, or '' if none is needed. */
@@ -466,7 +508,9 @@ export class RunView implements PlayerListener {
   private highlightEvent(event: number): void {
     if (event === this.highlight?.event) return;
     const messages = event === this.cause?.event ? this.cause.messages : undefined;
-    this.highlight = findHighlight(this.outcome.columns, event, messages);
+    const { columns } = this.outcome;
+    this.highlight = findHighlight(columns, event, messages);
+    this.ring.change({ key: columns.keys[columns.key[event]!]! });
     this.request({ describe: event, effects: this.highlight.effects });
   }
 
@@ -489,43 +533,49 @@ export class RunView implements PlayerListener {
   }
 
   private drawNow(): void {
-    const { outcome, moment } = this;
+    if (this.signal.aborted) return;
+    const { outcome, moment, player } = this;
     const { columns } = outcome;
     const index = indexAfter(columns.at, moment);
     this.state.goTo(index);
-    const rows = nodeRows(outcome, this.state, moment);
     // Draw the canvases before updating the DOM. Drawing reads their width, which would force a
     // reflow if the DOM had just changed.
-    const isShown = (event: number) => this.isShown(event);
-    const ring = findPart(this.view, 'ring') as HTMLCanvasElement;
-    this.positions = drawRing(
-      ring,
-      rows,
-      this.outcome.columns.hosts.filter(isClient),
-      columns,
-      moment,
-      findInFlight(columns, index).filter(isShown),
-      this.placement,
-      this.pluginRing,
-    );
-    const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
-    findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
-    this.diagramZoom.sync(
-      this.diagram.draw(moment, this.range, { hosts, isShown }, this.highlight),
-    );
-    findPart(this.view, 'marker').style.setProperty('--at', String(moment / this.durationTicks));
-    showNodes(this.view, rows, outcome, moment, (node) => {
-      this.selectNode(node);
-    });
+    if (this.isDiagramInView || !player.isPlaying) this.drawDiagram();
+    if (outcome.nodes.length > 0) this.drawNodes(index);
+    this.timeLine.mark(moment);
     this.reportSelection();
-    if (this.inspectedNode !== undefined)
-      this.states.request({ stateOf: this.inspectedNode, at: index });
+    const { node, key: selected } = this.ring.settings;
+    this.inspect(node, index);
     if (outcome.hasPluginState === true)
       this.storeStates.request({ storeStatesAt: index, key: this.keyText || this.failingKey });
-    if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1) {
-      const [only] = this.shownKeys.size === 1 ? this.shownKeys : [];
-      const selected = columns.keys[only ?? columns.key[this.highlight?.event ?? -1] ?? 0]!;
+    if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1)
       this.keys.request({ keysAt: index, text: this.keyText, selected });
-    }
+  }
+
+  private drawDiagram(): void {
+    const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
+    const isShown = (event: number) => this.isShown(event);
+    this.diagramZoom.sync(
+      this.diagram.draw(this.moment, this.range, { hosts, isShown }, this.highlight),
+    );
+    findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
+  }
+
+  private drawNodes(index: number): void {
+    const { outcome, moment, state } = this;
+    const { ticksPerSecond, isPlaying } = this.player;
+    const basis = JSON.stringify([state.version, activeFaults(outcome.faults, moment)]);
+    const isStale = basis !== this.nodes?.basis;
+    const rows = isStale ? nodeRows(outcome, state, moment) : this.nodes!.rows;
+    this.nodes = { basis, rows };
+    this.ring.draw(rows, moment, TRAIL_SECONDS * ticksPerSecond);
+    // The selected event is news even if it is minor.
+    const since = this.highlight === undefined ? moment - NEWS_SECONDS * ticksPerSecond : moment;
+    this.news.follow(this.notable.latest(index, since), isPlaying);
+    if (!isStale) return;
+    showNodes(this.view, rows, outcome, moment, (node) => {
+      this.ring.change({ node });
+      findPart(this.view, 'node-choice').focus();
+    });
   }
 }

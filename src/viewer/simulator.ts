@@ -12,13 +12,11 @@ import type { Story } from '../analysis/explain/story/types';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
-import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';
 import { type Address, isClient, nodeName, parseAddress } from '../host/base/address';
-import { ringOf } from '../hash-table/ring/placement/initial-ring';
 import { escapeControlCharacters } from '../common/input-error';
-import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';
+import { addressesOf, type Scenario } from '../scenario/model/scenario';
 import { nodeZonesOf } from '../scenario/parts/zones';
 import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
@@ -40,9 +38,12 @@ import { pluginRingAt } from './worker/plugin-ring';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { runsOnlyPlugin } from '../scenario/model/under-test';
 import { pluginStateOf } from '../analysis/explain/story/state-changes';
+import { classOfMessage } from './worker/message-classes';
+import { Narrator } from './worker/narrator';
 import { NodeInspector } from './worker/node-inspector';
 import { type StateTable, tabulate } from './worker/state-table';
 import type {
+  NarrationRequest,
   WorkerResponse,
   ViewerOutcome,
   ViewerConflict,
@@ -89,6 +90,9 @@ const NO_RECORDED_STATE = {
 const history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
+let narrator: Narrator | undefined;
+/** The latest request for a sentence. */
+let narrating: NarrationRequest | undefined;
 let states: NodeInspector | undefined;
 /** Simulates the run again. Undefined for a recording. */
 let live: Source | undefined;
@@ -109,6 +113,7 @@ page.onmessage = ({ data }) => {
     else if ('explain' in data) explain(data.explain);
     else if ('explainCheck' in data) explainCheck(data.explainCheck);
     else if ('skipReruns' in data) explaining.skipsReruns = true;
+    else if ('narrate' in data) narrate(data);
     else if ('storeStatesAt' in data) {
       const nodes = addressesOf(run!.scenario.cluster);
       const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
@@ -182,7 +187,7 @@ function runOnce(given: ViewerRun): void {
     : [listException(message, error!, lastHandled(), run)];
   const columns = buildColumns(history);
   const conflicts = evaluation === undefined ? [] : linearizable.map(conflictOf);
-  const outcome: ViewerOutcome = {
+  const outcome: RunResults = {
     fingerprint: run.fingerprint,
     events: run.counts.events,
     result: evaluation ? evaluation.result : 'fail',
@@ -200,7 +205,6 @@ function runOnce(given: ViewerRun): void {
       .sort((a, b) => a.from - b.from),
     scripted: scriptedResults(history, run),
     queues: queueLengths(history, scenario),
-    ring: ringOrder(scenario),
     stabilization: stabilizationOf(
       history,
       scenario,
@@ -260,13 +264,17 @@ function loadRecorded({ scenario, recorded }: ViewerRun): void {
     checks: [],
     conflict: undefined,
     faults: [],
-    ring: ringOrder(scenario),
     columns: buildColumns(history),
     fingerprints: new Int32Array(),
   });
 }
 
-function sendOutcome(outcome: ViewerOutcome): void {
+type RunResults = Omit<ViewerOutcome, 'nodes' | 'messageClasses'>;
+
+function sendOutcome(results: RunResults): void {
+  const { scenario } = run!;
+  const messageClasses = results.columns.types.map((type) => classOfMessage(type, scenario));
+  const outcome = { ...results, nodes: addressesOf(scenario.cluster), messageClasses };
   const { at, node, kind, cause, peer, subtype, end, key } = outcome.columns;
   const numbers = [at, node, kind, cause, peer, subtype, end, key, outcome.fingerprints];
   const buffers = numbers.map(({ buffer }) => buffer);
@@ -281,16 +289,6 @@ function conflictOf(check: LinearizableCheck): ViewerConflict | undefined {
     event: event > history.length ? undefined : event - 1,
   }));
   return { ...timeline, rows };
-}
-
-/** Returns all nodes, in the order of their tokens if each has only one. */
-function ringOrder({ cluster }: Scenario): number[] {
-  const nodes = addressesOf(cluster);
-  if (cluster.ring.tokens > 1) return [...nodes];
-  const ring = ringOf(ringPlan(cluster).space, nodes);
-  const primaries = tokenRangeShares(ring).map((arc) => parseAddress(ownersOf(ring, arc, 1)[0]!)!);
-  // Append nodes that own no range because all of their tokens collide with other nodes' tokens.
-  return [...new Set([...primaries, ...nodes])];
 }
 
 function sendEventDetails(index: number, effects: readonly number[]): void {
@@ -321,6 +319,24 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
 function explain(index: number): void {
   const explanation = drive(analyze(stored(history, run!, live), explainOneEvent(run!, index + 1)));
   page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
+}
+
+/** Answers at once, and sends the cause later, unless the page has moved on to another event. */
+function narrate(request: NarrationRequest): void {
+  narrating = request;
+  narrator ??= new Narrator(history, run!, live);
+  const narration = narrator.tell(request.narrate);
+  page.postMessage({ narration });
+  if (!request.mayRerun) return;
+  const work = narrator.explain(request.narrate);
+  const proceed = () => {
+    if (request !== narrating) return;
+    const step = work.next();
+    if (step.done !== true) setTimeout(reportingErrors, 0, proceed);
+    else if (step.value !== '')
+      page.postMessage({ explainedNews: { ...narration, why: step.value } });
+  };
+  proceed();
 }
 
 /** Takes messages between reruns, so that the page can skip them or choose another check. */

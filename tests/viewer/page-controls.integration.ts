@@ -28,11 +28,8 @@ describeInBrowser("the viewer's charts and controls", () => {
     const key = await page.getByLabel('Filter keys').inputValue();
     const { stdout } = await runCli(a.here, 'locate', key);
     const [first, second, third] = stdout.match(/\d+(?=:0)/g)!.map((number) => `n${number}`);
-    const text = `Replicas of "${key}": ${first} primary, ${second} secondary, ${third} tertiary.`;
-    await page.locator('.replicas', { hasText: key }).waitFor();
-    expect(await page.locator('.replicas').textContent()).toMatch(
-      new RegExp(`^${text} .*only the running nodes.*its own view`),
-    );
+    await page.locator('.key-title', { hasText: key }).waitFor();
+    expect(await page.locator('.replica b').allTextContents()).toEqual([first, second, third]);
   });
 
   test('charts stabilization, and lists the tokens that give a key its replicas', async () => {
@@ -48,14 +45,14 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     await open('s.yaml');
     const { stdout } = await runCli(a.here, 'run', 's.yaml', '--no-logs');
     const [, stale, keys] = /stale reads +(\d+).*\nreplication +up to (\d+)/.exec(stdout)!;
-    expect(await page.locator('.time-line').getAttribute('aria-label')).toContain(
+    expect(await page.locator('.charts').getAttribute('aria-label')).toContain(
       `up to ${keys!} under-replicated keys, ${stale!} stale reads`,
     );
     expect(await page.locator('.hosts').textContent()).toMatch(/n4\s*c1/);
 
     await page.locator('.token-walk b').first().waitFor();
     const texts = (selector: string) => page.locator(`.token-walk ${selector}`).allTextContents();
-    const [position, ...tokens] = (await texts('span:first-child')).map((text) =>
+    const [position, ...tokens] = (await texts('.at')).map((text) =>
       Number(text.replaceAll(',', '')),
     );
     const ring = await runCli(a.here, 'ring', 's.yaml', '--json');
@@ -66,7 +63,7 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
       tokens.length,
     );
     expect(tokens).toEqual(next.map(({ last }) => last));
-    expect((await texts('li:not(.muted) b')).slice(1)).toEqual(next[0]!.replicas);
+    expect(await texts('.replica b')).toEqual(next[0]!.replicas);
   });
 
   test('steps, plays, and describes a clicked message', async () => {
@@ -93,7 +90,7 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     await tab.page.locator('.slider').fill('300.5');
     await tab.page.locator('.event', { hasText: /^Click an event/ }).waitFor();
     await tab.page.locator('.nodes').getByText('n3', { exact: true }).click();
-    await tab.page.locator('.inside', { hasText: /State of n3.*incarnation 0/s }).waitFor();
+    await tab.page.locator('.inside', { hasText: /State of n3.*incarnation.*n3alive0/s }).waitFor();
     await tab.page.locator('.diagram').click({ position: { x: 300, y: 100 } });
     await tab.page.locator('.story', { hasText: 'Causes, latest first' }).waitFor();
   });
@@ -102,12 +99,13 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     const { page } = tab;
     a.here.write('x.yaml', 'duration: 3s\ncluster: { nodes: 3 }\n');
     await open('x.yaml');
-    await page.locator('.time-line').hover({ position: { x: 200, y: 20 } });
+    await page.locator('.time-line').hover({ position: { x: 200, y: 10 } });
     await page.locator('.hint', { hasText: /^\d+ ms/ }).waitFor();
 
     for (let times = 0; times < 3; times++) await page.getByLabel('Zoom in').click();
     const now = await page.locator('.now').textContent();
     const diagram = page.locator('.diagram');
+    await diagram.scrollIntoViewIfNeeded();
     const picture = async () => (await diagram.screenshot()).toString('base64');
     const dragged = async (by: number) => {
       const { x, y } = (await diagram.boundingBox())!;

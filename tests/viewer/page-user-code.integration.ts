@@ -95,7 +95,7 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     expect(await page.locator('.source .current').textContent()).toBe("throw new Error('oops');");
     await page.locator('.failure-panel .store-states', { hasText: 'commitIndex' }).waitFor();
     await page.locator('.store-panel', { hasText: 'commitIndex' }).waitFor();
-    expect(await page.locator('.time-line').getAttribute('aria-label')).toContain('1 elected');
+    expect(await page.locator('.charts').getAttribute('aria-label')).toContain('1 elected');
   });
 
   describe('a Raft that votes twice in a term', () => {

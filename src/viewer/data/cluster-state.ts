@@ -1,20 +1,29 @@
 /** Reconstructs node states and membership views at any point of a run by replaying its events. */
 
+import { bisectLeft, groups } from 'd3-array';
+import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
+import { murmur3 } from '../../host/base/murmur3';
 import type { EventColumns } from './event-columns';
 
 export type NodeState = 'not started' | 'up' | 'down' | 'paused';
 
-/** How many live nodes consider a given node alive, suspect it, or do not have it in their view. */
+/** How many live nodes consider a node alive, suspect it, have not heard of it or have removed it. */
 export interface PeerStatusCounts {
   readonly known: number;
   readonly suspected: number;
   readonly unknown: number;
+  readonly removed: number;
 }
+
+const BELIEFS = ['unknown', 'alive', 'suspected', 'removed'] as const;
+/** What an observer believes about a member. */
+export type Belief = (typeof BELIEFS)[number];
 
 const NOT_KNOWN = 0;
 const KNOWN = 1;
 const SUSPECTED = 2;
-const VIEW_KINDS = 3;
+const REMOVED = 3;
+const VIEW_KINDS = BELIEFS.length;
 
 const STATES: Readonly<Record<string, NodeState>> = {
   started: 'up',
@@ -30,8 +39,8 @@ const VIEWS: Readonly<Record<string, number>> = {
   returned: KNOWN,
   aliveAgain: KNOWN,
   suspected: SUSPECTED,
-  removed: NOT_KNOWN,
-  left: NOT_KNOWN,
+  removed: REMOVED,
+  left: REMOVED,
 };
 
 /**
@@ -40,6 +49,9 @@ const VIEWS: Readonly<Record<string, number>> = {
  */
 const SNAPSHOTS_MAX = 16;
 
+/** The numbers that summarize each node's view and ring. */
+const SUMMARY = { size: 0, hash: 1, ringChange: 2, length: 3 };
+
 interface ClusterSnapshot {
   /** Number of state-changing events that had been applied when the snapshot was taken. */
   readonly done: number;
@@ -47,6 +59,11 @@ interface ClusterSnapshot {
   readonly views: Uint8Array;
   readonly counts: Int32Array;
   readonly knewAll: readonly number[];
+  readonly summaries: Int32Array;
+}
+
+function isMember(view: number): boolean {
+  return view === KNOWN || view === SUSPECTED;
 }
 
 export class ClusterState {
@@ -56,11 +73,14 @@ export class ClusterState {
    * It is indexed by member and then by observer.
    */
   private readonly views: Uint8Array;
-  /** For each member, how many live nodes consider it alive, suspected or unknown. */
+  /** For each member, how many live nodes hold each belief about it. */
   private readonly counts: Int32Array;
+  /** For each node, the numbers in `SUMMARY`. `ringChange` is the ID of an event, or 0. */
+  private readonly summaries: Int32Array;
+  private readonly memberHashes: Int32Array;
   /** Nodes that started with a complete membership view instead of joining (`start: converged`). */
   private knewAll: number[] = [];
-  /** Indexes of the events that change a node's state or its membership view. */
+  /** Indexes of the events that change a node's state, its membership view or its ring. */
   private readonly changes: number[] = [];
   /** Number of events in `changes` that have been applied so far. */
   private done = 0;
@@ -79,8 +99,12 @@ export class ClusterState {
     this.slotOf = (address) => (addresses === undefined ? address : addresses.indexOf(address) + 1);
     this.views = new Uint8Array((nodes + 1) ** 2);
     this.counts = new Int32Array((nodes + 1) * VIEW_KINDS);
+    this.summaries = new Int32Array((nodes + 1) * SUMMARY.length);
+    this.memberHashes = Int32Array.from({ length: nodes + 1 }, (_, slot) => murmur3(String(slot)));
     const { kinds, kind } = columns;
-    const isRelevant = kinds.map((name) => name in STATES || name in VIEWS || name === 'knewAll');
+    const isRelevant = kinds.map(
+      (name) => name in STATES || name in VIEWS || name === 'knewAll' || name === 'ringChanged',
+    );
     for (let i = 0; i < kind.length; i++) if (isRelevant[kind[i]!]) this.changes.push(i);
     for (let node = 0; node <= nodes; node++) this.states[node] = 'not started';
     this.snapshots.push(this.takeSnapshot());
@@ -100,13 +124,87 @@ export class ClusterState {
     }
   }
 
+  /** Differs between two points of the run unless their states are the same. */
+  get version(): number {
+    return this.done;
+  }
+
   stateOf(node: number): NodeState {
     return this.states[this.slotOf(node)]!;
   }
 
+  /** Returns a node's state just before any event, without moving there. */
+  stateBefore(index: number, node: number): NodeState {
+    const { changes, columns } = this;
+    for (let i = bisectLeft(changes, index) - 1; i >= 0; i--) {
+      const state = columns.node[changes[i]!] === node && STATES[this.kindOf(changes[i]!)];
+      if (state) return state;
+    }
+    return 'not started';
+  }
+
+  /** A paused node keeps its view and its data. */
+  isRunning(node: number): boolean {
+    const state = this.stateOf(node);
+    return state === 'up' || state === 'paused';
+  }
+
+  beliefOf(observer: number, member: number): Belief {
+    return BELIEFS[this.views[this.slotOf(member) * (this.nodes + 1) + this.slotOf(observer)]!]!;
+  }
+
+  isInView(observer: number, member: number): boolean {
+    return isMember(BELIEFS.indexOf(this.beliefOf(observer, member)));
+  }
+
+  viewSizeOf(node: number): number {
+    return this.summaries[this.slotOf(node) * SUMMARY.length + SUMMARY.size]!;
+  }
+
+  /** A hash of the set of members in a node's view. */
+  viewHashOf(node: number): number {
+    return this.summaries[this.slotOf(node) * SUMMARY.length + SUMMARY.hash]!;
+  }
+
+  /** The latest ring to which a node has switched, or undefined if it has the initial one. */
+  ringChangeOf(node: number): RingChangedEvent | undefined {
+    const id = this.summaries[this.slotOf(node) * SUMMARY.length + SUMMARY.ringChange]!;
+    return this.columns.ringChanges.get(id - 1);
+  }
+
+  /**
+   * The members of a node's view, in the order in which they entered its ring. The ring takes in the
+   * changes of a tick together, so a member that leaves and returns within one keeps its place.
+   */
+  arrivalsAt(observer: number): number[] {
+    const { at, node, peer } = this.columns;
+    const own = this.changes.slice(0, this.done).filter((index) => node[index] === observer);
+    const members = new Set<number>();
+    for (const [, ofTick] of groups(own, (index) => Math.floor(at[index]!))) {
+      const latest = new Map<number, number>();
+      for (const index of ofTick) {
+        const name = this.kindOf(index);
+        if (name === 'started') members.clear();
+        else if (name === 'knewAll')
+          for (const slot of this.knewAll.toSorted((a, b) => a - b)) members.add(slot);
+        else if (name in VIEWS) latest.set(peer[index]!, VIEWS[name]!);
+      }
+      for (const [member, view] of latest) {
+        if (isMember(view)) members.add(member);
+        else members.delete(member);
+      }
+    }
+    return [...members];
+  }
+
   peerStatus(node: number): PeerStatusCounts {
     const of = (view: number) => this.counts[this.slotOf(node) * VIEW_KINDS + view]!;
-    return { known: of(KNOWN), suspected: of(SUSPECTED), unknown: of(NOT_KNOWN) };
+    return {
+      known: of(KNOWN),
+      suspected: of(SUSPECTED),
+      unknown: of(NOT_KNOWN),
+      removed: of(REMOVED),
+    };
   }
 
   private takeSnapshot(): ClusterSnapshot {
@@ -117,32 +215,42 @@ export class ClusterState {
       views: views.slice(),
       counts: counts.slice(),
       knewAll: [...knewAll],
+      summaries: this.summaries.slice(),
     };
   }
 
-  private restore({ done, states, views, counts, knewAll }: ClusterSnapshot): void {
+  private restore({ done, states, views, counts, knewAll, summaries }: ClusterSnapshot): void {
     this.done = done;
     this.states = [...states];
     this.views.set(views);
     this.counts.set(counts);
+    this.summaries.set(summaries);
     this.knewAll = [...knewAll];
+  }
+
+  private kindOf(index: number): string {
+    return this.columns.kinds[this.columns.kind[index]!]!;
   }
 
   private apply(index: number): void {
     const { columns, nodes } = this;
-    const name = columns.kinds[columns.kind[index]!]!;
+    const name = this.kindOf(index);
     const node = this.slotOf(columns.node[index]!);
     if (name === 'knewAll') {
       for (const other of this.knewAll) {
         this.setView(node, other, KNOWN);
         this.setView(other, node, KNOWN);
       }
+      this.setView(node, node, KNOWN);
       this.knewAll.push(node);
-    } else if (name in VIEWS) this.setView(node, this.slotOf(columns.peer[index]!), VIEWS[name]!);
+    } else if (name === 'ringChanged')
+      this.summaries[node * SUMMARY.length + SUMMARY.ringChange] = index + 1;
+    else if (name in VIEWS) this.setView(node, this.slotOf(columns.peer[index]!), VIEWS[name]!);
     else {
       // A restarted node begins with an empty membership view.
       if (name === 'started' && this.states[node] !== 'not started') {
         for (let member = 1; member <= nodes; member++) this.setView(node, member, NOT_KNOWN);
+        this.summaries[node * SUMMARY.length + SUMMARY.ringChange] = 0;
       }
       this.setState(node, STATES[name]!);
     }
@@ -154,6 +262,9 @@ export class ClusterState {
       this.counts[member * VIEW_KINDS + this.views[index]!]!--;
       this.counts[member * VIEW_KINDS + view]!++;
     }
+    const by = Number(isMember(view)) - Number(isMember(this.views[index]!));
+    this.summaries[observer * SUMMARY.length + SUMMARY.size]! += by;
+    this.summaries[observer * SUMMARY.length + SUMMARY.hash]! += by * this.memberHashes[member]!;
     this.views[index] = view;
   }
 

@@ -9,6 +9,7 @@ import type { History } from '../../history/history';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import { binarySearch } from '../../common/binary-search';
+import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
 import { isPreload } from '../../hash-table/messages/request-numbers';
 
 /**
@@ -60,6 +61,8 @@ export interface EventColumns {
   readonly types: readonly string[];
   /** The name of each TCP segment, such as `POST /vote`, by the index of its `sent` event. */
   readonly segmentNames: ReadonlyMap<number, string>;
+  /** The ring to which each `ringChanged` event switches, by the event's index. */
+  readonly ringChanges: ReadonlyMap<number, RingChangedEvent>;
   /** The names of a custom store's events, in order of first appearance. */
   readonly storeEvents: readonly string[];
   /** Addresses of all nodes and clients that have events, in ascending order. */
@@ -87,6 +90,7 @@ export function buildColumns(
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
   const types: (string | undefined)[] = [];
   const segmentNames = new Map<number, string>();
+  const ringChanges = new Map<number, RingChangedEvent>();
   const storeEvents: string[] = [];
   /** The index of the event that started each in-flight operation, by client and request number. */
   const begun = new Map<string, number>();
@@ -113,7 +117,8 @@ export function buildColumns(
       types[event.messageType] ??= event.messages!.nameOf(event.messageType);
       if (event.kind !== 'sent') end[event.cause - 1] = i;
       else if (event.data && isSegment(event.data)) segmentNames.set(i, messageName(event.data));
-    } else if (event.kind === 'storeEvent') {
+    } else if (event.kind === 'ringChanged') ringChanges.set(i, event.data);
+    else if (event.kind === 'storeEvent') {
       const { name } = event.data;
       columns.subtype[i] = storeEvents.indexOf(name) + 1 || storeEvents.push(name);
     } else if (hasKind(event, OPERATIONS) && !isPreload(event.data)) {
@@ -145,6 +150,7 @@ export function buildColumns(
     lastEnds,
     hosts,
     segmentNames,
+    ringChanges,
     storeEvents,
     keys: [...keys.keys()],
     types: Array.from(types, (type) => type ?? ''),

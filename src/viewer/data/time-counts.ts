@@ -1,19 +1,20 @@
 /**
- * Divides a run into equal time intervals and counts the operation outcomes, node suspicions and
- * node removals in each.
+ * Divides a run into equal time intervals and counts the operation outcomes, suspicions,
+ * removals and copies in each.
  */
 
 import type { EventColumns } from './event-columns';
 import { OUTCOMES } from './outcomes';
 
-export const COUNTED = [...OUTCOMES, 'suspected', 'removed'] as const;
+export const MARKED = ['suspected', 'removed', 'copied'] as const;
+export const COUNTED = [...OUTCOMES, ...MARKED] as const;
 export type CountedKind = (typeof COUNTED)[number];
 export type TimelineCounts = Readonly<Record<CountedKind, Uint32Array>>;
 
 const OPERATION_KINDS = ['asked', 'invoked', 'answered', 'completed'];
 
 /**
- * Builds histograms over time of operation outcomes, node suspicions and node removals. An
+ * Builds histograms over time of operation outcomes, suspicions, removals and copies. An
  * operation that never ends is counted as `unknown` at the time that it started.
  * @param length length of a histogram bucket in ticks
  * @param bucketCount number of buckets; the last one also counts all later events
@@ -31,7 +32,7 @@ export function countByBucket(
   /** The histogram that each event is counted in, indexed by event kind and then by `subtype`. */
   const countsFor = kinds.map((name) => {
     if (OPERATION_KINDS.includes(name)) return outcomes;
-    return name === 'suspected' || name === 'removed' ? [counts[name]] : [];
+    return MARKED.filter((marked) => marked === name).map((marked) => counts[marked]);
   });
   for (let i = 0; i < kind.length; i++) {
     const counted = countsFor[kind[i]!]![subtype[i]!];

@@ -2,7 +2,7 @@
 
 import type { Source } from '../../analysis/explain/story/types';
 import type { Shape } from '../diagram/story-diagram';
-import { element } from '../ui/dom';
+import { element, svg } from '../ui/dom';
 import type { ViewerRun, ViewerStory } from '../worker/protocol';
 import type { StateTable } from '../worker/state-table';
 import { drawSource } from './source';
@@ -102,10 +102,8 @@ export class Debugger {
 }
 
 export function svgOf({ name, attributes, content }: Shape): Element {
-  const created = document.createElementNS('http://www.w3.org/2000/svg', name);
-  for (const [key, value] of Object.entries(attributes)) created.setAttribute(key, String(value));
-  created.append(...content.map((each) => (typeof each === 'string' ? each : svgOf(each))));
-  return created;
+  const parts = content.map((each) => (typeof each === 'string' ? each : svgOf(each)));
+  return svg(name, attributes, ...parts);
 }
 
 /** Centers an element in its pane if it is hidden. `scrollIntoView` would also move the page. */

@@ -56,7 +56,7 @@ export function showFailure(
       ? []
       : [
           element('h3', '', 'Ring at the failure'),
-          element('canvas', 'failure-ring'),
+          element('div', 'failure-ring'),
           element('p', 'failure-pointers', describePointers(pointersOf(ring))),
         ];
   const stuck = element('p', 'stuck', keepUnits(story?.stuckLines.join('\n') ?? ''));

@@ -5,7 +5,7 @@ import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import type { ClusterState, PeerStatusCounts } from '../data/cluster-state';
 import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import type { FaultBand } from '../data/fault-bands';
-import { type RingNode, STATE_COLORS } from '../ring/ring-picture';
+import { type RingNode, STATE_COLORS } from '../ring/node-marks';
 import { formatNumber } from '../ui/format';
 import type { ViewerOutcome } from '../worker/protocol';
 
@@ -16,9 +16,9 @@ export interface NodeRow extends RingNode {
 /** Maximum number of rows. For a larger cluster, the table lists only unhealthy nodes. */
 const ROWS_MAX = 24;
 
-/** Returns one row per node, in ring order. */
+/** Returns one row per node. */
 export function nodeRows(
-  { ring, faults, zones, hasPartialViews = false }: ViewerOutcome,
+  { nodes, faults, zones, hasPartialViews = false }: ViewerOutcome,
   state: ClusterState,
   moment: number,
 ): NodeRow[] {
@@ -26,13 +26,23 @@ export function nodeRows(
     sides === undefined ? [] : [sides],
   );
   const zoneOf = zoneLookup(zones);
-  return ring.map((node) => {
+  return nodes.map((node) => {
     const own = state.stateOf(node);
     const seen = state.peerStatus(node);
-    const isCut = own === 'up' && countUnreachable(partitions, node) > (ring.length - 1) / 2;
-    const isDoubted = seen.suspected > 0 || (seen.unknown > 0 && !hasPartialViews);
-    return { node, zone: zoneOf(node), seen, state: isCut ? 'cut off' : own, isDoubted };
+    const isCut = own === 'up' && countUnreachable(partitions, node) > (nodes.length - 1) / 2;
+    const doubt = own === 'not started' ? '' : describeDoubt(seen, hasPartialViews);
+    return { node, zone: zoneOf(node), seen, state: isCut ? 'cut off' : own, doubt };
   });
+}
+
+/** Names the gravest belief that any peer holds about a node. */
+function describeDoubt(
+  { suspected, removed, unknown }: PeerStatusCounts,
+  hasPartialViews: boolean,
+): string {
+  if (removed > 0 && !hasPartialViews) return `removed by ${removed}`;
+  if (suspected > 0) return `suspected by ${suspected}`;
+  return unknown > 0 && !hasPartialViews ? `unknown to ${unknown}` : '';
 }
 
 /**
@@ -89,8 +99,8 @@ function formatRowCount(all: number, notable: number, hasPartialViews: boolean):
   return notable > ROWS_MAX ? `${quiet} Showing the first ${ROWS_MAX} of the rest.` : quiet;
 }
 
-function isUnhealthy({ state, isDoubted }: NodeRow): boolean {
-  return state !== 'up' || isDoubted;
+function isUnhealthy({ state, doubt }: NodeRow): boolean {
+  return state !== 'up' || doubt !== '';
 }
 
 export function activeFaults(faults: readonly FaultBand[], moment: number): FaultBand[] {
@@ -110,13 +120,14 @@ function countUnreachable(
   return new Set(others.flat()).size;
 }
 
-function formatPeerStatus({ known, suspected, unknown }: PeerStatusCounts): string {
-  const all = known + suspected + unknown;
+function formatPeerStatus({ known, suspected, unknown, removed }: PeerStatusCounts): string {
+  const all = known + suspected + unknown + removed;
   if (all === 0) return 'no live peers';
   if (known === all) return all === 1 ? 'seen alive by its only peer' : 'seen alive by all peers';
   const parts = [
     [known, 'seen alive by'],
     [suspected, 'suspected by'],
+    [removed, 'removed by'],
     [unknown, 'unknown to'],
   ] as const;
   return parts.flatMap(([count, words]) => (count === 0 ? [] : `${words} ${count}`)).join(', ');

@@ -17,7 +17,7 @@ export function drawPointers(
   for (const [kind, name] of Object.entries(COLORS)) {
     context.strokeStyle = context.fillStyle = color(name);
     context.lineWidth = kind === 'other' ? 1 : 2;
-    context.setLineDash(kind === 'dead' ? [5, 4] : []);
+    context.setLineDash(kind === 'dead' ? [5, 4] : kind === 'skips' ? [2, 2] : []);
     for (const pointer of pointers.filter((each) => each.kind === kind)) {
       const [from, to] = [points.get(pointer.from)!, points.get(pointer.to)];
       if (to === undefined) continue;
@@ -42,8 +42,8 @@ export function drawPointers(
       };
       context.beginPath();
       corner(0, size);
-      corner(0.25, 2.3 * size);
-      corner(-0.25, 2.3 * size);
+      corner(0.16, size + Math.min(size, 11));
+      corner(-0.16, size + Math.min(size, 11));
       context.fill();
     }
   }

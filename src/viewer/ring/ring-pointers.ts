@@ -1,4 +1,4 @@
-/** Lays out a plug-in's ring, and judges each pointer against the order of the positions. */
+/** Judges each pointer of a plug-in's ring against the order of the positions. */
 
 import { pluralize } from '../../common/pluralize';
 import { type Address, nodeName } from '../../host/base/address';
@@ -11,21 +11,9 @@ export interface Pointer {
   readonly kind: 'next' | 'skips' | 'dead' | 'other';
 }
 
-/** The share of the circle that is spread evenly, so that close nodes do not overlap. */
-const SPACING = 0.4;
 const NAMES_MAX = 5;
 
 /** @param ring in the order of position */
-export function turnsOf(ring: readonly PlacedNode[]): Map<Address, number> {
-  const spacing = Math.min(SPACING, ring.length / 25);
-  return new Map(
-    ring.map(({ node, position }, i) => [
-      node,
-      (1 - spacing) * position + (spacing * (i + 0.5)) / ring.length,
-    ]),
-  );
-}
-
 export function pointersOf(ring: readonly PlacedNode[]): Pointer[] {
   const members = ring.filter(({ successors }) => successors.length > 0).map(({ node }) => node);
   const next = new Map(members.map((node, i) => [node, members[(i + 1) % members.length]]));

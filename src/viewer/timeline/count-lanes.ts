@@ -1,6 +1,6 @@
 /**
- * The timeline's bar charts: operations by outcome, and nodes suspected or removed by the failure
- * detector.
+ * The timeline's bar charts: operations by outcome, and the times of suspicions, removals and
+ * copies.
  */
 
 import { max, range, sum } from 'd3-array';
@@ -9,7 +9,7 @@ import { stack } from 'd3-shape';
 import { formatNumber } from '../ui/format';
 import type { Lane, LegendItem } from './lane';
 import { OUTCOME_COLORS, OUTCOMES } from '../data/outcomes';
-import type { CountedKind, TimelineCounts } from '../data/time-counts';
+import { type CountedKind, MARKED, type TimelineCounts } from '../data/time-counts';
 
 /** Distance between bars in pixels. It also determines the time span that each bar covers. */
 export const BAR_PITCH = 3;
@@ -21,7 +21,11 @@ const COLORS: Readonly<Record<CountedKind, string>> = {
   ...OUTCOME_COLORS,
   suspected: 'open',
   removed: 'bad',
+  copied: 'mismatch',
 };
+/** The signs are those of the grid of beliefs and of repair messages. */
+const SIGNS = { suspected: '?', removed: '×', copied: '■' };
+const SIGN_SIZE = 11;
 
 /** Formats a count for the legend, such as `2 failed`. */
 export function formatCount(name: CountedKind, count: number): string {
@@ -34,6 +38,7 @@ export function formatCount(name: CountedKind, count: number): string {
     unknown: 'unknown',
     suspected: count === 1 ? 'suspicion' : 'suspicions',
     removed: count === 1 ? 'removal' : 'removals',
+    copied: count === 1 ? 'copy' : 'copies',
   };
   return `${formatNumber(count)} ${words[name]}`;
 }
@@ -81,19 +86,31 @@ export function operationsLane(counts: TimelineCounts): Lane {
   };
 }
 
-export function membersLane(counts: TimelineCounts): Lane {
-  const names = ['suspected', 'removed'] as const;
+export function milestonesLane(counts: TimelineCounts): Lane {
+  const names = MARKED.filter((name) => name !== 'copied' || sum(counts[name]) > 0);
+  const rows = names.filter((name) => sum(counts[name]) > 0);
   return {
-    names: names.map((name) => legendItem(counts, name)),
-    height: names.length * MARK_HEIGHT,
+    names: names.map((name) => [formatCount(name, sum(counts[name])), COLORS[name], SIGNS[name]]),
+    height: rows.length * SIGN_SIZE + 2,
     draw: ({ context, color }, x, top) => {
-      for (const [row, name] of names.entries()) {
+      context.save();
+      context.textAlign = 'center';
+      context.font = `bold ${SIGN_SIZE}px system-ui, sans-serif`;
+      for (const [row, name] of rows.entries()) {
         context.fillStyle = color(COLORS[name]);
+        let lastBar = -Infinity;
         for (const [bar, count] of counts[name].entries()) {
-          if (count > 0)
-            context.fillRect(x(0) + bar * BAR_PITCH, top + row * MARK_HEIGHT, 2, MARK_HEIGHT - 1);
+          // Signs in adjacent bars would overlap.
+          if (count === 0 || bar - lastBar < 2) continue;
+          context.fillText(
+            SIGNS[name],
+            x(0) + (bar + 0.5) * BAR_PITCH,
+            top + (row + 0.5) * SIGN_SIZE,
+          );
+          lastBar = bar;
         }
       }
+      context.restore();
     },
   };
 }

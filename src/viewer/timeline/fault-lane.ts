@@ -18,7 +18,7 @@ export function faultLane(faults: readonly FaultBand[]): Lane {
   const rows = packRows(faults).slice(0, ROWS_MAX);
   const more = faults.length - rows.flat().length;
   return {
-    names: [[more > 0 ? `faults (${more} not shown)` : 'faults']],
+    names: more > 0 ? [[`faults (${more} not shown)`]] : [],
     height: rows.length * ROW,
     draw: (pen, x, top) => {
       for (const [i, row] of rows.entries()) {

@@ -18,21 +18,22 @@ export interface Legend {
 /** Lays out `items` between the x coordinates `left` and `right`. */
 export function layOutLegend(items: readonly LegendItem[], left: number, right: number): Legend {
   let [x, line] = [left, 0];
-  const placed = items.map(([text, swatch]) => {
+  const placed = items.map(([text, swatch, sign]) => {
     const indent = swatch === undefined ? 0 : SWATCH_ADVANCE;
     const width = indent + measureText(text);
     if (x > left && x + width > right) [x, line] = [left, line + 1];
-    const item = { text, swatch, indent, x, y: TOP_MARGIN + (line + 0.5) * LINE_HEIGHT };
+    const item = { text, swatch, sign, indent, x, y: TOP_MARGIN + (line + 0.5) * LINE_HEIGHT };
     x += width + ITEM_GAP;
     return item;
   });
   return {
-    height: TOP_MARGIN + (line + 1) * LINE_HEIGHT,
+    height: items.length === 0 ? 0 : TOP_MARGIN + (line + 1) * LINE_HEIGHT,
     draw: ({ context, color }, top) => {
       for (const item of placed) {
         if (item.swatch !== undefined) {
           context.fillStyle = color(item.swatch);
-          context.fillRect(item.x, top + item.y - 6, SWATCH_SIZE, SWATCH_SIZE);
+          if (item.sign !== undefined) context.fillText(item.sign, item.x, top + item.y - 1);
+          else context.fillRect(item.x, top + item.y - 6, SWATCH_SIZE, SWATCH_SIZE);
         }
         context.fillStyle = color('muted');
         context.fillText(item.text, item.x + item.indent, top + item.y - 1);

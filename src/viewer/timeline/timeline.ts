@@ -1,12 +1,12 @@
 /**
- * The timeline of the whole run, with charts of faults, operations, latency, and suspected or
- * removed nodes.
+ * The timeline of the whole run, in two parts: an overview of the faults and what followed from
+ * them, and charts of operations, latency and queues.
  */
 
 import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { formatTime } from '../../common/time-format';
-import { formatCount, isSparse, membersLane, operationsLane, BAR_PITCH } from './count-lanes';
+import { formatCount, isSparse, milestonesLane, operationsLane, BAR_PITCH } from './count-lanes';
 import { findPart, element } from '../ui/dom';
 import { faultLane } from './fault-lane';
 import { formatAxisTime } from '../ui/format';
@@ -38,20 +38,34 @@ export class Timeline {
 
   /**
    * Creates the timeline of a run.
-   * @param canvas the canvas to draw on; its parent must also contain the current-time marker
+   * @param canvases the overview and the charts; the parent of each also has a current-time marker
+   * @param onClick receives the time that the user has clicked
    */
   constructor(
-    private readonly canvas: HTMLCanvasElement,
+    private readonly canvases: readonly [HTMLCanvasElement, HTMLCanvasElement],
     private readonly run: ViewerRun,
     private readonly outcome: ViewerOutcome,
+    onClick: (moment: number) => void,
   ) {
     this.latencies = latenciesOf(outcome.columns);
     this.queues = longestQueues(outcome.queues ?? []);
-    attachTooltip(canvas, (x) => this.tooltipLines(x));
+    for (const canvas of canvases) {
+      attachTooltip(canvas, (x) => this.tooltipLines(x));
+      canvas.addEventListener('click', ({ offsetX }) => {
+        onClick(this.timeAt(offsetX));
+      });
+    }
+  }
+
+  /** Moves the line that marks the current time. */
+  mark(moment: number): void {
+    const share = String(moment / this.run.scenario.durationTicks);
+    for (const { parentElement } of this.canvases)
+      findPart(parentElement!, 'marker').style.setProperty('--at', share);
   }
 
   /** Converts an x coordinate to ticks. */
-  timeAt(x: number): number {
+  private timeAt(x: number): number {
     return this.x.invert(x);
   }
 
@@ -59,7 +73,8 @@ export class Timeline {
   draw(): void {
     const { columns, faults, stabilization } = this.outcome;
     const { durationTicks, tickMicros } = this.run.scenario;
-    const inner = Math.max(BAR_PITCH, this.canvas.parentElement!.clientWidth - 2 * EDGE);
+    const [overview, charts] = this.canvases;
+    const inner = Math.max(BAR_PITCH, overview.parentElement!.clientWidth - 2 * EDGE);
     this.x = scaleLinear([0, durationTicks], [EDGE, EDGE + inner]).clamp(true);
     const counts = countByBucket(
       columns,
@@ -68,8 +83,13 @@ export class Timeline {
     );
     this.counts = counts;
     const hasLatencies = this.latencies.ticks.length > 0 && !isSparse(counts);
-    const lanes = [
+    const outline = [
       ...(faults.length === 0 ? [] : [faultLane(faults)]),
+      ...(this.run.scenario.cluster.nodes === 0 ? [] : [milestonesLane(counts)]),
+    ];
+    const faultLabels = faults.slice(0, LABEL_FAULTS_MAX).map(({ text }) => text);
+    this.drawLanes(overview, outline, faultLabels);
+    const lanes = [
       ...storeEventLanes(columns),
       ...(OUTCOMES.some((name) => sum(counts[name]) > 0) ? [operationsLane(counts)] : []),
       ...(hasLatencies ? [latencyLane(this.latencies, tickMicros)] : []),
@@ -77,23 +97,20 @@ export class Timeline {
         ? []
         : [queueLane(this.queues, this.run.scenario.cluster.nodes)]),
       ...(stabilization ? stabilizationLanes(stabilization) : []),
-      ...(this.run.scenario.cluster.nodes === 0 ? [] : [membersLane(counts)]),
     ];
-    this.drawLanes(lanes);
-    const names = lanes.flatMap((lane) => lane.names.map(([text]) => text));
-    const faultLabels = faults.slice(0, LABEL_FAULTS_MAX).map(({ text }) => text);
-    this.canvas.setAttribute('aria-label', [...names, ...faultLabels].join(', '));
+    charts.parentElement!.hidden = lanes.length === 0;
+    this.drawLanes(charts, lanes, []);
   }
 
-  private drawLanes(lanes: readonly Lane[]): void {
-    const container = this.canvas.parentElement!;
+  /** @param more what a screen reader says besides the legends */
+  private drawLanes(canvas: HTMLCanvasElement, lanes: readonly Lane[], more: string[]): void {
+    const container = canvas.parentElement!;
+    const labels = lanes.flatMap((lane) => lane.names.map(([text]) => text));
+    canvas.setAttribute('aria-label', [...labels, ...more].join(', '));
     const legends = lanes.map(({ names }) =>
       layOutLegend(names, EDGE, container.clientWidth - EDGE),
     );
-    const pen = prepareCanvas(
-      this.canvas,
-      sum([...legends, ...lanes], ({ height }) => height) + AXIS,
-    );
+    const pen = prepareCanvas(canvas, sum([...legends, ...lanes], ({ height }) => height) + AXIS);
     const marker: string[] = [];
     let top = 0;
     for (const [i, { height, draw }] of lanes.entries()) {

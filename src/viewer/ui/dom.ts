@@ -23,6 +23,19 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   return created;
 }
 
+export function svg(
+  name: string,
+  { style, ...attributes }: Readonly<Record<string, string | number>>,
+  ...content: readonly (string | Node)[]
+): SVGElement {
+  const created = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [key, value] of Object.entries(attributes)) created.setAttribute(key, String(value));
+  // The page's content security policy forbids the `style` attribute.
+  if (style !== undefined) created.style.cssText = String(style);
+  created.append(...content);
+  return created;
+}
+
 /**
  * Replaces an element's children. If a button had focus, focuses the new button with the same text.
  */

@@ -96,6 +96,8 @@ export async function simulate(
       shown!.showFailure(data.failure);
     } else if ('storeStates' in data) shown!.showStoreStates(data.storeStates, data.ring);
     else if ('keys' in data) shown!.showKeys(data.keys);
+    else if ('narration' in data) shown!.news.show(data.narration);
+    else if ('explainedNews' in data) shown!.news.render(data.explainedNews);
     else fail(data.problem);
   });
   simulator.addEventListener('error', ({ message }) => {

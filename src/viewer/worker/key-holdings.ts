@@ -7,7 +7,6 @@ import type { History } from '../../history/history';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
-import type { Owner } from '../../hash-table/ring/placement/token-ring';
 import type { Version } from '../../host/stored-record';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 
@@ -16,6 +15,8 @@ export interface Holding {
   /** The quoted value, or `deleted`, `expired` or `missing`. */
   readonly text: string;
   readonly nodes: readonly Address[];
+  /** False for the replicas that lack the key. */
+  readonly isStored: boolean;
   /**
    * The CSS class that colors this version: `pass` if it is at least as new as the last
    * acknowledged write, `unknown` if it is stale, `fail` if the nodes lack the key, and `muted` if
@@ -35,19 +36,8 @@ export interface KeysResponse {
   readonly place: number;
   readonly rows: readonly KeyRow[];
   readonly count: number;
-  readonly placement: KeyPlacement | undefined;
-}
-
-export interface KeyPlacement {
-  readonly key: string;
-  readonly position: number;
-  /** The tokens from that position to the last replica. */
-  readonly tokens: readonly { readonly token: number; readonly owner: Owner }[];
-  readonly hasManyTokens: boolean;
-  /** Primary first. */
-  readonly replicas: readonly Address[];
-  /** Whether nodes agree on the ring's owners, instead of each deriving a ring from its view. */
-  readonly isOwned: boolean;
+  /** The key that the ring shows, if any. */
+  readonly selected: KeyRow | undefined;
 }
 
 const ROWS_MAX = 8;
@@ -72,7 +62,7 @@ export class KeyHoldings {
   /**
    * Returns the keys whose names contain `text`, with the value on each replica just before the
    * event at index `place`.
-   * @param selected the key whose placement is wanted, if any
+   * @param selected a key that is wanted even if it is not among them
    */
   at(place: number, text: string, selected = ''): KeysResponse {
     if (place < this.place) {
@@ -84,20 +74,17 @@ export class KeyHoldings {
     const found = [...this.copies.keys].filter(([key]) => key.includes(text));
     const latest = found.sort(([, a], [, b]) => b.changedAt - a.changedAt).slice(0, ROWS_MAX);
     const now = this.history.at(place - 1)?.time ?? 0;
-    const rows = latest.map(([key, copies]) => {
-      return { key, holdings: this.holdings(key, copies, copies.expiresAt <= now) };
-    });
-    const placement = selected === '' ? undefined : this.placementOf(selected);
-    return { place, rows, count: found.length, placement };
-  }
-
-  private placementOf(key: string): KeyPlacement {
-    const { cluster } = this.scenario;
-    const ring = this.copies.placement.ring.current;
-    const [position, replicas] = [ring.positionOf(key), this.copies.replicasOf(key)];
-    const tokens = ring.walkFrom(position, replicas.length);
-    const isOwned = ringPlan(cluster).owners !== undefined;
-    return { key, position, tokens, hasManyTokens: cluster.ring.tokens > 1, replicas, isOwned };
+    const rowOf = (key: string): KeyRow => {
+      const copies = this.copies.keys.get(key);
+      return { key, holdings: copies ? this.holdings(key, copies, copies.expiresAt <= now) : [] };
+    };
+    const rows = latest.map(([key]) => rowOf(key));
+    return {
+      place,
+      rows,
+      count: found.length,
+      selected: selected === '' ? undefined : rowOf(selected),
+    };
   }
 
   private emptyCopies(): ReplicaTracker {
@@ -130,7 +117,7 @@ export class KeyHoldings {
         const present = version === NO_VERSION ? missingState : newer < 0 ? 'unknown' : 'pass';
         const state = isExpired && newer <= 0 ? 'muted' : present;
         const text = isExpired && newer === 0 ? 'expired' : this.textOf(version);
-        holdings.push({ text, nodes: [], state });
+        holdings.push({ text, nodes: [], state, isStored: version !== NO_VERSION });
       }
       holdings.at(-1)!.nodes.push(node);
       last = version;

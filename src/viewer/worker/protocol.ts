@@ -15,6 +15,8 @@ import type { Shape } from '../diagram/story-diagram';
 import type { ScriptedResult } from './scripted-results';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
+import type { MessageClass } from './message-classes';
+import type { Narration } from './narrator';
 import type { ByPlugin } from '../../scenario/builder/plugins';
 
 /** The input from which the viewer reproduces a run. */
@@ -164,8 +166,10 @@ export interface ViewerOutcome {
   readonly scripted?: readonly ScriptedResult[];
   readonly queues?: readonly QueueLengths[];
   readonly stabilization?: Stabilization;
-  /** Node addresses, in the order of their tokens if each has only one. */
-  readonly ring: readonly number[];
+  /** The addresses of all nodes. */
+  readonly nodes: readonly Address[];
+  /** The class of each type in `columns.types`. */
+  readonly messageClasses: readonly MessageClass[];
   readonly columns: EventColumns;
   /**
    * For each event, a 32-bit hash of all events up to it. Comparing these hashes finds where two
@@ -200,7 +204,15 @@ export type WorkerRequest =
   | { readonly skipReruns: true }
   | StoreStatesRequest
   | KeysRequest
+  | NarrationRequest
   | NodeStateRequest;
+
+/** Requests a sentence about the event at index `narrate`. */
+export interface NarrationRequest {
+  readonly narrate: number;
+  /** Whether to rerun the simulation for the cause, which then follows as `explainedNews`. */
+  readonly mayRerun: boolean;
+}
 
 /** Requests a node's internal state after the first `at` events. */
 export interface NodeStateRequest {
@@ -242,5 +254,7 @@ export type WorkerResponse =
       readonly ring: ExplanationResponse['ring'];
     }
   | { readonly keys: KeysResponse }
+  | { readonly narration: Narration }
+  | { readonly explainedNews: Narration }
   | { readonly nodeState: NodeStateResponse }
   | { readonly problem: string };

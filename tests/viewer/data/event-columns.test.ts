@@ -41,7 +41,7 @@ test('node states are correct when seeking forward and backward', () => {
     state.goTo(at.length);
     return [state.stateOf(failed), state.peerStatus(failed)];
   };
-  expect(atEnd()).toEqual(['down', { known: 0, suspected: 0, unknown: nodes - 1 }]);
+  expect(atEnd()).toEqual(['down', { known: 0, suspected: 0, unknown: 0, removed: nodes - 1 }]);
   state.goTo(crash!.id - 1);
   expect([state.stateOf(failed), state.peerStatus(failed).known]).toEqual(['up', nodes - 1]);
   state.goTo(0);
@@ -70,18 +70,19 @@ test("peerStatus counts the live nodes' views of a member", () => {
     state.goTo(event.id);
     for (const member of [1, 2, 3, 4, 5]) {
       const others = [...up].filter((observer) => observer !== `n${member}`);
-      const found = others.map((observer) => views.get(`${observer} n${member}`) ?? 'removed');
+      const found = others.map((observer) => views.get(`${observer} n${member}`) ?? 'unknown');
       const of = (...kinds: string[]) => found.filter((each) => kinds.includes(each)).length;
       const seen = {
         known: of('joined', 'returned', 'aliveAgain'),
         suspected: of('suspected'),
-        unknown: of('removed'),
+        unknown: of('unknown'),
+        removed: of('removed'),
       };
       expect(state.peerStatus(member)).toEqual(seen);
       for (const [name, count] of Object.entries(seen)) if (count > 0) seenSo.add(name);
     }
   }
-  expect(seenSo.size).toBe(3);
+  expect(seenSo.size).toBe(4);
 });
 
 test("findHighlight returns an event's causes and effects", () => {

@@ -24,8 +24,8 @@ test("reports each replica's value when seeking forward and backward", () => {
     {
       key: 'cart',
       holdings: [
-        { text: '"v0"', nodes: [3], state: 'pass' },
-        { text: 'missing', nodes: [1, 2], state: 'muted' },
+        { text: '"v0"', nodes: [3], state: 'pass', isStored: true },
+        { text: 'missing', nodes: [1, 2], state: 'muted', isStored: false },
       ],
     },
   ]);

@@ -1,4 +1,4 @@
-import { describePointers, pointersOf, turnsOf } from '../../src/viewer/ring/ring-pointers';
+import { describePointers, pointersOf } from '../../../src/viewer/ring/ring-pointers';
 
 /** Node i + 1 has the successors at index i. All nodes are at the same position. */
 const ringOf = (lists: string) =>
@@ -20,9 +20,4 @@ test.each([
   ['2 1 4 3', '2 separate rings. Skipping a member (amber): n2, n4.'],
 ])('describes the successors %s', (lists, text) => {
   expect(describePointers(pointersOf(ringOf(lists)))).toBe(text);
-});
-
-test('separates nodes that have the same position', () => {
-  const [first, second] = turnsOf(ringOf('2 1')).values();
-  expect(second! - first!).toBeCloseTo(0.04);
 });

@@ -1,0 +1,172 @@
+/** Draws the nodes and clients inside the ring. Each state has a shape and a word of its own. */
+
+import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
+import { type Address, nodeName } from '../../host/base/address';
+import type { NodeState } from '../data/cluster-state';
+import { svg } from '../ui/dom';
+import { formatShare, hueStyle } from './arcs';
+import { type LabelLine, Labels } from './labels';
+import { BAND_WIDTH, type RingLayout } from './layout';
+
+export interface RingNode {
+  readonly node: Address;
+  readonly zone?: string | undefined;
+  readonly state: NodeState | 'cut off' | 'joining' | 'leaving';
+  /** What others hold against the node, such as `suspected by 2`, or an empty string. */
+  readonly doubt: string;
+  /** For a replica of the selected key: its index, and whether it has the latest value. */
+  readonly replica?: { readonly rank: number; readonly holds: boolean } | undefined;
+}
+
+export interface NodeScene {
+  readonly nodes: readonly RingNode[];
+  /** The angle of each node's token, if each has exactly one. */
+  readonly tokens?: ReadonlyMap<Address, number> | undefined;
+  readonly ring?: TokenRing | undefined;
+  readonly selected?: Address | undefined;
+}
+
+export const STATE_COLORS: Readonly<Record<RingNode['state'], string>> = {
+  up: 'good',
+  down: 'bad',
+  paused: 'open',
+  'cut off': 'cut',
+  'not started': 'muted',
+  joining: 'muted',
+  leaving: 'muted',
+};
+
+const ROLES = ['primary', 'secondary', 'tertiary'];
+/** The smallest radius in pixels at which a node's name fits into it. */
+const NAMED_RADIUS = 9.5;
+/** The smallest radius at which its share of the ring fits as well. */
+const ROOMY_RADIUS = 17;
+/** In a larger cluster, only the nodes that stand out get a label. */
+const LABELS_MAX = 12;
+const CLIENT_LABELS_MAX = 8;
+
+export function roleOf(rank: number): string {
+  return ROLES[rank] ?? `replica ${rank + 1}`;
+}
+
+export function drawNodes(layout: RingLayout, scene: NodeScene): SVGElement[] {
+  const { nodes, tokens, selected } = scene;
+  const { nodeRadius, orbit, clients } = layout;
+  const labels = new Labels(layout);
+  for (const point of layout.points.values()) labels.avoid(point, 0.8 * nodeRadius);
+  const weightOf = ({ node, state, doubt, replica }: RingNode) =>
+    4 * Number(state !== 'up' && state !== 'not started') +
+    2 * Number(node === selected || replica !== undefined) +
+    Number(doubt !== '');
+  const labeled = nodes
+    .filter((each) => nodes.length <= LABELS_MAX || weightOf(each) > 0)
+    .sort((a, b) => weightOf(b) - weightOf(a))
+    .slice(0, LABELS_MAX);
+  for (const each of labeled)
+    labels.place(
+      linesOf(each, scene, nodeRadius),
+      layout.angles.get(each.node)!,
+      orbit - nodeRadius,
+      -1,
+    );
+  return [
+    ...(tokens ? nodes.map((each) => drawToken(layout, each, tokens.get(each.node)!, scene)) : []),
+    ...labels.elements,
+    ...nodes.map((each) => drawNode(layout, each, scene)),
+    ...clients.map((client) => drawClient(layout, client)),
+  ];
+}
+
+/** Returns the facts about a node that a disc of this radius has no room for. */
+function linesOf(shown: RingNode, { ring, tokens }: NodeScene, radius: number): LabelLine[] {
+  const { node, zone, state, doubt, replica } = shown;
+  const isOwner = ring?.ownerOf(node) !== undefined;
+  const isOutside = ring !== undefined && !isOwner && state === 'up' && doubt === '';
+  const isSmall = radius < NAMED_RADIUS;
+  const hasShare = isOwner && tokens === undefined && radius < ROOMY_RADIUS;
+  const lines: LabelLine[] = [
+    [isSmall ? nodeName(node) : '', 'name'],
+    [state === 'up' ? '' : state, `strong ${STATE_COLORS[state]}`],
+    [doubt, 'open'],
+    [replica && isSmall ? roleOf(replica.rank) : '', 'accent'],
+    [isOutside ? 'not on the ring' : '', 'muted'],
+    [hasShare ? `owns ${formatShare(ring, node)}` : '', 'muted'],
+    [zone ?? '', 'muted'],
+  ];
+  return lines.filter(([text]) => text !== '');
+}
+
+/** Marks a node's token on the band, and leads from there to the node, which may have had to make room. */
+function drawToken(
+  layout: RingLayout,
+  { node }: RingNode,
+  turn: number,
+  { ring }: NodeScene,
+): SVGElement {
+  const { radius, orbit, nodeRadius } = layout;
+  const [angle, edge] = [layout.angles.get(node)!, radius - BAND_WIDTH / 2];
+  const isOwner = ring?.ownerOf(node) !== undefined;
+  const start = layout.coordinates(turn, isOwner ? radius + BAND_WIDTH / 2 : ring ? edge : radius);
+  const d = `M${start}L${layout.coordinates(turn, edge - 2)}L${layout.coordinates(angle, orbit + nodeRadius + 2)}L${layout.coordinates(angle, orbit)}`;
+  const style = hueStyle(node);
+  return svg('path', {
+    class: `token ${isOwner ? 'owned' : ''}`,
+    d,
+    style,
+    'data-token': nodeName(node),
+  });
+}
+
+function drawNode(layout: RingLayout, shown: RingNode, scene: NodeScene): SVGElement {
+  const { node, state, doubt, replica } = shown;
+  const r = layout.nodeRadius;
+  const { x, y } = layout.points.get(node)!;
+  const isNamed = r >= NAMED_RADIUS;
+  const title = linesOf(shown, { ...scene, tokens: undefined }, 0).map(([text]) => text);
+  const parts = [svg('title', {}, title.join(', '))];
+  const halo = r + Math.min(4, r / 3);
+  if (node === scene.selected) parts.push(svg('circle', { class: 'chosen', r: r + 7 }));
+  if (doubt !== '') parts.push(svg('circle', { class: 'doubt', r: halo }));
+  parts.push(svg('circle', { class: 'disc', r, 'stroke-width': Math.min(2, r / 4) }));
+  const d = signOf(state, isNamed ? r : Math.max(r, 5));
+  if (d !== undefined) parts.push(svg('path', { class: 'sign', d }));
+  const { ring, tokens } = scene;
+  const hasShare = ring?.ownerOf(node) !== undefined && tokens === undefined && r >= ROOMY_RADIUS;
+  const font = { 'font-size': Math.min(hasShare ? 12 : 13, 0.82 * r), y: hasShare ? -5 : 0 };
+  if (isNamed) parts.push(svg('text', font, nodeName(node)));
+  if (hasShare) parts.push(svg('text', { class: 'share', y: 6.5 }, formatShare(ring, node)));
+  if (replica !== undefined && !isNamed) parts.push(svg('circle', { class: 'walk', r: r + 1 }));
+  if (replica !== undefined && isNamed) {
+    const offset = 0.6 * r + 5;
+    const badge = {
+      class: `badge ${replica.holds ? 'holds' : ''}`,
+      transform: `translate(${offset} ${-offset})`,
+    };
+    parts.push(
+      svg('g', badge, svg('circle', { r: 7.5 }), svg('text', {}, String(replica.rank + 1))),
+    );
+  }
+  const attributes = { transform: `translate(${x} ${y})`, style: hueStyle(node) };
+  return svg(
+    'g',
+    { class: 'member', 'data-node': nodeName(node), 'data-state': state, ...attributes },
+    ...parts,
+  );
+}
+
+/** Returns the path of a cross for a node that is down, bars for a pause, or a slash for a cut. */
+function signOf(state: RingNode['state'], radius: number): string | undefined {
+  const c = 0.7 * radius;
+  if (state === 'down') return `M${-c} ${-c}L${c} ${c}M${-c} ${c}L${c} ${-c}`;
+  if (state === 'paused') return `M${-c / 2} ${-c}V${c}M${c / 2} ${-c}V${c}`;
+  return state === 'cut off' ? `M${-radius} ${radius}L${radius} ${-radius}` : undefined;
+}
+
+function drawClient({ points, clients }: RingLayout, client: Address): SVGElement {
+  const { x, y } = points.get(client)!;
+  const isNamed = clients.length <= CLIENT_LABELS_MAX;
+  const half = isNamed ? 10 : 3;
+  const box = svg('rect', { x: -half, y: -half, width: 2 * half, height: 2 * half, rx: 2 });
+  const name = svg(isNamed ? 'text' : 'title', {}, nodeName(client));
+  return svg('g', { class: 'client', transform: `translate(${x} ${y})` }, box, name);
+}
