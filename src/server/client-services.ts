@@ -108,6 +108,10 @@ export class ClientServices {
     );
   }
 
+  healthWarning(): string | undefined {
+    return this.operator.healthWarning();
+  }
+
   metricsSnapshot(peerTraffic: TrafficCounter): MetricsSnapshot {
     const { id, version = '' } = this.options;
     return {

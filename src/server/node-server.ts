@@ -134,6 +134,10 @@ export class NodeServer {
     return this.node.queries === undefined ? this.startupStep : 'replaying the WAL';
   }
 
+  healthWarning(): string | undefined {
+    return this.services?.healthWarning();
+  }
+
   metrics(): Promise<string> | undefined {
     const snapshot = this.services?.metricsSnapshot(this.host.peers.traffic);
     return snapshot && this.collector?.render(snapshot, this.host.disk.table?.status());

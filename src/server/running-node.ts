@@ -72,6 +72,11 @@ export class RunningNode {
     return this.server === undefined ? 'starting' : this.server.healthProblem();
   }
 
+  /** A problem of the cluster, which sending clients to another node would not avoid. */
+  healthWarning(): string | undefined {
+    return this.server?.healthWarning();
+  }
+
   /**
    * Returns the metrics in the Prometheus text format, or undefined if metrics are off or the node
    * is starting.

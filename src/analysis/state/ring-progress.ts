@@ -208,6 +208,7 @@ export class RingProgress implements EventSink {
     const { replicas, readQuorum, writeQuorum } = this.cluster.store!;
     const facts: RingFacts = {
       ...{ state, initial, ring: ringOfOwners(initial, state), replicas, readQuorum, writeQuorum },
+      pending: this.cluster.ring.pending,
       awaited: isMoving(state) ? new Movement(state, initial, replicas).awaited : [],
       isUp: (node) => nodes.isUp(node) && nodes.of(node).every(({ kind }) => kind !== 'starting'),
       conditionsOf: (node) => this.conditionsOf(node, facts.awaited.includes(node)),

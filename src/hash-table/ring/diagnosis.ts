@@ -5,7 +5,10 @@
 
 import type { Address } from '../../host/base/address';
 import type { Contact } from '../../host/base/contact';
+import { votesAt } from './range-votes';
 import { rebuildSourceCount } from './rebuild-sources';
+import { RingVersion } from './ring-version';
+import type { PendingRule } from './placement/ring-settings';
 import { countPositions } from './placement/token-range';
 import type { RingCondition } from './consensus/ring-messages';
 import {
@@ -14,11 +17,12 @@ import {
   isOwner,
   countOwners,
   participantsOf,
+  ringOfOwners,
   type RingState,
   stateAfterMovement,
   votersOf,
 } from './consensus/ring-state';
-import { splitRanges, type TokenRing } from './placement/token-ring';
+import { type Owner, splitRanges, type TokenRing } from './placement/token-ring';
 
 /** The conditions that a node reports in its handshake messages. */
 export const NODE_CONDITIONS = [
@@ -33,6 +37,9 @@ export const NODE_CONDITIONS = [
 ] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
+/** The conditions in which a node is up, but does not count toward a read or a write quorum. */
+const UNAVAILABLE = ['rebuilding', 'needsSalvage', 'diskStalled', 'noSpace'];
+
 /** One node's knowledge of the ring and its owners. */
 export interface RingFacts {
   readonly state: RingState;
@@ -40,6 +47,7 @@ export interface RingFacts {
   readonly ring: TokenRing;
   readonly initial: TokenRing;
   readonly replicas: number;
+  readonly pending: PendingRule;
   readonly readQuorum: number;
   readonly writeQuorum: number;
   /** Nodes that have not finished streaming for the active ring change. */
@@ -78,6 +86,7 @@ export type RingProblemCause =
   | 'noSpace'
   | 'keysBlocked'
   | 'unreachable'
+  | 'pendingUnavailable'
   | 'ownerDown'
   | 'leaverDown'
   | 'rebuilding'
@@ -108,6 +117,7 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
     { cause: 'needsSalvage', nodes: damaged },
     { cause: 'unreachable', nodes: [...known].filter((node) => facts.isUnreachable?.(node)) },
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
+    { cause: 'pendingUnavailable', nodes: changeCostOf(facts).nodes },
     { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
     { cause: 'noSpace', nodes: nodesWith(facts, 'noSpace') },
     { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
@@ -146,10 +156,62 @@ export function exposureOf(facts: RingFacts): Exposure {
   };
 }
 
-/** The fraction of the key space with too few live replicas for reads or writes. */
+/** The fraction of the key space with too few live replicas for reads or writes; see also `changeCostOf`. */
 export function unavailableFraction(facts: RingFacts): number {
-  const quorum = Math.min(Math.max(facts.readQuorum, facts.writeQuorum), countOwners(facts.state));
-  return fractionBelow(facts, quorum, (node) => isServing(facts, node));
+  return fractionBelow(facts, quorumSizeOf(facts), (node) => isServing(facts, node));
+}
+
+/** Returns the replicas and pending replicas that do not count toward a quorum. */
+export function unavailableNodes({
+  state,
+  isUp,
+  isUnreachable,
+  conditionsOf,
+}: RingFacts): Address[] {
+  return participantsOf(state).filter(
+    (node) =>
+      !isUp(node) ||
+      isUnreachable?.(node) === true ||
+      conditionsOf(node).some((each) => UNAVAILABLE.includes(each)),
+  );
+}
+
+/** What a ring change costs because of its unavailable pending replicas. Canceling it undoes that. */
+export interface ChangeCost {
+  /** The pending replicas that cause the cost; empty if there is none. */
+  readonly nodes: readonly Address[];
+  /** The fraction of the key space that has no quorum, but would have one without the change. */
+  readonly lost: number;
+  /** The fraction that tolerates no further failure, but would without the change. */
+  readonly atRisk: number;
+}
+
+export function changeCostOf(facts: RingFacts): ChangeCost {
+  const { state, initial, ring, replicas } = facts;
+  const unavailable = isMoving(state) ? unavailableNodes(facts) : [];
+  if (unavailable.length === 0) return { nodes: [], lost: 0, atRisk: 0 };
+  const isLost = ({ address }: Owner) =>
+    unavailable.includes(address) || isForceRemoved(state, address);
+  const next = ringOfOwners(initial, stateAfterMovement(state));
+  const version = new RingVersion(0, ring, next);
+  const quorum = quorumSizeOf(facts);
+  const { size } = ring.space;
+  const nodes = new Set<Address>();
+  let [lost, atRisk] = [0, 0];
+  for (const { first, last } of splitRanges([{ first: 0, last: size - 1 }], [ring, next])) {
+    const usual = ring.preferenceListAt(last, replicas).filter((each) => !isLost(each)).length;
+    const votes = votesAt(version, last, replicas, isLost, facts.pending);
+    if (votes === usual || votes > quorum || usual < quorum) continue;
+    if (votes < quorum) lost += last - first + 1;
+    else atRisk += last - first + 1;
+    for (const { pending } of version.replacedAt(last, replicas))
+      if (isLost(pending)) nodes.add(pending.address);
+  }
+  return { nodes: [...nodes], lost: lost / size, atRisk: atRisk / size };
+}
+
+function quorumSizeOf({ state, readQuorum, writeQuorum }: RingFacts): number {
+  return Math.min(Math.max(readQuorum, writeQuorum), countOwners(state));
 }
 
 function effectOfOutage(facts: RingFacts, down: readonly Address[]): RingProblemCause {

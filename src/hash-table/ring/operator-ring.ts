@@ -222,7 +222,7 @@ export class OperatorRing implements RingPolicy {
   }
 
   facts(): RingFacts | undefined {
-    const { initial, replicas, isUp, store, zoneOf } = this.options;
+    const { initial, replicas, pending, isUp, store, zoneOf } = this.options;
     const { newest: state } = this.consensus;
     return (
       store && {
@@ -231,6 +231,7 @@ export class OperatorRing implements RingPolicy {
         initial,
         zoneOf,
         replicas,
+        pending,
         readQuorum: store.readQuorum,
         writeQuorum: store.writeQuorum,
         awaited: this.movement?.awaited ?? [],

@@ -2,6 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import { type Owner, splitRanges, type TokenRing } from './placement/token-ring';
+import { votesAt } from './range-votes';
 import { RingVersion } from './ring-version';
 
 export interface ZoneLoad {
@@ -40,13 +41,8 @@ export function zoneLoadsOf(
       const list = ring.preferenceListAt(last, replicas);
       const inZone = list.filter((owner) => owner.zone === zone).length;
       stored += inZone * (last - first + 1);
-      // A replica that is being replaced counts only together with its successor.
-      const broken = version.replacedAt(last, replicas).filter(({ pending }) => isLost(pending));
-      const left = list.filter(
-        (owner) =>
-          !isLost(owner) && broken.every(({ replaced }) => replaced?.address !== owner.address),
-      );
-      if (left.length < Math.min(quorum, list.length)) unavailable += last - first + 1;
+      if (votesAt(version, last, replicas, isLost) < Math.min(quorum, list.length))
+        unavailable += last - first + 1;
     }
     return {
       zone,

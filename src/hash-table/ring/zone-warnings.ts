@@ -11,7 +11,7 @@ import {
   stateAfterMovement,
   zoneIn,
 } from './consensus/ring-state';
-import { type RingFacts, unavailableFraction } from './diagnosis';
+import { type RingFacts, unavailableFraction, unavailableNodes } from './diagnosis';
 import type { TokenRing } from './placement/token-ring';
 import type { NodeZone } from './placement/zones';
 import { type ZoneLoad, zoneLoadsOf } from './zone-loads';
@@ -23,9 +23,6 @@ export interface ZoneWarning {
   /** Whether the warning applies only once the pending ring changes have finished. */
   readonly isPending?: boolean;
 }
-
-/** The conditions in which a node is up, but does not count toward a read or a write quorum. */
-const UNAVAILABLE = ['rebuilding', 'needsSalvage', 'diskStalled', 'noSpace'];
 
 /** A cluster without zones, or within one zone, is not meant to survive the loss of a zone. */
 export function spansZones(facts: RingFacts): boolean {
@@ -109,12 +106,6 @@ function outageWarnings(facts: RingFacts): ZoneWarning[] {
     .filter((load) => load.withoutQuorum > lost && load.nodes.some((node) => !nodes.includes(node)))
     .map(({ zone }) => zone);
   return zones.length === 0 ? [] : [{ cause: 'outage', nodes, zones }];
-}
-
-function unavailableNodes({ state, isUp, conditionsOf }: RingFacts): Address[] {
-  return participantsOf(state).filter(
-    (node) => !isUp(node) || conditionsOf(node).some((each) => UNAVAILABLE.includes(each)),
-  );
 }
 
 function quorumOf({ readQuorum, writeQuorum }: RingFacts): number {

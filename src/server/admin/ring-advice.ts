@@ -6,6 +6,7 @@
 import type { Address } from '../../host/base/address';
 import { addressOf } from '../../host/base/contact';
 import {
+  changeCostOf,
   diagnose,
   exposureOf,
   isBlocking,
@@ -164,14 +165,12 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       const advice = outage(
         'The ring change cannot finish, because a node that must receive data is down.',
       );
-      const { state } = facts;
-      const [member] = state.moving;
-      // A forced removal cannot be canceled.
-      if (member === undefined || forcedLeavers(state).length > 0) return advice;
+      const command = cancelCommand(facts, list);
+      if (command === undefined) return advice;
       return [
         advice[0],
         `Restart ${ids}. If that is impossible, cancel the change, which loses no data, and then replace each lost owner with a spare. Use owners force-remove only as a last resort. To cancel the change, run:`,
-        `owners ${isOwner(state, member) ? 'add' : 'remove'} ${list([member])}`,
+        command,
       ];
     }
     case 'unreachable':
@@ -179,6 +178,8 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `These nodes are running, but their peers cannot reach them: ${nodes.map((node) => withAddress(node, facts, list)).join(', ')}. A new node waits until they can, and then joins the ring.`,
         FIX_ADDRESS,
       ];
+    case 'pendingUnavailable':
+      return changeCostAdvice(facts, list);
     case 'rebuildStuck':
       return outage('A node cannot finish rebuilding its data, because a source replica is down.');
     case 'joinerDown':
@@ -266,6 +267,36 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `owners add ${first}`,
       ];
   }
+}
+
+/** Returns the warning of the health check, if a ring change endangers the quorum of some keys. */
+export function changeCostWarning(facts: RingFacts, list: ListIds): string | undefined {
+  return changeCostOf(facts).nodes.length === 0
+    ? undefined
+    : changeCostAdvice(facts, list).join(' ');
+}
+
+function changeCostAdvice(facts: RingFacts, list: ListIds): Advice {
+  const { nodes, lost, atRisk } = changeCostOf(facts);
+  const ids = list(nodes);
+  const effects = [
+    ...(lost > 0 ? [`${formatPercent(lost)} of the key space has no quorum`] : []),
+    ...(atRisk > 0
+      ? [`${formatPercent(atRisk)} of the key space would lose its quorum with one more failure`]
+      : []),
+  ];
+  const problem = `The ring change makes quorums depend on these unavailable nodes: ${ids}. As a result, ${effects.join(', and ')}.`;
+  const fix = `Keep the other nodes running, and bring back ${ids}.`;
+  const command = cancelCommand(facts, list);
+  if (command === undefined) return [problem, fix];
+  return [problem, `${fix} Or cancel the change, which loses no data:`, command];
+}
+
+/** A forced removal cannot be canceled. */
+function cancelCommand({ state }: RingFacts, list: ListIds): string | undefined {
+  const [member] = state.moving;
+  if (member === undefined || forcedLeavers(state).length > 0) return undefined;
+  return `owners ${isOwner(state, member) ? 'add' : 'remove'} ${list([member])}`;
 }
 
 /** Returns why a running node cannot be added to the ring, if its peers cannot reach it. */

@@ -12,6 +12,7 @@ import { participantsOf } from '../../hash-table/ring/consensus/ring-state';
 import type { RingStatus } from '../../hash-table/ring/ring-status';
 import type { Info } from '../../node/redis/commands/info';
 import {
+  changeCostWarning,
   describeRingRejection,
   describeUnreachable,
   diagnosisFields,
@@ -88,6 +89,10 @@ export class RingOperator implements RingControl {
       this.node.status().ring!.movement?.awaited.map((name) => parseAddress(name)!) ?? [];
     const facts = { ...this.node.facts(), awaited };
     return { ...this.node.info(), ...diagnosisFields(facts, this.list) };
+  }
+
+  healthWarning(): string | undefined {
+    return changeCostWarning(this.node.facts(), this.list);
   }
 
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void {

@@ -13,6 +13,8 @@ const TIMEOUT_MS = 10_000;
 export interface MonitoredNode {
   /** Returns the reason why the node is unhealthy, or undefined if it is healthy. */
   readonly healthProblem: () => string | undefined;
+  /** Returns a problem that does not make the node unhealthy, if there is one. */
+  readonly healthWarning?: () => string | undefined;
   /** Returns the metrics in the Prometheus text format, or undefined while the node is starting. */
   readonly metrics: () => Promise<string> | undefined;
 }
@@ -52,11 +54,13 @@ export async function startHttpServer(
 async function handleRequest(
   response: ServerResponse,
   path: string,
-  { healthProblem, metrics }: MonitoredNode,
+  { healthProblem, healthWarning, metrics }: MonitoredNode,
 ): Promise<void> {
   if (path === '/healthz') {
     const problem = healthProblem();
-    respond(response, problem === undefined ? 200 : 503, `${problem ?? 'ok'}\n`);
+    const warning = healthWarning?.();
+    const text = `${problem ?? 'ok'}\n${warning === undefined ? '' : `warning: ${warning}\n`}`;
+    respond(response, problem === undefined ? 200 : 503, text);
     return;
   }
   const text = path === '/metrics' ? await metrics() : undefined;

@@ -1,5 +1,12 @@
-import { diagnosisFields, forceWarnings } from '../../../src/server/admin/ring-advice';
-import { ProductionCluster } from '../../support/production-cluster';
+import { changeCostOf } from '../../../src/hash-table/ring/diagnosis';
+import {
+  changeCostWarning,
+  diagnosisFields,
+  forceWarnings,
+} from '../../../src/server/admin/ring-advice';
+import { commandOf, ProductionCluster } from '../../support/production-cluster';
+
+const KEYS = 400;
 
 test('a single node with a damaged WAL is told to run salvage, not to wait for peers', () => {
   const only = { nodes: [1] };
@@ -32,6 +39,51 @@ test('the loss of two of three owners blocks the ring, and force-remove warns of
     expect.stringContaining('only 1 of 3 replicas'),
     expect.stringContaining('Shut down n2 n3 and prevent any automatic restart.'),
   ]);
+});
+
+describe('a join whose node is down', () => {
+  const list = (nodes: readonly number[]) => `n${nodes.join(' n')}`;
+
+  test.each(['slot', 'inflate'] as const)(
+    'reports the keys that fail, with pending: %s',
+    (pending) => {
+      const sim = new ProductionCluster({ nodes: 4, later: ['n4'], ring: { pending } }).wait(3);
+      const facts = () => sim.active(1)!.ringFacts();
+      sim
+        .inject({ start: { nodes: [4] } }, { link: { loss: 1 }, messages: ['streamKeys'] })
+        .wait(2);
+      expect(changeCostWarning(facts(), list)).toBeUndefined();
+
+      sim.inject({ crash: { nodes: [4] } }).wait(15);
+      expect(changeCostWarning(facts(), list)).toMatch(
+        /nodes: n4. As a result, \d+% of the key space would lose its quorum with one more failure.*owners remove n4$/,
+      );
+      const { atRisk } = changeCostOf(facts());
+
+      sim.inject({ crash: { nodes: [3] } }).wait(15);
+      expect(diagnosisFields(facts(), list)).toMatchObject({
+        problem_2: expect.stringMatching(/\d+% of the key space has no quorum/) as string,
+        command_2: 'owners remove n4',
+      });
+      const { lost } = changeCostOf(facts());
+      expect(lost).toBeLessThanOrEqual(atRisk);
+      const failing = () => {
+        const outcomes: string[] = [];
+        sim.await<undefined>((done) => {
+          for (let key = 0; key < KEYS; key++)
+            sim.submit(1, commandOf('read', `k${key}`), ({ outcome }) => {
+              if (outcomes.push(outcome) === KEYS) done(undefined);
+            });
+        });
+        return outcomes.filter((outcome) => outcome !== 'ok').length / KEYS;
+      };
+      expect(failing()).toBeCloseTo(lost, 1);
+
+      sim.inject({ removeOwner: 4, by: 1 }).wait(1);
+      expect(changeCostWarning(facts(), list)).toBeUndefined();
+      expect(failing()).toBe(0);
+    },
+  );
 });
 
 test('the replacement of a lost owner is told to start in its zone', () => {

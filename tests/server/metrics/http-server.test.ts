@@ -15,6 +15,7 @@ const nodes = new RealNodes();
 let node: RunningNode | undefined;
 let server: Server;
 let port: number;
+let warning: string | undefined;
 
 beforeAll(async () => {
   port = await freePort();
@@ -22,6 +23,7 @@ beforeAll(async () => {
     { host: LOOPBACK, port },
     {
       healthProblem: () => (node === undefined ? 'starting' : node.healthProblem()),
+      healthWarning: () => warning,
       metrics: () => node?.metrics(),
     },
   );
@@ -43,6 +45,9 @@ test('/healthz returns 503 with the reason until the node is healthy', async () 
   expect(await get('/metrics')).toEqual([503, 'the node has not started yet\n']);
   node = await nodes.start(1, { createMetrics: () => new Metrics() });
   expect(await get('/healthz?from=test')).toEqual([200, 'ok\n']);
+  warning = 'keys are at risk';
+  expect(await get('/healthz')).toEqual([200, 'ok\nwarning: keys are at risk\n']);
+  warning = undefined;
   expect(await get('/healthz', 'HEAD')).toEqual([200, '']);
   expect((await get('/'))[0]).toBe(404);
   expect((await get('/metrics', 'POST'))[0]).toBe(405);

@@ -214,6 +214,7 @@ async function startMetricsServer(text: string | undefined, node: () => Running 
       const running = node();
       return running === undefined ? 'starting' : running.healthProblem();
     },
+    healthWarning: () => node()?.healthWarning(),
     metrics: () => node()?.metrics(),
   });
 }

@@ -186,11 +186,11 @@ test('one node that is down is diagnosed by what it blocks', () => {
   expect(cluster.problems(1)).toEqual(['ownerDown 4']);
   expect(exposureOf(cluster.facts(1))).toEqual({ atRisk: 0, lost: 0 });
   cluster.command(1, { kind: 'removeOwner', member: 3 }).run(SETTLE);
-  expect(cluster.problems(1)).toEqual(['movementStuck 4']);
+  expect(cluster.problems(1)).toEqual(['movementStuck 4', 'pendingUnavailable 4']);
   // Without n4, too few owners would remain for n3 to leave.
   expect(cluster.force(1, 4).run(SETTLE).rings()).toEqual(['n1 n2 n3']);
   cluster.command(1, { kind: 'addOwner', member: 5 }).run(SETTLE);
-  expect(cluster.problems(1)).toEqual(['joinerDown 5']);
+  expect(cluster.problems(1)).toEqual(['joinerDown 5', 'pendingUnavailable 5']);
 });
 
 test('a full disk that blocks a ring change is reported until it has space', () => {
