@@ -14,19 +14,19 @@ const HOLD_MS = 3_000;
 /** After each such number of checks, V8 may optimize for one interval, because starvation can last. */
 const CHECKS_MAX = 75;
 
+/** Without the compiler Maglev, as in Node.js 20 and 22, hot functions are optimized once TurboFan is back. */
+const WITHOUT_MAGLEV = { usual: '--turbofan', starved: '--no-turbofan' };
 /**
- * Newer versions would never optimize a function that became hot while TurboFan was disabled, so it
- * runs rarely there, and without inlining. Maglev is then cheap enough to replace the discarded code.
- * Parallel garbage collection costs more CPU time in all.
+ * A function that became hot while TurboFan was disabled would keep its Maglev code for good, so
+ * TurboFan runs rarely instead, and without inlining. Maglev is cheap enough to replace the discarded
+ * code. Parallel garbage collection costs more CPU time in all.
  */
-const FLAGS = process.versions.node.startsWith('20.')
-  ? { usual: '--turbofan', starved: '--no-turbofan' }
-  : {
-      usual:
-        '--maglev-inlining --turbo-inlining --parallel-scavenge --invocation-count-for-turbofan=3000',
-      starved:
-        '--no-maglev-inlining --no-turbo-inlining --no-parallel-scavenge --invocation-count-for-turbofan=90000',
-    };
+const WITH_MAGLEV = {
+  usual:
+    '--maglev-inlining --turbo-inlining --parallel-scavenge --invocation-count-for-turbofan=3000',
+  starved:
+    '--no-maglev-inlining --no-turbo-inlining --no-parallel-scavenge --invocation-count-for-turbofan=90000',
+};
 /**
  * V8 usually starts a full collection once the young generation would not fit below the heap's next
  * limit. A busy node's young generation is about as large as that room, so it would collect every few
@@ -35,11 +35,13 @@ const FLAGS = process.versions.node.startsWith('20.')
 const COLLECT_NEAR_LIMIT = '--incremental-marking-hard-trigger=95';
 
 export function paceEngine(): void {
+  const { v8_enable_maglev: maglev } = process.config.variables as { v8_enable_maglev?: number };
+  const { usual, starved } = maglev === 1 ? WITH_MAGLEV : WITHOUT_MAGLEV;
   setFlagsFromString(COLLECT_NEAR_LIMIT);
   let last = sample();
   let starvedUntil = 0;
   let starvedChecks = 0;
-  let flags = FLAGS.usual;
+  let flags = usual;
   setInterval(() => {
     const now = sample();
     const elapsedMs = now.ms - last.ms;
@@ -48,7 +50,7 @@ export function paceEngine(): void {
     if (elapsedMs >= CHECK_INTERVAL_MS + LAG_MS_MIN && cores < CORES_MAX)
       starvedUntil = now.ms + HOLD_MS;
     starvedChecks = now.ms < starvedUntil ? (starvedChecks + 1) % CHECKS_MAX : 0;
-    const wanted = starvedChecks > 0 ? FLAGS.starved : FLAGS.usual;
+    const wanted = starvedChecks > 0 ? starved : usual;
     if (wanted !== flags) setFlagsFromString(wanted);
     flags = wanted;
   }, CHECK_INTERVAL_MS).unref();

@@ -1,7 +1,10 @@
 import v8 from 'node:v8';
 import { paceEngine } from '../../../src/server/process/pace-engine';
 
+const { config } = process;
+
 afterEach(() => {
+  Object.defineProperty(process, 'config', { value: config });
   jest.restoreAllMocks();
   jest.useRealTimers();
 });
@@ -31,4 +34,19 @@ test.each([
     jest.advanceTimersToNextTimer();
   }
   expect(changes).toEqual(['fewer collections from 0', ...expected]);
+});
+
+test.each([
+  [0, '--no-turbofan'],
+  [1, '--invocation-count-for-turbofan=90000'],
+])('a starved process whose build has v8_enable_maglev=%i uses %s', (maglev, flag) => {
+  jest.useFakeTimers();
+  const variables = { ...config.variables, v8_enable_maglev: maglev };
+  Object.defineProperty(process, 'config', { value: { ...config, variables } });
+  jest.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(500);
+  jest.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+  const setFlags = jest.spyOn(v8, 'setFlagsFromString').mockReturnValue();
+  paceEngine();
+  jest.advanceTimersToNextTimer();
+  expect(setFlags).toHaveBeenLastCalledWith(expect.stringContaining(flag));
 });
