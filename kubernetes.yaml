@@ -44,6 +44,8 @@ spec:
     metadata:
       labels: { app: ringsim }
     spec:
+      # A node that hangs in a system call kills itself, which process 1 cannot do.
+      shareProcessNamespace: true
       securityContext: { runAsUser: 1000, runAsNonRoot: true, fsGroup: 1000 }
       affinity:
         podAntiAffinity:
@@ -82,7 +84,8 @@ spec:
           ports:
             - { name: resp, containerPort: 7000 }
             - { name: metrics, containerPort: 9000 }
-          # There is no liveness probe, because restarting a node does not fix a failed health check.
+          # There is no liveness probe, because restarting a node does not fix a failed health check,
+          # and a node that hangs ends by itself.
           readinessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 5

@@ -34,6 +34,8 @@ test('the pods form one cluster, and find each other again at new addresses', as
     (document) => document.toJS() as StatefulSet,
   );
   const { metadata, spec } = resources.find(({ kind }) => kind === 'StatefulSet')!;
+  // The watchdog's SIGKILL has no effect on process 1 of a PID namespace.
+  expect(spec.template.spec).toMatchObject({ shareProcessNamespace: true });
   expect(resources[0]).toMatchObject({
     metadata: { name: spec.serviceName },
     spec: { clusterIP: 'None', publishNotReadyAddresses: true },
