@@ -277,8 +277,9 @@ export class ActiveNode {
       this.identityStore.peers.markLeft(peer);
   }
 
-  onDisconnected(peer: Address): void {
-    this.store.calls.onDisconnected(peer);
+  onConnectionChanged(peer: Address, isConnected: boolean): void {
+    this.store.calls.onConnectionChanged(peer, isConnected);
+    if (isConnected) return;
     this.store.forwarder.onDisconnected(peer);
     this.scan.onDisconnected(peer);
   }

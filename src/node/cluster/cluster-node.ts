@@ -158,7 +158,7 @@ export class ClusterNode implements NodeBoundary {
         this.onActivated?.(this.active);
         this.active.node.start();
       },
-      disconnected: (peer) => this.active?.onDisconnected(peer),
+      connectionChanged: (peer, isConnected) => this.active?.onConnectionChanged(peer, isConnected),
       store: () => this.active?.store.status(),
       mayLackData: () => this.active?.mayLackData === true,
       conditions: () => this.active?.conditionsOf(identity.number),

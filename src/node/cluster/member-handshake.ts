@@ -39,7 +39,7 @@ export interface MemberHandshakeListener {
    * serve requests.
    */
   activated(): void;
-  disconnected(peer: Address): void;
+  connectionChanged(peer: Address, isConnected: boolean): void;
   store(): StoreStatus | undefined;
   mayLackData(): boolean;
   conditions(): readonly string[] | undefined;
@@ -326,7 +326,8 @@ export class MemberHandshake {
 
   private settle(contact: Contact, session: number | undefined): void {
     if (this.state !== 'active') this.settled.add(addressOf(contact));
-    for (const peer of this.peers.observe(contact, session)) this.listener.disconnected(peer);
+    for (const peer of this.peers.observe(contact, session))
+      this.listener.connectionChanged(peer, this.peers.isConnected(peer));
     this.decide();
   }
 

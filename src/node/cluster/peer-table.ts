@@ -171,17 +171,18 @@ export class PeerTable {
 
   /**
    * Records that the node at an address has replied or, if `session` is undefined, disconnected.
-   * Returns the peers whose connection was lost as a result.
+   * Returns the peers whose connection has opened or closed as a result.
    */
   observe(contact: Contact, session: number | undefined): Address[] {
-    const lost: Address[] = [];
+    const changed: Address[] = [];
     for (const [number, link] of this.links) {
       if (!isSameAddress(link, contact)) continue;
-      if (link.session !== session && link.repliedAt > -Infinity) lost.push(number);
-      link.repliedAt = link.session === session ? this.now() : -Infinity;
+      const isOpen = link.session === session;
+      if (isOpen === (link.repliedAt === -Infinity)) changed.push(number);
+      link.repliedAt = isOpen ? this.now() : -Infinity;
       link.unansweredSince = Math.max(link.unansweredSince, link.repliedAt);
     }
-    return lost;
+    return changed;
   }
 
   /**

@@ -48,7 +48,7 @@ export function coordinatorOn(
     onOperation: coordinator.onOperation.bind(coordinator),
     onHeld: coordinator.repairs.onHeld.bind(coordinator.repairs),
     onReply: calls.onReply.bind(calls),
-    onDisconnected: calls.onDisconnected.bind(calls),
+    onConnectionChanged: calls.onConnectionChanged.bind(calls),
     inspect: calls.inspect.bind(calls),
   };
 }

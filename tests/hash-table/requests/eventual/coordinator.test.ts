@@ -332,7 +332,7 @@ describe('a coordinator', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('put'));
     expect(host.take()).toHaveLength(REPLICAS.length);
-    coordinator.onDisconnected(11);
+    coordinator.onConnectionChanged(11, false);
     expect(host.take()).toEqual([]);
   });
 

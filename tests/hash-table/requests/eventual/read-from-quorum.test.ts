@@ -95,16 +95,31 @@ test('asks all silent replicas when one of them disconnects, and only then', () 
   const { coordinator, asked, answer, pass, ends } = read(1);
   asked();
   answer(11, 5);
-  coordinator.onDisconnected(11);
-  coordinator.onDisconnected(14);
+  coordinator.onConnectionChanged(11, false);
+  coordinator.onConnectionChanged(14, false);
   expect(asked()).toEqual([]);
-  coordinator.onDisconnected(13);
+  coordinator.onConnectionChanged(13, false);
   expect(asked()).toEqual([12, 13]);
   pass();
   expect(asked()).toEqual([]);
   answer(12, 5);
   expect(ends()).toEqual(['of 5']);
-  coordinator.onDisconnected(13);
+  coordinator.onConnectionChanged(13, false);
+  expect(asked()).toEqual([]);
+});
+
+test('keeps asking a replica that has just connected, which may be replaying its WAL', () => {
+  const { host, coordinator, asked, answer, pass, ends } = read(1);
+  pass();
+  asked();
+  answer(11, 5);
+  coordinator.onConnectionChanged(12, true);
+  expect(asked()).toEqual([12, 13]);
+  pass();
+  expect(asked()).toEqual([12, 13]);
+  answer(12, 5);
+  expect(ends()).toEqual(['of 5']);
+  while (host.timers.length > 0) pass();
   expect(asked()).toEqual([]);
 });
 
