@@ -53,4 +53,12 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     right: 'return bytes > bytesMax ? bytes : undefined;',
     wrong: 'return undefined;',
   },
+  {
+    name: 'availability: read-resend',
+    effect: 'A read is not sent again, so it fails if its two attempts meet two restarts in a row.',
+    scenario,
+    file: 'hash-table/requests/quorum-call.ts',
+    right: 'this.resend(call, isConnected);',
+    wrong: '',
+  },
 ];

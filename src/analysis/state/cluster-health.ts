@@ -1,6 +1,7 @@
 /**
  * Decides which hosts of a run were healthy during a period, and what the cluster must be able to do
- * with only those. It judges by the injected faults and by which nodes were up, not by their replies.
+ * with only those. It judges by the injected faults, the CPU queues and the nodes' health checks, not by
+ * their replies.
  */
 
 import type { RunRecord } from '../../history/run';
@@ -15,6 +16,7 @@ import {
 } from '../../hash-table/ring/placement/token-ring';
 import { RingVersion } from '../../hash-table/ring/ring-version';
 import { hasWal } from '../../hash-table/storage/storage-options';
+import { hasEffect } from '../../scenario/model/fault-traits';
 import {
   expendableZones,
   ringPlan,
@@ -22,8 +24,11 @@ import {
   startingNodes,
 } from '../../scenario/model/scenario';
 import { typicalLinkTicks } from '../../simulation/network/delay';
+import { CpuQueues } from './cpu-queues';
+import { nodesIn } from './fault-steps';
 import { type Impairment, impairmentsOf } from './impairments';
 import { NodeConditions } from './node-conditions';
+import { Readiness } from './readiness';
 import { RingProgress } from './ring-progress';
 
 /**
@@ -34,10 +39,23 @@ import { RingProgress } from './ring-progress';
 const ROUND_TRIPS_PER_TIMEOUT = { uncontended: 7, contended: 12 };
 /** How many times faster they must be to leave time for a failover. */
 const FAILOVER_FACTOR = 3;
-/** The least time that a node gets to reconnect, and for the requests that it delayed to end. */
+/** The least time that a node gets to pass its health check after a fault. */
 const RECOVERY_TICKS = 10_000;
-/** The time that the nodes of a new cluster get to compare their clocks and features. */
+/** The same for the nodes of a new cluster. */
 const FORMATION_TICKS = 1_000;
+/** A node is congested for 3 s after the last lag of a CPU, and learns of it a little later. */
+const CONGESTION_TICKS = 4_000;
+/** CPU queues can delay a request only while they last, so they count if that is this share of its time. */
+const STARVED_SHARE = 1 / 4;
+/** The health check shows a change of a clock only once the node has checked it. */
+const CLOCK_CHECK_TICKS = 1_000;
+/** The `timeout` of `serve`. */
+const DEFAULT_TIMEOUT_TICKS = 5_000;
+
+/** An impairment, and the last tick at which it excuses the errors of requests. */
+export interface Outage extends Impairment {
+  readonly recoveredAt: number;
+}
 
 /** The ticks from `from` through `until`. */
 export interface Period {
@@ -59,17 +77,20 @@ export function spareRoundTripTicks(
   return Math.floor(limit - 2 * typicalLinkTicks(network) - stored);
 }
 
-/** Returns how long a host still counts as impaired after its fault has ended. */
+/** Returns the longest time for which a host still counts as impaired after its fault has ended. */
 export function recoveryTicksOf({ cluster: { store } }: Scenario): number {
   return Math.max(RECOVERY_TICKS, 2 * (store?.operationTimeoutTicks ?? 0));
 }
 
 export class ClusterHealth implements EventSink {
   readonly kinds: readonly EventName[];
-  /** How long a host still counts as impaired after its fault has ended. */
   readonly recoveryTicks: number;
+  /** Without consensus, nothing resends a write. With a short timeout, nodes may reconnect too late. */
+  private readonly recoversPromptly: boolean;
   private readonly conditions: NodeConditions;
   private readonly progress: RingProgress;
+  private readonly readiness: Readiness;
+  private readonly cpus: CpuQueues;
   private readonly states: Impairment[] = [];
   private readonly current = new Map<Address, Impairment>();
   /** The nodes that have lost their data at some time. */
@@ -82,10 +103,15 @@ export class ClusterHealth implements EventSink {
   constructor(private readonly scenario: Scenario) {
     const { cluster, network } = scenario;
     this.recoveryTicks = recoveryTicksOf(scenario);
+    const { atomic, operationTimeoutTicks = 0 } = cluster.store ?? {};
+    this.recoversPromptly = atomic === true && operationTimeoutTicks >= DEFAULT_TIMEOUT_TICKS;
     this.conditions = new NodeConditions(cluster);
     this.progress = new RingProgress(cluster, this.conditions);
+    this.readiness = new Readiness(this.conditions, () => this.owners);
+    this.cpus = new CpuQueues(cluster, spareRoundTripTicks(scenario) / FAILOVER_FACTOR);
+    const parts: EventSink[] = [this.conditions, this.progress, this.readiness, this.cpus];
     const own = ['joined', 'clientStarted', 'clientCrashed'] as const;
-    this.kinds = [...new Set([...this.conditions.kinds, ...this.progress.kinds, ...own])];
+    this.kinds = [...new Set([...parts.flatMap(({ kinds }) => kinds), ...own])];
     const founders = startingNodes(cluster);
     for (const node of allNodes(cluster.nodes))
       this.setState(node, 0, founders.includes(node) ? 'starting' : 'down');
@@ -99,6 +125,8 @@ export class ClusterHealth implements EventSink {
 
   on(event: EventView): void {
     const { kind, node, time } = event;
+    this.cpus.on(event);
+    if (kind === 'delivered' || kind === 'dropped') return;
     this.conditions.on(event);
     this.progress.on(event);
     if (kind === 'crashed' || kind === 'stopped' || kind === 'clientCrashed')
@@ -115,6 +143,7 @@ export class ClusterHealth implements EventSink {
       if (state === (kind === 'started' ? 'down' : kind === ready && 'starting'))
         this.setState(node, time);
     }
+    this.readiness.on(event);
   }
 
   /** Returns every impairment of the run so far. */
@@ -124,30 +153,87 @@ export class ClusterHealth implements EventSink {
 
   /** Returns the impairments that have not ended. */
   lasting(run: RunRecord): Impairment[] {
-    return this.during(this.impairments(run), { from: Infinity, until: Infinity });
+    return this.intolerable(this.impairments(run).filter(({ until }) => until === Infinity));
+  }
+
+  /** Returns what can excuse an error. A slowdown or a surge does so only by the queues that it causes. */
+  outages(run: RunRecord): Outage[] {
+    const isLoad = ({ cause }: Impairment) =>
+      typeof cause !== 'string' && ('slow' in cause || 'surge' in cause);
+    const all = [...this.impairments(run).filter((each) => !isLoad(each)), ...this.cpus.backlogs];
+    return all
+      .flatMap((each): Impairment[] =>
+        each.hosts === 'all' ? [each] : each.hosts.map((host) => ({ ...each, hosts: [host] })),
+      )
+      .map((each) => ({ ...each, recoveredAt: this.endOf(each) }));
   }
 
   /** Returns the first tick, from `now` on, at which no fault that has ended excuses an error of a client. */
   recoveredAt(run: RunRecord, now: number, client: Address): number {
-    const recent = this.during(this.impairments(run), { from: now, until: now });
-    const isHealthy = this.healthyDespite(recent);
-    if (this.mustServe(undefined, { from: now, until: now }, isHealthy) && isHealthy(client))
-      return now;
-    return Math.max(now, ...recent.map((each) => this.endOf(each) + 1).filter(Number.isFinite));
+    const period = { from: now, until: now };
+    const recent = overlapping(this.outages(run), period);
+    const isHealthy = this.healthyDespite(this.intolerable(recent));
+    if (this.mustServe(undefined, period, isHealthy) && isHealthy(client)) return now;
+    return Math.max(now, ...recent.map((each) => each.recoveredAt + 1).filter(Number.isFinite));
   }
 
-  /** The tick from which an impairment no longer counts. */
-  endOf({ until, cause }: Impairment): number {
-    return until + (cause === 'starting' ? FORMATION_TICKS : this.recoveryTicks);
+  /** Whether a node may have been congested during a period, and so may have rejected requests. */
+  isCongested({ from, until }: Period): boolean {
+    return this.cpus.backlogs.some(
+      (each) => each.from <= until && each.until + CONGESTION_TICKS >= from,
+    );
   }
 
-  /** Selects the impairments that count during a period. Tolerable slowdowns do not. */
-  during(
-    all: readonly Impairment[],
-    { from, until }: Period,
-    contention?: Contention,
-  ): Impairment[] {
-    const active = all.filter((each) => each.from <= until && this.endOf(each) >= from);
+  /** Whether most clocks were set back shortly before or during a period. */
+  hasFutureTimestamps({ plan }: RunRecord, { from, until }: Period): boolean {
+    return plan.faults.some(
+      (step) =>
+        'clock' in step &&
+        (step.stepTicks ?? 0) < 0 &&
+        step.at <= until &&
+        step.at + this.recoveryTicks >= from &&
+        isMajority(this.owners, (node) => nodesIn(step.clock).includes(node)),
+    );
+  }
+
+  /**
+   * Returns a test for the healthy hosts at the start of a request, and whenever a node goes down
+   * during it. Nodes may restart in turn, but any other outage counts for the whole request, which
+   * may have lost a message or its time.
+   */
+  healthDuring(
+    outages: readonly Outage[],
+    period: Period,
+    contention: Contention,
+  ): ((host: Address) => boolean)[] {
+    const all = overlapping(outages, period);
+    const backlogs = all.filter(({ cause }) => cause === 'short of CPU time');
+    const isStarved = ticksIn(backlogs, period) >= STARVED_SHARE * (period.until - period.from);
+    const restarts = all.filter(isRestart);
+    const others = all.filter(
+      (each) => !isRestart(each) && (isStarved || !backlogs.includes(each)),
+    );
+    const starts = restarts.map(({ from }) => Math.max(from, period.from));
+    return [...new Set([period.from, ...starts])].map((tick) => {
+      const active = [...others, ...overlapping(restarts, { from: tick, until: tick })];
+      return this.healthyDespite(this.intolerable(active, contention), tick, contention);
+    });
+  }
+
+  /** A node that never passes its health check, because of a bug, must not excuse errors forever. */
+  private endOf({ hosts, until, cause }: Impairment): number {
+    const latest = until + (cause === 'starting' ? FORMATION_TICKS : this.recoveryTicks);
+    const step = typeof cause === 'string' ? {} : cause;
+    // The calls of a burst outlast its step.
+    if (!this.recoversPromptly || 'burst' in step) return latest;
+    const noticedAt = until + ('clock' in step ? CLOCK_CHECK_TICKS : 0);
+    const nodes = hosts === 'all' ? this.owners : hosts.filter((host) => !isClient(host));
+    const readyAt = Math.max(until, ...nodes.map((node) => this.readiness.readyAt(node, noticedAt)));
+    return Math.min(readyAt, latest);
+  }
+
+  /** Leaves out the slowdowns that requests must tolerate. */
+  private intolerable(active: Impairment[], contention?: Contention): Impairment[] {
     const spareTicks = spareRoundTripTicks(this.scenario, contention);
     const isSevere = ({ slowdown }: Impairment) => (slowdown?.ticks ?? Infinity) > spareTicks;
     const worst = new Map<string, number>();
@@ -160,11 +246,11 @@ export class ClusterHealth implements EventSink {
 
   /**
    * Returns a test for the hosts that some impairments leave healthy.
-   * @param event the ID of the event at which to take the nodes' conditions; the latest by default
+   * @param tick when to take the nodes' conditions; now by default
    */
   healthyDespite(
     impairments: readonly Impairment[],
-    event?: number,
+    tick = Infinity,
     contention?: Contention,
   ): (host: Address) => boolean {
     const { conditions, rebuilt, epochs } = this;
@@ -174,7 +260,7 @@ export class ClusterHealth implements EventSink {
     // A rebuild, or the startup from an old backup, may wait for any other node. A node that has
     // lost its data also rebuilds the ranges that it gains later.
     const mayWait = (node: Address) =>
-      conditions.of(node, event).length > 0 || (rebuilt.has(node) && epochs.length > 1);
+      conditions.hasAny(node, tick) || (rebuilt.has(node) && epochs.length > 1);
     const hasImpairedNode = [...impaired].some((host) => !isClient(host));
     return (host) => !impaired.has(host) && !(hasImpairedNode && mayWait(host));
   }
@@ -268,16 +354,21 @@ export class ClusterHealth implements EventSink {
     );
   }
 
+  private get owners(): Address[] {
+    return this.ringsOf(this.epochs.at(-1)!.epoch)[0]!.owners.map(({ address }) => address);
+  }
+
   private get quorum(): number {
     const { readQuorum, writeQuorum } = this.scenario.cluster.store!;
     return Math.max(readQuorum, writeQuorum);
   }
 
-  /** Returns `ringsOf` each epoch that a node may have used during a period. */
+  /** Returns `ringsOf` each epoch whose replicas a request may need during a period. */
   private ringsDuring({ from, until }: Period): TokenRing[][] {
-    const { epochs, recoveryTicks } = this;
+    const { epochs } = this;
+    const lagTicks = this.recoversPromptly ? 0 : this.recoveryTicks;
     return epochs
-      .filter(({ at }, i) => at <= until && (epochs[i + 1]?.at ?? Infinity) + recoveryTicks >= from)
+      .filter(({ at }, i) => at <= until && (epochs[i + 1]?.at ?? Infinity) + lagTicks >= from)
       .map(({ epoch }) => this.ringsOf(epoch));
   }
 
@@ -302,6 +393,25 @@ export class ClusterHealth implements EventSink {
     this.current.set(host, impairment);
     this.states.push(impairment);
   }
+}
+
+export function overlapping(outages: readonly Outage[], { from, until }: Period): Outage[] {
+  return outages.filter((each) => each.from <= until && each.recoveredAt >= from);
+}
+
+function isRestart({ cause }: Impairment): boolean {
+  return typeof cause === 'string' ? cause === 'down' : hasEffect(cause, 'down');
+}
+
+/** Returns for how long at least one of some impairments lasts within a period. */
+function ticksIn(impairments: readonly Impairment[], period: Period): number {
+  let [ticks, counted] = [0, period.from];
+  for (const { from, until } of [...impairments].sort((a, b) => a.from - b.from)) {
+    const end = Math.max(counted, Math.min(until, period.until));
+    ticks += Math.max(0, end - Math.max(from, counted));
+    counted = end;
+  }
+  return ticks;
 }
 
 /** Returns a key's position or, without a key, one position for each possible set of replicas. */

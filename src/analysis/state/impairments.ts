@@ -24,11 +24,11 @@ export interface Impairment {
   /** Set if the fault only adds this many ticks to each round trip or to each durable write. */
   readonly slowdown?: Slowdown | undefined;
   /** The fault step, or else the state of the host. */
-  readonly cause: ResolvedFault | 'down' | 'paused' | 'starting';
+  readonly cause: ResolvedFault | 'down' | 'paused' | 'starting' | 'short of CPU time';
 }
 
 export interface Slowdown {
-  readonly of: 'link' | 'slowTicks' | 'slowSyncTicks';
+  readonly of: 'link' | 'cpu' | 'slowTicks' | 'slowSyncTicks';
   readonly ticks: number;
 }
 

@@ -15,6 +15,7 @@ export type Condition = {
   readonly time: number;
   /** ID of the event that ended the period; Infinity while it lasts. */
   endId: number;
+  endTime: number;
 } & ConditionKind;
 
 type ConditionKind =
@@ -72,6 +73,12 @@ export class NodeConditions implements EventSink {
   of(node: Address, event = Number.MAX_SAFE_INTEGER): Condition[] {
     const all = this.conditions.get(node) ?? [];
     return all.filter(({ id, endId }) => id <= event && event < endId);
+  }
+
+  /** Whether a node had a condition in a tick. */
+  hasAny(node: Address, tick: number): boolean {
+    const all = this.conditions.get(node) ?? [];
+    return all.some(({ time, endTime }) => time <= tick && tick <= endTime);
   }
 
   on(event: EventView): void {
@@ -162,13 +169,16 @@ export class NodeConditions implements EventSink {
     }
     this.end(event, condition.kind);
     const earlier = this.conditions.get(node)?.slice(1 - CONDITIONS_MAX) ?? [];
-    this.conditions.set(node, [...earlier, { ...condition, id, time, endId: Infinity }]);
+    this.conditions.set(node, [
+      ...earlier,
+      { ...condition, id, time, endId: Infinity, endTime: Infinity },
+    ]);
   }
 
   /** Ends the node's condition of this kind. Returns false if it had none. */
-  private end({ id, node }: EventView, kind: Condition['kind']): boolean {
+  private end({ id, node, time }: EventView, kind: Condition['kind']): boolean {
     const condition = this.of(node).find((each) => each.kind === kind);
-    if (condition !== undefined) condition.endId = id;
+    if (condition !== undefined) Object.assign(condition, { endId: id, endTime: time });
     return condition !== undefined;
   }
 }

@@ -131,7 +131,7 @@ export function generate(
       : random.stream('search: turn').below(4);
     if (number % 2 === 1 && triggersOf(scenario, named).length > 0)
       return generateOverload(scenario, random, tolerance, named);
-    // Only nodes with unlimited speed can have varied settings, and must always be available.
+    // Only nodes with unlimited speed can have varied settings.
     if (number % 4 === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance)))
       return generate(withoutCpu(written), seed, { beyond, kinds: named });
   }
@@ -196,7 +196,9 @@ function generateOverload(
     named || toleratesOverload(tolerance) ? checksOf({ ...loaded, expect: scenario.expect }) : [];
   const expect = [
     ...loaded.expect,
-    ...others.filter(({ check }) => check !== 'healthyQuorumServes'),
+    ...(promisesAvailability(loaded)
+      ? withAvailabilityChecks(others, shape)
+      : others.filter(({ check }) => check !== 'healthyQuorumServes')),
   ];
   // The report must not say that the scenario rules out the kinds that other runs have.
   const possible = faultsFor(scenario, scenario, random, { beyond: false, shape, tolerance }).kinds;

@@ -100,12 +100,13 @@ test('cacheCoherent accepts commands such as EXPIRE, and still finds a wrong rea
 });
 
 test.each([
-  ['slow: { nodes: [n2, n3], by: 2 }', 'cpu: { perMessage: 10us }', 'pass'],
-  ['slow: { nodes: n3, by: 2 }', 'cpu: { perMessage: 10us }', 'fail'],
-  ['surge: { by: 2 }', 'cpu: { perMessage: 10us }', 'pass'],
+  ['slow: { nodes: [n2, n3], by: 2 }', 'cpu: { perMessage: 10us }', 'fail'],
+  ['slow: { nodes: [n2, n3], by: 100 }', 'cpu: { perMessage: 1ms }', 'pass'],
+  ['slow: { nodes: n3, by: 100 }', 'cpu: { perMessage: 1ms }', 'fail'],
+  ['surge: { by: 2 }', 'cpu: { perMessage: 10us }', 'fail'],
   ['surge: { by: 2 }', '', 'fail'],
 ])('healthyQuorumServes, with an error during %s and with "%s": %s', (fault, cpu, verdict) => {
-  const log = logOf(`duration: 4s
+  const log = logOf(`duration: 9s
 cluster: { nodes: 3, preset: production, ${cpu} }
 workload:
   clients: 1

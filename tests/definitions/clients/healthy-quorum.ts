@@ -9,7 +9,7 @@ import { expendableZones } from '../../../src/scenario/model/scenario';
 import { allOf, type Answer, eventsOf, type Log } from '../definition';
 import { positionsOf, replicasOf, stateAt } from '../model/cluster';
 import { ticksFrom } from '../model/deadlines';
-import { isMajority, isQuorum, recoveryTimeOf, unhealthyDuring } from '../model/health';
+import { isMajority, isQuorum, queuesOf, ringLagOf, unhealthyDuring, wereClocksSetBack } from '../model/health';
 import { clientsOf, isAnswer, isSameRequest, operationsOf } from '../model/operations';
 
 interface Request {
@@ -18,6 +18,8 @@ interface Request {
   /** Undefined for a scan. */
   readonly key?: string;
   readonly from: number;
+  /** For a write, when its client began it. */
+  readonly firstAttempt?: number | undefined;
   readonly end: { time: number; data: { outcome: string; reason: string } } | undefined;
 }
 
@@ -29,13 +31,24 @@ function requestsOf(log: Log): Request[] {
   return [
     ...operationsOf(log)
       .filter(({ client }) => client <= (clientsOf(log)?.libraryCount ?? 0))
-      .map(({ key, start, end }) => ({ hosts: [start.node], key, from: start.time, end })),
+      .map(({ key, start, end }) => ({
+        hosts: [start.node],
+        key,
+        from: start.time,
+        firstAttempt: start.data.operation === 'read' ? undefined : start.time,
+        end,
+      })),
     ...sent
       .filter(({ node, data }) => isClient(node) && data?.kind === 'operation')
       .map(({ id, node, to, time, data }) => ({
         hosts: [node, to],
         key: (data as Sent).key,
         from: time,
+        firstAttempt:
+          (data as Sent).operation === 'read'
+            ? undefined
+            : (eventsOf(log, 'asked').find((each) => isSameRequest(each.data, data as Sent))
+                ?.time ?? time),
         end: answers.find(
           (each) => each.id > id && each.node === to && isSameRequest(each.data, data as Sent),
         ),
@@ -52,14 +65,12 @@ function mustSucceed(
   log: Log,
   { hosts, key, from }: Request,
   to: number,
-  isContended: boolean,
+  unhealthy: readonly number[],
 ): boolean {
   const { cluster } = log.scenario;
-
-  const unhealthy = unhealthyDuring(log, from, to, isContended);
   const isHealthy = (host: number) => !unhealthy.includes(host);
   const rings = new Set(
-    ticksFrom(log, Math.max(0, from - recoveryTimeOf(log)))
+    ticksFrom(log, Math.max(0, from - ringLagOf(log)))
       .filter((tick) => tick <= to)
       .map((tick) => stateAt(log, tick))
       .flatMap(({ ring, next = ring }) => [ring, next]),
@@ -90,20 +101,24 @@ export function healthyQuorumServes(log: Log): Answer {
   const endOf = ({ from, end }: Request) => end?.time ?? from + patience;
   return allOf(
     requestsOf(log).map((request, _, all) => {
-      const { key, from, end } = request;
+      const { key, from, firstAttempt, end } = request;
       if (isAnswer(end?.data)) return 'pass';
       const to = endOf(request);
       const concurrent = all.filter((each) => each.from <= to && from <= endOf(each));
       const isAtLimit =
         end?.data.reason === 'out of memory' ||
-        (end?.data.reason === 'overloaded' && concurrent.length > 192);
+        (end?.data.reason === 'overloaded' &&
+          (concurrent.length > 192 ||
+            queuesOf(log).some((each) => each.from <= to && from <= each.to + 4000)));
       if (to >= log.end || from < 1000 || isAtLimit) return 'excused';
-      return mustSucceed(
-        log,
-        request,
-        to,
-        concurrent.some((each) => each !== request && each.key === key),
-      )
+      const isContended = concurrent.some((each) => each !== request && each.key === key);
+      const isUncertain =
+        firstAttempt !== undefined && ['stale', 'contended'].includes(end?.data.reason ?? '');
+      if (isUncertain && wereClocksSetBack(log, from, to)) return 'excused';
+      const byTick = unhealthyDuring(log, isUncertain ? firstAttempt : from, to, isContended);
+      const distinct = new Map(byTick.map((hosts) => [hosts.join(), hosts]));
+      const cases = isUncertain ? [byTick.flat()] : [...distinct.values()];
+      return cases.every((unhealthy) => mustSucceed(log, request, to, unhealthy))
         ? 'fail'
         : 'excused';
     }),

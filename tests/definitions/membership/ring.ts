@@ -6,7 +6,7 @@ import { startingNodes } from '../../../src/scenario/model/scenario';
 import { allOf, type Definitions, eventsOf, type Log, memoized, passIf } from '../definition';
 import { isInView, positionsOf, replicasOf, stateAt } from '../model/cluster';
 import { converges, lastFaultOf, mergeTimeOf, ringStepsOf } from '../model/deadlines';
-import { isMajority, isQuorum, nodesOf, unhealthyDuring } from '../model/health';
+import { isMajority, isQuorum, nodesOf, unhealthyAtEnd } from '../model/health';
 
 type Ring = Pick<RingChangedEvent, 'epoch' | 'added' | 'taken' | 'places' | 'moving' | 'replacing'>;
 const INITIAL: Ring = { epoch: 1, added: [], taken: [], places: [], moving: [], replacing: [] };
@@ -153,7 +153,7 @@ export const RING_DEFINITIONS = {
     ),
 
   ringChangesFinish(log, { withinTicks, healthyOnly = false }) {
-    const ignored = healthyOnly ? unhealthyDuring(log, Infinity, Infinity) : [];
+    const ignored = healthyOnly ? unhealthyAtEnd(log) : [];
     const isHealthy = (node: number) => !ignored.includes(node);
     const canDecide = isMajority(ownersOf(log, newestRing(log, log.end)), isHealthy);
     const allowance = mergeTimeOf(log) + 256 * log.scenario.cluster.store!.offerRetryTicks;

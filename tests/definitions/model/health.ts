@@ -4,7 +4,7 @@ import { allNodes, isClient } from '../../../src/host/base/address';
 import type { ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { eventsOf, type Log, memoized } from '../definition';
 import { clocksAt, clockStepsOf } from './clocks';
-import { bootsOf, nextOn, pausesOf, wipesOf } from './cluster';
+import { bootsOf, nextOn, pausesOf, stateAt, wipesOf } from './cluster';
 import { ringStepsOf } from './deadlines';
 
 interface Outage {
@@ -14,6 +14,10 @@ interface Outage {
   /** For a fault that only slows its hosts, its kind and what it adds to a round trip or a synced write. */
   readonly kind?: string;
   readonly delay?: number;
+  readonly isRestart?: true;
+  readonly isClock?: true;
+  /** Such a fault counts for a request only by the queues that it causes. */
+  readonly isLoad?: true;
 }
 
 /** The plan of a finished run names the nodes of each step. */
@@ -66,18 +70,20 @@ function outagesBy(log: Log, step: ResolvedFault, later: readonly ResolvedFault[
         return { hosts: [node], from, to: end?.at ?? Infinity, ...slowness };
       }),
     );
-  if ('slow' in step) return [{ hosts: nodesOf(step.slow), from, to }];
-  if ('surge' in step) return cluster.cpu ? [{ hosts: allNodes(cluster.nodes), from, to }] : [];
-  if ('clock' in step) return [{ hosts: nodesOf(step.clock), from, to: from }];
+  if ('slow' in step) return [{ hosts: nodesOf(step.slow), from, to, isLoad: true }];
+  if ('surge' in step)
+    return cluster.cpu ? [{ hosts: allNodes(cluster.nodes), from, to, isLoad: true }] : [];
+  if ('clock' in step) return [{ hosts: nodesOf(step.clock), from, to: from, isClock: true }];
   if ('stop' in step)
     return nodesOf(step.stop).map((node) => ({
       hosts: [node],
+      isRestart: true,
       from,
       to:
         later.find((each) => 'start' in each && nodesOf(each.start).includes(node))?.at ?? Infinity,
     }));
   if ('burst' in step && (step.valueBytes ?? 0) > 16 * 1024)
-    return [{ hosts: step.burst, from, to: from }];
+    return [{ hosts: step.burst, from, to: from + (hasDefaults(log) ? recoveryTimeOf(log) : 0) }];
   return [];
 }
 
@@ -89,16 +95,17 @@ function wrongClocks(log: Log): Outage[] {
     const wrong = clocks.filter(
       ({ offset, drift }) => drift !== 0 || Math.abs(offset - median) > limit,
     );
-    return { hosts: wrong.map(({ node }) => node), from: at, to: steps[i + 1]?.at ?? Infinity };
+    return { hosts: wrong.map(({ node }) => node), from: at, to: steps[i + 1]?.at ?? Infinity, isClock: true };
   });
 }
 
-export const outagesOf = memoized((log: Log): Outage[] => {
+const outagesOf = memoized((log: Log): Outage[] => {
   const { probability = 0, firstTick = 0, lastTick = 0 } = log.scenario.network.loss ?? {};
   const lossEnd = lastTick + 1 < log.end ? lastTick + 1 : Infinity;
   return [
     ...eventsOf(log, 'crashed', 'stopped', 'clientCrashed').map((down) => ({
       hosts: [down.node],
+      isRestart: true as const,
       from: down.time,
       to: nextOn(log, down, 'started', 'clientStarted')?.time ?? Infinity,
     })),
@@ -125,18 +132,126 @@ const waitsOf = memoized((log: Log): Outage[] => [
   })),
 ]);
 
-export function recoveryTimeOf({ scenario }: Log): number {
+/** Whether the settings are those for which a node is healthy as soon as it says so. */
+function hasDefaults({ scenario }: Log): boolean {
+  const { atomic, operationTimeoutTicks } = scenario.cluster.store!;
+  return atomic === true && operationTimeoutTicks >= 5000;
+}
+
+function recoveryTimeOf({ scenario }: Log): number {
   return Math.max(10_000, 2 * scenario.cluster.store!.operationTimeoutTicks);
 }
 
-/** Returns the hosts that are unhealthy at any time between two ticks. */
-export function unhealthyDuring(log: Log, from: number, to: number, isContended = true): number[] {
+/** How long the old ring still counts after a ring change. */
+export function ringLagOf(log: Log): number {
+  return hasDefaults(log) ? 0 : recoveryTimeOf(log);
+}
+
+/** "Health check" in docs/operations/monitoring.md, at the end of a tick. */
+function passesHealthCheck(log: Log, node: number, tick: number): boolean {
+  const latest = (...kinds: Parameters<typeof eventsOf>[1][]) =>
+    eventsOf(log, 'started', ...kinds).findLast((each) => each.node === node && each.time <= tick);
+  const { live, opinions, ring } = stateAt(log, tick);
+  const owners = ring.owners.map(({ address }) => address);
+  const sees = (member: number) =>
+    member === node ||
+    opinions.some((each) => each.node === node && each.member === member && each.is !== 'removed');
+  const lostAt = [...wipesOf(log), ...eventsOf(log, 'storageDamaged')].filter(
+    (each) => each.node === node && each.time <= tick,
+  );
+  return (
+    live.includes(node) &&
+    owners.includes(node) &&
+    isMajority(owners, sees) &&
+    latest('recovered')?.kind === 'recovered' &&
+    latest('clockSkewed', 'clockRecovered')?.kind !== 'clockSkewed' &&
+    latest('diskStalled', 'diskResumed')?.kind !== 'diskStalled' &&
+    lostAt.every((loss) => (nextOn(log, loss, 'rebuilt')?.time ?? Infinity) <= tick)
+  );
+}
+
+/** The outages of single hosts, each until its host has recovered. */
+const recoveriesOf = memoized((log: Log): Outage[] =>
+  outagesOf(log)
+    .filter(({ isLoad }) => isLoad !== true)
+    .flatMap((outage) =>
+      outage.hosts.map((host) => {
+        const end = outage.to + (outage.delay ?? 0);
+        const latest = end + recoveryTimeOf(log);
+        const noticed = end + (outage.isClock === true && !isClient(host) ? 1000 : 0);
+        const changes = log.events.filter(
+          ({ kind, node, time }) =>
+            node === host && noticed < time && time < latest && !FREQUENT.includes(kind),
+        );
+        const ready = [noticed, ...changes.map(({ time }) => time)].find(
+          (tick) => isClient(host) || passesHealthCheck(log, host, tick),
+        );
+        return { ...outage, hosts: [host], to: hasDefaults(log) ? (ready ?? latest) : latest };
+      }),
+    ),
+);
+const FREQUENT: readonly string[] = ['sent', 'delivered', 'timer', 'stored'];
+
+/** The times in which a message waited for a CPU long enough to make its node congested. */
+export const queuesOf = memoized((log: Log): Outage[] =>
+  eventsOf(log, 'delivered').flatMap(({ node, time, data }) => {
+    const ticks = data === undefined ? 0 : data.waitTicks + data.serviceTicks;
+    if (ticks < 50) return [];
+    return {
+      hosts: [node],
+      from: Math.floor(time - ticks),
+      to: time,
+      kind: 'cpu',
+      delay: 2 * ticks,
+    };
+  }),
+);
+
+/** Whether most clocks were set back between two ticks, or in the recovery time before. */
+export function wereClocksSetBack(log: Log, from: number, to: number): boolean {
+  const owners = stateAt(log, log.end).ring.owners.map(({ address }) => address);
+  return clockStepsOf(log).some(
+    ({ at, clock, stepTicks = 0 }) =>
+      stepTicks < 0 &&
+      from - recoveryTimeOf(log) <= at &&
+      at <= to &&
+      isMajority(owners, (node) => nodesOf(clock).includes(node)),
+  );
+}
+
+/** Returns the hosts whose faults never end. */
+export function unhealthyAtEnd(log: Log): number[] {
+  const lasting = outagesOf(log).filter(({ to }) => to === Infinity);
+  return unhealthyBy(log, lasting, Infinity, true);
+}
+
+/** Returns the unhealthy hosts for each tick of a request. Only a restart counts for less than all ticks. */
+export function unhealthyDuring(
+  log: Log,
+  from: number,
+  to: number,
+  isContended: boolean,
+): number[][] {
+  const ticks = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+  const covers = (tick: number) => (each: Outage) => each.from <= tick && tick <= each.to;
+  const overlaps = (each: Outage) => each.from <= to && from <= each.to;
+  const queues = queuesOf(log).filter(overlaps);
+  const isStarved = 4 * ticks.filter((tick) => queues.some(covers(tick))).length >= ticks.length;
+  const outages = [...recoveriesOf(log).filter(overlaps), ...(isStarved ? queues : [])];
+  return ticks.map((tick) =>
+    unhealthyBy(
+      log,
+      outages.filter((each) => each.isRestart !== true || covers(tick)(each)),
+      tick,
+      isContended,
+    ),
+  );
+}
+
+function unhealthyBy(log: Log, outages: Outage[], tick: number, isContended: boolean): number[] {
   const timeout = log.scenario.cluster.store!.operationTimeoutTicks;
   const spare =
     Math.floor(timeout / (isContended ? 12 : 7)) - 2 * longest(log.scenario.network.delay);
-  const outages = outagesOf(log).filter(
-    (each) => each.from <= to && from <= each.to + (each.delay ?? 0) + recoveryTimeOf(log),
-  );
   const mild = outages.filter(({ delay = Infinity }) => delay <= spare);
   const added = [...new Set(mild.map(({ kind }) => kind))]
     .map((kind) => Math.max(...mild.map((each) => (each.kind === kind ? each.delay! : 0))))
@@ -147,7 +262,7 @@ export function unhealthyDuring(log: Log, from: number, to: number, isContended 
   );
   if (hosts.every(isClient)) return hosts;
   return hosts.concat(
-    waitsOf(log).flatMap((each) => (each.from <= to && from <= each.to ? each.hosts : [])),
+    waitsOf(log).flatMap((each) => (each.from <= tick && tick <= each.to ? each.hosts : [])),
   );
 }
 

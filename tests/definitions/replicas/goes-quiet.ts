@@ -4,7 +4,7 @@ import { WORK_SAMPLE_TICKS } from '../../../src/node/cluster/cluster-events';
 import { allOf, type Answer, type Definition, eventsOf, type Log, memoized } from '../definition';
 import { stateAt } from '../model/cluster';
 import { lastFaultOf } from '../model/deadlines';
-import { unhealthyDuring } from '../model/health';
+import { unhealthyAtEnd } from '../model/health';
 
 /** The messages and timers of failure detection, gossip, anti-entropy, syncs, expiries and purges. */
 const PERIODIC =
@@ -62,7 +62,7 @@ function workOf(log: Log, within: number) {
 export const goesQuiet: Definition<'goesQuiet'> = (log, { withinTicks = Infinity }) => {
   const since = Math.max(lastFaultOf(log), lastRequestOf(log));
   if (log.end <= since + 2 * WORK_SAMPLE_TICKS) return 'unknown';
-  const unhealthy = unhealthyDuring(log, Infinity, Infinity);
+  const unhealthy = unhealthyAtEnd(log);
   const healthy = stateAt(log, log.end).live.filter((node) => !unhealthy.includes(node));
 
   const work = workOf(log, withinTicks)

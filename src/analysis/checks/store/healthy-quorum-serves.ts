@@ -34,6 +34,8 @@ import { formatTime } from '../../../common/time-format';
 const CHECK = 'healthyQuorumServes';
 /** Rejections that are due to the cluster's settings, not to its health. */
 const LIMIT_REASONS: readonly string[] = ['out of memory', 'too many siblings', 'not atomic'];
+/** How a retry ends if its receipts are lost. To prevent that, one quorum must outlast all attempts. */
+const UNCERTAIN_REASONS: readonly string[] = ['stale', 'contended'];
 /** With more requests than this in progress, the cluster may reject some without executing them. */
 const OVERLOAD_REQUESTS = ACTIVE_CALLS_MAX;
 /** Bounds memory use. Later errors are not checked, and the check is then undecided. */
@@ -46,6 +48,8 @@ interface Request {
   readonly what: 'read' | 'write' | 'scan';
   readonly key: string | undefined;
   readonly from: number;
+  /** When the client made its first attempt, perhaps on another node. */
+  readonly askedAt: number;
   /** ID of the event that began the request. */
   readonly start: number;
   /** ID of the latest event that shows what became of the request. */
@@ -74,6 +78,8 @@ export class HealthyQuorumServes implements EventSink {
   private readonly pending = new Map<string, Request>();
   /** The number of requests in progress for each key, and when one last began during another. */
   private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
+  /** When each operation in progress began, for the clients that do not use the library. */
+  private readonly asked = new Map<ReturnType<typeof requestKey>, number>();
   private errors = 0;
   /** The errors that no verdict has excused. Later events never withdraw an excuse. */
   private suspects: FailedRequest[] = [];
@@ -113,8 +119,10 @@ export class HealthyQuorumServes implements EventSink {
       if (event.cause !== 0) this.exits.push({ node, time: event.time });
     } else if (kind === 'scanned') this.onScanned(event);
     else if (kind === 'startup') this.clusters += Number(data.step === 'created');
-    else if (data.client > this.libraryCount) return;
-    else if (kind === 'asked') this.begin(event, data, undefined);
+    else if (data.client > this.libraryCount) {
+      if (kind === 'asked') this.asked.set(requestKey(data), event.time);
+      else this.asked.delete(requestKey(data));
+    } else if (kind === 'asked') this.begin(event, data, undefined);
     else this.end(event, data, undefined);
   }
 
@@ -161,14 +169,19 @@ export class HealthyQuorumServes implements EventSink {
     const { health, suspects } = this;
     const counts = ({ cause, hosts, from }: Impairment) =>
       cause !== 'down' || !ignored.some(({ node, time }) => node === hosts[0] && time === from);
-    const all = suspects.length === 0 ? [] : health.impairments(run).filter(counts);
+    const all = suspects.length === 0 ? [] : health.outages(run).filter(counts);
     return suspects.filter((request) => {
       // A replaced cluster has no quorum, but the history has to confirm the client's claim.
       if (request.error === 'wrong cluster' && this.clusters > 1) return false;
-      const { client, node = client, key, start, contention } = request;
-      const active = health.during(all, request, contention);
-      const isHealthy = health.healthyDespite(active, start, contention);
-      return isHealthy(client) && isHealthy(node) && health.mustServe(key, request, isHealthy);
+      if (request.error === 'overloaded' && health.isCongested(request)) return false;
+      const { client, node = client, key, until, what, error, contention } = request;
+      const serves = (isHealthy: (host: Address) => boolean) =>
+        isHealthy(client) && isHealthy(node) && health.mustServe(key, request, isHealthy);
+      if (what !== 'write' || !UNCERTAIN_REASONS.includes(error))
+        return health.healthDuring(all, request, contention).every(serves);
+      if (health.hasFutureTimestamps(run, request)) return false;
+      const tests = health.healthDuring(all, { from: request.askedAt, until }, contention);
+      return serves((host) => tests.every((isHealthy) => isHealthy(host)));
     });
   }
 
@@ -188,6 +201,7 @@ export class HealthyQuorumServes implements EventSink {
       what,
       key,
       from: time,
+      askedAt: this.asked.get(requestKey(data)) ?? time,
       start: id,
       event: id,
     });
@@ -222,11 +236,13 @@ export class HealthyQuorumServes implements EventSink {
       node: undefined,
       what: 'scan',
       key: undefined,
+      from: time - ticks,
+      askedAt: time - ticks,
       start: id,
       event: id,
     } as const;
     if (error === '') this.answered++;
-    else this.addError({ ...scan, from: time - ticks }, time, error);
+    else this.addError(scan, time, error);
   }
 
   private expire(now: number): void {

@@ -3,7 +3,7 @@
 import { allNodes, nodeName } from '../../../host/base/address';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { HealthyQuorumServes } from '../../checks/store/healthy-quorum-serves';
-import { ClusterHealth } from '../../state/cluster-health';
+import { ClusterHealth, overlapping } from '../../state/cluster-health';
 import type { Impairment } from '../../state/impairments';
 import type { Passes } from '../passes';
 import { describeFault } from '../format/describe-fault';
@@ -19,14 +19,19 @@ export function* explainHealthyQuorum(scenario: Scenario): Passes<Explanation> {
   const check = new HealthyQuorumServes(scenario, health);
   const run = yield { sinks: [health, check], isEnough: () => false };
   const request = check.violations(run, scenario.durationTicks)[0]!;
-  const { from, until, start, contention } = request;
-  const all = health.impairments(run);
-  const active = health.during(all, request, contention);
-  const isHealthy = health.healthyDespite(active, start, contention);
-  const healthy = allNodes(scenario.cluster.nodes).filter(isHealthy).map(nodeName);
-  const recent = all
-    .filter((each) => each.from <= until && health.endOf(each) >= from)
-    .sort((a, b) => a.from - b.from);
+  const { from, until, contention } = request;
+  const all = health.outages(run);
+  const tests = health.healthDuring(all, request, contention);
+  const healthy = allNodes(scenario.cluster.nodes)
+    .filter((node) => tests.every((isHealthy) => isHealthy(node)))
+    .map(nodeName);
+  const recent = overlapping(all, { from: from - health.recoveryTicks, until }).sort(
+    (a, b) => a.from - b.from,
+  );
+  const reason =
+    2 * healthy.length > scenario.cluster.nodes
+      ? `${joinWithAnd(healthy)} were healthy throughout`
+      : 'enough nodes were healthy at every moment';
   const timeline = faultTimeline(run.plan.faults);
   // An impairment covers one setting of one host and its aftermath, so its times are not the step's.
   const periods = recent.flatMap((each) => {
@@ -38,7 +43,7 @@ export function* explainHealthyQuorum(scenario: Scenario): Passes<Explanation> {
   });
   const faults = [...new Set(periods.map((each) => describeImpairment(each, scenario)))];
   const lines = [
-    `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${joinWithAnd(healthy)} were healthy throughout.`,
+    `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${reason}.`,
     recent.length === 0
       ? 'No fault was active or had recently ended.'
       : 'Active and recent faults:',

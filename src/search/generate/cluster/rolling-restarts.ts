@@ -11,18 +11,18 @@ import { type FaultKinds, type FaultTargets, links, someNodes } from '../fault-k
 import { logUniform, oneOf, someOf } from '../random-choice';
 
 /** Enough requests that some are in progress at every step of a restart, on keys that are mostly idle. */
-const LOAD = { intervalTicks: 12, keys: 100 };
+const LOAD = { intervalTicks: 24, keys: 40 };
 /** The time per message, for each node of the cluster, at which `LOAD` keeps a CPU about 20% busy. */
-const MESSAGE_TICKS_PER_NODE = 1 / 8;
+const MESSAGE_TICKS_PER_NODE = 1 / 3;
 /** In a large cluster, periodic messages are most of the work. */
-const MESSAGE_TICKS_MAX = 1;
+const MESSAGE_TICKS_MAX = 2;
 const DOWN_TICKS = { min: 30, max: 2_000 };
 const GAP_TICKS = { min: 10, max: 1_000 };
 /** About how long a node needs to drain, and to become ready again. */
 const TURN_ROUND_TRIPS = 20;
 const ROUNDS_MAX = 4;
-/** The length of a slowdown or a surge. The next one follows after 2 to 8 times as long. */
-const PULSE_TICKS = { min: 150, max: 600 };
+/** The length of a slowdown or a surge. It recurs after 6 to 12 times as long. */
+const PULSE_TICKS = { min: 200, max: 500 };
 
 /** A rolling-restart run has one of these kinds. */
 export const ROLLING_RESTARTS: FaultKinds = {
@@ -96,9 +96,12 @@ export function rollingKinds(
 export function withSteadyLoad(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster, workload } = scenario;
   if ('course' in workload || workload.clients === undefined) return scenario;
-  const { count, keys } = workload.clients;
+  const { count, keys, mix } = workload.clients;
+  // Reads are cheap to simulate, so half of the load is added reads.
+  const halved = Object.fromEntries(Object.entries(mix).map(([name, share]) => [name, share / 2]));
   const clients = {
     ...workload.clients,
+    mix: { ...mix, ...halved, read: (mix.read + 1) / 2 },
     loop: 'open',
     intervalTicks: count * LOAD.intervalTicks,
     keys: { ...keys, count: LOAD.keys, distribution: 'uniform' },
@@ -144,6 +147,6 @@ function rollingRestart(
 
 function pulses(draw: Stream, { firstTick, lastTick }: FaultTargets) {
   const ticks = Math.min(lastTick - firstTick, logUniform(draw, PULSE_TICKS.min, PULSE_TICKS.max));
-  const every = draw.integer(3 * ticks, 9 * ticks);
+  const every = draw.integer(6 * ticks, 12 * ticks);
   return { every, first: firstTick, last: lastTick - ticks, for: ticks };
 }

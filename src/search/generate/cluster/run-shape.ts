@@ -36,9 +36,7 @@ const RUNS_PER_OVERLAP_RUN = 3;
 
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
-  const { preset, store, cpu } = scenario.cluster;
-  // A fault can leave the healthy nodes with more work than they can do.
-  if (cpu !== undefined) return false;
+  const { preset, store } = scenario.cluster;
   if (preset === undefined || store?.atomic !== true) return false;
   const maxSkew = store.clockGuard === true ? Infinity : (store.maxClockOffsetTicks ?? Infinity);
   if (maxClockSkew(scenario.faults, scenario.durationTicks) > maxSkew) return false;
@@ -68,6 +66,7 @@ function hasSpareNode(scenario: Scenario): boolean {
   const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
   return (
     promisesAvailability(scenario) &&
+    scenario.cluster.cpu === undefined &&
     !('course' in scenario.workload) &&
     startingNodes(scenario.cluster).length >= 3 &&
     !(stopsNodes || separatesNodes || losesData(scenario) || exceedsTolerance(scenario))

@@ -2,21 +2,23 @@ import { runScenario } from '../../../../src';
 import { ClusterClient } from '../../../../src/node/client/cluster-client';
 import { failure } from '../../../../src/hash-table/requests/command';
 import { Deployment } from '../../../../src/application/production/deployment';
+import { QuorumCalls } from '../../../../src/hash-table/requests/quorum-call';
 import { Timer } from '../../../../src/host/timer';
 import { scenarioOf } from '../../../support/yaml-files';
 
-/** The only requests are two of c1, at 15 s. Nodes count as recovered 10 s after a fault. */
-function scenarioWith(faults: string, extra = '') {
+/** The only requests are two of c1, at 15 s. */
+function scenarioWith(faults: string, extra = '', settings = '') {
   return scenarioOf(`duration: 16s
-cluster: { nodes: 3, preset: production }
+cluster: { nodes: 3, preset: production, ${settings} }
 workload: { clients: 1, libraryClients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults: [{ at: 15s, burst: { clients: [c1], keys: [bad, good], operations: [put] } }, ${faults}]
 expect: [healthyQuorumServes]
 ${extra}`);
 }
 
-function verdictOf(faults: string, extra?: string): string {
-  const { verdict, reason } = runScenario(scenarioWith(faults, extra)).expected[0]!.verdict;
+function verdictOf(faults: string, extra?: string, settings?: string): string {
+  const { verdict, reason } = runScenario(scenarioWith(faults, extra, settings)).expected[0]!
+    .verdict;
   return `${verdict}: ${reason}`;
 }
 
@@ -37,7 +39,8 @@ describe('if the client library fails every call on one key', () => {
 
   test.each([
     '',
-    '{ at: 14s, crash: n1 }, { at: 3s, pause: { nodes: n2, for: 1s } }',
+    '{ at: 14s, crash: n1 }, { at: 13900ms, pause: { nodes: n2, for: 1s } }',
+    '{ at: 14900ms, crash: n1 }, { at: 13s, stop: { nodes: n2, restartAfter: 500ms } }',
     '{ at: 14s, partition: { groups: [[n1, n2, c1], [n3]] } }',
     '{ at: 14s, disk: { nodes: [n1, n2, n3], slowSync: 600ms } }',
     '{ at: 3s, clock: { nodes: [n1, n2], step: 60min } }',
@@ -48,11 +51,14 @@ describe('if the client library fails every call on one key', () => {
   });
 
   test.each([
-    '{ at: 14s, crash: n1 }, { at: 12s, pause: { nodes: n2, for: 1s } }',
+    '{ at: 14s, crash: n1 }, { at: 14500ms, pause: { nodes: n2, for: 1s } }',
+    '{ at: 14s, crash: n1 }, { at: 14s, crash: { nodes: n2, restartAfter: 990ms } }',
     '{ at: 14s, partition: { groups: [[n1, n2], [n3, c1]] } }',
     '{ at: 14s, disk: { nodes: [n1, n2], slowSync: 800ms } }',
     '{ at: 14s, disk: { nodes: n1, full: true } }, { at: 14s, link: { to: n2, loss: 5% } }',
     '{ at: 3s, clock: { nodes: n1, step: 60min } }, { at: 4s, stop: n2 }',
+    '{ at: 10s, clock: { nodes: [n1, n2, n3], step: -60min } }',
+    '{ at: 14990ms, clock: { nodes: [n1, n2, n3], step: 60min } }',
     '{ at: 3s, crash: n1 }, { at: 3s, crash: { nodes: n2, wipe: true, restartAfter: 1s } }',
   ])('the faults [%s] excuse the error', (faults) => {
     expect(verdictOf(faults)).toMatch(/^pass: .* \(excused: 1 without a healthy quorum\)$/);
@@ -70,7 +76,43 @@ describe('if the client library fails every call on one key', () => {
     expect(verdictOf('')).toMatch(/excused: 1 after a node exited by itself\)$/);
   });
 
+  test('with a shorter timeout, a node gets 10 s to recover', () => {
+    const faults = '{ at: 14s, crash: n1 }, { at: 6s, pause: { nodes: n2, for: 1s } }';
+    expect(verdictOf(faults, '', 'replication: { timeout: 2s }')).toMatch(/^pass: /);
+  });
+
+  test.each([
+    [2, /^fail: /],
+    [300, /^pass: /],
+  ])('a slowdown by %d excuses the error only if it causes long queues', (by, verdict) => {
+    const faults = `{ at: 10s, slow: { nodes: [n1, n2], by: ${by} } }`;
+    expect(verdictOf(faults, '', 'cpu: { perMessage: 1ms }')).toMatch(verdict);
+  });
+
   test('background loss excuses the error', () => {
     expect(verdictOf('', 'network: { loss: 1% }')).toMatch(/^pass: /);
+  });
+});
+
+describe('a read on a congested node that meets two restarts in turn', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  function verdictWith(action: string): string {
+    const scenario = scenarioOf(`duration: 11s
+cluster: { nodes: 3, preset: production, cpu: { perMessage: 1ms } }
+network: { latency: 1ms..4ms }
+workload: { clients: 1, ratePerClient: 60/s, from: 2s, to: 6s, keys: { count: 200, preload: true }, retries: 0, timeout: 7s, mix: { read: 100% } }
+faults:
+  - { at: 2500ms, slow: { nodes: [n1], by: 12, for: 600ms } }
+  - { at: 4500ms, ${action}: { nodes: [n2], restartAfter: 100ms } }
+  - { at: 4900ms, ${action}: { nodes: [n3], restartAfter: 300ms } }
+expect: [healthyQuorumServes]`);
+    return runScenario(scenario).expected[0]!.verdict.verdict;
+  }
+
+  test.each(['stop', 'crash'])('succeeds with %s, and must', (action) => {
+    expect(verdictWith(action)).toBe('pass');
+    jest.spyOn(QuorumCalls.prototype, 'onConnectionChanged').mockImplementation();
+    expect(verdictWith(action)).toBe('fail');
   });
 });
