@@ -13,8 +13,6 @@ workload:
   to: 16s
   ratePerClient: 4/s
   keys: 100
-  # A search may put all of these operations on one key. With increments or compare-and-set, the
-  # linearizability checker could then run out of its budget.
-  mix: { read: 50%, put: 30%, delete: 10%, setIfAbsent: 10% }
+  mix: { read: 45%, put: 25%, delete: 5%, setIfAbsent: 5%, increment: 10%, compareAndSet: 10% }
   retries: 2
 expect: [viewsAgree, linearizable]

@@ -156,6 +156,8 @@ export class SimulatedDisk {
 
   /** Grows with each completed operation, and each synchronous call that meets a fault. */
   performed = 0;
+  /** Whether an operation has ever met a full disk, or one that fails. */
+  wasFaulty = false;
 
   /** Applies an operation at its completion time. */
   perform(operation: StorageOperation): StorageResult {
@@ -206,6 +208,7 @@ export class SimulatedDisk {
   /** Decides whether faults let an operation on files succeed, unless it writes data. */
   attempt(operation: DiskError): StorageResult {
     if (this.isFaulty) this.performed++;
+    this.wasFaulty ||= this.isFaulty;
     if (this.errors.includes(operation)) return FAILED;
     const mayFail = operation !== 'read' && this.isFull && this.options.copyOnWrite === true;
     return mayFail && this.draws.below(2) === 0 ? FULL : DONE;
@@ -216,6 +219,7 @@ export class SimulatedDisk {
     const fails = this.errors.includes('write');
     const isCut = this.isFull || fails;
     if (isCut) this.performed++;
+    this.wasFaulty ||= isCut;
     store(isCut ? bytes.subarray(0, this.draws.below(Math.max(1, bytes.length))) : bytes);
     return fails ? FAILED : isCut ? FULL : DONE;
   }

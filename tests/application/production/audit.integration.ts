@@ -177,6 +177,7 @@ const BUGS: [invariant: string, bug: string, keyof typeof SCENARIOS, plant: () =
     ),
   ],
 
+  ['missedWriteGetsHint', 'no hint is stored', 'hints', skip(HintedHandoff, 'onMissed')],
   [
     'hintStaysUntilAcknowledged',
     'a hint is deleted when it is sent',

@@ -12,6 +12,7 @@ import type { ServerReactor } from '../server-reactor';
 import { AntiEntropyMonitor } from './anti-entropy-monitor';
 import { HintMonitor } from './hint-monitor';
 import { MembershipMonitor } from './membership-monitor';
+import { MissedWriteMonitor } from './missed-write-monitor';
 import { type Monitor, observerOf } from './monitor';
 import { NodeAudit } from './node-audit';
 import { ReplicaMonitor } from './replica-monitor';
@@ -74,6 +75,7 @@ export class Auditor {
       ...monitors,
       new ReplicaMonitor(audit, store),
       new HintMonitor(audit, store),
+      new MissedWriteMonitor(audit, store, disk),
       new AntiEntropyMonitor(audit, store),
       new TombstoneMonitor(audit, store),
       new StreamMonitor(audit, store, cluster.ring, this.streams),

@@ -7,6 +7,7 @@ import {
   expectedOperationCount,
 } from '../../../scenario/parts/clients';
 import type { Scenario } from '../../../scenario/model/scenario';
+import { testsBuiltInNode } from '../../../scenario/model/under-test';
 import type { RandomRoot } from '../../../simulation/random';
 import { oneOf } from '../random-choice';
 import { storeBehind } from '../../../plugins/running/attached-store';
@@ -19,6 +20,8 @@ const FEW_READS = 0.1;
 /** The factors by which a run may reduce the request rate, if `OPERATIONS_MIN` operations remain. */
 const SLOWDOWNS = [1, 2, 4, 8];
 const OPERATIONS_MIN = 200;
+/** The most increments and compare-and-set operations that a key of an open loop gets, on average. */
+const UNPRUNED_PER_KEY = 8;
 /** Approximate number of operations that the default client would send in a whole run. */
 const DEFAULT_OPERATIONS = 200;
 
@@ -37,14 +40,31 @@ export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): S
       factor === 1 || expectedOperationCount(workload.clients!) >= factor * OPERATIONS_MIN,
   );
   const draw = random.stream('search: clients');
+  const count = oneOf(draw, [keys.count, draw.integer(1, 2), draw.integer(16, 48)]);
+  const least = testsBuiltInNode(scenario)
+    ? Math.min(keys.count, decidableKeys(workload.clients))
+    : 1;
   const clients = {
     ...workload.clients,
-    keys: { ...keys, count: oneOf(draw, [keys.count, draw.integer(1, 2), draw.integer(16, 48)]) },
+    keys: { ...keys, count: Math.max(count, least) },
     mix:
       draw.below(2) === 0 || !allowsGeneratedOperations(scenario.cluster) ? mix : mostlyWrites(mix),
     intervalTicks: intervalTicks * oneOf(draw, slowdowns),
   };
   return { ...scenario, workload: { ...workload, clients: withTransactions(clients, random) } };
+}
+
+/**
+ * Returns the number of keys that the linearizability checker needs. During an outage, an open loop
+ * keeps sending operations that all get an unknown outcome. If they are increments or compare-and-set,
+ * the checker cannot prune the orders in which they may have taken effect.
+ */
+function decidableKeys(clients: ClientsOptions): number {
+  const { increment = 0, compareAndSet = 0 } = clients.mix;
+  if (clients.loop !== 'open') return 1;
+  return Math.ceil(
+    (expectedOperationCount(clients) * (increment + compareAndSet)) / UNPRUNED_PER_KEY,
+  );
 }
 
 /** Whether a search may send kinds of operation that the scenario's workload does not have. */
