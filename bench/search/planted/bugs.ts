@@ -11,6 +11,7 @@ import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
 import { COMMAND_BUGS } from './command-bugs';
 import { CONSENSUS_BUGS } from './consensus-bugs';
+import { HIDDEN_BUGS } from './hidden-bugs';
 import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
 import { RAFT_BUGS } from './raft-bugs';
@@ -34,6 +35,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...RARE_BUGS,
   ...BACKGROUND_BUGS,
   ...RECOVERY_BUGS,
+  ...HIDDEN_BUGS,
   {
     name: 'early tombstone ack',
     effect:

@@ -14,7 +14,8 @@ import { loadModule } from '../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 
 const SEARCHES = Number(process.env['SEARCHES'] ?? 1);
-const SEEDS_MAX = 1_000;
+const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 1);
+const SEEDS_MAX = Number(process.env['SEEDS'] ?? 1_000);
 const CPU_SECONDS_MAX = Number(
   process.env['CPU_SECONDS'] ?? (process.env['BLIND'] === '1' ? 60 : 180),
 );
@@ -64,7 +65,7 @@ function tryNextSeed(search: Search): void {
 }
 
 const searches = Array.from({ length: SEARCHES }, (_, i): Search => {
-  return { firstSeed: 1 + i * SEEDS_MAX, seeds: 0, cpuSeconds: 0 };
+  return { firstSeed: FIRST_SEED + i * SEEDS_MAX, seeds: 0, cpuSeconds: 0 };
 });
 
 /** The upper median. */

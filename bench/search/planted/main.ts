@@ -2,7 +2,8 @@
  * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
  * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` runs the blind trial instead.
- * `CPU_SECONDS` changes the time after which a search gives up, and `JOBS` how many run at once.
+ * A search starts at `FIRST_SEED`, and gives up after `SEEDS` seeds or `CPU_SECONDS`. `JOBS` sets how
+ * many run at once.
  */
 
 import { execFile } from 'node:child_process';
