@@ -46,8 +46,9 @@ function planted(bug: PlantedBug): Plugin {
 }
 
 async function searchesFor(bug: PlantedBug): Promise<Row> {
-  const stem = `.build/planted-${BUGS.indexOf(bug)}`;
-  const [program, store] = [`${stem}.js`, `${stem}-store.ts`];
+  // The bundled test helpers look for the project's root two folders above themselves.
+  const program = `.build/planted/${BUGS.indexOf(bug)}.js`;
+  const store = `.build/planted-${BUGS.indexOf(bug)}-store.ts`;
   const { scenario = join(HERE, 'store.yaml') } = bug;
   await build({
     entryPoints: [join(HERE, 'find.ts')],
