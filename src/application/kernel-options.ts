@@ -46,6 +46,7 @@ export function kernelOptionsOf(
     },
     guarantees: guaranteesOf(scenario),
     cpu: cluster.cpu && { ...cluster.cpu, urgentKinds: urgentKindsOf(cluster) },
+    knobs: cluster.knobs,
     socketReader: socketReader.bind(undefined, parts),
     digest: padsValues(scenario) ? PaddingDigest : undefined,
     // The built-in code never mutates a message.

@@ -8,6 +8,12 @@ import type { Host } from './host';
 /** Whatever has the values of a run, which is usually the node's host. */
 export type KnobSource = Pick<Host, 'knobs'>;
 
+/**
+ * With `causesErrors`, a lower value can make a healthy cluster fail requests, so runs that test
+ * availability keep it. `slowsDisk` also multiplies the fsyncs, so runs with slow disks keep it too.
+ */
+type KnobHarm = 'causesErrors' | 'slowsDisk';
+
 export interface Knob {
   /** The key in a scenario's `cluster.knobs`. Reproducers contain it, so it must not change. */
   readonly name: string;
@@ -15,8 +21,8 @@ export interface Knob {
   readonly normal: number;
   /** The lowest value with which the node still works. */
   readonly extreme: number;
-  /** Whether a lower value makes requests fail, so that runs that test availability keep it. */
-  readonly causesErrors: boolean;
+  /** Undefined if a lower value only divides the same work into more steps. */
+  readonly harm: KnobHarm | undefined;
   /** Returns the value in a run. It is the same on all nodes, and never changes. */
   on(host: KnobSource): number;
 }
@@ -27,9 +33,9 @@ const declared = new Map<string, Knob>();
 export const DECLARED_KNOBS: ReadonlyMap<string, Knob> = declared;
 
 /** Declares a knob. Call it at the top level of the module that has the limit. */
-export function knob(name: string, normal: number, extreme: number, effect?: 'causesErrors'): Knob {
+export function knob(name: string, normal: number, extreme: number, harm?: KnobHarm): Knob {
   const on = ({ knobs }: KnobSource) => knobs?.[name] ?? normal;
-  const created = { name, normal, extreme, causesErrors: effect !== undefined, on };
+  const created = { name, normal, extreme, harm, on };
   declared.set(name, created);
   return created;
 }

@@ -1,5 +1,6 @@
 /** Describes how a generated or shrunk scenario came to differ from the one that the user wrote. */
 
+import { describeKnobs } from '../analysis/summary/describe-knobs';
 import { WIDTH } from '../analysis/wrap-line';
 import { escapeControlCharacters } from '../common/input-error';
 import { pluralize } from '../common/pluralize';
@@ -10,7 +11,7 @@ import { groupBy } from '../common/group-by';
 import { kindOf } from '../scenario/model/fault-traits';
 
 /** Lists of which only the length is reported. */
-const COUNTED = ['faults', 'operations', 'announcements', 'apps', 'steps'];
+const COUNTED = ['faults', 'operations', 'announcements', 'apps', 'steps', 'knobs'];
 
 /** Says what the generation of faults changed in a scenario, and which kinds of step it added. */
 export function generationLines(written: Scenario, generated: Scenario): string[] {
@@ -40,6 +41,9 @@ export function changeLines(written: Scenario, generated: Scenario, shrunk: Scen
     ...sentence('The search changed ', differences(own, searched)),
     ...(count === 0 ? [] : [`Shrinking reverted ${count} of these changes.`]),
     ...sentence('Shrinking changed ', others),
+    ...describeKnobs(shrunk).flatMap((text) =>
+      wrapWords(text.split(/(?<=[:,] )/), WIDTH, { indent: '  ' }),
+    ),
   ];
 }
 
@@ -57,7 +61,8 @@ function fieldsOf(scenario: Scenario): Fields {
     expect: [],
     expectFailure: [],
   }) as Fields;
-  return { ...(cluster as Fields), schedule: {}, ...others };
+  const knobs = Object.keys(scenario.cluster.knobs ?? {});
+  return { ...(cluster as Fields), knobs, schedule: {}, ...others };
 }
 
 function differences(before: Fields, after: Fields, prefix = ''): string[] {

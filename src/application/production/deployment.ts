@@ -117,6 +117,7 @@ export class Deployment {
       {
         timeoutTicks: flags.settings.store!.operationTimeoutTicks,
         replicas: flags.settings.store!.replicas,
+        knobs: host.knobs,
         isCongested: () => main.node.queries?.isCongested() === true,
         perMessageTicks: cpu && cpu.perMessageTicks + (cpu.perKilobyteTicks ?? 0),
       },

@@ -52,6 +52,7 @@ export class LibraryClient implements Reactor {
     const { host, seeds, cache } = this;
     const client: ClusterClient = new ClusterClient(
       {
+        knobs: host.knobs,
         monotonicNow: host.monotonicNow.bind(host),
         wallNow: host.wallNow.bind(host),
         setTimer: host.setTimer.bind(host),

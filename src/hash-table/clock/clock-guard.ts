@@ -14,6 +14,7 @@ import { Timer } from '../../host/timer';
 import type { StoreClock } from './wall-clock';
 import type { ClockMessage, ClockProbe, ClockReply, ClockState } from './clock-messages';
 import { recordEvent } from '../../host/base/events';
+import { knob } from '../../host/knob';
 
 export interface ClockGuardOptions {
   readonly maxOffsetTicks: number;
@@ -50,7 +51,7 @@ interface Sample {
 }
 
 /** The maximum number of peers whose clocks are probed, which bounds traffic in large clusters. */
-const VOTERS_MAX = 6;
+const VOTERS_MAX = knob('clockVoters', 6, 2, 'causesErrors');
 /**
  * How many times peers' clocks are probed in each period of `maxOffsetTicks`. Probes are more
  * frequent while the local clock is not trusted.
@@ -172,7 +173,8 @@ export class ClockGuard implements StoreClock {
     const rank = (peer: Address) => (this.view.isUp(peer) ? 0 : 2) + Number(peer < this.host.self);
     const peers = this.view.peers();
     this.voters =
-      peers && [...peers].sort((a, b) => rank(a) - rank(b) || a - b).slice(0, VOTERS_MAX);
+      peers &&
+      [...peers].sort((a, b) => rank(a) - rank(b) || a - b).slice(0, VOTERS_MAX.on(this.host));
     for (const [peer, { round }] of this.samples) {
       const isFresh = this.round - round <= SAMPLE_LIFETIME_ROUNDS;
       if (!isFresh || this.voters?.includes(peer) !== true) this.samples.delete(peer);

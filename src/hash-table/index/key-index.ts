@@ -2,7 +2,8 @@
 
 import type { TokenRange } from '../ring/placement/token-range';
 import { type MerkleItem, MerkleTree, type HashSums } from './merkle-tree';
-import { TokenIndex } from './token-index';
+import { type KeySpace, TokenIndex } from './token-index';
+import { knob, type KnobSource } from '../../host/knob';
 
 interface Entry extends MerkleItem {
   readonly key: string;
@@ -11,10 +12,10 @@ interface Entry extends MerkleItem {
 }
 
 /** Bounds the list of keys that wait to be indexed. */
-const WAITING_MAX = 16_384;
+const WAITING_MAX = knob('indexWaitingKeys', 16_384, 1);
 
 export class KeyIndex extends TokenIndex {
-  private readonly indexed = new MerkleTree<Entry>();
+  private readonly indexed: MerkleTree<Entry>;
   /**
    * Keys wait until the index is read. Without anti-entropy, that takes a ring change. With it, each
    * key is indexed at once, when its hash is set.
@@ -22,13 +23,21 @@ export class KeyIndex extends TokenIndex {
   private readonly waiting: string[] = [];
   private added = 0;
 
+  constructor(
+    space: KeySpace,
+    private readonly host: KnobSource = {},
+  ) {
+    super(space);
+    this.indexed = new MerkleTree(host);
+  }
+
   get size(): number {
     return this.tree.size;
   }
 
   /** Adds a key to the index, unless it is already there. */
   override add(key: string): void {
-    if (this.waiting.push(key) === WAITING_MAX) this.indexWaitingKeys();
+    if (this.waiting.push(key) === WAITING_MAX.on(this.host)) this.indexWaitingKeys();
   }
 
   /** Removes a key from the index, if it is there. */

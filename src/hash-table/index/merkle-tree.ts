@@ -6,6 +6,7 @@
  */
 
 import type { TokenRange } from '../ring/placement/token-range';
+import { knob, type KnobSource } from '../../host/knob';
 
 /** Tokens range from 0 to `TOKEN_COUNT - 1`. */
 export const TOKEN_COUNT = 0x1_0000_0000;
@@ -25,12 +26,12 @@ export interface HashSums {
 }
 
 /** A leaf with more items is split, unless it covers a single token. */
-const ITEMS_MAX = 64;
+const ITEMS_MAX = knob('indexLeafKeys', 64, 1);
 /**
- * A subtree with at most this many items is merged into one leaf. The threshold is well below
- * `ITEMS_MAX`, to avoid repeated splitting and merging.
+ * A subtree with at most this share of `ITEMS_MAX` is merged into one leaf. It is well below 1, to
+ * avoid repeated splitting and merging.
  */
-const COLLAPSE_THRESHOLD = ITEMS_MAX / 4;
+const COLLAPSE_SHARE = 1 / 4;
 /** The token bits consumed at each level of the tree. */
 const BITS = 4;
 const FAN_OUT = 1 << BITS;
@@ -48,6 +49,11 @@ class TreeNode<T extends MerkleItem> implements HashSums {
 
 export class MerkleTree<T extends MerkleItem> {
   private readonly root = new TreeNode<T>();
+  private readonly itemsMax: number;
+
+  constructor(host: KnobSource = {}) {
+    this.itemsMax = ITEMS_MAX.on(host);
+  }
 
   get size(): number {
     return this.root.count;
@@ -62,7 +68,7 @@ export class MerkleTree<T extends MerkleItem> {
       addItem(node, 1, item);
     }
     append(node, item);
-    if (node.items.length > ITEMS_MAX && shift >= 0) splitLeaf(node, shift);
+    if (node.items.length > this.itemsMax && shift >= 0) splitLeaf(node, shift);
   }
 
   /** Returns the item with this token that matches, if there is one. */
@@ -81,7 +87,7 @@ export class MerkleTree<T extends MerkleItem> {
     let node = this.root;
     addItem(node, -1, item);
     for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS) {
-      if (node.count <= COLLAPSE_THRESHOLD) {
+      if (node.count <= this.itemsMax * COLLAPSE_SHARE) {
         for (const each of itemsOf(node)) append(node, each);
         node.children = undefined;
       } else {

@@ -11,7 +11,7 @@ import { mergeRanges, subtractRange, type TokenRange } from '../ring/placement/t
 import type { RingVersion } from '../ring/ring-version';
 import type { KeyListDependencies } from './key-lists';
 
-const KEYS_PER_BATCH = knob('leftovers.keysPerBatch', 1_000, 1);
+const KEYS_PER_BATCH = knob('leftoversKeysPerBatch', 1_000, 1);
 
 export class Leftovers {
   /** The token ranges that remain to be cleared. Only a replica with a table works in batches. */

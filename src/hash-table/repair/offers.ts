@@ -18,12 +18,12 @@ import type { Replica } from '../replica/replica';
 import type { KeyVersion } from '../messages/store-messages';
 
 /** The number of keys advertised per batch: a few milliseconds of work. */
-const KEYS_PER_BATCH = knob('offers.keysPerBatch', 1_000, 1);
+const KEYS_PER_BATCH = knob('offersKeysPerBatch', 1_000, 1);
 /**
  * If more advertised keys than this are unacknowledged, the next batch waits for acknowledgments or
  * the retry timer.
  */
-const UNANSWERED_MAX = knob('offers.unansweredKeys', 4_000, 1);
+const UNANSWERED_MAX = knob('offersUnansweredKeys', 4_000, 1);
 
 export class Offers {
   /**

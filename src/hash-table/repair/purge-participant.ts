@@ -30,7 +30,7 @@ export interface PurgeView {
  * With a table, the number of tombstones in GC above which further ones wait on disk. It includes
  * those whose removal is in flight, which pile up if the disk is slow or full.
  */
-export const WINDOW_KEYS = knob('purge.windowKeys', 10_000, 2);
+export const WINDOW_KEYS = knob('purgeWindowKeys', 10_000, 2);
 
 export class PurgeParticipant {
   constructor(

@@ -26,8 +26,10 @@ export interface ExchangeOptions {
   readonly offerRetryTicks: number;
 }
 
+const LIST_ENTRIES = knob('repairEntriesPerMessage', LIST_MAX, 1);
+
 /** With a table, the maximum number of requested records that have not arrived yet. */
-const REQUESTED_MAX = knob('repair.requestedRecords', 10_000, 2);
+const REQUESTED_MAX = knob('repairRequestedRecords', 10_000, 2);
 
 /** Up to this many outstanding requests can be repeated to another peer without a probe. */
 const FEW_REQUESTS = 128;
@@ -163,7 +165,11 @@ export class RecordExchange {
     let room = 0;
     for (const item of items) {
       const bytes = bytesOf(item);
-      if (parts.length === 0 || bytes > room || parts.at(-1)!.length === LIST_MAX) {
+      if (
+        parts.length === 0 ||
+        bytes > room ||
+        parts.at(-1)!.length === LIST_ENTRIES.on(this.host)
+      ) {
         parts.push([]);
         room = this.host.maxMessageBytes - headerBytes;
       }

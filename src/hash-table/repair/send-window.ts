@@ -16,9 +16,9 @@ export type Copy = Extract<StabilizationMessage, { kind: 'copy' }>;
 /** What a record costs besides its value, so that the window also bounds the number of messages. */
 const OVERHEAD_BYTES = 256;
 /** The first and smallest window. It has room for a page of small records. */
-const WINDOW_BYTES_MIN = knob('repair.minWindowBytes', 320 * 1024, 1);
+const WINDOW_BYTES_MIN = knob('repairMinWindowBytes', 320 * 1024, 1);
 /** The largest window. It bounds the memory used by the send buffer. */
-const WINDOW_BYTES_MAX = knob('repair.maxWindowBytes', 48 * 1024 * 1024, 64);
+const WINDOW_BYTES_MAX = knob('repairMaxWindowBytes', 48 * 1024 * 1024, 64);
 
 interface Unacknowledged {
   readonly version: Version;

@@ -54,11 +54,11 @@ export interface StabilizerRules {
 }
 
 /** The number of keys checked for re-replication per batch: a few milliseconds of work. */
-const KEYS_PER_BATCH = knob('stabilizer.keysPerBatch', 1_000, 1);
+const KEYS_PER_BATCH = knob('stabilizerKeysPerBatch', 1_000, 1);
 /**
  * With a table, no further keys are checked while this many are being re-replicated or removed.
  */
-const WINDOW_KEYS = knob('stabilizer.windowKeys', 4_000, 1);
+const WINDOW_KEYS = knob('stabilizerWindowKeys', 4_000, 1);
 /** The interval at which a full window is checked for free capacity. */
 const WINDOW_TICKS = 20;
 

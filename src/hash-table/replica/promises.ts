@@ -14,12 +14,13 @@ import {
   NO_VERSION,
 } from '../data/record';
 import type { Version } from '../../host/stored-record';
+import { knob } from '../../host/knob';
 import type { Replica } from './replica';
 import type { StoredCallback, SystemRecords } from '../storage/system-records';
 
 const PREFIX = `${INTERNAL_KEY_PREFIX}promise/`;
 /** The number of overdue promises at which a replica stops making promises for further keys. */
-const OVERDUE_MAX = 10_000;
+const OVERDUE_MAX = knob('consensusOverduePromises', 10_000, 1, 'causesErrors');
 
 /** The key that a promise's system record refers to; undefined for any other record. */
 export function promisedKeyOf(name: string): string | undefined {
@@ -56,7 +57,7 @@ export class Promises {
 
   /** Whether a write may add a promise. Promises pile up while rounds cannot reach a quorum. */
   hasRoomFor(key: string): boolean {
-    return this.overdue < OVERDUE_MAX || this.byKey.has(key);
+    return this.overdue < OVERDUE_MAX.on(this.host) || this.byKey.has(key);
   }
 
   /** The ballot of the key's open promise, if it has one. */

@@ -6,12 +6,13 @@
 
 import { covers } from '../data/record';
 import type { Version } from '../../host/stored-record';
+import { knob, type KnobSource } from '../../host/knob';
 
 /**
  * The number of purged keys per map. When the current map is full, it replaces the previous one, so
  * at least this many recent keys are always remembered.
  */
-const KEYS_PER_GENERATION = 16_384;
+const KEYS_PER_GENERATION = knob('purgeRememberedKeys', 16_384, 1, 'causesErrors');
 
 export class PurgedVersions {
   /** Increases whenever this replica may lose track of purges. */
@@ -19,12 +20,14 @@ export class PurgedVersions {
   private latest = new Map<string, Version>();
   private earlier: ReadonlyMap<string, Version> = new Map();
 
+  constructor(private readonly host: KnobSource = {}) {}
+
   add(key: string, version: Version): void {
     // Keep the newest purged version. An older tombstone can arrive and be purged after a newer
     // one.
     if (this.supersedes(key, version)) return;
     this.latest.set(key, version);
-    if (this.latest.size < KEYS_PER_GENERATION) return;
+    if (this.latest.size < KEYS_PER_GENERATION.on(this.host)) return;
     this.earlier = this.latest;
     this.latest = new Map();
     this.generation++;

@@ -154,7 +154,7 @@ export class Replica {
   readonly memory: MemoryBudget;
   readonly retryMemory: RetryMemory;
   readonly conflicts: ConflictResolution;
-  readonly purged = new PurgedVersions();
+  readonly purged: PurgedVersions;
   /** Set if the records stay on disk. All work on them must then be limited to a window of keys. */
   readonly table: DiskRecords | undefined;
   /** The records that storage has acknowledged, by key. In memory, only `setRecord` modifies them. */
@@ -193,7 +193,8 @@ export class Replica {
     this.table = storage.table;
     this.records = storage.table ?? new HashTrie();
     this.memory = new MemoryBudget(host, options);
-    this.retryMemory = new RetryMemory(options);
+    this.retryMemory = new RetryMemory(options, host);
+    this.purged = new PurgedVersions(host);
     this.conflicts =
       options.ties === 'arrival'
         ? new LastArrivalWins(options.clock === 'hybrid')

@@ -8,9 +8,10 @@
 import { RequestMap } from '../messages/request-map';
 import type { RequestId } from '../messages/store-messages';
 import type { RetryMemory, RetryTable } from './retry-memory';
+import { knob } from '../../host/knob';
 
 /** The cache keeps two generations of replies, each with at most this many entries. */
-const REPLIES_PER_GENERATION = 16_384;
+const REPLIES_PER_GENERATION = knob('retriesRepliesPerGeneration', 16_384, 1, 'causesErrors');
 /**
  * The maximum total length of the values in one generation of the cache. Reaching it starts a new
  * generation.
@@ -26,6 +27,7 @@ export class ReplyCache<Reply extends RequestId> implements RetryTable {
   private count = 0;
   private characters = 0;
   private earlierBytes = 0;
+  private readonly countMax: number;
 
   /**
    * @param charactersOf returns the total length of the values in a reply
@@ -36,6 +38,7 @@ export class ReplyCache<Reply extends RequestId> implements RetryTable {
     private readonly memory?: RetryMemory,
     private readonly onEvicted?: (replies: Iterable<Reply>) => void,
   ) {
+    this.countMax = REPLIES_PER_GENERATION.on(memory?.host ?? {});
     memory?.add(this);
   }
 
@@ -51,7 +54,7 @@ export class ReplyCache<Reply extends RequestId> implements RetryTable {
     this.latest.set(reply, reply);
     this.characters += this.charactersOf(reply);
     const bytes = this.characters + ++this.count * REPLY_OVERHEAD_BYTES;
-    const isFull = this.count >= REPLIES_PER_GENERATION || this.characters >= CHARACTERS_MAX;
+    const isFull = this.count >= this.countMax || this.characters >= CHARACTERS_MAX;
     if (isFull || bytes >= (this.memory?.bytesMax ?? Infinity) * GENERATION_SHARE) this.rotate();
     this.memory?.enforce();
   }

@@ -12,6 +12,7 @@ import type { StoreClock } from '../clock/wall-clock';
 import { recordBytes } from '../data/record-size';
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
+import { knob } from '../../host/knob';
 import { retentionOf, type TombstoneGraceOptions } from './expiry';
 import type { Replica } from './replica';
 
@@ -30,7 +31,7 @@ interface Bucket {
 }
 
 const BUCKETS_PER_GRACE = 30;
-const KEYS_PER_BATCH = 1_000;
+const KEYS_PER_BATCH = knob('retentionKeysPerBatch', 1_000, 1);
 const BATCH_TICKS = 20;
 /** A request is repeated in each retry interval, and lapses after this many. */
 const REQUEST_INTERVALS = 3;
@@ -127,7 +128,7 @@ export class Retention {
   /** Returns whether more tombstones are due. */
   private releaseBatch(buckets: readonly Bucket[]): boolean {
     const { horizon } = this;
-    let left = KEYS_PER_BATCH;
+    let left = KEYS_PER_BATCH.on(this.host);
     for (const { retained } of buckets.filter(({ end }) => end <= horizon))
       for (const key of retained) {
         if (left-- === 0) return true;

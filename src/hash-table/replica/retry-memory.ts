@@ -4,6 +4,7 @@
  */
 
 import { allowance, type MemoryLimitOptions } from './memory-budget';
+import { knob, type KnobSource } from '../../host/knob';
 
 export interface RetryTable {
   /** Its estimated memory use. */
@@ -14,14 +15,20 @@ export interface RetryTable {
 
 /** Recent duplicates are detected even under a tiny memory limit. */
 const BYTES_MIN = 4 * 1024 * 1024;
-const BYTES_MAX = 256 * 1024 * 1024;
+const BYTES_MAX = knob('retriesMemoryBytes', 256 * 1024 * 1024, 8192, 'causesErrors');
 
 export class RetryMemory {
   readonly bytesMax: number;
   private readonly tables: RetryTable[] = [];
 
-  constructor(options: MemoryLimitOptions) {
-    this.bytesMax = Math.min(BYTES_MAX, Math.max(BYTES_MIN, allowance(options, 'retries')));
+  constructor(
+    options: MemoryLimitOptions,
+    readonly host: KnobSource = {},
+  ) {
+    this.bytesMax = Math.min(
+      BYTES_MAX.on(host),
+      Math.max(BYTES_MIN, allowance(options, 'retries')),
+    );
   }
 
   get bytes(): number {

@@ -7,6 +7,7 @@ import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
 import type { DeadlineKind, DiskRecords } from '../storage/storage';
 import type { StoredRecord } from '../../host/stored-record';
+import { knob } from '../../host/knob';
 import type { StoreClock } from '../clock/wall-clock';
 import type { ExpiryListener } from './expiry';
 
@@ -18,7 +19,7 @@ export interface TableExpiryListener extends ExpiryListener {
 }
 
 const KINDS = ['expiry', 'tombstone'] as const;
-const SWEEP_KEYS = 250;
+const SWEEP_KEYS = knob('tableSweepKeys', 250, 1);
 /** The pause after a sweep that has caught up. It limits the number of table scans. */
 const PAUSE_TICKS = 10;
 const BACKOFF_MAX_TICKS = 1_000;
@@ -86,7 +87,7 @@ export class TableExpiry {
       this.backOff(kind);
       return;
     }
-    const due = table.deadlines(kind, sweep.from, horizon, SWEEP_KEYS);
+    const due = table.deadlines(kind, sweep.from, horizon, SWEEP_KEYS.on(this.host));
     if (due.length === 0) {
       const [next] = table.deadlines(kind, sweep.from, Infinity, 1);
       if (next !== undefined) this.wake(kind, next.time - horizon);
@@ -102,7 +103,7 @@ export class TableExpiry {
       if (record?.deleted === true) listener.graceEnded(key);
       else if (record !== undefined) listener.expire(key, record);
     }
-    if (hasAdvanced) sweep.backoffTicks = due.length < SWEEP_KEYS ? PAUSE_TICKS : 1;
+    if (hasAdvanced) sweep.backoffTicks = due.length < SWEEP_KEYS.on(this.host) ? PAUSE_TICKS : 1;
     this.backOff(kind);
   }
 

@@ -15,6 +15,7 @@ import { counter, listOf, oneOf, optional, struct, text, unsigned } from '../../
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
 import { Catalog } from '../../host/base/message';
+import { knob } from '../../host/knob';
 import type { RingGuard } from '../store/ring-guard';
 import { countPositions } from '../ring/placement/token-range';
 import { splitRanges, type TokenRing } from '../ring/placement/token-ring';
@@ -62,6 +63,7 @@ export interface KeyPage {
  * network frame.
  */
 export const PAGE_KEYS_MAX = 1_000;
+const PAGE_KEYS = knob('scanKeysPerPage', PAGE_KEYS_MAX, 1);
 const TIMEOUT_TICKS = 1_000;
 /** How often a page is requested again while the owners exchange ring versions. */
 const RETRIES_MAX = 7;
@@ -156,7 +158,12 @@ export class ClusterScan {
     const onCovered: Query['done'] = (coverage) => {
       done(coverage && pageOf([...coverage.responses.values()]));
     };
-    this.send({ from, count: Math.min(count, PAGE_KEYS_MAX), retries: 0, done: onCovered });
+    this.send({
+      from,
+      count: Math.min(count, PAGE_KEYS.on(this.host)),
+      retries: 0,
+      done: onCovered,
+    });
   }
 
   /** Estimates the number of live keys. Passes undefined to `done` if too few owners respond. */

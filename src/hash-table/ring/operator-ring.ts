@@ -72,6 +72,7 @@ import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './placement/token-ring';
 import type { ZoneLookup } from './placement/zones';
 import { recordEvent } from '../../host/base/events';
+import { knob } from '../../host/knob';
 
 export interface OperatorOptions {
   /** The cluster's initial ring. */
@@ -115,7 +116,7 @@ interface DiagnosedStore extends Pick<RingFacts, 'readQuorum' | 'writeQuorum'> {
  */
 const JOINER_DOWN_PERIODS_MAX = 150;
 /** The number of streaming reports that go only to the leader. */
-const LEADER_REPORTS = 4;
+const LEADER_REPORTS = knob('ringLeaderReports', 4, 0);
 /** Upper bound on the bytes that a Paxos message adds to the state it carries. */
 const HEADER_BYTES = 100;
 /**
@@ -521,7 +522,7 @@ export class OperatorRing implements RingPolicy {
   private reportStreamed(): void {
     const { since } = this.published;
     if (!isMoving(this.published) || this.streamedSince !== since) return;
-    const turn = this.reports++ - LEADER_REPORTS;
+    const turn = this.reports++ - LEADER_REPORTS.on(this.host);
     const owners = turn < 0 ? [] : votersOf(this.consensus.newest);
     const report: RingMessage = { kind: 'ringStreamed', epoch: since };
     for (const owner of new Set([this.leader(), owners[turn % owners.length]])) {

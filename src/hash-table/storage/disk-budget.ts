@@ -9,17 +9,19 @@
  *   the node restarts during a compaction, and 2 * 1.5 L otherwise.
  */
 
+import { knob, type KnobSource } from '../../host/knob';
+
 const MIB = 1024 * 1024;
 /** The minimum amount of obsolete data on disk that justifies a compaction. */
-const GARBAGE_BYTES_MIN = 16 * MIB;
+const GARBAGE_BYTES_MIN = knob('compactionGarbageBytes', 16 * MIB, 1024);
 /** During a compaction, the WAL may grow to this size before writes are throttled. */
-const UNTHROTTLED_BYTES = 8 * MIB;
+const UNTHROTTLED_BYTES = knob('compactionUnthrottledBytes', 8 * MIB, 256, 'causesErrors');
 const SNAPSHOT_BYTES_PER_LOG_BYTE = 8;
 /**
  * The target size of a group commit, in bytes. Disk usage is checked only between commits, so large
  * commits would overshoot the limit.
  */
-export const COMMIT_BYTES = 2 * MIB;
+export const COMMIT_BYTES = knob('walCommitBytes', 2 * MIB, 1, 'slowsDisk');
 
 export class DiskBudget {
   /** The total encoded size of the latest record of every key, in bytes. */
@@ -34,6 +36,8 @@ export class DiskBudget {
    */
   private retryAtGarbage = 0;
 
+  constructor(private readonly host: KnobSource) {}
+
   /**
    * Whether a compaction should start to limit disk usage.
    * @param isUnfinished whether the previous compaction was interrupted
@@ -41,14 +45,16 @@ export class DiskBudget {
   isCompactionDue(logBytes: number, isUnfinished: boolean): boolean {
     const garbage = this.garbage(logBytes);
     if (garbage < this.retryAtGarbage) return false;
-    if (isUnfinished && logBytes > UNTHROTTLED_BYTES) return true;
-    return garbage >= GARBAGE_BYTES_MIN + this.liveBytes / 2;
+    if (isUnfinished && logBytes > UNTHROTTLED_BYTES.on(this.host)) return true;
+    return garbage >= GARBAGE_BYTES_MIN.on(this.host) + this.liveBytes / 2;
   }
 
   /** Whether writes must wait for the running compaction to advance. */
   isThrottled(logBytes: number): boolean {
     const { snapshotProgress = Infinity } = this;
-    return logBytes > UNTHROTTLED_BYTES + snapshotProgress / SNAPSHOT_BYTES_PER_LOG_BYTE;
+    return (
+      logBytes > UNTHROTTLED_BYTES.on(this.host) + snapshotProgress / SNAPSHOT_BYTES_PER_LOG_BYTE
+    );
   }
 
   /**
@@ -58,7 +64,9 @@ export class DiskBudget {
   onCompactionEnded(ok: boolean, logBytes: number): void {
     if (ok) this.sealedBytes = this.snapshotProgress!;
     this.snapshotProgress = undefined;
-    this.retryAtGarbage = ok ? 0 : this.garbage(logBytes) + GARBAGE_BYTES_MIN + this.liveBytes / 8;
+    this.retryAtGarbage = ok
+      ? 0
+      : this.garbage(logBytes) + GARBAGE_BYTES_MIN.on(this.host) + this.liveBytes / 8;
   }
 
   private garbage(logBytes: number): number {

@@ -3,6 +3,7 @@
 import { HashTrie } from '../../host/base/hash-trie';
 import { INTERNAL_KEY_PREFIX } from '../data/record';
 import type { StoredRecord } from '../../host/stored-record';
+import type { KnobSource } from '../../host/knob';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
@@ -56,14 +57,16 @@ export function findNewerFormat(
 export function* recoverRecords(
   files: StoredFiles,
   isChecked: boolean,
+  host: KnobSource = {},
 ): DiskTask<RecoveredState | FileDamage> {
   const records = new HashTrie<StoredRecord>();
   let keys = 0;
-  const result = yield* new Replay(files, isChecked, (entry) => {
+  const onEntry = (entry: WalEntry) => {
     const before = records.size;
     apply(records, entry);
     if (!entry.key.startsWith(INTERNAL_KEY_PREFIX)) keys += records.size - before;
-  }).run();
+  };
+  const result = yield* new Replay(files, isChecked, onEntry, host).run();
   return 'file' in result ? result : { ...result, records, keys };
 }
 

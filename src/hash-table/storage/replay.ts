@@ -6,9 +6,10 @@ import type { LogFile } from './file-names';
 import { openSnapshot } from './snapshot-format';
 import type { WalEntry } from './wal-format';
 import { WalReader } from './wal-reader';
+import { knob, type KnobSource } from '../../host/knob';
 
 /** The number of entries to replay before yielding to other events: a few milliseconds of work. */
-export const ENTRIES_PER_BATCH = 1_000;
+export const ENTRIES_PER_BATCH = knob('recoveryEntriesPerBatch', 1_000, 1);
 
 export interface StoredFiles {
   readonly snapshot: ChunkedFile;
@@ -56,6 +57,7 @@ export class Replay {
     private readonly files: StoredFiles,
     private readonly isChecked: boolean,
     private readonly apply: (entry: WalEntry, source: LogFile) => void,
+    private readonly host: KnobSource = {},
   ) {}
 
   *run(): DiskTask<ReplayResult | FileDamage> {
@@ -124,6 +126,6 @@ export class Replay {
   /** Counts one entry read. Returns true when recovery should yield to other events. */
   private countRead(): boolean {
     const before = this.reads++;
-    return before > 0 && before % ENTRIES_PER_BATCH === 0;
+    return before > 0 && before % ENTRIES_PER_BATCH.on(this.host) === 0;
   }
 }

@@ -4,6 +4,7 @@ import { InFlightMap } from '../../host/base/in-flight-map';
 import type { RecordCollection, Storage, StorageToken } from './storage';
 import { INTERNAL_KEY_PREFIX } from '../data/record';
 import type { StoredRecord } from '../../host/stored-record';
+import { knob, type KnobSource } from '../../host/knob';
 
 /** The prefix of the storage keys of hints. A replica's address, a space and a client key follow. */
 export const HINT_PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
@@ -18,13 +19,16 @@ export function collectionOf(name: string): string | undefined {
 export type StoredCallback = (ok: boolean) => void;
 
 /** With a table, the number of removals in flight at which work on collections pauses. */
-const REMOVALS_MAX = 4_000;
+const REMOVALS_MAX = knob('storagePendingRemovals', 4_000, 1);
 
 export class SystemRecords {
   private readonly storing = new InFlightMap<StorageToken, StoredCallback>();
   private readonly removals = new Set<StorageToken>();
 
-  constructor(private readonly storage: Storage) {}
+  constructor(
+    private readonly storage: Storage,
+    private readonly host: KnobSource = {},
+  ) {}
 
   /**
    * Stores a system record.
@@ -46,7 +50,7 @@ export class SystemRecords {
 
   /** Whether to postpone further removals, because each takes memory until the disk has stored it. */
   get isBacklogged(): boolean {
-    return this.removals.size >= REMOVALS_MAX;
+    return this.removals.size >= REMOVALS_MAX.on(this.host);
   }
 
   remove(name: string): void {

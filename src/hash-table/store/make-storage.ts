@@ -35,6 +35,6 @@ export function makeStorage(
     host,
     { ...options, guardsFiles },
     listener,
-    (_, onProgress) => new HeapState(options, onProgress),
+    (_, onProgress) => new HeapState(options, onProgress, host),
   );
 }

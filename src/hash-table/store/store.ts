@@ -126,7 +126,7 @@ export class Store {
       space,
       options,
     );
-    const systemRecords = new SystemRecords(this.storage);
+    const systemRecords = new SystemRecords(this.storage, host);
     const replica = new Replica(
       host,
       options,
@@ -134,7 +134,7 @@ export class Store {
       this.replicaListener(),
       this.clock.wall,
     );
-    const index = this.storage.table?.index ?? new KeyIndex(space);
+    const index = this.storage.table?.index ?? new KeyIndex(space, host);
     this.systemRecords = systemRecords;
     this.replica = replica;
     this.index = index;

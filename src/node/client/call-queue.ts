@@ -4,13 +4,14 @@
  */
 
 import { InFlightMap } from '../../host/base/in-flight-map';
+import { knob, type KnobSource } from '../../host/knob';
 
 /**
  * Limits on the calls in progress. Further calls wait here, because in a socket's buffer their
  * attempts would time out and be sent again.
  */
 export const ACTIVE_CALLS_MAX = 192;
-const ACTIVE_BYTES_MAX = 4 * 1024 * 1024;
+const ACTIVE_BYTES_MAX = knob('clientActiveBytes', 4 * 1024 * 1024, 1, 'causesErrors');
 /**
  * The limit on calls falls by one for each call that runs for more than this share of its time limit,
  * and rises by one for each other call. On a slow cluster, the excess then waits here, where it can
@@ -33,7 +34,7 @@ export interface QueuedCall {
   readonly timeoutTicks: number;
 }
 
-export interface CallQueueListener<Call> {
+export interface CallQueueListener<Call> extends KnobSource {
   now(): number;
   start(call: Call): void;
   /** The call has not started and never will. Must not call the queue. */
@@ -92,7 +93,7 @@ export class CallQueue<Call extends QueuedCall> {
   }
 
   private get hasRoom(): boolean {
-    return this.active.size < this.limit && this.activeBytes < ACTIVE_BYTES_MAX;
+    return this.active.size < this.limit && this.activeBytes < ACTIVE_BYTES_MAX.on(this.listener);
   }
 
   private start(call: Call, now: number): void {

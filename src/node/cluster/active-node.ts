@@ -31,6 +31,7 @@ import type { Cancel, Command, Done } from '../../hash-table/requests/command';
 import type { KeyCommand } from '../../hash-table/requests/linearizable/messages';
 import { Drain } from './drain';
 import { recordEvent } from '../../host/base/events';
+import { knob } from '../../host/knob';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import type { Peers } from '../../hash-table/ring/peers';
 
@@ -39,7 +40,7 @@ import type { Peers } from '../../hash-table/ring/peers';
  * down, in units of `ROUND_TICKS` (one minute in total). The wait lets its membership view and ring
  * catch up.
  */
-const SETTLE_ROUNDS = 240;
+const SETTLE_ROUNDS = knob('startupSettleRounds', 240, 8);
 
 export class ActiveNode {
   readonly host: Host;
@@ -253,7 +254,8 @@ export class ActiveNode {
     this.ownership.onRound();
     this.readers.onRound();
     this.store.eventual.planned.deduplicator.votes.expire();
-    if (++this.rounds < SETTLE_ROUNDS || this.hasSettled || !this.trustedOwners()) return;
+    if (++this.rounds < SETTLE_ROUNDS.on(this.host) || this.hasSettled || !this.trustedOwners())
+      return;
     this.hasSettled = true;
     const { peers } = this.identityStore;
     this.departures.watch(peers.present.map(({ number }) => nodeName(number)));

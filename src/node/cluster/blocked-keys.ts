@@ -5,14 +5,15 @@ import { ROUND_TICKS } from './greeting';
 import type { Reason } from '../../hash-table/messages/store-messages';
 import type { Result } from '../../hash-table/requests/command';
 import { recordEvent } from '../../host/base/events';
+import { knob } from '../../host/knob';
 
 /** A key is blocked once its commands have failed for this long, with no success in between. */
-const BLOCKED_ROUNDS = 10_000 / ROUND_TICKS;
+const BLOCKED_ROUNDS = knob('blockedKeysRounds', 10_000 / ROUND_TICKS, 1);
 const FAILURES_MIN = 3;
 /** A key is forgotten after this long without a command. */
-const IDLE_ROUNDS = 60_000 / ROUND_TICKS;
+const IDLE_ROUNDS = knob('blockedKeysIdleRounds', 60_000 / ROUND_TICKS, 4);
 /** Limits memory use and the size of the log when many keys fail at once. */
-const KEYS_MAX = 100;
+const KEYS_MAX = knob('blockedKeysTracked', 100, 1);
 
 /** Other failures are the client's doing, or concern the whole node and are reported as such. */
 const KEY_REASONS: readonly Reason[] = [
@@ -37,7 +38,7 @@ export class BlockedKeys {
   private rounds = 0;
 
   constructor(
-    private readonly host: Pick<Host, 'record'>,
+    private readonly host: Pick<Host, 'record' | 'knobs'>,
     private readonly hasQuorum: (key: string) => boolean,
   ) {}
 
@@ -51,20 +52,21 @@ export class BlockedKeys {
   onRound(): void {
     this.rounds++;
     for (const [key, { lastRound }] of this.streaks)
-      if (this.rounds - lastRound >= IDLE_ROUNDS) this.forget(key);
+      if (this.rounds - lastRound >= IDLE_ROUNDS.on(this.host)) this.forget(key);
   }
 
   private onFailure(key: string, reason: Reason): void {
     const { streaks, rounds } = this;
     const streak = streaks.get(key);
     if (streak === undefined) {
-      if (streaks.size < KEYS_MAX)
+      if (streaks.size < KEYS_MAX.on(this.host))
         streaks.set(key, { firstRound: rounds, lastRound: rounds, failures: 1, isBlocked: false });
       return;
     }
     streak.lastRound = rounds;
     const isLong =
-      ++streak.failures >= FAILURES_MIN && rounds - streak.firstRound >= BLOCKED_ROUNDS;
+      ++streak.failures >= FAILURES_MIN &&
+      rounds - streak.firstRound >= BLOCKED_ROUNDS.on(this.host);
     if (!isLong || streak.isBlocked) return;
     streak.isBlocked = true;
     this.count++;

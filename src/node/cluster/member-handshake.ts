@@ -20,6 +20,7 @@ import {
 } from './greeting';
 import { type Identity, isForked, type Peer } from './identity';
 import { addressOf, type Contact, contactOf, isSameAddress } from '../../host/base/contact';
+import { knob } from '../../host/knob';
 import type { IdentityStore } from './identity-store';
 import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
@@ -29,7 +30,7 @@ import { describeOldRelease, describeZoneChange, usesZones } from './zone-suppor
 
 /** Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. */
 const KEEP_ALIVE_ROUNDS = 4;
-const CHECKPOINT_ROUNDS = 40;
+const CHECKPOINT_ROUNDS = knob('identityCheckpointRounds', 40, 4);
 const FORK_HINT =
   'To start a backup as a separate cluster, first convert it with the `fork` command.';
 
@@ -114,7 +115,7 @@ export class MemberHandshake {
     // Request the full peer table from only one peer at a time, in round-robin order.
     const turn = (this.rounds / KEEP_ALIVE_ROUNDS) % connected.length;
     for (const [i, peer] of connected.entries()) session.greet([peer], profile, i === turn);
-    if (this.rounds % CHECKPOINT_ROUNDS === 0 && connected.length > 0)
+    if (this.rounds % CHECKPOINT_ROUNDS.on(this.session.host) === 0 && connected.length > 0)
       this.identityStore.checkpoint();
   }
 

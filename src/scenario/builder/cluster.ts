@@ -29,6 +29,7 @@ import { requireApps } from '../validate/apps';
 import { requireClients } from '../validate/clients';
 import { requireCpu } from '../validate/cpu';
 import { requireFaults, requireStepReferences } from '../validate/faults';
+import { requireKnobs } from '../validate/knobs';
 import { requireNetwork } from '../validate/network';
 import { requireOperations } from '../validate/operations';
 import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../parts/ring-options';
@@ -150,7 +151,7 @@ const LAST_START_TICK = 40;
  */
 export function cluster(
   options: ClusterOptions &
-    Pick<Scenario['cluster'], 'preset'> &
+    Pick<Scenario['cluster'], 'preset' | 'knobs'> &
     Pick<Scenario, 'apps' | 'schedule' | 'knownFailures'>,
   plugins: Plugins = NO_PLUGINS,
 ): Scenario {
@@ -192,6 +193,7 @@ export function cluster(
       ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
       ...(options.redis === undefined ? {} : { redis: options.redis }),
       ...(options.cpu === undefined ? {} : { cpu: options.cpu }),
+      ...(Object.keys(options.knobs ?? {}).length > 0 && { knobs: options.knobs }),
     },
     network: {
       delay: { distribution: 'constant', ticks: 1 },
@@ -299,6 +301,7 @@ export function validateScenario(scenario: Scenario): void {
   requireNodes('later', built.later, built.nodes);
   requireZones(scenario);
   requireCpu(scenario);
+  requireKnobs(built);
   requireApps(scenario);
   requireKnownFailures(scenario);
   requireSchedule(scenario);

@@ -81,6 +81,8 @@ export interface Scenario {
     readonly redis?: RedisSettings;
     /** The speed of each node. Default: unlimited. */
     readonly cpu?: CpuOptions;
+    /** The internal sizes and limits that a search has lowered, by name. Default: none. */
+    readonly knobs?: Readonly<Record<string, number>> | undefined;
     /** Set if the scenario only describes a real cluster, whose events come from recordings. */
     readonly recorded?: RecordedNodes;
   };

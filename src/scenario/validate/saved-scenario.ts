@@ -178,6 +178,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
       coordinator: optional(oneOf('node', 'client', 'server')),
       redis: optional(object({ scripting: optional(flag), multiKeyTransactions: optional(flag) })),
       cpu: optional(object(cpu)),
+      knobs: optional(table(natural)),
       ring: object(ring),
     }),
     network: object(network),

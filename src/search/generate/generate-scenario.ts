@@ -38,6 +38,7 @@ import { oneOf } from './random-choice';
 import { withFastBackgroundWork, withOverlapKeys } from './cluster/overlap';
 import { triggersOf, withoutCpu, withTrigger } from './cluster/overload';
 import { withSteadyLoad } from './cluster/rolling-restarts';
+import { hasFailingKnob, withSmallKnobs } from './cluster/small-knobs';
 import { withSmallLimits } from './cluster/small-limits';
 import { withoutRepair } from './cluster/disable-repair';
 import {
@@ -172,7 +173,8 @@ export function generate(
     expectFailure: [],
     rubric: undefined,
   };
-  return { scenario: generated, kinds, deferred, shape };
+  const mayFail = !keepsAvailability(scenario, joined);
+  return { scenario: withSmallKnobs(generated, random, mayFail), kinds, deferred, shape };
 }
 
 /** A busy node answers so late that its peers can take it for dead. */
@@ -314,6 +316,7 @@ function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario):
   const before = written.cluster.store;
   return (
     promisesAvailability(written) &&
+    !hasFailingKnob(written) &&
     store!.operationTimeoutTicks === before!.operationTimeoutTicks &&
     store!.graceTicks === before!.graceTicks
   );

@@ -23,6 +23,7 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
     'this setting applies only to simulations; a real cluster chooses the coordinator of each request, so remove it',
   ],
   ['cluster.cpu', 'this setting applies only to simulations; remove it'],
+  ['cluster.knobs', 'this setting applies only to simulations; remove it'],
   ['cluster.order', 'this setting applies only to simulations; remove it'],
   [
     'cluster.membership.introducers',

@@ -158,6 +158,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     'cpu.perKilobyte': probe('9ms', CPU),
     'cpu.queue': probe(1, CPU),
     'cpu.membershipFirst': probe(true, CPU, { ...CPU, ...NO_STORE }),
+    knobs: probe({ walChangesPerCommit: 1, recoveryEntriesPerBatch: 1 }, LOG),
     order: probe('falling'),
     ring: probe({ hash: 'murmur3', tokens: 3 }, {}, NO_STORE),
     'redis.scripting': probe(false, {}, { [`${W}.mix`]: { script: '100%' } }),

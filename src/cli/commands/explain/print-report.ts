@@ -3,6 +3,7 @@
 import { formatExplanation, sectionsAsData } from '../../../analysis/explain/format-explanation';
 import type { Passes } from '../../../analysis/explain/passes';
 import { hasStory, storyOf } from '../../../analysis/explain/story/story';
+import { describeKnobs } from '../../../analysis/summary/describe-knobs';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
@@ -24,7 +25,8 @@ export interface ReportStyle {
 /** @param diagram the path of the diagram that has been written, if any */
 export function printReport(report: Report, style: ReportStyle, diagram?: string): void {
   const { scenario, isJson, run } = style;
-  const { what, opening = [], parts } = report;
+  const { what, parts } = report;
+  const opening = [...(report.opening ?? []), ...describeKnobs(scenario)];
   const again = style.again + report.flag;
   if (isJson) {
     const [first, ...more] = parts.map(({ verdict, cause = null, explanation, result }) => ({

@@ -8,6 +8,7 @@ import { type AppliedChange, applyChange } from '../../data/apply-change';
 import type { Entry } from '../../../host/procedure';
 import { covers, isAlive, laterVersion, NO_EXPIRY, NO_VERSION, tombstone } from '../../data/record';
 import type { StoredRecord, Version } from '../../../host/stored-record';
+import { knob, type KnobSource } from '../../../host/knob';
 import { isProcedure } from '../../data/procedure';
 import { APPLIED, failure, NOT_FOUND, type Result, success } from '../command';
 import { tokenOf } from './ballot';
@@ -57,10 +58,10 @@ export interface BatchOutput {
 }
 
 /** A batch ends once its receipts reach this size. */
-const BATCH_BYTES = 512 * 1024;
+const BATCH_BYTES = knob('consensusBatchBytes', 512 * 1024, 1, 'causesErrors');
 
-export function applyBatch(input: BatchInput): BatchOutput {
-  return new Batch(input).run();
+export function applyBatch(input: BatchInput, host: KnobSource = {}): BatchOutput {
+  return new Batch(input, host).run();
 }
 
 class Batch {
@@ -72,7 +73,10 @@ class Batch {
   private hasIssuedToken = false;
   private lacksEvidence = false;
 
-  constructor(private readonly input: BatchInput) {
+  constructor(
+    private readonly input: BatchInput,
+    private readonly host: KnobSource,
+  ) {
     const { record } = input.state;
     this.entry = isAlive(record, input.now) ? record : undefined;
   }
@@ -83,7 +87,7 @@ class Batch {
     for (const command of commands) {
       // A ballot yields only one fencing token.
       const needsBallot = this.hasIssuedToken && command.change.returns === 'token';
-      if (needsBallot || this.bytes >= BATCH_BYTES) break;
+      if (needsBallot || this.bytes >= BATCH_BYTES.on(this.host)) break;
       written.push(command.type === 'read' ? undefined : this.execute(command));
     }
     const { entry } = this;

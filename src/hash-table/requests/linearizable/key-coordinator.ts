@@ -3,6 +3,7 @@
 import type { Audit } from '../../../host/base/audit';
 import { InFlightMap } from '../../../host/base/in-flight-map';
 import type { Address } from '../../../host/base/address';
+import { knob } from '../../../host/knob';
 import { isProcedure } from '../../data/procedure';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
@@ -18,8 +19,8 @@ import { IdleRounds } from './watch';
 /** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
 const UNCONTENDED_REPLICAS_MAX = 3;
 /** No client waits for the rounds that close abandoned promises, so admission cannot limit them. */
-const SETTLES_PER_SWEEP = 256;
-const SETTLE_BYTES_MAX = 1_048_576;
+const SETTLES_PER_SWEEP = knob('consensusSettlesPerSweep', 256, 1);
+const SETTLE_BYTES_MAX = knob('consensusSettleBytes', 1_048_576, 1);
 
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
@@ -169,7 +170,7 @@ export class KeyCoordinator {
     // Rounds that time out in a queue leave their promises open, so they would sustain an overload.
     // After one, their number therefore grows by only one per sweep.
     const roundsMax = Math.min(
-      SETTLES_PER_SWEEP,
+      SETTLES_PER_SWEEP.on(host),
       (now - this.congestedAt) / this.context.sweepTicks,
     );
     let rounds = 0;
@@ -182,9 +183,9 @@ export class KeyCoordinator {
     }
     return (key) => {
       if (rounds >= roundsMax) return false;
-      const size = replica.sizeAbove(key, SETTLE_BYTES_MAX / SETTLES_PER_SWEEP);
+      const size = replica.sizeAbove(key, SETTLE_BYTES_MAX.on(host) / SETTLES_PER_SWEEP.on(host));
       if (size !== undefined) {
-        if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX) return false;
+        if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX.on(host)) return false;
         bytes += size;
         settling.set(key, { size, endsAt: now + options.operationTimeoutTicks });
       }

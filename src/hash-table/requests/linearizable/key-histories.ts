@@ -7,6 +7,7 @@
 import type { ChangeResult } from '../../data/change';
 import { covers, isSameVersion, laterVersion, NO_VERSION, versionAt } from '../../data/record';
 import type { Version } from '../../../host/stored-record';
+import { knob } from '../../../host/knob';
 import { RequestMap } from '../../messages/request-map';
 import { ExpiringTable } from '../../replica/expiring-table';
 import type { RetryTable } from '../../replica/retry-memory';
@@ -30,9 +31,9 @@ import { binarySearch } from '../../../common/binary-search';
 export const RETRY_WINDOW_TIMEOUTS = 3;
 const FACT_BYTES = 400;
 /** A longer previous value is kept apart from its receipt, so that it is evicted before any fact. */
-const SMALL_RESULT_LENGTH = 256;
-const EVICTION_BATCH = 64;
-const EXPIRY_BATCH = 2_048;
+const SMALL_RESULT_LENGTH = knob('retriesSmallResultLength', 256, 0);
+const EVICTION_BATCH = knob('retriesEvictionBatch', 64, 1);
+const EXPIRY_BATCH = knob('retriesExpiryBatch', 2_048, 2);
 
 /** An accepted ballot and the rounds that led to it, including its own. */
 export interface Head {
@@ -235,7 +236,7 @@ export class KeyHistories implements RetryTable, WriteObserver {
       lineage:
         head === undefined || isSameVersion(accepted, held)
           ? undefined
-          : lineageToSend(head.lineage),
+          : lineageToSend(head.lineage, this.context.host),
       receipts,
       witnessed,
       spans: [...relevant],
@@ -243,7 +244,11 @@ export class KeyHistories implements RetryTable, WriteObserver {
   }
 
   shrink(): void {
-    for (let i = 0; i < EVICTION_BATCH && this.oldest !== undefined; i++, this.evictions++)
+    for (
+      let i = 0;
+      i < EVICTION_BATCH.on(this.context.host) && this.oldest !== undefined;
+      i++, this.evictions++
+    )
       this.forgetOldest();
   }
 
@@ -268,7 +273,8 @@ export class KeyHistories implements RetryTable, WriteObserver {
     while (spans.length > 1 && covers(history.forgotten, spans[0]!.ballot)) spans.shift();
     for (const receipt of receipts) {
       const { result } = receipt;
-      const isLarge = result !== undefined && result.previous.length > SMALL_RESULT_LENGTH;
+      const isLarge =
+        result !== undefined && result.previous.length > SMALL_RESULT_LENGTH.on(this.context.host);
       this.add(history, 'receipt', ballot, isLarge ? { ...receipt, result: undefined } : receipt);
       if (isLarge) this.largeResults.set(nameOf(receipt), result, bytesOfResult(result));
     }
@@ -326,7 +332,11 @@ export class KeyHistories implements RetryTable, WriteObserver {
     const now = this.context.host.monotonicNow();
     if (this.largeResults.size > 0) this.largeResults.expire();
     // A bounded number at a time, but more than a write adds, so that no single write pauses the node.
-    for (let i = 0; i < EXPIRY_BATCH && (this.oldest?.expiresAt ?? Infinity) < now; i++)
+    for (
+      let i = 0;
+      i < EXPIRY_BATCH.on(this.context.host) && (this.oldest?.expiresAt ?? Infinity) < now;
+      i++
+    )
       this.forgetOldest();
   }
 

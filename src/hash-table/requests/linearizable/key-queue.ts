@@ -32,6 +32,7 @@ import { Round } from './round';
 import { type IdleRounds, purgeHorizon } from './watch';
 import type { Address } from '../../../host/base/address';
 import { recordEvent } from '../../../host/base/events';
+import { knob } from '../../../host/knob';
 
 export interface QueueContext extends AtomicContext {
   readonly fastPath: FastPath;
@@ -58,7 +59,7 @@ interface Queued {
 /** Postpones the failover of the commands that a node has forwarded to this one. */
 export const BUSY: AtomicMessage = { kind: 'keyBusy' };
 
-const BATCH_MAX = 1_024;
+const BATCH_MAX = knob('consensusBatchCommands', 1_024, 1, 'causesErrors');
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
 /**
@@ -285,7 +286,9 @@ export class KeyQueue {
 
   private beginRound(): void {
     const { context } = this;
-    const batch = this.waiting.splice(0, BATCH_MAX).filter((queued) => this.checkStamp(queued));
+    const batch = this.waiting
+      .splice(0, BATCH_MAX.on(context.host))
+      .filter((queued) => this.checkStamp(queued));
     if (!context.clock.wall.isKnown()) {
       this.abandon(batch, 'clock skew');
       return;
@@ -322,7 +325,7 @@ export class KeyQueue {
         return {
           record,
           receipts: { since: base, list: receipts },
-          lineage: lineageToSend(state.lineage),
+          lineage: lineageToSend(state.lineage, context.host),
         };
       },
       ended: (reason, conflict) => {
@@ -391,7 +394,7 @@ export class KeyQueue {
     // Scripts get the ballot's time, which never decreases for a key. If it is further ahead than
     // clocks can differ, it stems from clocks that were since corrected, so use the local time.
     const isPlausible = ballot.timestamp - now <= 2 * (options.maxClockOffsetTicks ?? Infinity);
-    return applyBatch({
+    const input = {
       ballot,
       commands: batch.map(({ command }) => command),
       ids,
@@ -403,7 +406,8 @@ export class KeyQueue {
       oldestStamp: this.oldestStamp,
       procedures,
       unchangedSince: idleRounds.since(this.key, state.record?.version ?? NO_VERSION),
-    });
+    };
+    return applyBatch(input, this.context.host);
   }
 
   private onChosen({ prepare, quorum }: Round, batch: Queued[], output: BatchOutput): void {

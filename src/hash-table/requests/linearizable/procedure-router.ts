@@ -17,20 +17,23 @@ import {
 import type { RequestContext } from '../request-context';
 import type { ProcedureRunner } from './procedure-runner';
 import { isUnchanged, purgeHorizon, watchOf } from './watch';
+import { knob } from '../../../host/knob';
 
 type Execute = (command: Command, endsAt: number, done: Done) => void;
 
-const KEYS_MAX = 1_024;
+const KEYS_MAX = knob('proceduresPolledKeys', 1_024, 1);
 
 export class ProcedureRouter {
   /** The keys whose last procedure wrote nothing, as when clients poll a lock that is taken. */
-  private readonly polled = new RecentMap<string, true>(KEYS_MAX);
+  private readonly polled: RecentMap<string, true>;
 
   constructor(
     private readonly context: RequestContext,
     private readonly runner: ProcedureRunner,
     private readonly engine: { readonly read: Execute; readonly forward: Execute },
-  ) {}
+  ) {
+    this.polled = new RecentMap(KEYS_MAX.on(context.host));
+  }
 
   execute(command: Command, endsAt: number, done: Done): void {
     const { key, change, stamp, id } = command;

@@ -3,14 +3,15 @@
 import type { ChangeResult } from '../../data/change';
 import { laterVersion } from '../../data/record';
 import type { InheritedReceipt, Lineage, Receipt, RoundSummary } from './messages';
+import { knob, type KnobSource } from '../../../host/knob';
 
 const RECEIPT_BYTES = 200;
 /** The limit on the results in one list of a message, which keeps it within the message size. */
 export const RESULT_BYTES_MAX = 1_100_000;
 /** Most replicas already have the results of chosen rounds, so large ones are not sent again. */
-const CHOSEN_RESULT_BYTES_MAX = 64_000;
+const CHOSEN_RESULT_BYTES_MAX = knob('consensusChosenResultBytes', 64_000, 0, 'causesErrors');
 /** The overhead of pending rounds beyond which a lineage drops the oldest. */
-const PENDING_OVERHEAD_MAX = 500_000;
+const PENDING_OVERHEAD_MAX = knob('consensusPendingOverheadBytes', 500_000, 0, 'causesErrors');
 /** What a frame has left for a lineage, beside a record and a batch's receipts of the largest size. */
 const LINEAGE_BYTES_MAX = 1_500_000;
 /** A bound on the encoded size of a span, or of a receipt without its ID and values. */
@@ -47,19 +48,19 @@ export function resultLimiter(bytesMax: number): (receipt: InheritedReceipt) => 
 }
 
 /** Limits the size of a lineage for a message. */
-export function lineageToSend({ since, chosen, pending }: Lineage): Lineage {
+export function lineageToSend({ since, chosen, pending }: Lineage, host: KnobSource = {}): Lineage {
   let first = pending.length;
   let overhead = 0;
   for (; first > 0; first--) {
     const total = overhead + overheadOf(pending[first - 1]!);
-    if (total > PENDING_OVERHEAD_MAX) break;
+    if (total > PENDING_OVERHEAD_MAX.on(host)) break;
     overhead = total;
   }
   for (const round of chosen) overhead += overheadOf(round);
-  const room = LINEAGE_BYTES_MAX - CHOSEN_RESULT_BYTES_MAX - overhead;
+  const room = LINEAGE_BYTES_MAX - CHOSEN_RESULT_BYTES_MAX.on(host) - overhead;
   return {
     since: laterVersion(since, pending[first - 1]?.ballot),
-    chosen: withLimitedResults(chosen, CHOSEN_RESULT_BYTES_MAX),
+    chosen: withLimitedResults(chosen, CHOSEN_RESULT_BYTES_MAX.on(host)),
     pending: withLimitedResults(pending.slice(first), room),
   };
 }

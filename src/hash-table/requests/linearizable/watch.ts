@@ -5,6 +5,7 @@
 
 import { covers, isSameVersion } from '../../data/record';
 import type { Version } from '../../../host/stored-record';
+import { knob } from '../../../host/knob';
 import { ExpiringTable } from '../../replica/expiring-table';
 import type { Result } from '../command';
 import type { RequestContext } from '../request-context';
@@ -33,7 +34,7 @@ export function isUnchanged(watch: string, { since, exists, horizon }: WatchedKe
   return (exists || startedAt >= horizon) && existed === Number(exists) && covers(version, since);
 }
 
-const IDLE_KEYS_MIN = 1_024;
+const IDLE_KEYS_MIN = knob('watchIdleKeys', 1_024, 0, 'causesErrors');
 
 /**
  * A coordinator's rounds that wrote nothing. Each round gives the record a new version, so without
@@ -42,8 +43,10 @@ const IDLE_KEYS_MIN = 1_024;
  */
 export class IdleRounds {
   private readonly byKey: ExpiringTable<Record<'since' | 'base' | 'ballot', Version>>;
+  private readonly keysMin: number;
 
   constructor({ host, replica, options }: RequestContext) {
+    this.keysMin = IDLE_KEYS_MIN.on(host);
     this.byKey = new ExpiringTable(host, replica.retryMemory, (options.graceTicks ?? Infinity) / 2);
   }
 
@@ -57,7 +60,7 @@ export class IdleRounds {
   }
 
   add(key: string, base: Version, ballot: Version): void {
-    this.byKey.expire(IDLE_KEYS_MIN);
+    this.byKey.expire(this.keysMin);
     this.byKey.set(key, { since: this.since(key, base), base, ballot }, 0);
   }
 }

@@ -4,6 +4,7 @@ import { collectionOf } from '../system-records';
 import type { KeySpace } from '../../index/token-index';
 import { compareVersions, INTERNAL_KEY_PREFIX, recordField } from '../../data/record';
 import type { StoredRecord } from '../../../host/stored-record';
+import { knob, type KnobSource } from '../../../host/knob';
 import type { Deadline, DeadlineKind } from '../storage';
 import type { Batch, BufferedTable } from './buffered-table';
 import { RecordCache } from './record-cache';
@@ -34,7 +35,7 @@ export interface TableRecordsOptions {
 }
 
 /** The number of rows that an iterator reads at a time. */
-const ROWS_PER_PAGE = 250;
+const ROWS_PER_PAGE = knob('tableRowsPerPage', 250, 1);
 const NO_BYTES = new Uint8Array(0);
 
 export class TableRecords {
@@ -47,6 +48,7 @@ export class TableRecords {
   constructor(
     readonly rows: BufferedTable,
     { space, cacheBytes, isRemoving }: TableRecordsOptions,
+    private readonly host: KnobSource = {},
   ) {
     this.index = new TableIndex(space, rows, isRemoving);
     this.cache = new RecordCache(cacheBytes);
@@ -134,12 +136,12 @@ export class TableRecords {
   /** The iterator may outlive a handler. It does not yield records that were removed meanwhile. */
   private *recordsUnder(prefix: string): Generator<readonly [string, StoredRecord], void> {
     for (let from = prefix; ;) {
-      const page = this.rows.scan(from, endOf(prefix), ROWS_PER_PAGE);
+      const page = this.rows.scan(from, endOf(prefix), ROWS_PER_PAGE.on(this.host));
       for (const [row] of page) {
         const header = this.rows.get(row, headerField);
         if (header !== undefined) yield [row, this.recordAt(row, header)];
       }
-      if (page.length < ROWS_PER_PAGE) return;
+      if (page.length < ROWS_PER_PAGE.on(this.host)) return;
       from = after(page.at(-1)![0]);
     }
   }

@@ -14,11 +14,12 @@ import type { TableRecords } from './table-records';
 import { emptySummary, summaryField } from './table-summary';
 import type { TableWriter } from './table-writer';
 import { recordEvent } from '../../../host/base/events';
+import { knob } from '../../../host/knob';
 
 /** The number of entries that a migration imports between two progress events. */
 const ENTRIES_PER_REPORT = 100_000;
 /** During recovery, the write buffer is emptied when it has reached this size. */
-const BATCH_BYTES = 256 * 1024;
+const BATCH_BYTES = knob('tableRecoveryBatchBytes', 256 * 1024, 1, 'slowsDisk');
 
 type Outcome = ReplayResult | FileDamage;
 
@@ -101,7 +102,7 @@ export class TableRecovery {
   private *withBatches(replay: DiskTask<Outcome>): DiskTask<Outcome> {
     for (let result = RESUME; ;) {
       const step = replay.next(result);
-      if (this.records.rows.bytes >= BATCH_BYTES) {
+      if (this.records.rows.bytes >= BATCH_BYTES.on(this.host)) {
         this.isEmpty = false;
         yield* this.writer.writeBatch();
       }

@@ -22,18 +22,19 @@ import { TableRecords, type TableRecordsOptions } from './table-records';
 import { TableRecovery } from './table-recovery';
 import { TableWriter } from './table-writer';
 import { recordEvent } from '../../../host/base/events';
+import { knob } from '../../../host/knob';
 
 const MIB = 1024 * 1024;
 /** The write buffer is written to the table at this size, or after `snapshotEvery / 4` changes. */
-const BATCH_BYTES = MIB / 4;
-/** Commits wait while the write buffer is larger than this. */
-const BUFFER_BYTES_MAX = 4 * MIB;
+const BATCH_BYTES = knob('tableBatchBytes', MIB / 4, 512);
+/** Commits wait while the write buffer holds more than this many batches. */
+const BUFFER_BATCHES_MAX = knob('tableBufferedBatches', 16, 1, 'causesErrors');
 /** A checkpoint starts when the WAL reaches this size, which bounds the time of a restart. */
-const CHECKPOINT_LOG_BYTES = 16 * MIB;
+const CHECKPOINT_LOG_BYTES = knob('tableCheckpointLogBytes', 16 * MIB, 1024);
 /** Commits wait for a running checkpoint while the WAL is larger than this. */
-const LOG_BYTES_MAX = 48 * MIB;
+const LOG_BYTES_MAX = knob('tableLogBytes', 48 * MIB, 1024, 'causesErrors');
 /** The table is fully compacted once deletes have freed this much plus a quarter of the live data. */
-const FREED_BYTES_MIN = 4 * MIB;
+const FREED_BYTES_MIN = knob('tableFreedBytes', 4 * MIB, 64);
 
 export interface TableStateOptions extends WalStorageOptions, TableRecordsOptions {
   readonly reportsRecovered: boolean;
@@ -58,7 +59,7 @@ export class TableState implements WalState {
     private readonly onProgress: () => void,
   ) {
     const rows = new BufferedTable(host.disk.table!, (failure) => this.fail(failure));
-    this.records = new TableRecords(rows, options);
+    this.records = new TableRecords(rows, options, host);
     this.writer = new TableWriter(this.records, onProgress);
   }
 
@@ -98,15 +99,16 @@ export class TableState implements WalState {
   }
 
   admission(logBytes: number): 'commit' | 'wait' | 'full' {
-    const isLogTooLong = this.isCheckpointing && logBytes > LOG_BYTES_MAX;
-    if (!isLogTooLong && this.records.rows.bytes <= BUFFER_BYTES_MAX) return 'commit';
+    const isLogTooLong = this.isCheckpointing && logBytes > LOG_BYTES_MAX.on(this.host);
+    const bytesMax = BUFFER_BATCHES_MAX.on(this.host) * BATCH_BYTES.on(this.host);
+    if (!isLogTooLong && this.records.rows.bytes <= bytesMax) return 'commit';
     return this.writer.isFull ? 'full' : 'wait';
   }
 
   needsSnapshot(logBytes: number, isUnfinished: boolean): boolean {
     // If the disk is too full to rotate the WAL, try again only after the next commit.
     if (this.hasRotationFailed) return false;
-    return isUnfinished || logBytes >= CHECKPOINT_LOG_BYTES || this.isCompactionDue;
+    return isUnfinished || logBytes >= CHECKPOINT_LOG_BYTES.on(this.host) || this.isCompactionDue;
   }
 
   hasChangesForSnapshot(changes: number): boolean {
@@ -143,7 +145,8 @@ export class TableState implements WalState {
 
   private writeIfDue(): void {
     const hasChanges = 4 * this.unwrittenChanges >= this.options.snapshotEvery;
-    if (this.isWriting || !(hasChanges || this.records.rows.bytes >= BATCH_BYTES)) return;
+    if (this.isWriting || !(hasChanges || this.records.rows.bytes >= BATCH_BYTES.on(this.host)))
+      return;
     this.isWriting = true;
     this.unwrittenChanges = 0;
     this.disk.start(this.writer.writeBatch(), () => {
@@ -156,7 +159,7 @@ export class TableState implements WalState {
   /** The engine compacts only as it receives writes, so deletes alone would not free disk space. */
   private get isCompactionDue(): boolean {
     const { freedBytes, liveBytes } = this.records.summary;
-    return !this.isCompacting && freedBytes >= FREED_BYTES_MIN + liveBytes / 4;
+    return !this.isCompacting && freedBytes >= FREED_BYTES_MIN.on(this.host) + liveBytes / 4;
   }
 
   private compact(): void {

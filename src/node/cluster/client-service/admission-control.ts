@@ -4,17 +4,23 @@
  */
 
 import { Queue } from '../../../host/base/queue';
+import { knob, type KnobSource } from '../../../host/knob';
 import { SMALL_BYTES } from '../../../hash-table/data/record-size';
 import { ConcurrencyLimit } from './concurrency-limit';
 
-const SMALL_OPERATIONS_MAX = 1_024;
+const SMALL_OPERATIONS_MAX = knob('admissionOperations', 1_024, 1, 'causesErrors');
 /**
  * Limits on the large operations in flight. Their bytes delay every other message between the same
  * nodes, so they must take only a small part of the time limit to send and to store.
  */
-const LARGE_BYTES_MAX = 8_388_608;
+const LARGE_BYTES_MAX = knob('admissionLargeBytes', 8_388_608, 65_536, 'causesErrors');
 /** The client library has a connection to every node, so it gets this much on each. */
-const LARGE_BYTES_PER_CONNECTION = 1_048_576;
+const LARGE_BYTES_PER_CONNECTION = knob(
+  'admissionConnectionBytes',
+  1_048_576,
+  32_768,
+  'causesErrors',
+);
 /**
  * An operation that had to wait for admission starts only if it has used at most this share of its
  * time. Otherwise an overloaded node would spend its capacity on operations that then time out.
@@ -26,7 +32,7 @@ const SHORT_WAIT_TICKS = 150;
 /** The client library must get its reply within a second, or it sends the request a second time. */
 const OWN_DEADLINE_WAIT_TICKS = 400;
 
-export interface AdmissionOptions {
+export interface AdmissionOptions extends KnobSource {
   /** The monotonic clock. */
   readonly now: () => number;
   /** The time limit of an operation, from its arrival. */
@@ -70,10 +76,14 @@ export class AdmissionControl {
     const { bytesMax, replicas = 3 } = options;
     // A coordinator sends each value to all other replicas, and the limits allow for two of them.
     const scale = 2 / Math.max(2, replicas - 1);
-    this.small = new Lane(bytesMax ?? SMALL_OPERATIONS_MAX * SMALL_BYTES, Infinity, options);
+    this.small = new Lane(
+      bytesMax ?? SMALL_OPERATIONS_MAX.on(options) * SMALL_BYTES,
+      Infinity,
+      options,
+    );
     this.large = new Lane(
-      bytesMax ?? scale * LARGE_BYTES_MAX,
-      scale * LARGE_BYTES_PER_CONNECTION,
+      bytesMax ?? scale * LARGE_BYTES_MAX.on(options),
+      scale * LARGE_BYTES_PER_CONNECTION.on(options),
       // The latency of a large operation depends on its size more than on the load.
       { ...options, isCongested: () => false },
     );

@@ -8,6 +8,7 @@ import type { Audit } from '../../../host/base/audit';
 import type { Host } from '../../../host/host';
 import { covers, isSameVersion } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
+import { knob } from '../../../host/knob';
 import {
   type ClientInvalidate,
   type ClientWatch,
@@ -42,8 +43,9 @@ interface Session {
 
 type Respond = (reply: ClientInvalidate) => void;
 
-const SESSIONS_MAX = 4_096;
-const BYTES_MAX = 32 * 1024 * 1024;
+const SESSIONS_MAX = knob('cacheSessions', 4_096, 1);
+const BYTES_MAX = knob('cacheTrackedBytes', 32 * 1024 * 1024, 2048);
+const UNACKNOWLEDGED_MAX = knob('cacheInvalidations', INVALIDATIONS_MAX, 1);
 const ENTRY_OVERHEAD_BYTES = 300;
 const HOLD_TICKS = 750;
 const IDLE_TICKS = 10_000;
@@ -56,11 +58,12 @@ export class ReaderTable {
   private invalidations = 0;
   private overflows = 0;
 
-  constructor(private readonly host: Pick<Host, 'monotonicNow' | 'random'>) {}
+  constructor(private readonly host: Pick<Host, 'monotonicNow' | 'random' | 'knobs'>) {}
 
   /** Tracks a key that a client has read. Returns its session, or 0 if the table is full. */
   track(reader: string, key: string, version: Version): number {
-    while (this.bytes + bytesOf(key) > BYTES_MAX) this.overflow(this.largestSession());
+    while (this.bytes + bytesOf(key) > BYTES_MAX.on(this.host))
+      this.overflow(this.largestSession());
     const session = this.byReader.get(reader) ?? this.open(reader);
     if (session === undefined) return 0;
     const known = session.versions.get(key);
@@ -80,7 +83,8 @@ export class ReaderTable {
       this.untrack(session, key);
       this.invalidations++;
       session.sequence++;
-      if (session.unacknowledged.push(key) > INVALIDATIONS_MAX) this.overflow(session);
+      if (session.unacknowledged.push(key) > UNACKNOWLEDGED_MAX.on(this.host))
+        this.overflow(session);
       else this.answer(session);
     }
   }
@@ -136,7 +140,7 @@ export class ReaderTable {
   }
 
   private open(reader: string): Session | undefined {
-    if (this.sessions.size === SESSIONS_MAX) {
+    if (this.sessions.size === SESSIONS_MAX.on(this.host)) {
       this.overflows++;
       return undefined;
     }

@@ -33,6 +33,7 @@ const CLUSTER_FIELDS = [
   'storage',
   'redis',
   'cpu',
+  'knobs',
 ];
 
 /**

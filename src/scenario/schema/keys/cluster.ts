@@ -5,6 +5,7 @@ import { NODES_MAX } from '../../parts/cluster-limits';
 import { count, duration, node, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
 import { cpu } from './cpu';
+import { knobs } from './knobs';
 import { membership } from './membership';
 import { redis } from './redis';
 import { replication } from './replication';
@@ -26,6 +27,7 @@ const commonKeys = {
   storage,
   redis,
   cpu,
+  knobs,
   start: word(
     'Whether the initial nodes join through an introducer, or already know each other (`converged`; swim and lifeguard only).',
     ['joining', 'converged'],
