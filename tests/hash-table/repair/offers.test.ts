@@ -87,3 +87,16 @@ test('offers are sent in batches, with at most a few thousand unanswered', () =>
   expect(seen.size).toBe(keys.length);
   expect(Math.max(...sizes)).toBe(1_000);
 });
+
+test('lost offers are sent again although the rest of their pass offers nothing', () => {
+  const { host, down, offers, offered, fire } = setUp();
+  Object.assign(host, { knobs: { offersKeysPerBatch: 2, offersUnansweredKeys: 1 } });
+  down.add(3);
+  offers.set('a', [2]);
+  offers.set('b', [2]);
+  offers.set('c', [3]);
+  offers.offerAll();
+  expect(offered()).toEqual(['a to n2', 'b to n2']);
+  for (; host.now <= 2 * RETRY; host.now++) fire();
+  expect(offered()).toEqual(['a to n2', 'b to n2']);
+});
