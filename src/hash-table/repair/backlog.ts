@@ -9,6 +9,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Host } from '../../host/host';
+import { knob } from '../../host/knob';
 import type { StreamKeys, StreamRequest } from '../messages/store-messages';
 import type { Replica } from '../replica/replica';
 
@@ -16,7 +17,7 @@ import type { Replica } from '../replica/replica';
 export const PROBE_STREAM = 0;
 
 /** A retry of at most this many bytes costs little more than a probe, so it needs none. */
-export const SMALL_RETRY_BYTES = 4096;
+export const SMALL_RETRY_BYTES = knob('repairSmallRetryBytes', 4096, 1);
 
 export class Backlog {
   private readonly listeners: ((peer: Address) => void)[] = [];

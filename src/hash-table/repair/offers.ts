@@ -154,7 +154,7 @@ export class Offers {
 
   private pauseBusyPeers(): void {
     for (const [peer, { bytes, at }] of this.offered)
-      if (bytes > SMALL_RETRY_BYTES) this.paused.set(peer, at);
+      if (bytes > SMALL_RETRY_BYTES.on(this.host)) this.paused.set(peer, at);
     this.offered.clear();
     for (const [peer, at] of this.paused) {
       if (this.size === 0 || !this.isUp(peer)) this.paused.delete(peer);

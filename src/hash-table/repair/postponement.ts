@@ -8,7 +8,7 @@ import { knob } from '../../host/knob';
 import type { Peers } from '../ring/peers';
 
 /** A lasting overload must not stop repairs altogether. */
-const POSTPONEMENT_TICKS_MAX = knob('repairPostponementTicks', 30_000, 100);
+const POSTPONEMENT_TICKS_MAX = knob('repairPostponement', 30_000, 100);
 
 /** Returns a function that tells whether to skip the repair that is due now. */
 export function postponement(

@@ -32,7 +32,7 @@ const LIST_ENTRIES = knob('repairEntriesPerMessage', LIST_MAX, 1);
 const REQUESTED_MAX = knob('repairRequestedRecords', 10_000, 2);
 
 /** Up to this many outstanding requests can be repeated to another peer without a probe. */
-const FEW_REQUESTS = 128;
+const FEW_REQUESTS = knob('repairFewRequests', 128, 0);
 /** The number of retry periods for which a busy node remembers a request. */
 const BUSY_PERIODS = 30;
 
@@ -66,7 +66,7 @@ export class RecordExchange {
 
   /** Whether the records that this node has requested may be overdue only because it is slow. */
   get isBusy(): boolean {
-    return this.backlog.isBehind || this.requests.size > FEW_REQUESTS;
+    return this.backlog.isBehind || this.requests.size > FEW_REQUESTS.on(this.host);
   }
 
   senderTo(peer: Address): CopySender {
@@ -196,7 +196,7 @@ export class RecordExchange {
     // A peer ignores a request for a record that it has in flight, but another peer cannot know.
     if (peer === from) return hasDrained || this.hasTimedOut(at);
     if (!this.hasTimedOut(at)) return false;
-    if (hasDrained || this.requests.size <= FEW_REQUESTS) return true;
+    if (hasDrained || this.requests.size <= FEW_REQUESTS.on(this.host)) return true;
     // The record may be in this node's own queue, which a probe of any peer passes through.
     this.backlog.probe(peer, at);
     return false;

@@ -55,7 +55,7 @@ export class SendWindow {
     const { key, record } = copy;
     const earlier = this.inFlight.get(key);
     const isRepeated = earlier !== undefined && isSameVersion(earlier.version, record.version);
-    if (isRepeated && this.bytes > SMALL_RETRY_BYTES) return false;
+    if (isRepeated && this.bytes > SMALL_RETRY_BYTES.on(this.host)) return false;
     this.release(key);
     const bytes = OVERHEAD_BYTES + valuesLength(record);
     const sentAt = this.host.monotonicNow();

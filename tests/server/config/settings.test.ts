@@ -17,6 +17,10 @@ test('a config file overrides only the settings that it names', () => {
 test.each([
   ['cluster:\n  replication: { qourum: strict }', 'c.yaml:2:18: cluster.replication.qourum: unkn'],
   ['cluster: { replication: { r: 1 } }', 'c.yaml:1:25: cluster.replication.quorum: strict needs R'],
+  [
+    'cluster: { knobs: { hintsPerBatch: 1 } }',
+    'cluster.knobs: this setting applies only to simulations',
+  ],
   ['cluster: { nodes: 3 }', 'c.yaml:1:12: cluster.nodes: this setting applies only to simulations'],
   ['duration: 1s', 'c.yaml:1:1: duration: this key is not allowed in a config file'],
   ['cluster: { ring: auto }', 'c.yaml:1:18: cluster.ring: the value must be a map'],
