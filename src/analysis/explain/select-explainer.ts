@@ -2,6 +2,7 @@
 
 import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../../history/event';
 import { asHeartbeat } from '../../membership/protocols';
+import { hasBuiltInInvariants } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Ancestry } from './trace/ancestry';
 import { ClientOutcomeExplainer } from './operations/client-outcome';
@@ -21,6 +22,9 @@ const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };
 
 /** A no-op explainer, for events that need no explanation beyond their causal chain. */
 export const NO_EXPLAINER: Explainer = { on: () => undefined, analyze: () => NOTHING };
+
+const AUDITED =
+  'A periodic audit of the built-in node found this, so the bug may have acted some seconds earlier.';
 
 /**
  * Returns how many gossip rounds without a new heartbeat it takes to suspect a member, and to
@@ -73,8 +77,9 @@ export function explainerFor(
         ? NO_EXPLAINER
         : new HintExplainer(event, hint, hintTracker!.writeOf(hint));
     }
-    case 'storeEvent':
     case 'invariantViolated':
+      return new StoreEventExplainer(event, hasBuiltInInvariants(scenario.cluster) ? AUDITED : '');
+    case 'storeEvent':
     case 'propertyChanged':
       return new StoreEventExplainer(event);
     case 'lost':

@@ -463,6 +463,11 @@ test('a violation names its node and key, and can be explained', () => {
   expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
 });
 
+test('the explanation of a violation says if a periodic audit found it', () => {
+  skip(HintedHandoff, 'onMissed')();
+  expect(auditCheck(scenarioFor('hints'), '1', 'invariants')).toEqual([]);
+});
+
 test('every invariant has a planted bug, and a row in the manual', () => {
   const sources = ['application/production/audit', 'membership', 'hash-table', 'node'].flatMap(
     (directory) =>

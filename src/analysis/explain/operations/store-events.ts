@@ -48,7 +48,11 @@ export class StoreEventLog {
 export class StoreEventExplainer implements Explainer {
   private readonly log = new StoreEventLog();
 
-  constructor(private readonly event: SimulationEvent) {}
+  /** @param uncaused what to say if no message or timer led to the event */
+  constructor(
+    private readonly event: SimulationEvent,
+    private readonly uncaused = '',
+  ) {}
 
   on(view: EventView): void {
     if (view.id < this.event.id) this.log.on(view);
@@ -62,7 +66,7 @@ export class StoreEventExplainer implements Explainer {
       cause = { ...cause, type: nameOfMessage(sent.type, sent.message) };
     const why =
       cause === undefined || cause.kind === 'stored'
-        ? ''
+        ? this.uncaused
         : `This happened when ${describeEvent(cause, context)}.`;
     return { why, parts: this.log.report(0, context).parts, marks: [], nodes: [] };
   }
