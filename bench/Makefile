@@ -1,6 +1,6 @@
 # The benchmarks. The main Makefile includes this file, so paths are relative to the repository's root.
 BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-restart bench-client bench-page \
-  search-planted search-protocols search-programs search-mutants search-coverage
+  bench-playground search-planted search-protocols search-programs search-mutants search-coverage
 .PHONY: $(BENCHMARKS)
 
 # In this directory, make passes its goals to the main Makefile.
@@ -47,6 +47,10 @@ bench-client: bundles ## Compares the client library with ioredis
 bench-page: bundles ## Measures the viewer in a browser
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
 	node .build/bench-page.js
+
+bench-playground: bundles ## Measures the opening of the playground, and its actions
+	$(BUNDLE) bench/page/playground.ts $(LAZY) --external:playwright-core --outfile=.build/bench-playground.js
+	node .build/bench-playground.js
 
 search-planted search-mutants search-coverage: | $(LUA)
 
