@@ -3,13 +3,13 @@
 import { findPart } from './ui/dom';
 import { Player } from './player';
 import { RunView } from './run-view';
-import type { ViewState } from './view-state';
+import type { OpeningState, ViewState } from './view-state';
 import type { ViewerOutcome, ViewerRun } from './worker/protocol';
 import { cloneTemplate, simulate } from './worker/client';
 
 export interface MountHooks {
   /** Returns the state in which the view opens. It is called just before `onEnd`. */
-  readonly resume?: (outcome: ViewerOutcome) => Partial<ViewState> | undefined;
+  readonly resume?: (outcome: ViewerOutcome) => OpeningState | undefined;
   /** Called when the simulation finishes or fails, before the first draw. */
   readonly onEnd?: () => void;
   /** Called on the first draw, and when the selection, its state or the active faults change. */

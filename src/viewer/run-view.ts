@@ -42,7 +42,7 @@ import type {
 } from './worker/protocol';
 import { showExplanation, showEventDetails } from './panels/event-details';
 import { Timeline } from './timeline/timeline';
-import type { ViewState } from './view-state';
+import type { OpeningState, ViewState } from './view-state';
 import { TimeZoom } from './diagram/pan-zoom';
 
 /** Approximate number of events that the diagram shows at its initial zoom level. */
@@ -178,7 +178,7 @@ export class RunView implements PlayerListener {
   }
 
   /** Explains the first failed check. If none failed, jumps to where the run has something to show. */
-  open(resumed?: Partial<ViewState>, onSelect?: (state: ViewState) => void): void {
+  open(resumed?: OpeningState, onSelect?: (state: ViewState) => void): void {
     const { checks, columns, faults } = this.outcome;
     const moment = resumed?.moment ?? this.run.moment;
     this.onSelect = onSelect;
@@ -189,7 +189,8 @@ export class RunView implements PlayerListener {
     this.hasFailurePanel = true;
     const event = moment === undefined ? findOpeningEvent(columns, faults[0]?.from) : undefined;
     // The list has unexpected failures before expected ones.
-    const failed = checks.findIndex(({ hasFailed }) => hasFailed);
+    const failed =
+      resumed?.skipsFailure === true ? -1 : checks.findIndex(({ hasFailed }) => hasFailed);
     if (failed >= 0) {
       // The explanation goes above the timeline, which would otherwise move when it arrives.
       this.view.classList.add('explaining');

@@ -12,3 +12,8 @@ export interface ViewState extends RingSettings {
   /** The state of `node` at the current time. A new run ignores it. */
   readonly nodeState: NodeState | undefined;
 }
+
+export interface OpeningState extends Partial<ViewState> {
+  /** Whether to open on the ring even if a check has failed. */
+  readonly skipsFailure?: boolean;
+}

@@ -5,7 +5,7 @@
 #
 # 1. Press Play. n5 joins at 8 s, between plum and its owner n2. It is now the first node after
 #    plum, so plum moves from n2 to n5. No other key moves.
-# 2. Go to 15 s and add a node. Which key will n6 take?
+# 2. Go to 15 s and add a node. n6 lands between plum and n5, so plum moves again.
 # 3. Crash n1, and read pear 10 s later. It is lost, because it had only one replica.
 name: Consistent hashing
 duration: 40s

@@ -47,7 +47,7 @@ export class ActionBar {
   /** Makes the controls match the run and its selection, or wait if there is no current run. */
   show(run: FinishedRun | undefined): void {
     this.run = run;
-    for (const button of this.bar.querySelectorAll('button'))
+    for (const button of this.bar.querySelectorAll('button:not(#undo)'))
       button.ariaDisabled = String(run === undefined);
     if (run === undefined) return;
     if (this.bar.parentElement !== run.actions) this.moveTo(run);
@@ -81,7 +81,7 @@ export class ActionBar {
     actions.append(this.bar);
     const { value, options } = this.through;
     const nodes = allNodes(scenario.cluster.nodes);
-    const named = nodes.map((node) => new Option(`through ${nodeName(node)}`, String(node)));
+    const named = nodes.map((node) => new Option(`via ${nodeName(node)}`, String(node)));
     this.through.replaceChildren(options[0]!, ...named);
     this.through.value = Number(value) <= nodes.length ? value : '';
     this.focused?.focus({ preventScroll: true });
@@ -118,9 +118,9 @@ export class ActionBar {
   }
 }
 
-/** The first tick that is not yet shown in part, so that an action changes nothing that was seen. */
+/** The next tick, because some events of the current one are already shown. */
 function tickOf(run: FinishedRun): number {
-  return Math.ceil(run.state()!.moment);
+  return Math.floor(run.state()!.moment) + 1;
 }
 
 /** Returns the action of each button for the selected node. */

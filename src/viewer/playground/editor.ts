@@ -18,7 +18,7 @@ import {
 } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
-import { EditorState } from '@codemirror/state';
+import { EditorState, type SelectionRange } from '@codemirror/state';
 import {
   EditorView,
   highlightSpecialChars,
@@ -78,14 +78,7 @@ export class Editor {
     this.view.dispatch({
       changes: changeBetween(this.text, text),
       annotations: isolateHistory.of('full'),
-      effects: markAdded.of(added),
-    });
-    // The editor's own scrolling would also scroll the page, away from the ring.
-    this.view.requestMeasure({
-      read: (view) => view.lineBlockAt(Math.min(added.at(-1)!.to, view.state.doc.length)).bottom,
-      write: (bottom, { scrollDOM }) => {
-        scrollDOM.scrollTop = bottom - scrollDOM.clientHeight / 2;
-      },
+      effects: [markAdded.of(added), EditorView.scrollIntoView(added.at(-1)!.to)],
     });
   }
 
@@ -116,6 +109,7 @@ export class Editor {
       syntaxHighlighting(highlightStyle),
       diagnosticsField,
       addedSteps,
+      EditorView.scrollHandler.of(scrollWithoutPage),
       autocompletion({ override: [isYaml ? completions : confCompletions] }),
       isYaml ? [faultCheckboxes, hoverTooltip(hoverDocs)] : [],
       keymap.of([...closeBracketsKeymap, ...completionKeymap, ...defaultKeymap, ...historyKeymap]),
@@ -124,6 +118,13 @@ export class Editor {
       }),
     ];
   }
+}
+
+/** Unless the user is typing, a change must not scroll the page away from the ring. */
+function scrollWithoutPage(view: EditorView, { head }: SelectionRange): boolean {
+  if (view.hasFocus) return false;
+  view.scrollDOM.scrollTop = view.lineBlockAt(head).bottom - view.scrollDOM.clientHeight / 2;
+  return true;
 }
 
 /** Returns the change from one text to another, without their common start and end. */

@@ -6,7 +6,7 @@
 import { element } from '../ui/dom';
 import { type MountedRun, mountRun } from '../mount-run';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { ViewState } from '../view-state';
+import type { OpeningState, ViewState } from '../view-state';
 import { prepareWorker } from '../worker/client';
 import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
 
@@ -19,7 +19,7 @@ export interface FinishedRun extends MountedRun {
 export type Opening = (
   previous: ViewState | undefined,
   outcome: ViewerOutcome,
-) => ViewState | undefined;
+) => OpeningState | undefined;
 
 interface Mounted extends MountedRun {
   readonly box: HTMLElement;

@@ -4,7 +4,7 @@ import { formatTime } from '../../common/time-format';
 import { byId } from '../ui/dom';
 import type { TimedAction } from './action';
 import { ActionBar } from './action-bar';
-import { showLesson } from './lesson';
+import { openLesson, showLesson } from './lesson';
 import { callParser } from './parser-client';
 import { Editor } from './editor';
 import { LatestRun, type Opening } from './latest-run';
@@ -15,12 +15,13 @@ import { ExampleMenu, type ExampleTexts } from './example-menu';
 
 /** Debounce delay between the last edit and parsing. */
 const DEBOUNCE_MS = 300;
-const HINT = 'Each action becomes a step below. Edit the text to rerun it.';
+const HINT = 'Click to add steps, or edit the text to rerun it.';
 const CONF_HINT = 'A .conf file has no steps. To act on this run, convert it to YAML.';
 /** The last fraction of a tick, at which all its events are shown. */
 const END_OF_TICK = 1 - 2 ** -20;
 
 const seed = byId('seed') as HTMLInputElement;
+const undo = byId('undo');
 const examples = embeddedText('scenarios').then(
   (json) =>
     new ExampleMenu(
@@ -53,16 +54,17 @@ function showStatus(line: string, isProblem = false): void {
 
 function showControls(): void {
   actionBar.show(isCurrent ? latestRun.finished : undefined);
-  byId('undo').ariaDisabled = String(!editor.canUndo);
+  undo.ariaDisabled = String(!editor.canUndo);
 }
 
 function open(opened: Draft, menu: ExampleMenu): void {
   file = opened.file;
-  showLesson(byId('lesson'), menu.lessonOf(file));
+  const lesson = menu.lessonOf(file);
+  showLesson(byId('lesson'), lesson);
   byId('convert').hidden = !isConfFile(file);
   seed.value = opened.seed;
   editor.open(opened.text, !isConfFile(file));
-  readNow(() => undefined);
+  readNow(lesson === undefined ? () => undefined : openLesson);
 }
 
 function openExample(chosen: string): void {
@@ -132,9 +134,7 @@ async function read(opening: Opening): Promise<void> {
   seed.disabled = named !== undefined;
   if (named !== undefined) seed.value = named;
   document.title = `${scenario.name}, seed ${draft().seed}`;
-  // A lesson plays from its start.
-  const start = menu.lessonOf(file) && { moment: 0 };
-  latestRun.show({ scenario, seed: draft().seed, ...start }, (previous, outcome) => {
+  latestRun.show({ scenario, seed: draft().seed }, (previous, outcome) => {
     actionBar.rememberFocus();
     return opening(previous, outcome);
   });
@@ -161,10 +161,16 @@ async function act(action: TimedAction): Promise<void> {
   readNow((previous, { scripted }) => {
     const result = scripted!.find(({ id }) => 'key' in action && !known.has(id));
     const time = formatTime(action.at, scenario.tickMicros);
-    actionBar.say(result?.text ?? `Added a step at ${time}. Press Play to see what follows.`);
+    actionBar.say(result?.text ?? `Added a step at ${time}. Now press Play.`);
     const moment = (result?.at ?? action.at) + END_OF_TICK;
     const node = action.kind === 'add' ? scenario.cluster.nodes + 1 : previous!.node;
-    return { ...previous!, moment, node, ...('key' in action && { key: action.key }) };
+    return {
+      ...previous,
+      skipsFailure: true,
+      moment,
+      node,
+      ...('key' in action && { key: action.key }),
+    };
   });
 }
 
@@ -191,8 +197,8 @@ async function copyLink(): Promise<void> {
 }
 
 seed.addEventListener('input', readSoon);
-byId('undo').addEventListener('click', () => {
-  if (editor.undo()) readNow(asBefore);
+undo.addEventListener('click', () => {
+  if (editor.undo()) readNow((previous) => previous && { ...previous, skipsFailure: true });
 });
 byId('convert').addEventListener('click', () => {
   report(convert());

@@ -44,12 +44,13 @@ describeInBrowser("the playground's actions in a browser", () => {
     await rerun(() => tab.page.getByLabel('Scenario text').fill(scenario));
   }
 
-  async function goTo(ticks: number): Promise<void> {
-    await tab.page.getByLabel('Simulated time').fill(String(ticks));
+  /** Goes to just before a tick, at which the next action then happens. */
+  async function goTo(tick: number): Promise<void> {
+    await tab.page.getByLabel('Simulated time').fill(String(tick - 1));
   }
 
   async function select(node: string): Promise<void> {
-    await button(node).first().click();
+    await tab.page.locator('.node-choice').selectOption(node);
     await tab.page.locator('#action-node', { hasText: node }).waitFor();
   }
 
@@ -145,6 +146,31 @@ describeInBrowser("the playground's actions in a browser", () => {
     expect(await fingerprint()).toBe(before);
     await action('Read').click();
     expect(await note()).toContain('This cluster stores no keys');
+  });
+
+  test('the ring and the time stay after an action in a run that fails a check', async () => {
+    await open('anomalies/S01-stale-read.fault.yaml');
+    await tab.page.locator('.failure-panel').waitFor();
+    await goTo(12_000);
+    await rerun(() => action('Add a node').click());
+    expect(await tab.page.locator('.verdict').textContent()).toContain('failed');
+    expect(await tab.page.locator('.explaining, .failure-panel:visible').count()).toBe(0);
+    expect(await tab.page.locator('.now').textContent()).toBe('12 s');
+  });
+
+  test('a lesson, its text and the ring fit the first screen, and a narrow one', async () => {
+    await open('lessons/4-quorums.yaml');
+    for (const part of ['#lesson', '#text', '#action-bar', '.ring', '.time']) {
+      const { x, y, width, height } = (await tab.page.locator(part).boundingBox())!;
+      expect([part, x + width <= 1280, y + height <= 800]).toEqual([part, true, true]);
+    }
+    await tab.page.setViewportSize({ width: 360, height: 700 });
+    await rerun(() => action('Read').click());
+    expect(await tab.page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    const { y } = (await action('Read').boundingBox())!;
+    expect([y > 0, y < 700]).toEqual([true, true]);
+    await rerun(() => action('Undo').click());
+    expect((await action('Read').boundingBox())!.y).toBe(y);
   });
 
   test('the lessons lead the menu, and every example has a heading of its subject', async () => {

@@ -45,8 +45,8 @@ describe('gossip', () => {
     const run = runOf(text);
     const bothWays = (kind: string) =>
       [...all('n1 n2 n4 n5', kind, 'n3'), ...all('n3', kind, 'n1 n2 n4 n5')].sort();
-    expect(opinions(run, 0, 12)).toEqual(bothWays('suspected'));
-    expect(opinions(run, 12, 20)).toEqual(bothWays('aliveAgain'));
+    expect(opinions(run, 0, 15)).toEqual(bothWays('suspected'));
+    expect(opinions(run, 15, 20)).toEqual(bothWays('aliveAgain'));
     expect(opinions(run, 20, 30)).toEqual(all('n1 n2 n3 n5', 'suspected', 'n4'));
     expect(opinions(run, 30, 60)).toEqual(all('n1 n2 n3 n5', 'removed', 'n4'));
   });
