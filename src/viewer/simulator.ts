@@ -87,7 +87,7 @@ const NO_RECORDED_STATE = {
   unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
 };
 
-const history = new History('messages', HISTORY_EVENTS_MAX);
+let history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
 let narrator: Narrator | undefined;
@@ -157,7 +157,15 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
   return attachPlugins(attachPrograms(scenario, programs), createPlugins(definitions, paths));
 }
 
+/** The playground reuses workers, so forget any earlier run and stop its explanations. */
+function forgetRun(): void {
+  history = new History('messages', HISTORY_EVENTS_MAX);
+  keys = narrator = narrating = undefined;
+  explaining = { skipsReruns: false };
+}
+
 function runOnce(given: ViewerRun): void {
+  forgetRun();
   const { seed } = given;
   const scenario = withCode(given);
   const durationTicks = given.limitTicks ?? scenario.durationTicks;

@@ -15,6 +15,8 @@ import type {
 } from './protocol';
 
 const simulatorUrl = embeddedScriptUrl('simulator');
+/** A worker is reused only after a run so short that nothing can keep it busy for long. */
+const REUSED_EVENTS_MAX = 20_000;
 let spare: Promise<Worker> | undefined;
 
 /** Starts the worker of the next run, which then need not wait for its script to load. */
@@ -48,7 +50,9 @@ export async function simulate(
 ): Promise<void> {
   const { scenario, seed, given } = run;
   let shown: RunView | undefined;
+  let isReusable = false;
   const fail = (problem: string) => {
+    isReusable = false;
     onFailure?.();
     view.classList.remove('explaining');
     findPart(view, 'reruns').hidden = true;
@@ -78,7 +82,7 @@ export async function simulate(
   findPart(view, 'skip-reruns').addEventListener('click', () => {
     request({ skipReruns: true });
   });
-  simulator.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
+  simulator.onmessage = ({ data }: MessageEvent<WorkerResponse>) => {
     // A terminated worker may still have messages in the queue.
     if (signal.aborted) return;
     if ('doneTicks' in data) {
@@ -86,25 +90,30 @@ export async function simulate(
       progress.value = data.doneTicks / scenario.durationTicks;
     } else if ('outcome' in data) {
       showOutcome(view, run, data.outcome);
+      isReusable = data.outcome.events <= REUSED_EVENTS_MAX;
       shown = show(data.outcome, request);
-    } else if ('details' in data) shown!.showEvent(data.details);
-    else if ('explained' in data) shown!.explain(data.explained, data.lines);
-    else if ('nodeState' in data) shown!.showState(data.nodeState);
+    } else if ('problem' in data) fail(data.problem);
+    // A worker that is reused may still answer the previous view.
+    else if (shown === undefined) return;
+    else if ('details' in data) shown.showEvent(data.details);
+    else if ('explained' in data) shown.explain(data.explained, data.lines);
+    else if ('nodeState' in data) shown.showState(data.nodeState);
     else if ('reruns' in data) showReruns(view, data.reruns);
     else if ('failure' in data) {
       findPart(view, 'reruns').hidden = true;
-      shown!.showFailure(data.failure);
-    } else if ('storeStates' in data) shown!.showStoreStates(data.storeStates, data.ring);
-    else if ('keys' in data) shown!.showKeys(data.keys);
-    else if ('narration' in data) shown!.news.show(data.narration);
-    else if ('explainedNews' in data) shown!.news.render(data.explainedNews);
-    else fail(data.problem);
-  });
-  simulator.addEventListener('error', ({ message }) => {
+      shown.showFailure(data.failure);
+    } else if ('storeStates' in data) shown.showStoreStates(data.storeStates, data.ring);
+    else if ('keys' in data) shown.showKeys(data.keys);
+    else if ('narration' in data) shown.news.show(data.narration);
+    else shown.news.render(data.explainedNews);
+  };
+  simulator.onerror = ({ message }) => {
     fail(message);
-  });
+  };
   signal.addEventListener('abort', () => {
-    simulator.terminate();
+    // Its code is compiled by now, so it runs the next scenario several times faster than a new one.
+    if (isReusable && spare === undefined) spare = prepared;
+    else simulator.terminate();
   });
   request({ run });
 }

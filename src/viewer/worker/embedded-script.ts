@@ -2,7 +2,10 @@ import { byId } from '../ui/dom';
 
 /** Decompresses a text that the page embeds as Base64 gzip. */
 export function embeddedText(id: string): Promise<string> {
-  const compressed = Uint8Array.from(atob(byId(id).textContent), (byte) => byte.charCodeAt(0));
+  const bytes = atob(byId(id).textContent);
+  const compressed = new Uint8Array(bytes.length);
+  // `Uint8Array.from` with a callback would delay the page by a fifth of a second.
+  for (let i = 0; i < bytes.length; i++) compressed[i] = bytes.charCodeAt(i);
   const stream = new Blob([compressed]).stream().pipeThrough(new DecompressionStream('gzip'));
   return new Response(stream).text();
 }
