@@ -1,7 +1,7 @@
 /**
  * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
- * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` runs the blind trial instead.
+ * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` or `2` runs a blind trial.
  * A search starts at `FIRST_SEED`, and gives up after `SEEDS` seeds or `CPU_SECONDS`. `JOBS` sets how
  * many run at once.
  */
@@ -16,8 +16,9 @@ import { BLIND_BUGS } from './blind-bugs';
 import { PLANTED_BUGS } from './bugs';
 import type { SearchResult } from './find';
 import type { PlantedBug } from './planted-bug';
+import { SECOND_BLIND_BUGS } from './second-blind-bugs';
 
-const BUGS = process.env['BLIND'] === '1' ? BLIND_BUGS : PLANTED_BUGS;
+const BUGS = [PLANTED_BUGS, BLIND_BUGS, SECOND_BLIND_BUGS][Number(process.env['BLIND'] ?? 0)] ?? [];
 const HERE = 'bench/search/planted';
 /** Every other scenario in this directory is tuned to expose particular bugs. */
 const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
