@@ -172,7 +172,7 @@ site: bundles ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js
 	node .build/site.js
 
-screenshot: bundles ## Retakes the README's picture of the viewer
+screenshot: bundles ## Retakes the README's pictures of the viewer
 	$(BUNDLE) scripts/docs/screenshot.ts --external:playwright-core --outfile=.build/screenshot.js
 	node .build/screenshot.js
 

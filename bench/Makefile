@@ -44,6 +44,7 @@ bench-client: bundles ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
 	node .build/bench-client.js
 
+# SCENARIO=FILE measures another scenario.
 bench-page: bundles ## Measures the viewer in a browser
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
 	node .build/bench-page.js

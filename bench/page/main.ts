@@ -13,17 +13,24 @@ import { renderViewerHtml } from '../../src/io/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
 import { formatNumber, printHeader, printRow, ROUNDS, withRanges } from '../report';
 
-const FILES = ['testcases/minority.yaml', 'bench/page/thousand-nodes.yaml'];
+const FILES = process.env['SCENARIO']?.split(' ') ?? [
+  'bench/page/thirty-nodes.yaml',
+  'testcases/minority.yaml',
+  'bench/page/thousand-nodes.yaml',
+];
 const SEED = '1';
 const WINDOW = { width: 1280, height: 900 };
 /** How long to wait after loading, so that the page's background work finishes. */
 const REST_MS = 1500;
+const FRAMES = 300;
 
 interface Measured {
   readonly opening: number;
   readonly moment: number;
   readonly standstill: number;
   readonly pictures: number;
+  /** CPU time of the page's main thread in milliseconds, which other processes do not inflate. */
+  readonly frameCost: number;
 }
 
 async function measure(browser: Browser, path: string): Promise<Measured> {
@@ -35,14 +42,21 @@ async function measure(browser: Browser, path: string): Promise<Measured> {
   const opening = performance.now() - begun;
   await page.waitForTimeout(REST_MS);
   const moment = await page.evaluate(slowestSeek);
-  await page.keyboard.press('Space');
-  const pictures = await page.evaluate(framesPerSecond);
+  const session = await page.context().newCDPSession(page);
+  await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const cpuSeconds = async () => {
+    const { metrics } = await session.send('Performance.getMetrics');
+    return metrics.find(({ name }) => name === 'ThreadTime')!.value;
+  };
+  const before = await cpuSeconds();
+  const pictures = await page.evaluate(framesPerSecond, FRAMES);
+  const frameCost = (1000 * ((await cpuSeconds()) - before)) / FRAMES;
   await page.evaluate(() => {
     dispatchEvent(new Event('measured'));
   });
   const standstill = await tasks;
   await page.close();
-  return { opening, moment, standstill, pictures };
+  return { opening, moment, standstill, pictures, frameCost };
 }
 
 // The next three functions run inside the page.
@@ -75,11 +89,14 @@ async function slowestSeek(): Promise<number> {
   return slowest;
 }
 
-async function framesPerSecond(): Promise<number> {
-  const begun = performance.now();
-  let pictures = 0;
-  for (; performance.now() - begun < 3000; pictures++) await new Promise(requestAnimationFrame);
-  return pictures / 3;
+/** Each frame plays a sixtieth of a second, so that it does the same work however busy the machine is. */
+async function framesPerSecond(frames: number): Promise<number> {
+  const begun = Date.now();
+  let frame = 0;
+  performance.now = () => (1000 * frame) / 60;
+  document.querySelector<HTMLElement>('.play')!.click();
+  for (; frame < frames; frame++) await new Promise(requestAnimationFrame);
+  return (1000 * frames) / (Date.now() - begun);
 }
 
 async function main(): Promise<void> {
@@ -90,7 +107,14 @@ async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-page-'));
   const browser = await startBrowser();
   try {
-    printHeader(['Scenario', 'Load time', 'Slowest seek', 'Longest stall', 'Frames/s']);
+    printHeader([
+      'Scenario',
+      'Load time',
+      'Slowest seek',
+      'Longest stall',
+      'Frames/s',
+      'CPU/frame',
+    ]);
     for (const file of FILES) {
       const path = join(folder, 'page.html');
       writeFileSync(
@@ -107,6 +131,7 @@ async function main(): Promise<void> {
         `${of(({ moment }) => moment)} ms`,
         `${of(({ standstill }) => standstill)} ms`,
         of(({ pictures }) => pictures),
+        `${of(({ frameCost }) => frameCost, 1)} ms`,
       ]);
     }
   } finally {

@@ -95,6 +95,8 @@ export class RunView implements PlayerListener {
   private readonly notable: NotableEvents;
   /** The nodes as last drawn, and what they were drawn from. */
   private nodes: { readonly basis: string; readonly rows: readonly NodeRow[] } | undefined;
+  /** The contents of the table of keys, as JSON. */
+  private keyTable = '';
   private isDiagramInView = true;
   private readonly keys: RequestThrottle<KeysRequest>;
   private readonly states: RequestThrottle<NodeStateRequest>;
@@ -321,10 +323,13 @@ export class RunView implements PlayerListener {
 
   showKeys(keys: KeysResponse): void {
     this.keys.next();
+    this.ring.showHoldings(keys.selected);
+    const table = JSON.stringify([keys.rows, keys.count]);
+    if (table === this.keyTable) return;
+    this.keyTable = table;
     showKeys(this.view, keys, (key) => {
       this.selectKey(key);
     });
-    this.ring.showHoldings(keys.selected);
   }
 
   showState(inspectedNode: NodeStateResponse): void {
@@ -511,7 +516,11 @@ export class RunView implements PlayerListener {
     const messages = event === this.cause?.event ? this.cause.messages : undefined;
     const { columns } = this.outcome;
     this.highlight = findHighlight(columns, event, messages);
-    this.ring.change({ key: columns.keys[columns.key[event]!]! });
+    const key = columns.keys[columns.key[event]!]!;
+    const isFiltered =
+      key !== '' && this.keyText !== '' && !this.shownKeys.has(columns.key[event]!);
+    if (isFiltered) this.selectKey(key);
+    else this.ring.change({ key });
     this.request({ describe: event, effects: this.highlight.effects });
   }
 

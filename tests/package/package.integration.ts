@@ -64,6 +64,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/vitest.mjs',
     'docs/quorums.svg',
     'docs/retry-storm.svg',
+    'docs/ring.png',
     'docs/stale-read.svg',
     'docs/viewer.png',
     'docs/which-protocol.svg',

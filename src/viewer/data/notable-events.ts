@@ -45,7 +45,7 @@ export class NotableEvents {
     private readonly columns: EventColumns,
     later: readonly number[] = [],
   ) {
-    const { kind, kinds, node, subtype } = columns;
+    const { kind, kinds, node, peer, subtype } = columns;
     const categories = kinds.map((name) =>
       OPERATION_ENDS.includes(name) ? 'operation' : CATEGORIES[name],
     );
@@ -53,6 +53,8 @@ export class NotableEvents {
     for (let i = 0; i < kind.length; i++) {
       let category = categories[kind[i]!];
       if (category === undefined || (category === 'operation' && subtype[i] === 0)) continue;
+      // A node also adds itself to its view, which is no news.
+      if (peer[i] !== 0 && peer[i] === node[i] && category === 'minor') continue;
       if (kinds[kind[i]!] === 'started' && !isClient(node[i]!)) {
         if (awaitsStep.has(node[i]!)) category = 'fault';
         awaitsStep.add(node[i]!);

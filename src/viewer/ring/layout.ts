@@ -12,7 +12,8 @@ export interface Point {
 // Sizes in pixels.
 export const BAND_WIDTH = 18;
 /** The room around the band, for keys and their names. */
-const MARGIN = { x: 58, y: 42 };
+const KEY_MARGIN = { x: 58, y: 42 };
+const MARGIN = { x: 12, y: 12 };
 const LEADER_LENGTH = 14;
 const NODE_RADIUS_MAX = 18;
 /** The share of their circle that the nodes may cover. With more, they would be far from their tokens. */
@@ -39,9 +40,11 @@ export class RingLayout {
     readonly height: number,
     turns: ReadonlyMap<Address, number>,
     readonly clients: readonly Address[],
+    hasKeys: boolean,
   ) {
+    const margin = hasKeys ? KEY_MARGIN : MARGIN;
     // The window can be one pixel wide while the browser takes a screenshot.
-    this.radius = Math.max(60, Math.min(width / 2 - MARGIN.x, height / 2 - MARGIN.y));
+    this.radius = Math.max(60, Math.min(width / 2 - margin.x, height / 2 - margin.y));
     const room = this.radius - BAND_WIDTH / 2 - LEADER_LENGTH;
     const fitting = (COVERAGE * Math.PI * room) / (turns.size + COVERAGE * Math.PI);
     this.nodeRadius = Math.min(NODE_RADIUS_MAX, room / 7, fitting);

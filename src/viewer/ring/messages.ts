@@ -17,8 +17,9 @@ export const LOST_SHAPE = 'M-4-4L4 4M-4 4L4-4';
 const MESSAGES_MAX = 400;
 /** The number of past events that are searched for trails. */
 const TRAIL_EVENTS_MAX = 3000;
-/** With more messages than this, their lines get fainter. */
-const UNCROWDED = 12;
+/** With more messages than this, each has a short tail instead of a line from its sender. */
+const UNCROWDED = 40;
+const TAIL_PIXELS = 24;
 /** Where the cross of a message that was lost as it was sent is drawn, as a share of its way. */
 const LOST_AT = 0.3;
 
@@ -41,7 +42,7 @@ export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: T
   const { columns, moment, trailTicks, classes } = traffic;
   const { at, end, node, peer, kind, kinds, subtype } = columns;
   const messages = findMessages(traffic);
-  const lineAlpha = 0.4 * Math.min(1, Math.sqrt(UNCROWDED / messages.length));
+  const tail = messages.length > UNCROWDED ? TAIL_PIXELS : Infinity;
   const scale = Math.max(0.55, Math.min(1, layout.nodeRadius / 14));
   const base = context.getTransform();
   for (const i of messages) {
@@ -51,12 +52,20 @@ export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: T
     const isOver = endAt <= moment;
     const isLost = isOver && kinds[kind[end[i]!]!] !== 'delivered';
     const share =
-      isLost && endAt - sentAt < 1 ? LOST_AT : Math.min(1, (moment - sentAt) / (endAt - sentAt));
+      isLost && Math.floor(endAt) === Math.floor(sentAt)
+        ? LOST_AT
+        : Math.min(1, (moment - sentAt) / (endAt - sentAt));
     const fade = isOver ? 1 - (moment - endAt) / trailTicks : 1;
-    const { from, here, angle } = wayOf(sender, receiver, layout.nodeRadius + 6 * scale, share);
+    const { from, here, angle } = wayOf(
+      sender,
+      receiver,
+      layout.nodeRadius + 6 * scale,
+      share,
+      tail,
+    );
     const style = MESSAGE_STYLES[classes[subtype[i]!]!];
     context.strokeStyle = context.fillStyle = color(style.color);
-    context.globalAlpha = lineAlpha * fade;
+    context.globalAlpha = 0.3 * fade;
     context.lineWidth = 1;
     context.beginPath();
     context.moveTo(from.x, from.y);
@@ -70,7 +79,7 @@ export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: T
       context.lineWidth = 2;
       context.stroke(CROSS);
     } else {
-      context.rotate(angle);
+      if (style === MESSAGE_STYLES.requests) context.rotate(angle);
       context.fill(SHAPES.get(style.shape)!);
     }
     context.setTransform(base);
@@ -91,14 +100,16 @@ function findMessages({ columns, moment, trailTicks, classes }: Traffic): number
     .slice(-MESSAGES_MAX);
 }
 
-/** @param clearance the distance from the centers at which the way begins and ends */
-function wayOf(sender: Point, receiver: Point, clearance: number, share: number) {
+/**
+ * @param clearance the distance from the centers at which the way begins and ends
+ * @param tail the greatest distance between `from` and `here`
+ */
+function wayOf(sender: Point, receiver: Point, clearance: number, share: number, tail: number) {
   const [dx, dy] = [receiver.x - sender.x, receiver.y - sender.y];
-  const inset = Math.min(0.4, clearance / Math.hypot(dx, dy));
+  const length = Math.hypot(dx, dy);
+  const inset = Math.min(0.4, clearance / length);
+  const done = inset + (1 - 2 * inset) * share;
   const along = (part: number) => ({ x: sender.x + dx * part, y: sender.y + dy * part });
-  return {
-    from: along(inset),
-    here: along(inset + (1 - 2 * inset) * share),
-    angle: Math.atan2(dy, dx),
-  };
+  const from = along(Math.max(inset, done - tail / length));
+  return { from, here: along(done), angle: Math.atan2(dy, dx) };
 }

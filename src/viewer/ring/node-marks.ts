@@ -85,15 +85,20 @@ function linesOf(shown: RingNode, { ring, tokens }: NodeScene, radius: number): 
   const isSmall = radius < NAMED_RADIUS;
   const hasShare = isOwner && tokens === undefined && radius < ROOMY_RADIUS;
   const lines: LabelLine[] = [
-    [isSmall ? nodeName(node) : '', 'name'],
-    [state === 'up' ? '' : state, `strong ${STATE_COLORS[state]}`],
+    [
+      state === 'up' ? '' : state,
+      state === 'not started' ? 'muted' : `strong ${STATE_COLORS[state]}`,
+    ],
     [doubt, 'open'],
     [replica && isSmall ? roleOf(replica.rank) : '', 'accent'],
     [isOutside ? 'not on the ring' : '', 'muted'],
     [hasShare ? `owns ${formatShare(ring, node)}` : '', 'muted'],
     [zone ?? '', 'muted'],
   ];
-  return lines.filter(([text]) => text !== '');
+  const [first, ...rest] = lines.filter(([text]) => text !== '');
+  // A label can end up nearer to a neighbor, so it begins with the name.
+  if (first !== undefined) return [[`${nodeName(node)} ${first[0]}`, first[1]], ...rest];
+  return isSmall ? [[nodeName(node), 'strong']] : [];
 }
 
 /** Marks a node's token on the band, and leads from there to the node, which may have had to make room. */

@@ -63,7 +63,7 @@ export class RingPicture {
     const { nodes, tokens, ring, selected, clients, keys } = scene;
     const turns = tokens ?? new Map(nodes.map(({ node }, i) => [node, i / nodes.length]));
     if (this.hasChanged('layout', [width, height, [...turns]])) {
-      this.layout = new RingLayout(width, height, turns, clients);
+      this.layout = new RingLayout(width, height, turns, clients, keys !== undefined);
       for (const name of Object.keys(this.layers)) this.inputs.delete(name);
     }
     const layout = this.layout!;

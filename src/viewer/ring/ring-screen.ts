@@ -74,10 +74,10 @@ export class RingScreen {
         ? `${GRID_NODES_MAX} of ${formatNumber(nodes.length)} nodes`
         : '';
     // Without a failure detector, the nodes have no beliefs about each other.
-    const joined = ['joined', 'knewAll'].map((name) =>
-      columns.kinds.findIndex((kind) => kind === name),
-    );
-    const hasBeliefs = joined.some((kind) => columns.kind.includes(kind));
+    const hasBeliefs = columns.kind.some((code, i) => {
+      const kind = columns.kinds[code];
+      return kind === 'knewAll' || (kind === 'joined' && columns.peer[i] !== columns.node[i]);
+    });
     findPart(view, 'belief-card').hidden = this.menu('viewpoint').parentElement!.hidden =
       !hasBeliefs;
     this.showLegend();

@@ -66,7 +66,8 @@ export class Narrator {
   private describe(event: SimulationEvent): string {
     const { scenario, plan } = this.run;
     const step = plan.faults.find(({ id }) => event.kind === 'changed' && id === event.step);
-    if (step !== undefined) return renamerOf(scenario)(describeFault(step, scenario.tickMicros));
+    if (step !== undefined)
+      return `a step took effect: ${renamerOf(scenario)(describeFault(step, scenario.tickMicros))}`;
     const style = { ...timedPlanOf(this.run), omitsIds: true };
     return describeEvent(withHostNames(event, scenario), style);
   }

@@ -14,7 +14,13 @@ test('moves only the angles that are too close, and centers them', () => {
 test.each([2, 3, 10, 30, 100])('keeps %i nodes apart and in the order of their tokens', (count) => {
   for (const width of [0.01, 0.6, 1]) {
     const turns = Array.from({ length: count }, (_, i) => (width * murmur3(`n${i}`)) / 2 ** 32);
-    const layout = new RingLayout(520, 420, new Map(turns.sort((a, b) => a - b).entries()), []);
+    const layout = new RingLayout(
+      520,
+      420,
+      new Map(turns.sort((a, b) => a - b).entries()),
+      [],
+      true,
+    );
     let sum = 0;
     for (let i = 0; i < count; i++) {
       const next = (i + 1) % count;
