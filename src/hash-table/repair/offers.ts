@@ -130,11 +130,8 @@ export class Offers {
 
   private readonly retryDue = new Timer('offer', () => {
     this.retry = undefined;
-    const isUnfinished = this.offering !== undefined;
     this.pauseBusyPeers();
     this.resume();
-    // The earlier keys of an unfinished pass need another pass, even if the rest needs no offer.
-    if (isUnfinished) this.retryLater();
   });
 
   /** Timer that advertises the next batch of keys to the replicas that may lack them. */
