@@ -12,6 +12,7 @@ import { CLUSTER_BUGS } from './cluster-bugs';
 import { COMMAND_BUGS } from './command-bugs';
 import { CONSENSUS_BUGS } from './consensus-bugs';
 import { HIDDEN_BUGS } from './hidden-bugs';
+import { JOIN_BUGS } from './join-bugs';
 import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
 import { RAFT_BUGS } from './raft-bugs';
@@ -36,6 +37,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...BACKGROUND_BUGS,
   ...RECOVERY_BUGS,
   ...HIDDEN_BUGS,
+  ...JOIN_BUGS,
   {
     name: 'early tombstone ack',
     effect:

@@ -156,7 +156,7 @@ export function generate(
     has('large values') || isFilled
       ? { ...filled, cluster: { ...filled.cluster, storage: scenario.cluster.storage } }
       : filled;
-  const joined = has('late join') ? withNewcomer(stored, random) : stored;
+  const joined = has('late join') || has('troubled join') ? withNewcomer(stored, random) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
   const prefix = prefixFor(scenario.faults);

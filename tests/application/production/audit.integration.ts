@@ -38,6 +38,8 @@ import type { Update } from '../../../src/membership/swim/table/updates';
 import { ConcurrencyLimit } from '../../../src/node/cluster/client-service/concurrency-limit';
 import { ReaderTable } from '../../../src/node/cluster/client-service/reader-table';
 import { checksOf } from '../../../src/search/generate/checks';
+import { Ownership } from '../../../src/node/cluster/ownership';
+import { Reachability } from '../../../src/node/cluster/reachability';
 import { auditCheck } from '../../support/audit-explanation';
 import { ROOT } from '../../support/cli-program';
 import { patchMethod } from '../../support/patch-method';
@@ -77,6 +79,12 @@ faults:
 faults:
   - { at: 2s, link: { messages: [held], loss: 100%, for: 3s } }
   - { at: 2s, removeOwner: n1 }`,
+  'a troubled join': `${cluster('', 'nodes: 4, later: [n4], ring: { tokens: 4 }')}\n${KEYS}
+faults:
+  - { at: 1s, link: { to: [n4], messages: [ringState, ping, ack, news, clockProbe, clockReply, connect, connected, pushPull, pushPullReply], loss: 100%, for: 2s } }
+  - { at: 1s, link: { to: [n4], messages: [streamKeys], hold: true, for: 7s } }
+  - { at: 1s, start: n4 }
+  - { at: 6s, removeOwner: n4 }`,
   'a rebuild': `${cluster()}\n${KEYS}
 faults: [{ at: 2s, crash: { nodes: n3, wipe: true, restartAfter: 100ms } }]`,
 };
@@ -335,6 +343,24 @@ const BUGS: [invariant: string, bug: string, keyof typeof SCENARIOS, plant: () =
         needed: 1,
       })),
     ),
+  ],
+  [
+    'streamAwaitsItsSource',
+    'a stream retries without a probe',
+    'a troubled join',
+    after(StreamSessions, 'probeIfIdle', (self) => self.requestAgain([...self.open.values()])),
+  ],
+  [
+    'joinerIsReachable',
+    'a new node asks without a check',
+    'a troubled join',
+    alter(Reachability, 'check', () => [1]),
+  ],
+  [
+    'canceledJoinStaysCanceled',
+    'a node and its peers forget that its join began',
+    'a troubled join',
+    skip(Ownership, 'update'),
   ],
   [
     'streamsAreRetried',

@@ -11,6 +11,7 @@ import type { Kernel } from '../../../simulation/kernel';
 import type { ServerReactor } from '../server-reactor';
 import { AntiEntropyMonitor } from './anti-entropy-monitor';
 import { HintMonitor } from './hint-monitor';
+import { JoinHistory, JoinMonitor } from './join-monitor';
 import { MembershipMonitor } from './membership-monitor';
 import { MissedWriteMonitor } from './missed-write-monitor';
 import { type Monitor, observerOf } from './monitor';
@@ -39,11 +40,13 @@ export class Auditor {
   private readonly streams = new Map<Address, StreamMonitor>();
   /** Each member and incarnation that some node has declared dead. */
   private readonly deaths = new Set<string>();
+  private readonly joins: JoinHistory;
 
   constructor(
     private readonly kernel: Kernel,
     private readonly cluster: Scenario['cluster'],
   ) {
+    this.joins = new JoinHistory(kernel);
     kernel.subscribe({
       kinds: ['paused'],
       on: ({ node }) => this.nodes.get(node)?.audit.onPaused(),
@@ -65,7 +68,10 @@ export class Auditor {
   private monitorsOf(reactor: ServerReactor, active: ActiveNode, audit: NodeAudit): Monitor[] {
     const { kernel, cluster } = this;
     const { node, store } = active;
-    const monitors: Monitor[] = [new RequestMonitor(audit, active, reactor)];
+    const monitors: Monitor[] = [
+      new RequestMonitor(audit, active, reactor),
+      new JoinMonitor(audit, active, this.joins),
+    ];
     if (node.membership instanceof Swim)
       monitors.push(new MembershipMonitor(audit, node, node.membership, this.deaths));
     // Reading a table would change its cache, and could restart the node.

@@ -1,11 +1,11 @@
 import type { StoreMessage } from '../../../hash-table/messages/store-messages';
-import type { RingMessage } from '../../../hash-table/ring/consensus/ring-messages';
+import type { RingCommand, RingMessage } from '../../../hash-table/ring/consensus/ring-messages';
 import type { Address } from '../../../host/base/address';
 import type { EventData } from '../../../host/base/events';
 import type { SwimMessage } from '../../../membership/swim/swim-messages';
 import type { NodeObserver } from '../../../node/cluster/node-observer';
 
-type NodeMessage = StoreMessage | RingMessage | SwimMessage;
+type NodeMessage = StoreMessage | RingMessage | RingCommand | SwimMessage;
 type MessageHandlers = {
   readonly [K in NodeMessage['kind']]?: (message: NodeMessage & { kind: K }, peer: Address) => void;
 };
@@ -15,6 +15,8 @@ export interface Monitor extends Partial<Pick<NodeObserver, 'onSubmitted' | 'onA
   readonly received?: MessageHandlers | undefined;
   readonly sent?: MessageHandlers | undefined;
   readonly events?: { readonly [K in keyof EventData]?: (event: EventData[K]) => void } | undefined;
+  /** Called for each message that the node handles, whatever its kind. */
+  onHeard?(from: Address): void;
   /** Called at each audit. */
   check?(): void;
   /** Called at some audits, so it may read every record. */
@@ -31,8 +33,12 @@ export function observerOf(monitors: readonly Monitor[]): NodeObserver {
       if (handlers !== undefined) for (const handler of handlers) handler(item, peer);
     };
   };
+  const dispatchReceived = dispatcherOf('received');
   return {
-    onReceived: dispatcherOf('received'),
+    onReceived(message, from) {
+      for (const monitor of monitors) monitor.onHeard?.(from);
+      dispatchReceived(message, from);
+    },
     onSent: dispatcherOf('sent'),
     onEvent: dispatcherOf('events'),
     onSubmitted(command) {

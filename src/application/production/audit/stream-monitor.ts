@@ -31,11 +31,16 @@ interface Session {
   };
 }
 
+/** A stream may repeat a request once, when enough sources have confirmed its ring. */
+const UNANSWERED_MAX = 2;
+
 export class StreamMonitor implements Monitor {
   private readonly open = new Map<number, Session>();
   private readonly finished: Session[] = [];
   /** The keys that this node has dropped or purged, in order. */
   private readonly removals: string[] = [];
+  /** For each source and session, the times of the requests since that source's last answer. */
+  private readonly unanswered = new Map<Address, Map<number, Set<number>>>();
   private reportedEpoch = -1;
 
   /** @param all the monitor of the latest boot of each node, to which this one adds itself */
@@ -54,9 +59,14 @@ export class StreamMonitor implements Monitor {
     rebuilt: this.onRebuilt.bind(this),
   };
 
+  readonly received: Monitor['received'] = {
+    streamKeys: (_, source) => this.unanswered.delete(source),
+  };
+
   readonly sent: Monitor['sent'] = {
     streamRequest: ({ stream, epoch, arcs }, source) => {
       if (stream === PROBE_STREAM) return;
+      this.onRequested(source, stream);
       const session = this.open.get(stream) ?? { source, epoch, ranges: [] };
       session.ranges = mergeRanges([...session.ranges, ...arcs]);
       this.open.set(stream, session);
@@ -69,6 +79,15 @@ export class StreamMonitor implements Monitor {
 
   check(): void {
     this.node.repairs.streams.audit(this.audit);
+  }
+
+  /** A request with many ranges consists of several messages, which are sent at the same time. */
+  private onRequested(source: Address, number: number): void {
+    const sessions = this.unanswered.get(source) ?? new Map<number, Set<number>>();
+    const times = sessions.get(number) ?? new Set();
+    times.add(this.node.context.host.monotonicNow());
+    this.unanswered.set(source, sessions.set(number, times));
+    this.audit.require(times.size <= UNANSWERED_MAX, 'streamAwaitsItsSource', nodeName(source));
   }
 
   private onListed(receiver: StreamMonitor, number: number): void {

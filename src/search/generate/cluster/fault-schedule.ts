@@ -18,6 +18,7 @@ import { BASIC_KINDS } from './basic-kinds';
 import { EPISODE_KINDS, LINK_KINDS } from './episode-kinds';
 import { wavesOf } from './episodes';
 import { INCIDENT_KINDS } from './incident-kinds';
+import { JOIN_KINDS } from './join-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
@@ -46,6 +47,7 @@ const KINDS: FaultKinds = {
   ...CALL_KINDS,
   ...OVERLOAD_KINDS,
   ...UNPROTECTED_KINDS,
+  ...JOIN_KINDS,
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
@@ -211,6 +213,7 @@ export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [strin
 export function dueKindsOf(turn: Turn | undefined): string[] {
   const tables: Partial<Record<Turn['subject'], FaultKinds>> = {
     tour: KINDS,
+    join: JOIN_KINDS,
     'single fault': SINGLE_FAULT_LOADS,
     episodes: EPISODE_KINDS,
     overlap: OVERLAP_KINDS,
@@ -244,7 +247,10 @@ function kindsFor(
   }
   if (shape === 'recovery') {
     const drawn = ISOLATED_KINDS[draw.below(RUNS_PER_ISOLATED_KIND)];
-    const only = turn?.subject === 'isolated' ? pick(ISOLATED_KINDS) : turn ? undefined : drawn;
+    const own = turn?.subject === 'join' ? Object.keys(JOIN_KINDS) : [undefined];
+    const only = turn
+      ? pick<string | undefined>(turn.subject === 'isolated' ? ISOLATED_KINDS : own)
+      : drawn;
     if (only === undefined || !isPossible(KINDS[only]!, tolerance, targets))
       return { table: KINDS, required };
     return { table: { [only]: KINDS[only]!, ...needed }, required: [only, ...required] };

@@ -14,11 +14,11 @@ import { logUniform, someOf } from '../random-choice';
 import type { RunShape } from './run-shape';
 
 /**
- * The runs of a shape, or one of three variants. A run may have only a fault of a zone, or only one
- * long sequence. A *tour* has the kinds that were dealt to it, one after another. Unlike a random
+ * The runs of a shape, or one of four variants. A run may have only a fault of a zone, only a join, or
+ * only one long sequence. A *tour* has the kinds that were dealt to it, one after another. Unlike a random
  * mix, it leaves most nodes running, so that each fault finds something to act on.
  */
-type Subject = RunShape | 'zone' | 'isolated' | 'tour';
+type Subject = RunShape | 'zone' | 'isolated' | 'join' | 'tour';
 
 /**
  * The number of turns that each subject has in a round. The length of a round must be odd, because a
@@ -29,7 +29,8 @@ const TURNS: Readonly<Record<Subject, number>> = {
   overlap: 3,
   'single fault': 3,
   episodes: 3,
-  recovery: 2,
+  recovery: 1,
+  join: 1,
   liveness: 2,
   'rolling restart': 2,
   isolated: 1,

@@ -88,7 +88,7 @@ export function runShapeOf(scenario: Scenario, random: RandomRoot, turn?: Turn):
 }
 
 function shapeOf({ subject }: Turn, random: RandomRoot): RunShape {
-  if (subject === 'isolated' || subject === 'tour') return 'recovery';
+  if (subject === 'isolated' || subject === 'join' || subject === 'tour') return 'recovery';
   if (subject !== 'zone') return subject;
   return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
 }
