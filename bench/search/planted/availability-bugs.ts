@@ -58,7 +58,7 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     effect: 'A read is not sent again, so it fails if its two attempts meet two restarts in a row.',
     scenario,
     file: 'hash-table/requests/quorum-call.ts',
-    right: 'this.resend(call, isConnected);',
-    wrong: '',
+    right: 'if (!silent.some(({ address }) => address === peer)) continue;',
+    wrong: 'continue;',
   },
 ];

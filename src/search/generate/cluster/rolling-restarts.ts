@@ -11,16 +11,16 @@ import { type FaultKinds, type FaultTargets, links, someNodes } from '../fault-k
 import { logUniform, oneOf, someOf } from '../random-choice';
 
 /** Enough requests that some are in progress at every step of a restart, on keys that are mostly idle. */
-const LOAD = { intervalTicks: 24, keys: 40 };
+const LOAD = { intervalTicks: 16, keys: 40 };
 /** The time per message, for each node of the cluster, at which `LOAD` keeps a CPU about 20% busy. */
-const MESSAGE_TICKS_PER_NODE = 1 / 3;
+const MESSAGE_TICKS_PER_NODE = 1 / 4;
 /** In a large cluster, periodic messages are most of the work. */
 const MESSAGE_TICKS_MAX = 2;
-const DOWN_TICKS = { min: 30, max: 2_000 };
+const DOWN_TICKS = { min: 100, max: 1_500 };
 const GAP_TICKS = { min: 10, max: 1_000 };
 /** About how long a node needs to drain, and to become ready again. */
 const TURN_ROUND_TRIPS = 20;
-const ROUNDS_MAX = 4;
+const ROUNDS_MAX = 6;
 /** The length of a slowdown or a surge. It recurs after 6 to 12 times as long. */
 const PULSE_TICKS = { min: 200, max: 500 };
 
@@ -58,8 +58,9 @@ export const CONGESTION: FaultKinds = {
     timing: 'once',
     appliesTo: ({ hasCpu }) => hasCpu,
     steps: (draw, { id }, targets) => {
-      const slow = someNodes(draw, targets.nodes);
-      return [{ id, ...pulses(draw, targets), slow, factor: logUniform(draw, 8, 64) }];
+      const { nodes } = targets;
+      const slow = oneOf(draw, [{ nodes }, { nodes }, someNodes(draw, nodes)]);
+      return [{ id, ...pulses(draw, targets), slow, factor: logUniform(draw, 16, 64) }];
     },
   },
   surge: {
@@ -92,23 +93,25 @@ export function rollingKinds(
   return { table: { [name]: kind, ...CONGESTION }, required: [name, 'slowdown'] };
 }
 
-/** Gives the clients a steady rate and, in two runs of three, the nodes a CPU that can be congested. */
+/** Gives the clients a steady rate and, in three runs of four, the nodes a CPU that can be congested. */
 export function withSteadyLoad(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster, workload } = scenario;
   if ('course' in workload || workload.clients === undefined) return scenario;
-  const { count, keys, mix } = workload.clients;
-  // Reads are cheap to simulate, so half of the load is added reads.
-  const halved = Object.fromEntries(Object.entries(mix).map(([name, share]) => [name, share / 2]));
+  const { count, libraryCount = 0, keys, mix } = workload.clients;
+  // Reads are cheap to simulate, so two thirds of the load are added reads.
+  const reduced = Object.fromEntries(Object.entries(mix).map(([name, share]) => [name, share / 3]));
   const clients = {
     ...workload.clients,
-    mix: { ...mix, ...halved, read: (mix.read + 1) / 2 },
+    mix: { ...mix, ...reduced, read: (mix.read + 2) / 3 },
+    // The library's retries hide the errors of a node.
+    ...(libraryCount > 1 && { libraryCount: 1 }),
     loop: 'open',
     intervalTicks: count * LOAD.intervalTicks,
     keys: { ...keys, count: LOAD.keys, distribution: 'uniform' },
   } as const;
   const nodes = startingNodes(cluster).length;
   const perMessageTicks = Math.min(MESSAGE_TICKS_MAX, nodes * MESSAGE_TICKS_PER_NODE);
-  const hasCpu = random.stream('search: congestion').below(3) > 0;
+  const hasCpu = random.stream('search: congestion').below(4) > 0;
   return {
     ...scenario,
     cluster: hasCpu ? { ...cluster, cpu: { perMessageTicks } } : cluster,
@@ -116,7 +119,7 @@ export function withSteadyLoad(scenario: Scenario, random: RandomRoot): Scenario
   };
 }
 
-/** Restarts as many of the groups as there is time for, in random order, and repeats that if there is more. */
+/** Restarts most or all groups in random order, and repeats that while there is time. */
 function rollingRestart(
   draw: Stream,
   id: string,
@@ -128,7 +131,9 @@ function rollingRestart(
   const gapTicks = oneOf(draw, [0, logUniform(draw, GAP_TICKS.min, GAP_TICKS.max)]);
   const turnTicks = restartAfter + gapTicks + TURN_ROUND_TRIPS * roundTripTicks;
   const ticks = lastTick - firstTick;
-  const turns = Math.min(groups.length, Math.floor(ticks / turnTicks));
+  // A request that hangs shows only on a node that stays up until its timeout.
+  const spared = oneOf(draw, [0, 1, 1, 1, 2]);
+  const turns = Math.min(Math.max(2, groups.length - spared), Math.floor(ticks / turnTicks));
   if (turns === 0) return [];
   return [
     {

@@ -89,6 +89,10 @@ describe('if the client library fails every call on one key', () => {
     expect(verdictOf(faults, '', 'cpu: { perMessage: 1ms }')).toMatch(verdict);
   });
 
+  test('a network that is too slow only for contended keys does not excuse the error', () => {
+    expect(verdictOf('', 'network: { latency: 230ms }')).toMatch(/^fail: /);
+  });
+
   test('background loss excuses the error', () => {
     expect(verdictOf('', 'network: { loss: 1% }')).toMatch(/^pass: /);
   });
