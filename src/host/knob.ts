@@ -8,11 +8,8 @@ import type { Host } from './host';
 /** Whatever has the values of a run, which is usually the node's host. */
 export type KnobSource = Pick<Host, 'knobs'>;
 
-/**
- * With `causesErrors`, a lower value can make a healthy cluster fail requests, so runs that test
- * availability keep it. `slowsDisk` also multiplies the fsyncs, so runs with slow disks keep it too.
- */
-type KnobHarm = 'causesErrors' | 'slowsDisk';
+/** A lower value can make a healthy cluster fail requests, so runs that test availability keep it. */
+type KnobHarm = 'causesErrors';
 
 export interface Knob {
   /** The key in a scenario's `cluster.knobs`. Reproducers contain it, so it must not change. */

@@ -55,6 +55,14 @@ export class Promises {
     return this.byKey.size;
   }
 
+  /** Whether a promise has been on its way to storage for this long. */
+  isWaitingForDisk(ticks: number): boolean {
+    const since = this.host.monotonicNow() - ticks;
+    for (const { writes, touchedAt } of this.byKey.values())
+      if (writes > 0 && touchedAt <= since) return true;
+    return false;
+  }
+
   /** Whether a write may add a promise. Promises pile up while rounds cannot reach a quorum. */
   hasRoomFor(key: string): boolean {
     return this.overdue < OVERDUE_MAX.on(this.host) || this.byKey.has(key);

@@ -48,11 +48,6 @@ test('ten times the keys get ten times the batches', () => {
   expect(Math.min(...valuesOf(runs, 'streamingKeysPerPage'))).toBe(10);
 });
 
-test('slow disks get no more fsyncs', () => {
-  const runs = loweredIn(`${PRODUCTION}\ndisk: { fsync: 5ms }`);
-  expect(new Set(runs.flatMap(harmsOf))).toEqual(new Set(['causesErrors']));
-});
-
 test('only the runs that do not check availability lower harmful knobs', () => {
   const runs = runsOf(PRODUCTION, 20).filter(({ cluster }) => cluster.knobs);
   expect(runs.some(checksAvailability)).toBe(true);

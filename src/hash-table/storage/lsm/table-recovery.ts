@@ -19,7 +19,7 @@ import { knob } from '../../../host/knob';
 /** The number of entries that a migration imports between two progress events. */
 const ENTRIES_PER_REPORT = 100_000;
 /** During recovery, the write buffer is emptied when it has reached this size. */
-const BATCH_BYTES = knob('tableRecoveryBatchBytes', 256 * 1024, 1, 'slowsDisk');
+const BATCH_BYTES = knob('tableRecoveryBatchBytes', 256 * 1024, 1, 'causesErrors');
 
 type Outcome = ReplayResult | FileDamage;
 

@@ -20,14 +20,13 @@ const USUAL = { keys: 48, valueBytes: 16 };
 
 /** @param mayFail whether requests may fail although the cluster is healthy */
 export function withSmallKnobs(scenario: Scenario, random: RandomRoot, mayFail: boolean): Scenario {
-  const { cluster, disk } = scenario;
+  const { cluster } = scenario;
   if (cluster.preset === undefined || hasPlugins(cluster)) return scenario;
   const eighths = oneOf(random.stream('search: knobs'), EIGHTHS);
   const { keys, valueBytes } = dataOf(scenario);
-  const isDiskSlow = disk.latencyTicks + (disk.fsyncTicks ?? 0) > 0;
   const lowered: [string, number][] = [];
   for (const { name, normal, extreme, harm } of KNOBS.values()) {
-    if ((harm !== undefined && !mayFail) || (harm === 'slowsDisk' && isDiskSlow)) continue;
+    if (harm !== undefined && !mayFail) continue;
     const draw = random.stream(`search: knob ${name}`);
     if (draw.below(8) >= eighths) continue;
     // More data needs proportionally larger batches, to be repaired in as many of them.

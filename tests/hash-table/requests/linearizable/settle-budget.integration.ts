@@ -1,0 +1,19 @@
+import { runScenario } from '../../../../src';
+import { scenarioOf } from '../../../support/yaml-files';
+
+test('abandoned promises are closed although the disk cannot keep up with all their rounds', () => {
+  const keys = Array.from({ length: 26 }, (_, i) => `key${i}`);
+  const scenario = scenarioOf(`duration: 40s
+cluster:
+  nodes: 3
+  preset: production
+  replication: { timeout: 200ms }
+  knobs: { walChangesPerCommit: 1 }
+disk: { fsync: 28ms }
+workload: { clients: 1, from: 1s, to: 1100ms, thinkTime: 1s, retries: 0 }
+faults:
+  - { at: 2s, link: { messages: [keyAccept], loss: 100%, for: 2s } }
+  - { at: 2s, burst: { clients: [c1], operations: [increment], over: 1500ms, keys: [${keys.join()}] } }
+expect: [{ goesQuiet: { within: 30s } }]`);
+  expect(runScenario(scenario, { seed: '1' }).expected).toMatchObject([{ result: 'pass' }]);
+});
