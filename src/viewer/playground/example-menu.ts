@@ -4,10 +4,10 @@ import { element } from '../ui/dom';
 import type { Draft } from './draft';
 import { type Lesson, parseLesson } from './lesson';
 
-const LESSONS = /^lessons\//;
+const LESSONS = 'lessons/';
 /** The menu's headings. An example is listed under the first whose pattern matches its path. */
 const GROUPS: Readonly<Record<string, RegExp>> = {
-  Lessons: LESSONS,
+  Lessons: new RegExp(`^${LESSONS}`),
   'Course test cases': /\.conf$/,
   'Nodes that fail, join and leave': /^(churn|crash-restart|detectors|growing|pause|scripted)\./,
   'Network faults': /^(capacity|duplicates|hold|loss|minority|one-way|rough)\./,
@@ -61,7 +61,7 @@ export class ExampleMenu {
   }
 
   lessonOf(file: string): Lesson | undefined {
-    const isLesson = LESSONS.test(file) && Object.hasOwn(this.texts, file);
+    const isLesson = file.startsWith(LESSONS) && Object.hasOwn(this.texts, file);
     return isLesson ? parseLesson(this.texts[file]!) : undefined;
   }
 
@@ -75,7 +75,7 @@ export class ExampleMenu {
     const [, name] = /^name: (.*)$/m.exec(this.texts[file]!) ?? [];
     const short = shortName(file);
     if (name === undefined) return short;
-    return LESSONS.test(file) ? `Lesson ${parseInt(short)}: ${name}` : `${short}: ${name}`;
+    return file.startsWith(LESSONS) ? `Lesson ${parseInt(short)}: ${name}` : `${short}: ${name}`;
   }
 
   private optionOf(file: string): HTMLOptionElement {

@@ -121,8 +121,10 @@ async function read(opening: Opening): Promise<void> {
   const written = draft();
   const menu = await examples;
   menu.choose(written);
-  const { scenario, seed: named, remarks } = await callParser('readDraft', written);
-  const link = await encodeLink(written, menu);
+  const [{ scenario, seed: named, remarks }, link] = await Promise.all([
+    callParser('readDraft', written),
+    encodeLink(written, menu),
+  ]);
   // Discard the result if the user has edited the text in the meantime.
   if (!isLatest(written)) return;
   editor.show(remarks);

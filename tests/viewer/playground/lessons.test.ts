@@ -11,7 +11,7 @@ function opinions({ events }: Run, from: number, to: number): string[] {
   return events
     .where({ kind: ['suspected', 'aliveAgain', 'removed', 'returned'] })
     .filter(({ time }) => time >= from * 1000 && time < to * 1000)
-    .map(({ node, kind, member }) => `${node!} ${kind} ${member}`)
+    .map(({ node, kind, member }) => `${node} ${kind} ${member}`)
     .sort();
 }
 
@@ -24,13 +24,13 @@ function all(observers: string, kinds: string, members: string): string[] {
 function moves({ events }: Run): string[] {
   return events
     .where({ kind: ['copied', 'handedOff'] })
-    .map(({ node, kind, key }) => `${node!} ${kind === 'copied' ? 'gets' : 'drops'} ${key}`);
+    .map(({ node, kind, key }) => `${node} ${kind === 'copied' ? 'gets' : 'drops'} ${key}`);
 }
 
 function holders({ events }: Run, key: string, value: string): string[] {
   return events
     .where({ kind: 'served', operation: 'put', key, value })
-    .map(({ node }) => node!)
+    .map(({ node }) => node)
     .sort();
 }
 
