@@ -5,8 +5,7 @@ import { nodeName } from '../../host/base/address';
 import type { ClusterState } from '../data/cluster-state';
 import type { EventColumns } from '../data/event-columns';
 import { element } from '../ui/dom';
-import type { Narration } from '../worker/narrator';
-import type { NarrationRequest } from '../worker/protocol';
+import type { Narration, NarrationRequest } from '../worker/protocol';
 import { RequestThrottle } from '../worker/request-throttle';
 
 /** A cause takes a rerun up to its event. During playback, that is worthwhile only for a short one. */

@@ -15,13 +15,7 @@ import type { Step, Task } from '../../run/task';
 import { hasUserCode } from '../../scenario/model/under-test';
 import { explainOneEvent } from './failures';
 import { KeyMoves } from './key-moves';
-
-export interface Narration {
-  readonly event: number;
-  readonly what: string;
-  /** Empty if the cause is not known, or not yet. */
-  readonly why: string;
-}
+import type { Narration } from './protocol';
 
 /** The kinds of event for which `explain` gives a reason. */
 const EXPLAINED = ['suspected', 'removed', 'completed', 'answered', 'hinted'];

@@ -16,7 +16,6 @@ import type { ScriptedResult } from './scripted-results';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
 import type { MessageClass } from './message-classes';
-import type { Narration } from './narrator';
 import type { ByPlugin } from '../../scenario/builder/plugins';
 
 /** The input from which the viewer reproduces a run. */
@@ -212,6 +211,13 @@ export interface NarrationRequest {
   readonly narrate: number;
   /** Whether to rerun the simulation for the cause, which then follows as `explainedNews`. */
   readonly mayRerun: boolean;
+}
+
+export interface Narration {
+  readonly event: number;
+  readonly what: string;
+  /** Empty if the cause is not known, or not yet. */
+  readonly why: string;
 }
 
 /** Requests a node's internal state after the first `at` events. */
