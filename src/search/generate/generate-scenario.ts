@@ -22,7 +22,7 @@ import { isClockJump, withTtls } from './cluster/clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './cluster/run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './cluster/workload';
 import { withRealisticConnections } from './cluster/connections';
-import { type Turn, turnOf, withTourSettings } from './cluster/rounds';
+import { CPU_CYCLE, type Turn, turnOf, withTourSettings } from './cluster/rounds';
 import {
   dueKindsOf,
   GENERATED_KINDS,
@@ -124,19 +124,32 @@ export function generate(
   }
   if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named, checks);
   if (isFixed) return generateFaultsOnly(scenario, random, beyond, named, checks);
-  const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
-  if (scenario.cluster.cpu !== undefined) {
-    // Seeds take turns, so that even a short search has each kind of run.
-    const number = /^\d+$/.test(seed)
-      ? Number(seed.slice(-2))
-      : random.stream('search: turn').below(4);
-    if (number % 2 === 1 && triggersOf(scenario, named).length > 0)
-      return generateOverload(scenario, random, tolerance, named);
-    // Only nodes with unlimited speed can have varied settings.
-    if (number % 4 === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance)))
-      return generate(withoutCpu(written), seed, { beyond, kinds: named });
-  }
   const turn = turnOf(scenario, seed, random);
+  const toleranceOf = (each: Scenario) =>
+    beyond ? unlimitedTolerance(each) : faultToleranceOf(each, named);
+  const generateFor = (each: Scenario) =>
+    generateForCluster(each, random, beyond, toleranceOf(each), turn);
+  if (scenario.cluster.cpu === undefined) return generateFor(scenario);
+  const tolerance = toleranceOf(scenario);
+  // Seeds take turns, so that even a short search has each kind of run.
+  const number = /^\d+$/.test(seed)
+    ? Number(seed.slice(-2))
+    : random.stream('search: turn').below(CPU_CYCLE);
+  if (number % 2 === 1 && triggersOf(scenario, named).length > 0)
+    return generateOverload(scenario, random, tolerance, named);
+  // Only nodes with unlimited speed can have varied settings.
+  const isUnlimited =
+    number % CPU_CYCLE === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance));
+  return generateFor(isUnlimited ? withoutCpu(scenario) : scenario);
+}
+
+function generateForCluster(
+  scenario: Scenario,
+  random: RandomRoot,
+  beyond: boolean,
+  tolerance: FaultTolerance,
+  turn: Turn | undefined,
+): GeneratedScenario {
   const drawn = runShapeOf(scenario, random, turn);
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)

@@ -22,10 +22,10 @@ function plannedIn(runs: ReturnType<typeof runsOf>): Set<string> {
 }
 
 test.each([
-  ['production', 1, 19],
-  ['production', 4_711, 19],
-  ['production', 900_000_007, 19],
-  ['zones', 333, 27],
+  ['production', 1, 20],
+  ['production', 4_711, 20],
+  ['production', 900_000_007, 20],
+  ['zones', 333, 28],
 ])('a round of %s from seed %i has every shape and every kind', (name, first, length) => {
   const runs = runsOf(example(name), first, length);
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(6);
@@ -39,8 +39,8 @@ test.each([
   );
 });
 
-test('any 70 seeds have the main fault of every availability run', () => {
-  const planned = plannedIn(runsOf(PRODUCTION, 123, 70));
+test('any 100 seeds have the main fault of every availability run', () => {
+  const planned = plannedIn(runsOf(PRODUCTION, 123, 100));
   const main = Object.keys({ ...SINGLE_FAULTS, ...LASTING_FAULTS });
   expect(main.filter((kind) => !planned.has(kind))).toEqual([]);
 });
@@ -75,7 +75,7 @@ test('a search keeps the connections that a scenario sets', () => {
 });
 
 test('a permanent crash takes effect in its tour', () => {
-  const seed = runsOf(PRODUCTION, 0, 19).findIndex(
+  const seed = runsOf(PRODUCTION, 0, 20).findIndex(
     ({ kinds }) => kinds.get('permanent crash')?.length,
   );
   const { coverage, unmet } = runGenerated(PRODUCTION, String(seed));

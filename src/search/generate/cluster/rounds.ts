@@ -20,19 +20,19 @@ import type { RunShape } from './run-shape';
  */
 type Subject = RunShape | 'zone' | 'isolated' | 'join' | 'tour';
 
-/**
- * The number of turns that each subject has in a round. The length of a round must be odd, because a
- * scenario with `cpu` takes a turn only with every second seed.
- */
+/** With `cpu`, this many consecutive seeds have different kinds of load, and share one turn. */
+export const CPU_CYCLE = 4;
+
+/** The number of turns that each subject has in a round. */
 const TURNS: Readonly<Record<Subject, number>> = {
   tour: 3,
   overlap: 3,
-  'single fault': 3,
+  'single fault': 2,
   episodes: 3,
-  recovery: 1,
+  recovery: 2,
   join: 1,
   liveness: 2,
-  'rolling restart': 2,
+  'rolling restart': 3,
   isolated: 1,
   zone: 8,
 };
@@ -52,9 +52,10 @@ export interface Turn {
 /** Returns undefined if the scenario tests other code, whose seeds draw everything at random. */
 export function turnOf({ cluster }: Scenario, seed: string, random: RandomRoot): Turn | undefined {
   if (!hasBuiltInInvariants(cluster)) return undefined;
-  const number = /^\d+$/.test(seed)
+  const position = /^\d+$/.test(seed)
     ? Number(seed.slice(-15))
     : random.stream('search: round').next();
+  const number = cluster.cpu === undefined ? position : Math.floor(position / CPU_CYCLE);
   const subjects = (Object.keys(TURNS) as Subject[]).filter(
     (subject) => subject !== 'zone' || cluster.zones !== undefined,
   );
