@@ -73,7 +73,9 @@ export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: T
     context.stroke();
     context.globalAlpha = isOver && !isLost ? fade / 2 : fade;
     context.translate(here.x, here.y);
-    context.scale(scale, scale);
+    // In a crowd, gossip would hide the few requests and repairs.
+    const size = tail < Infinity && style === MESSAGE_STYLES.membership ? scale / 2 : scale;
+    context.scale(size, size);
     if (isLost) {
       context.strokeStyle = color('bad');
       context.lineWidth = 2;
