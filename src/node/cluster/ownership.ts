@@ -21,6 +21,7 @@ export class Ownership {
   readonly reachability: Reachability;
   private roundsSinceRequest = 0;
   private requests = 0;
+  private hasOwnedTokens = false;
 
   constructor(
     private readonly host: Host,
@@ -48,14 +49,16 @@ export class Ownership {
   onRound(): void {
     const { host, identityStore, reachability } = this;
     if (reachability.hasEnded) return;
+    if (this.hasOwnedTokens) {
+      reachability.checkAsOwner();
+      return;
+    }
     this.roundsSinceRequest++;
     const { state } = this;
     if (state === undefined) return;
     this.update();
-    if (isOwner(state, host.self)) {
-      reachability.end();
-      return;
-    }
+    this.hasOwnedTokens = isOwner(state, host.self);
+    if (this.hasOwnedTokens) return;
     const owners = reachability.check(votersOf(state));
     if (owners.length === 0) return;
     if (identityStore.identity.isMember) reachability.end();

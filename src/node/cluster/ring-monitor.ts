@@ -51,7 +51,7 @@ export class RingMonitor {
   }
 
   /** The owners dial only the nodes that they remember, so they may never find a new one again. */
-  private checkContact({ state }: RingFacts): void {
+  private checkContact({ state, isUnreachable }: RingFacts): void {
     const { identity, peers } = this.identityStore;
     const owners = votersOf(state);
     const isIsolated =
@@ -61,9 +61,12 @@ export class RingMonitor {
     if (this.isolatedChecks !== CHECKS) return;
     const known = owners.flatMap((owner) => peers.get(owner) ?? []);
     const tried = known.map((peer) => `${peer.id} at ${addressOf(peer)}`).join(', ');
+    const fix = owners.some((owner) => isUnreachable?.(owner))
+      ? 'Restart them with the right addresses in --advertise, or allow connections to those addresses'
+      : 'Start them or, if their addresses have changed, restart this node with the new addresses in --join';
     this.session.report(
       'waiting',
-      `cannot join the ring, because no ring owner responds (${tried}). Start them or, if their addresses have changed, restart this node with the new addresses in --join`,
+      `cannot join the ring, because no ring owner responds (${tried}). ${fix}`,
     );
   }
 }

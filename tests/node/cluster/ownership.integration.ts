@@ -3,6 +3,7 @@
 import { diagnose } from '../../../src/hash-table/ring/diagnosis';
 import type { Address } from '../../../src/host/base/address';
 import { Reachability } from '../../../src/node/cluster/reachability';
+import type { ScenarioSpec } from '../../../src/scenario/fluent/input-types';
 import type { Action } from '../../../src/scenario/model/fault-plan';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -124,6 +125,41 @@ describe('a new node', () => {
     askLikeOldRelease(sim);
     sim.expectNoChange();
     expect(diagnose(sim.active(1)!.ringFacts())).toEqual([{ cause: 'unreachable', nodes: [4] }]);
+  });
+});
+
+describe('an owner with a wrong address', () => {
+  /** The name that n1 advertises resolves only while `isResolved` is set. */
+  function clusterOf(options: ScenarioSpec, name: { isResolved: boolean }) {
+    return new ProductionCluster(options, '1', {
+      flags: (node) => (node === 1 ? { address: { host: 'old', port: 7000 } } : {}),
+      lookup: (node, host) => (host === 'old' && (name.isResolved || node === 1) ? ['n1'] : []),
+    }).wait(3);
+  }
+  const logOf = (sim: ProductionCluster, node: Address) =>
+    sim.log.findLast((event) => event.node === node)!.text;
+
+  test('says so after a restart, until its peers reach it', () => {
+    const name = { isResolved: true };
+    const sim = clusterOf({ nodes: 3 }, name);
+    expect(
+      sim.inject({ crash: { nodes: [1] }, restartAfter: 100 }).wait(10).log,
+    ).not.toContainEqual(
+      expect.objectContaining({ text: expect.stringContaining('--advertise') as string }),
+    );
+    name.isResolved = false;
+    sim.inject({ crash: { nodes: [1] }, restartAfter: 100 }).wait(10);
+    expect(logOf(sim, 1)).toMatch(/n2, n3 cannot reach this node at old:7000.*--advertise/);
+    expect(diagnose(sim.active(1)!.ringFacts())[0]).toEqual({ cause: 'unreachable', nodes: [1] });
+    name.isResolved = true;
+    expect(diagnose(sim.wait(30).active(1)!.ringFacts())).toEqual([]);
+  });
+
+  test('is named by itself and by a new node, if it is the only owner', () => {
+    const sim = clusterOf({ nodes: 3, later: ['n2', 'n3'] }, { isResolved: false });
+    sim.inject({ start: { nodes: [2] } }).wait(20);
+    expect(diagnose(sim.active(1)!.ringFacts())).toEqual([{ cause: 'unreachable', nodes: [1] }]);
+    expect(logOf(sim, 2)).toMatch(/n1 at old:7000.*--advertise/);
   });
 });
 
