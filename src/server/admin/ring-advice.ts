@@ -144,11 +144,16 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
   const ids = list(nodes);
   const first = list(nodes.slice(0, 1));
   const restart = `Restart ${ids}. If a node is running but shown as down, check its log. If a node is permanently lost, run:`;
-  const outage = (effect: string): Advice => [
-    `These nodes are down: ${ids}. ${effect}`,
-    restart,
-    `owners force-remove ${ids}`,
-  ];
+  const outage = (effect: string): Advice => {
+    const problem = `These nodes are down: ${ids}. ${effect}`;
+    // The forced removal of a running node can split the cluster.
+    const running = nodes.filter((node) => isRunning(node, facts));
+    if (running.length === 0) return [problem, restart, `owners force-remove ${ids}`];
+    return [
+      problem,
+      `However, these only appear to be down, so do not force-remove them: ${list(running)}. Fix the --advertise addresses or the network instead.`,
+    ];
+  };
   switch (cause) {
     case 'noMajority': {
       const lost = unavailableFraction(facts);
@@ -175,8 +180,10 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
     }
     case 'unreachable':
       return [
-        `These nodes are running, but their peers cannot reach them: ${nodes.map((node) => withAddress(node, facts, list)).join(', ')}. A new node waits until they can, and then joins the ring.`,
-        FIX_ADDRESS,
+        `These nodes are running, but their peers cannot reach them: ${nodes.map((node) => withAddress(node, facts, list)).join(', ')}.`,
+        nodes.every((node) => participantsOf(facts.state).includes(node))
+          ? FIX_ADDRESS
+          : `${FIX_ADDRESS} A new node then joins the ring by itself, unless it is a spare or its join was canceled.`,
       ];
     case 'pendingUnavailable':
       return changeCostAdvice(facts, list);
@@ -308,6 +315,14 @@ export function describeUnreachable(
   const isCutOff = facts.isUp(node) && facts.isConnected?.(node) === false;
   if (!isCutOff && facts.isUnreachable?.(node) !== true) return undefined;
   return `cannot reach ${withAddress(node, facts, list)}; check that it is running, and that its --advertise address is right`;
+}
+
+/** Whether a node exchanges greetings with this one, whatever the failure detector says. */
+export function isRunning(node: Address, facts: RingFacts): boolean {
+  const { isConnected, isUnreachable, conditionsOf } = facts;
+  // A connection can seem to outlast a node that has stopped in good order.
+  if (conditionsOf(node).includes('stopping')) return false;
+  return isConnected?.(node) === true || isUnreachable?.(node) === true;
 }
 
 function withAddress(node: Address, { contactOf }: RingFacts, list: ListIds): string {

@@ -17,6 +17,7 @@ import {
   describeUnreachable,
   diagnosisFields,
   forceWarnings,
+  isRunning,
   type ListIds,
   zoneNotices,
 } from './ring-advice';
@@ -230,6 +231,9 @@ export class RingOperator implements RingControl {
     const facts = this.node.facts();
     const refused = validateForcedChange(facts.state, this.addressesOf(ids), facts.isUp);
     if (refused !== undefined) return this.forceRejection(refused);
+    const running = this.addressesOf(ids).find((node) => isRunning(node, facts));
+    if (running !== undefined)
+      return `${this.list([running])} only appears to be down; fix the --advertise addresses or the network, or stop that node first`;
     const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
     return isNeeded
       ? undefined

@@ -4,6 +4,7 @@ import {
   diagnosisFields,
   forceWarnings,
 } from '../../../src/server/admin/ring-advice';
+import { RingOperator } from '../../../src/server/admin/ring-operator';
 import { commandOf, ProductionCluster } from '../../support/production-cluster';
 
 const KEYS = 400;
@@ -40,6 +41,29 @@ test('the loss of two of three owners blocks the ring, and force-remove warns of
     expect.stringContaining('Shut down n2 n3 and prevent any automatic restart.'),
   ]);
 });
+
+test.each(['isConnected', 'isUnreachable'])(
+  'force-remove is neither advised nor accepted for an owner that counts as down, but %s',
+  (evidence) => {
+    const sim = new ProductionCluster({ nodes: 3 }).wait(5).inject({ crash: { nodes: [2, 3] } });
+    const active = sim.wait(30).active(1)!;
+    const facts = { ...active.ringFacts(), [evidence]: (node: number) => node === 2 };
+    const fields = Object.values(diagnosisFields(facts, (nodes) => `n${nodes.join(' n')}`));
+    expect(fields).toContainEqual(expect.stringContaining('do not force-remove them: n2.'));
+    expect(fields).not.toContainEqual(expect.stringContaining('owners force-remove'));
+    const operator = new RingOperator({
+      status: () => active.status(),
+      facts: () => facts,
+      info: () => ({}),
+      ids: () => new Map([1, 2, 3].map((node) => [`n${node}`, node])),
+      command: jest.fn(),
+    });
+    expect(operator.planForce(['n2', 'n3'])).toEqual({
+      outcome: 'refused',
+      reason: expect.stringContaining('n2 only appears to be down') as string,
+    });
+  },
+);
 
 describe('a join whose node is down', () => {
   const list = (nodes: readonly number[]) => `n${nodes.join(' n')}`;
