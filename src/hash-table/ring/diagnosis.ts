@@ -161,6 +161,16 @@ export function unavailableFraction(facts: RingFacts): number {
   return fractionBelow(facts, quorumSizeOf(facts), (node) => isServing(facts, node));
 }
 
+/**
+ * An upper bound for the fraction of the key space in which reads or writes fail. It also counts the
+ * ring change, and nodes that are up but unavailable, which may still serve some requests.
+ */
+export function failingFraction(facts: RingFacts): number {
+  const unavailable = unavailableNodes(facts);
+  const counts = (node: Address) => isServing(facts, node) && !unavailable.includes(node);
+  return fractionBelow(facts, quorumSizeOf(facts), counts) + changeCostOf(facts).lost;
+}
+
 /** Returns the replicas and pending replicas that do not count toward a quorum. */
 export function unavailableNodes({
   state,

@@ -9,6 +9,7 @@ import {
   changeCostOf,
   diagnose,
   exposureOf,
+  failingFraction,
   isBlocking,
   type DiagnosedProblem,
   type RingFacts,
@@ -188,7 +189,9 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
     case 'pendingUnavailable':
       return changeCostAdvice(facts, list);
     case 'rebuildStuck':
-      return outage('A node cannot finish rebuilding its data, because a source replica is down.');
+      return outage(
+        `A node cannot finish rebuilding its data, because a source replica is down. ${describeQuorums(facts)}.`,
+      );
     case 'joinerDown':
       return [
         `These nodes are down: ${ids}. A node cannot finish joining the ring while it is down.`,
@@ -199,14 +202,14 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       const zone = facts.ring.ownerOf(nodes[0]!)?.zone;
       const flags = zone === undefined ? '--spare' : `--spare --zone ${zone}`;
       return [
-        `These nodes are down: ${ids}. Every key still has a quorum, but deleted and expired keys cannot be purged.`,
+        `These nodes are down: ${ids}. ${describeQuorums(facts)}, ${failingFraction(facts) === 0 ? 'but' : 'and'} deleted and expired keys cannot be purged.`,
         `Restart ${ids}. If that is impossible, start a new node with ${flags}, then run the following command, replacing NEW with its ID:`,
         `owners replace ${first} NEW`,
       ];
     }
     case 'leaverDown':
       return [
-        `These nodes are down: ${ids}. Every key still has a quorum.`,
+        `These nodes are down: ${ids}. ${describeQuorums(facts)}.`,
         'Wait for the ring change to finish.',
       ];
     case 'votesLost':
@@ -274,6 +277,13 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `owners add ${first}`,
       ];
   }
+}
+
+function describeQuorums(facts: RingFacts): string {
+  const share = failingFraction(facts);
+  return share === 0
+    ? 'Every key still has a quorum'
+    : `Up to ${formatPercent(share)} of the key space has no quorum`;
 }
 
 /** Returns the warning of the health check, if a ring change endangers the quorum of some keys. */

@@ -110,6 +110,19 @@ describe('a join whose node is down', () => {
   );
 });
 
+test.each(['rebuilding', 'noSpace'] as const)(
+  'the outage of one owner costs quorums if another has the condition %s',
+  (condition) => {
+    const sim = new ProductionCluster({ nodes: 3 }).wait(5).inject({ crash: { nodes: [3] } });
+    const facts = sim.wait(15).active(1)!.ringFacts();
+    const conditionsOf = (node: number) => (node === 2 ? [condition] : []);
+    expect(diagnosisFields(facts, String)['problem_1']).toContain('Every key still has a quorum');
+    expect(diagnosisFields({ ...facts, conditionsOf }, String)['problem_1']).toContain(
+      'Up to 100% of the key space has no quorum',
+    );
+  },
+);
+
 test('the replacement of a lost owner is told to start in its zone', () => {
   const sim = new ProductionCluster({ nodes: 3, zones: 3 }).wait(5);
   sim.inject({ crash: { nodes: [3] } });
