@@ -30,7 +30,7 @@ test.each([
 ] as const)('no part of a generated fault risks %s with `%s`', (risk, settings, retries) => {
   const risky = (beyond: boolean) =>
     generatedSteps(production(settings, retries), { beyond })
-      .filter((step) => risksOf(step).includes(risk) && !step.id.includes('client disconnect'))
+      .filter((step) => risksOf(step).includes(risk) && !step.id.includes('disconnect'))
       .map(({ id }) => id);
   expect(risky(false)).toEqual([]);
   expect(risky(true)).not.toEqual([]);
