@@ -46,6 +46,10 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly lost = new Map<Address, Set<string>>();
   /** For each read in progress at a coordinator, the state of its key when it began. */
   private readonly reads = new Map<string, Pick<KeyReplication, 'acknowledged' | 'writtenBy'>>();
+  /** For each node, the number of keys that its latest recovery has yet to report. */
+  private readonly unreported = new Map<Address, number>();
+  /** Nodes that went down before they had reported every key. What their disks hold is unknown. */
+  private readonly interrupted = new Set<Address>();
   private time = 0;
 
   /**
@@ -75,6 +79,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
       this.lost.get(node)?.add(event.data.key);
     else if (this.hasOtherQuorums && (kind === 'invoked' || kind === 'completed'))
       this.onOperation(event);
+    this.followRecovery(event);
     const key = eventKey(event);
     if (key !== undefined) this.changed.add(key);
     const { copies } = this;
@@ -90,6 +95,17 @@ export class QuorumsKeepAcknowledged implements EventSink {
     this.checkChangedKeys();
     const passed = 'every quorum had the latest acknowledged write of each key';
     return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
+  }
+
+  private followRecovery({ kind, node, data }: EventView): void {
+    const { unreported, interrupted } = this;
+    if (kind === 'recovered') {
+      unreported.set(node, data.records);
+      if (interrupted.delete(node))
+        for (const { key } of this.copies.keysOf(node)) this.changed.add(key);
+    } else if (kind === 'recalled') unreported.set(node, (unreported.get(node) ?? 0) - 1);
+    else if ((kind === 'crashed' || kind === 'stopped') && (unreported.get(node) ?? 0) > 0)
+      interrupted.add(node);
   }
 
   private onOperation({ kind, node, time, data }: EventView<'invoked' | 'completed'>): void {
@@ -149,7 +165,9 @@ export class QuorumsKeepAcknowledged implements EventSink {
     { held }: KeyReplication,
     write: Version,
   ): [code: string, problem: string] | string | undefined {
-    const lacking = this.copies.replicasLacking(key, write);
+    const lacking = this.copies
+      .replicasLacking(key, write)
+      .filter((node) => !this.interrupted.has(node));
     if (lacking.length === 0) return undefined;
     const without = lacking.filter((node) => this.lost.get(node)?.has(key) ?? true);
     const name = JSON.stringify(key);

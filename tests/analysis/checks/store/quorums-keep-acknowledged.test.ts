@@ -47,6 +47,13 @@ test('ignores a loss that is repaired within the same tick', () => {
   expect(verdictOf(trace.at(30).replaysWal(1, {}).replaysWal(2, {}))).toBe('fail');
 });
 
+test('does not judge a node that crashed while loading its keys, until it loads them again', () => {
+  const trace = written().at(20).emit('handedOff', 1, { key: 'k' });
+  trace.emit('recovered', 2, { records: 1 }).emit('crashed', 2, {});
+  expect(verdictOf(trace.at(21))).toBe('pass');
+  expect(verdictOf(trace.at(30).starts([2]).replaysWal(2, {}))).toBe('fail');
+});
+
 test('ignores a node that lost its disk until it is rebuilt', () => {
   const trace = written().at(20).starts([1], 7).emit('storageDamaged', 2, {}).replaysWal(2, {});
   expect(verdictOf(trace.at(21))).toBe('pass');
