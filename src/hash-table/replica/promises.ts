@@ -55,12 +55,9 @@ export class Promises {
     return this.byKey.size;
   }
 
-  /** Whether a promise has been on its way to storage for this long. */
-  isWaitingForDisk(ticks: number): boolean {
-    const since = this.host.monotonicNow() - ticks;
-    for (const { writes, touchedAt } of this.byKey.values())
-      if (writes > 0 && touchedAt <= since) return true;
-    return false;
+  /** Whether the key has a promise, even one that is closed but that `sweep` has yet to remove. */
+  has(key: string): boolean {
+    return this.byKey.has(key);
   }
 
   /** Whether a write may add a promise. Promises pile up while rounds cannot reach a quorum. */

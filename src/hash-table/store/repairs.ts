@@ -104,8 +104,8 @@ export class Repairs {
       epoch: () => (policy === 'operator' ? ring().epoch : 0),
       compareWith: (node) => dependencies.onRingMismatch?.(node),
       purgeMark: () => (store.isAtomic ? store.purgeMark : undefined),
-      isQuiet: (key) =>
-        !store.recovery.mayHaveForgotten && store.promises?.openOf(key) === undefined,
+      // Without its tombstone, a promise that is closed but not yet removed would be open again.
+      isQuiet: (key) => !store.recovery.mayHaveForgotten && store.promises?.has(key) !== true,
     });
     this.tombstones = new TombstoneGc(host, options, replica, this.purges, {
       lacksScope,

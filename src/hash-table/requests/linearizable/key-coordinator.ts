@@ -14,7 +14,7 @@ import { FastPath } from './fast-path';
 import { BUSY, KeyQueue, type QueueContext } from './key-queue';
 import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
 import { ProcedureRunner } from './procedure-runner';
-import { SettleBudget } from './settle-budget';
+import { SettleWindow } from './settle-window';
 import { IdleRounds } from './watch';
 
 /** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
@@ -34,7 +34,7 @@ export class KeyCoordinator {
   private readonly procedureSenders = new Set<Address>();
   /** The large values whose abandoned promises this node is closing, by key. */
   private readonly settling = new Map<string, { readonly size: number; readonly endsAt: number }>();
-  private readonly settleBudget: SettleBudget;
+  private readonly settleWindow: SettleWindow;
   /** When a sweep last found the cluster congested. */
   private congestedAt = -Infinity;
   private isSweepScheduled = false;
@@ -45,7 +45,10 @@ export class KeyCoordinator {
     const { histories } = this.acceptor;
     this.fastPath = new FastPath(context, (version) => histories.isRecent(version));
     this.attempts = new Attempts(node.replica.retryMemory);
-    this.settleBudget = new SettleBudget(node.options.operationTimeoutTicks);
+    this.settleWindow = new SettleWindow(
+      node.options.operationTimeoutTicks,
+      (key) => this.acceptor.promises.openOf(key) !== undefined,
+    );
     this.procedures = new ProcedureRunner(node.host);
     this.context = {
       ...context,
@@ -167,14 +170,10 @@ export class KeyCoordinator {
   /** Returns a function that starts rounds to close abandoned promises, within one sweep's limits. */
   private settler(): (key: string) => boolean {
     const { host, options, replica } = this.context;
-    const { settling, settleBudget, queues, acceptor } = this;
+    const { settling, settleWindow, queues, acceptor } = this;
     const now = host.monotonicNow();
     if (this.context.peers.isCongested()) this.congestedAt = now;
-    // A round writes a promise and then a record, and must do both within the timeout.
-    settleBudget.onSweep(
-      now,
-      acceptor.promises.isWaitingForDisk(options.operationTimeoutTicks / 2),
-    );
+    settleWindow.onSweep(now);
     // Rounds that time out in a queue leave their promises open, so they would sustain an overload.
     // After one, their number therefore grows by only one per sweep.
     const roundsMax = Math.min(
@@ -190,7 +189,10 @@ export class KeyCoordinator {
       else settling.delete(key);
     }
     return (key) => {
-      if (rounds >= roundsMax || !settleBudget.hasRoom) return false;
+      if (rounds >= roundsMax) return false;
+      // A round without a reachable quorum must not take the place of those that can succeed.
+      const isCounted = this.reachesQuorum(key);
+      if (isCounted && !settleWindow.hasRoom) return false;
       const size = replica.sizeAbove(key, SETTLE_BYTES_MAX.on(host) / SETTLES_PER_SWEEP.on(host));
       if (size !== undefined) {
         if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX.on(host)) return false;
@@ -198,10 +200,19 @@ export class KeyCoordinator {
         settling.set(key, { size, endsAt: now + options.operationTimeoutTicks });
       }
       rounds++;
-      settleBudget.onStarted();
+      if (isCounted) settleWindow.onStarted(key, now);
       this.queueOf(key).settle();
       return true;
     };
+  }
+
+  private reachesQuorum(key: string): boolean {
+    const { context } = this;
+    const replicas = context.store.guard.replicasOf(key);
+    const reachable = replicas.filter(
+      (node) => node === context.host.self || context.isReachable(node),
+    );
+    return 2 * reachable.length > replicas.length;
   }
 
   private queueOf(key: string): KeyQueue {

@@ -17,3 +17,18 @@ faults:
 expect: [{ goesQuiet: { within: 30s } }]`);
   expect(runScenario(scenario, { seed: '1' }).expected).toMatchObject([{ result: 'pass' }]);
 });
+
+test('a purge does not reopen the promise that its tombstone has closed', () => {
+  const scenario = scenarioOf(`duration: 40s
+cluster:
+  nodes: 3
+  preset: production
+  replication: { tombstoneGrace: 50ms, tombstoneRetention: 50ms, offerRetry: 20ms }
+workload: { clients: 1, from: 1s, to: 1100ms, thinkTime: 1s, retries: 0 }
+faults:
+  - { at: 2s, link: { messages: [keyAccept], loss: 100%, for: 6s } }
+  - { at: 2s, burst: { clients: [c1], operations: [increment], keys: [a, b, c] } }
+  - { at: 2100ms, crash: { nodes: [n1, n2, n3], restartAfter: 7s } }
+expect: [{ goesQuiet: { within: 25s } }]`);
+  expect(runScenario(scenario, { seed: '1' }).expected).toMatchObject([{ result: 'pass' }]);
+});
