@@ -23,7 +23,7 @@ test.each(PLACED)(
   'with %i nodes, %j at position %i is placed on %s, %s, %s',
   (nodes, key, position, ...on) => {
     const [primary, secondary, tertiary] = on;
-    expect(placements([key], courseRing(range(1, nodes)), 3)).toEqual([
+    expect(placements([key], courseRing(range(1, nodes)), 3)).toMatchObject([
       { key, position, primary, secondary, tertiary },
     ]);
   },

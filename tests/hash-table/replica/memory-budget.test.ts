@@ -122,8 +122,14 @@ test('hints and requested copies are sent in bounded bursts', () => {
   world.fate = ({ message }) => Number(message.kind !== 'copy' && message.kind !== 'want');
   world.start(1);
   for (let tick = 0; tick < 50 && world.sentOf('copy').length === 0; tick++) world.step();
-  expect(world.sentOf('copy')).toHaveLength(48);
+  // One such value fills the window of a peer that has acknowledged nothing yet.
+  expect(world.sentOf('copy')).toHaveLength(1);
   const want = { kind: 'want', keys };
   world.reactor(1).onMessage(3, want);
-  expect(world.host(1).take()).toHaveLength(48);
+  expect(
+    world
+      .host(1)
+      .take()
+      .filter(({ message }) => message.kind === 'copy'),
+  ).toHaveLength(1);
 });

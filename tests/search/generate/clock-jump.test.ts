@@ -4,7 +4,8 @@ import { scenarioOf } from '../../support/yaml-files';
 const WRITTEN = scenarioOf('duration: 16s\ncluster: { nodes: 5, preset: production }');
 
 test('a key gets a TTL during a clock jump, and is read when the jump ends', () => {
-  const { faults } = generateScenario(WRITTEN, '30');
+  const round = Array.from({ length: 20 }, (_, i) => generateScenario(WRITTEN, String(i)).faults);
+  const faults = round.find((steps) => steps.some(({ id }) => id.endsWith('clock jump 1')))!;
   const step = (name: string) =>
     faults.find(({ id }) => id.endsWith(name)) as { at: number; keys?: string[] };
   const writes = step('clock jump 1 writes');
