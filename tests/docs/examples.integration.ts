@@ -16,8 +16,7 @@ interface Example {
   readonly output: string | undefined;
 }
 
-/** `readme.integration.ts` runs the README's test, which needs a server. */
-const EXAMPLES = DOCUMENTS.filter((document) => document !== 'README.md').flatMap((document) =>
+const EXAMPLES = DOCUMENTS.flatMap((document) =>
   codeBlocksOf(document).flatMap(({ info, content, file: name = '' }, i, blocks): Example[] => {
     const isJestExample = info.startsWith('ts') ? info !== 'ts vitest' : name.endsWith('.test.js');
     if (!isJestExample) return [];
