@@ -1,4 +1,4 @@
-/** Follows "Recovery" in docs/reference/overload.md. */
+/** Follows "Recovery" in docs/guides/overload.md. */
 
 import { isAnswered } from '../../../src/history/operation-span';
 import { ATTEMPT_TICKS } from '../../../src/node/client/cluster-client';
