@@ -1,4 +1,7 @@
-/** Measures how many messages each program has sent recently, for the target `busiest`. */
+/**
+ * Measures how many messages each program has sent recently, for the target `busiest`. Each TCP
+ * segment and UDP datagram counts as a message.
+ */
 
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
