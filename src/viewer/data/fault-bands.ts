@@ -24,6 +24,8 @@ export interface FaultBand {
   readonly id?: string;
   /** For a partition, the nodes on each side. */
   readonly sides?: readonly (readonly number[])[];
+  /** For a partition, whether it drops only the messages from its first side. */
+  readonly oneWay?: boolean | undefined;
 }
 
 /** Returns the bands of the link, disk and clock faults, and of the operator's actions. */
@@ -45,7 +47,11 @@ export function faultBands(
     from: step.at,
     // Nothing ends a clock step or bit rot, so a bar for each would soon fill the chart.
     to: 'stepTicks' in step || 'rot' in step ? step.at : (endedBy?.at ?? durationTicks),
-    ...('partition' in step && { id: step.id, sides: step.partition.map(nodesIn) }),
+    ...('partition' in step && {
+      id: step.id,
+      sides: step.partition.map(nodesIn),
+      oneWay: step.oneWay,
+    }),
   }));
   const restarts = written.flatMap((step) =>
     'rollingRestart' in step ? rollingRestartBands(step.id, faults) : [],

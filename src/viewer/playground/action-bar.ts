@@ -114,7 +114,7 @@ export class ActionBar {
 
   private act(action: Action): void {
     const { run } = this;
-    if (run !== undefined) this.onAction({ ...action, at: tickOf(run), cuts: cutsAt(run) });
+    if (run !== undefined) this.onAction({ ...action, at: tickOf(run), cuts: remainingCuts(run) });
   }
 }
 
@@ -127,7 +127,7 @@ function tickOf(run: FinishedRun): number {
 function nodeActionsOf(run: FinishedRun): NodeAction[] {
   const { node, nodeState } = run.state()!;
   const isDown = nodeState === 'down' || nodeState === 'not started';
-  const isCut = node !== undefined && cutsOf(node, cutsAt(run)).length > 0;
+  const isCut = node !== undefined && cutsOf(node, remainingCuts(run), tickOf(run)).length > 0;
   return [
     'crash',
     isDown ? 'start' : 'restart',
@@ -136,11 +136,11 @@ function nodeActionsOf(run: FinishedRun): NodeAction[] {
   ];
 }
 
-function cutsAt({ outcome, scenario, state }: FinishedRun): Cut[] {
+function remainingCuts({ outcome, scenario, state }: FinishedRun): Cut[] {
   // A partition that lasts until the end is still in effect there.
   const moment = Math.min(state()!.moment, scenario.durationTicks - 1);
-  return outcome.faults.flatMap(({ id, sides, from, to }) =>
-    sides !== undefined && from <= moment && moment < to ? { id: id!, sides, to } : [],
+  return outcome.faults.flatMap(({ id, sides, oneWay, from, to }) =>
+    sides !== undefined && moment < to ? { id: id!, sides, oneWay, from, to } : [],
   );
 }
 
@@ -151,8 +151,8 @@ function healthyNodeOf(run: FinishedRun): Address | undefined {
   const { columns } = run.outcome;
   const cluster = new ClusterState(columns, nodes);
   cluster.goTo(indexAfter(columns.at, run.state()!.moment));
-  const cuts = cutsAt(run);
+  const cuts = remainingCuts(run);
   return allNodes(nodes).find(
-    (node) => cluster.stateOf(node) === 'up' && cutsOf(node, cuts).length === 0,
+    (node) => cluster.stateOf(node) === 'up' && cutsOf(node, cuts, tickOf(run)).length === 0,
   );
 }

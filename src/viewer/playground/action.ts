@@ -3,10 +3,12 @@
 import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 
-/** A partition that is in effect. */
+/** A partition that is in effect, or that begins later in the run. */
 export interface Cut {
   readonly id: string;
   readonly sides: readonly (readonly Address[])[];
+  readonly oneWay?: boolean | undefined;
+  readonly from: number;
   /** The tick at which it ends, which may be the end of the run. */
   readonly to: number;
 }
@@ -24,14 +26,18 @@ export type Action =
       readonly coordinator: Address | undefined;
     };
 
-/** An action with its tick, and the partitions at that tick. */
+/** An action with its tick, and the partitions that have not ended by then, in the order of their starts. */
 export type TimedAction = Action & { readonly at: number; readonly cuts: readonly Cut[] };
 
-/** Returns the partitions that separate a node from their largest side. Of equal sides, the last counts. */
-export function cutsOf(node: Address, cuts: readonly Cut[]): Cut[] {
-  return cuts.filter(({ sides }) => sides.flat().includes(node) && !mainSide(sides).includes(node));
+/** Returns the partitions that have separated a node from their largest side before a tick. */
+export function cutsOf(node: Address, cuts: readonly Cut[], tick: number): Cut[] {
+  return cuts.filter(
+    ({ sides, from }) =>
+      from < tick && sides.flat().includes(node) && !mainSide(sides).includes(node),
+  );
 }
 
+/** Returns the largest side. Of equal sides, the last counts. */
 export function mainSide(sides: Cut['sides']): readonly Address[] {
   return sides.reduce((largest, side) => (side.length >= largest.length ? side : largest));
 }

@@ -53,19 +53,20 @@ function whyNoNewNode({ faults }: Scenario, { kind, at }: TimedAction): string |
 
 function stepsOf(scenario: Scenario, action: TimedAction): string[] {
   const at = literal(action.at, scenario);
-  return fieldsOf(scenario, action).map((fields) => `{ at: ${at}, ${fields} }`);
+  const steps = fieldsOf(scenario, action).map((fields) => `{ at: ${at}, ${fields} }`);
+  return action.kind === 'add' ? [...partitionSteps(scenario, action), ...steps] : steps;
 }
 
 /** Returns the fields of each step, except for its time. */
 function fieldsOf(scenario: Scenario, action: TimedAction): string[] {
-  if (action.kind === 'add') return joinFields(scenario, action);
+  if (action.kind === 'add') return joinFields(scenario);
   if ('key' in action) {
     const { kind, key, value, coordinator } = action;
     const written = kind === 'put' ? `, value: ${quoteScalar(value)}` : '';
     const through = coordinator === undefined ? '' : `, coordinator: ${nodeName(coordinator)}`;
     return [`operation: ${kind}, key: ${quoteScalar(key)}${written}${through}`];
   }
-  const { kind, node, cuts } = action;
+  const { kind, node, cuts, at } = action;
   const name = nodeName(node);
   switch (kind) {
     case 'restart': {
@@ -79,26 +80,54 @@ function fieldsOf(scenario: Scenario, action: TimedAction): string[] {
       return [`id: ${id}, partition: { groups: [${name}, ${listOf(others)}] }`];
     }
     case 'reconnect':
-      return cutsOf(node, cuts).map(({ id }) => `heal: ${idScalar(id)}`);
+      return cutsOf(node, cuts, at).map(({ id }) => `heal: ${idScalar(id)}`);
     default:
       return [`${kind}: ${name}`];
   }
 }
 
-/** Starts a new node, on the largest side of each partition, and gives it a place on the ring. */
-function joinFields(scenario: Scenario, { at, cuts }: TimedAction): string[] {
-  const { nodes, store, ring, preset } = scenario.cluster;
+/** Starts a new node, and gives it a place on the ring. */
+function joinFields({ cluster }: Scenario): string[] {
+  const { nodes, store, ring, preset } = cluster;
   const name = nodeName(nodes + 1);
-  const ids = idsOf(scenario);
-  const partitions = cuts.map(({ sides, to }) => {
-    const apart = sides.filter((side) => side !== mainSide(sides)).flat();
-    const id = ids.generate(`cut from ${name}`);
-    const length = to < scenario.durationTicks ? `, for: ${literal(to - at, scenario)}` : '';
-    return `id: ${id}, partition: { groups: [${listOf(apart)}, ${name}]${length} }`;
-  });
   // A production node adds itself, and an automatic ring follows the membership.
   const needsStep = store !== undefined && ring.policy === 'operator' && preset === undefined;
-  return [...partitions, `start: ${name}`, ...(needsStep ? [`addOwner: ${name}`] : [])];
+  return [`start: ${name}`, ...(needsStep ? [`addOwner: ${name}`] : [])];
+}
+
+/**
+ * Returns steps that put a new node on the largest side of each partition, which it would otherwise
+ * bridge. The partition's own step cannot change, because its event may be in the past.
+ */
+function partitionSteps(scenario: Scenario, { at, cuts }: TimedAction): string[] {
+  const node = scenario.cluster.nodes + 1;
+  const ids = idsOf(scenario);
+  // The steps for earlier new nodes repeat a partition, and must not be repeated in turn.
+  const coveredUntil = new Map<string, number>();
+  return cuts.flatMap(({ id, sides, oneWay = false, from, to }) => {
+    if (from >= at && !listsItsNodes(scenario, id)) return [];
+    const main = mainSide(sides);
+    const shape = JSON.stringify([oneWay, sides.map((side) => side === main || side)]);
+    if (to <= (coveredUntil.get(shape) ?? 0)) return [];
+    coveredUntil.set(shape, to);
+    const start = Math.max(at, from);
+    const groups = sides.map((side) => listOf(side === main ? [...side, node] : side));
+    const options = [
+      `groups: [${groups.join(', ')}]`,
+      ...(oneWay ? ['oneWay: true'] : []),
+      ...(to < scenario.durationTicks ? [`for: ${literal(to - start, scenario)}`] : []),
+    ];
+    const ownId = ids.generate(`cut from ${nodeName(node)}`);
+    return `{ at: ${literal(start, scenario)}, id: ${ownId}, partition: { ${options.join(', ')} } }`;
+  });
+}
+
+/** Whether a step has a fixed time and fixed nodes, so that a new node changes neither. */
+function listsItsNodes({ faults }: Scenario, id: string): boolean {
+  return faults.some(
+    (step) =>
+      step.id === id && 'at' in step && targetsOf(step).every((target) => 'nodes' in target),
+  );
 }
 
 /** Adds a node that stays down until a step starts it. */

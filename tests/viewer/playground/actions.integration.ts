@@ -55,6 +55,12 @@ describeInBrowser("the playground's actions in a browser", () => {
     await expectStep('Add a node', '{ at: 8.002s, start: n5 }{ at: 8.002s, addOwner: n5 }');
     expect(await tab.page.locator('#action-node').textContent()).toBe('n5');
     expect(await text()).toMatch(/^# mine\nduration: \d+s # short\n/);
+    await goTo(2000);
+    const later = 'id: cut from n6, partition: { groups: [[n2], [n1, n3, n4, n6]], for: 2.996s }';
+    await expectStep(
+      'Add a node',
+      `{ at: 5.004s, ${later} }{ at: 2s, start: n6 }{ at: 2s, addOwner: n6 }`,
+    );
     await expectLinks();
   });
 

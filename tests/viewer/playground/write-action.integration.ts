@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createApplication } from '../../../src/application/create-application';
 import { History } from '../../../src/history/history';
+import { faultBands } from '../../../src/viewer/data/fault-bands';
 import type { Action } from '../../../src/viewer/playground/action';
 import { convertToYaml, readDraft } from '../../../src/viewer/playground/parse-draft';
 import { runToEnd } from '../../../src/run/run-to-end';
@@ -71,12 +72,48 @@ test.each(['replication: {}', 'replication: {}, ring: auto', 'preset: production
   },
 );
 
-test('a new node does not reconnect a node that is cut off', () => {
-  const cut = act(SMALL, 5000, { kind: 'cut', node: 2 });
-  const cuts = [{ id: 'cut n2', sides: [[2], [1, 3, 4]], to: 60_000 }];
-  const { events } = runOf(act(cut, 6000, ADD, cuts));
-  expect(events.where({ kind: 'joined', node: 'n1', member: 'n5' })).toHaveLength(1);
-  expect(events.where({ kind: 'joined', node: 'n2', member: 'n5' })).toEqual([]);
+/** Acts with the partitions of the text's run, as the page does. */
+function actAmidCuts(text: string, at: number, action: Action): string {
+  const scenario = scenarioOf(text);
+  const bands = faultBands(runToEnd(scenario, '1').plan.faults, scenario);
+  const cuts = bands.flatMap(({ id, sides, ...band }) =>
+    sides !== undefined && at <= band.to ? { ...band, id: id!, sides } : [],
+  );
+  return act(text, at, action, cuts);
+}
+
+test.each([[[6000]], [[3000]], [[6000, 3000, 4000]]])(
+  'nodes added at %j do not reconnect a node that is cut off',
+  (times) => {
+    const cut = act(SMALL, 5000, { kind: 'cut', node: 2 });
+    const text = times.reduce((each, at) => actAmidCuts(each, at, ADD), cut);
+    expect(text.match(/partition/g)).toHaveLength(1 + times.length);
+    const { events } = runOf(text);
+    expect(events.where({ kind: 'joined', node: 'n1', member: 'n5' })).toHaveLength(1);
+    const heard = events.where({ kind: 'delivered', node: 'n2' });
+    expect(
+      heard.filter((event) => event.time > 5100 && 'from' in event && event.from !== 'n2'),
+    ).toEqual([]);
+  },
+);
+
+test('a new node keeps the direction and the end of a partition, and its own zone', () => {
+  const text = `duration: 60s
+cluster: { nodes: 4, zones: 2 }
+faults:
+  - { at: 9s, partition: { groups: [[n1, n2, n3], n4], oneWay: true, for: 2s } }
+  - { at: 20s, partition: { groups: [{ zone: a }, { zone: b }] } }
+`;
+  expect(actAmidCuts(text, 3000, ADD).split('\n').slice(5, -1)).toEqual([
+    '  - { at: 9s, id: cut from n5, partition: { groups: [[n1, n2, n3, n5], [n4]], oneWay: true, for: 2s } }',
+    '  - { at: 3s, start: n5 }',
+  ]);
+});
+
+test('reconnecting one of two nodes also ends its separation from a new node', () => {
+  const text = `${SMALL}faults: [{ at: 1s, id: p, partition: { groups: [[n1, n2], [n3, n4]] } }]`;
+  const healed = actAmidCuts(actAmidCuts(text, 3000, ADD), 4000, { kind: 'reconnect', node: 1 });
+  expect(healed.match(/heal: [\w ]+\w|heal: p/g)).toEqual(['heal: p', 'heal: cut from n5']);
 });
 
 test('each result is a sentence, also if there is no answer', () => {
