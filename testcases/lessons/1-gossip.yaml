@@ -5,7 +5,8 @@
 #
 # 1. Press Play. n3 is cut off at 8 s. It is alive, yet the others suspect it, and it suspects them.
 #    Its heartbeats get through again at 15 s, and clear it.
-# 2. n4 crashes at 20 s. It is suspected in the same way, stays silent, and is removed.
+# 2. n4 crashes at 20 s. Gossip spreads its last heartbeat for a moment longer. Then it is suspected
+#    in the same way, stays silent, and is removed.
 # 3. Go to 35 s, click n2 and pause it. It is removed, although it never crashed. Then resume it.
 name: Gossip and failure detection
 duration: 60s

@@ -1,5 +1,6 @@
 /** The node table: each node's state, and its status in the other nodes' membership views. */
 
+import { pluralize } from '../../common/pluralize';
 import { nodeName } from '../../host/base/address';
 import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import type { ClusterState, PeerStatusCounts } from '../data/cluster-state';
@@ -15,6 +16,8 @@ export interface NodeRow extends RingNode {
 
 /** Maximum number of rows. For a larger cluster, the table lists only unhealthy nodes. */
 const ROWS_MAX = 24;
+/** The gravest comes first. */
+const DOUBTS = ['removed', 'suspected', 'unknown'] as const;
 
 /** Returns one row per node. */
 export function nodeRows(
@@ -30,19 +33,27 @@ export function nodeRows(
     const own = state.stateOf(node);
     const seen = state.peerStatus(node);
     const isCut = own === 'up' && countUnreachable(partitions, node) > (nodes.length - 1) / 2;
-    const doubt = own === 'not started' ? '' : describeDoubt(seen, hasPartialViews);
+    const doubt = own === 'not started' ? '' : describeDoubt(node, nodes, state, hasPartialViews);
     return { node, zone: zoneOf(node), seen, state: isCut ? 'cut off' : own, doubt };
   });
 }
 
-/** Names the gravest belief that any peer holds about a node. */
+/** Names the gravest belief that any peer holds about a node, and the peer if there is only one. */
 function describeDoubt(
-  { suspected, removed, unknown }: PeerStatusCounts,
+  node: number,
+  nodes: readonly number[],
+  state: ClusterState,
   hasPartialViews: boolean,
 ): string {
-  if (removed > 0 && !hasPartialViews) return `removed by ${removed}`;
-  if (suspected > 0) return `suspected by ${suspected}`;
-  return unknown > 0 && !hasPartialViews ? `unknown to ${unknown}` : '';
+  const seen = state.peerStatus(node);
+  const doubts = hasPartialViews ? (['suspected'] as const) : DOUBTS;
+  const belief = doubts.find((each) => seen[each] > 0);
+  if (belief === undefined) return '';
+  const holdsIt = (peer: number) =>
+    peer !== node && state.isRunning(peer) && state.beliefOf(peer, node) === belief;
+  const only = seen[belief] === 1 ? nodes.find(holdsIt) : undefined;
+  const who = only === undefined ? pluralize(seen[belief], 'peer') : nodeName(only);
+  return `${belief} ${belief === 'unknown' ? 'to' : 'by'} ${who}`;
 }
 
 /**
@@ -130,5 +141,7 @@ function formatPeerStatus({ known, suspected, unknown, removed }: PeerStatusCoun
     [removed, 'removed by'],
     [unknown, 'unknown to'],
   ] as const;
-  return parts.flatMap(([count, words]) => (count === 0 ? [] : `${words} ${count}`)).join(', ');
+  return parts
+    .flatMap(([count, words]) => (count === 0 ? [] : `${words} ${pluralize(count, 'peer')}`))
+    .join(', ');
 }

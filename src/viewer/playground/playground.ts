@@ -163,7 +163,7 @@ async function act(action: TimedAction): Promise<void> {
   readNow((previous, { scripted }) => {
     const result = scripted!.find(({ id }) => 'key' in action && !known.has(id));
     const time = formatTime(action.at, scenario.tickMicros);
-    actionBar.say(result?.text ?? `Added a step at ${time}. Now press Play.`);
+    actionBar.say(result?.text ?? `Added a step at ${time}. Play from there to see its effect.`);
     const moment = (result?.at ?? action.at) + END_OF_TICK;
     const node = action.kind === 'add' ? scenario.cluster.nodes + 1 : previous!.node;
     return {

@@ -12,7 +12,7 @@ export interface RingNode {
   readonly node: Address;
   readonly zone?: string | undefined;
   readonly state: NodeState | 'cut off' | 'joining' | 'leaving';
-  /** What others hold against the node, such as `suspected by 2`, or an empty string. */
+  /** What others hold against the node, such as `suspected by 2 peers`, or an empty string. */
   readonly doubt: string;
   /** For a replica of the selected key: its index, and whether it has the latest value. */
   readonly replica?: { readonly rank: number; readonly holds: boolean } | undefined;

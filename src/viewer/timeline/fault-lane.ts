@@ -64,11 +64,12 @@ function drawBand(
   context.fillStyle = color('bad');
   context.fillRect(left, top, 2, ROW - 3);
   context.fillStyle = color('ink');
-  // Try to place the label inside the bar, then after it, then before it. If it fits nowhere, use
-  // the widest of the three spaces.
+  // Try to place the label inside the bar, then after it, then across its end, then before it. If it
+  // fits nowhere, use the widest of these spaces.
   const places = [
     [left + 7, right - 5],
     [right + 5, freeRange[1]],
+    [left + 7, freeRange[1]],
     [freeRange[0], left - 5],
   ] as const;
   const { width } = context.measureText(text);

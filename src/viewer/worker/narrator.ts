@@ -60,8 +60,11 @@ export class Narrator {
   private describe(event: SimulationEvent): string {
     const { scenario, plan } = this.run;
     const step = plan.faults.find(({ id }) => event.kind === 'changed' && id === event.step);
-    if (step !== undefined)
-      return `a step took effect: ${renamerOf(scenario)(describeFault(step, scenario.tickMicros))}`;
+    if (step !== undefined) {
+      const fault = renamerOf(scenario)(describeFault(step, scenario.tickMicros));
+      // Only the description of a heal is a clause.
+      return 'heal' in step ? fault : `a step took effect: ${fault}`;
+    }
     const style = { ...timedPlanOf(this.run), omitsIds: true };
     return describeEvent(withHostNames(event, scenario), style);
   }

@@ -113,6 +113,7 @@ describeInBrowser('the ring', () => {
     await open();
     await next('suspicion', /suspected n6, which was down\..* no new heartbeat .* n6 crashed/);
     await next('removal', /^At 30 s, n1 removed n6/);
+    await page.locator('.ring .label', { hasText: 'removed by n1' }).waitFor();
     for (const [node, belief, primary] of [
       ['n1', 'removed', 'n4'],
       ['n3', 'suspected', 'n6'],

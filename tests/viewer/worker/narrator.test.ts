@@ -64,3 +64,8 @@ test('says which probe failed, and why', () => {
     /^n\d suspected n2\. n2 did not answer its probe in time\..*n2 was paused/,
   );
 });
+
+test('says that a partition has healed', () => {
+  const faults = '{ at: 1s, id: p, partition: { groups: [n1, n2] } }, { at: 2s, id: h, heal: p }';
+  expect(narrate({ kind: 'changed', step: 'h' }, AUTO, faults)).toBe('step "p" healed. ');
+});
