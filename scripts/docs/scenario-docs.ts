@@ -76,9 +76,7 @@ so that a check fails.
 ## Warnings
 
 Some keys apply only together with other settings, as their descriptions say. If you set one that does not apply, the
-scenario still runs, and \`run\`, \`validate\`, \`search\` and \`compare\` print a warning to stderr, also with \`--json\`.
-\`loadScenario\` and \`cluster\` pass it to \`process.emitWarning\`. A key that only waits for a fault or an operation, such
-as \`hints\` in a run without failures, gets no warning, because a search or a test may add one.
+scenario still runs, with a warning on stderr. \`loadScenario\` and \`cluster\` pass the warning to \`process.emitWarning\`.
 
 A few warnings name a surprising default, such as \`epochCheck: off\` when clients coordinate during a ring change. To keep
 that value without the warning, write it in the scenario.
@@ -104,8 +102,8 @@ faults:
   - { at: 10s, rollingRestart: { nodes: all, downFor: 2s, gap: 1s, byZone: true } }
 \`\`\`
 
-\`rollingRestart\` takes down one node or zone, starts it \`downFor\` after its exit, and goes on \`gap\` after it is ready. It
-takes the nodes in the order given. \`all\` means every node, or every server if there is no \`cluster\`.
+\`rollingRestart\` stops one node or zone at a time, in the order given, and starts it again after \`downFor\`. Once that
+node is ready, the step waits for \`gap\` and stops the next. \`all\` means every node, or every server if there is no \`cluster\`.
 
 | Target | How it stops, unless \`crash\` is set | When it is ready |
 |---|---|---|
@@ -115,15 +113,15 @@ takes the nodes in the order given. \`all\` means every node, or every server if
 | A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
 
 - A simulated process starts at once, so add the [startup time](../internals/benchmarks.md#rolling-restart) of a real one to \`downFor\`.
-- If a node never exits or never becomes ready, the restart waits. A run that ends first does not fail for that reason, but
-  says so, as in \`steps that did not finish: roll (1 of 4 restarted; n2 was not ready: not a ring owner)\`.
+- If a node never exits or never becomes ready, the restart waits. The run then reports the step as unfinished, but does
+  not fail for that reason.
 - A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
 - With \`every\` or \`when\`, each repetition waits for the one before it. Different steps do not wait for each other.
-- The plan of a run lists each turn as an ordinary step. For the ID \`roll\`, these are \`roll #1\`, \`roll #1 restart\`, \`roll #2\`
-  and so on. Checks treat them like any other outage. Saved runs and shrunk scenarios have the turns at fixed times.
+- The plan of a run lists each turn as an ordinary step, such as \`roll #1\` and \`roll #1 restart\` for the ID \`roll\`. Saved
+  runs and shrunk scenarios have the turns at fixed times.
 
-A list for \`addOwner\` or \`removeOwner\` is numbered in the same way. All its requests are sent at once, and the ring makes
-one change after the other.
+If \`addOwner\` or \`removeOwner\` lists several nodes, the plan numbers their requests in the same way. The requests are sent
+at once, and the ring makes one change after the other.
 `;
 const ANOMALIES_HEAD =
   '## Anomaly switches\n\nThese keys exist only to demonstrate [anomalies](../guides/anomalies.md).\n';
@@ -190,8 +188,8 @@ In an *untimed* schedule, no step has \`at\`, and each step runs one tick after 
 message has not been sent yet waits for it. If the sender fires 50 timers without sending the message, the step is
 skipped.
 
-If the schedule sets \`pause: true\`, timers do not fire by themselves. A \`deliver\` step then waits only for a sender that
-a \`wake\` step has woken, and that has received nothing since. For any other sender, the step is skipped at once.
+If the schedule sets \`pause: true\`, timers do not fire by themselves. A \`deliver\` step whose message has not been sent is
+then skipped at once, unless a \`wake\` step has woken the sender and the sender has received nothing since.
 
 In a *timed* schedule, every step has \`at\`, and no step waits. A node's messages to itself arrive without a step.
 `,

@@ -4,6 +4,9 @@
  * The observers of a failure are the nodes that were up when it happened and have stayed up since.
  * None is awaited that never knew the failed node, or that had already detected its absence, unless
  * it later takes the node for alive. A removal without a prior suspicion also counts as a suspicion.
+ * The first suspicion never follows the first removal, even if the observer that removes the node
+ * had suspected it before the failure. An observer that had nothing to detect and then went down is
+ * ignored, except by the matchers.
  */
 
 import type { Address } from '../../host/base/address';
@@ -173,6 +176,7 @@ export class DetectionTracker implements EventSink {
     this.crashes.push(failure);
   }
 
+  /** Awaits the observer's next removal. Of its suspicions, only the first counts. */
   private onAddedBack(observer: Address, member: Address): void {
     const failure = this.latest.get(member);
     if (failure === undefined || !this.crashes.includes(failure, this.missed.get(observer))) return;

@@ -1,7 +1,8 @@
 /**
  * Sets `onlyCleansUp` on a test file's after-hook, once the rest of the hook can reach no assertion.
  * A name stands for every value that the user's code gives it in any scope, and a call that cannot
- * be resolved counts as an assertion. A hook without the mark must run to its end.
+ * be resolved counts as an assertion. So do `throw` and a failure passed to `done` or `reject`. A hook
+ * that is passed by name is judged as a whole. A hook without the mark must run to its end.
  */
 
 import type { AnyNode } from 'acorn';

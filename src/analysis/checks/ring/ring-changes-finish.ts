@@ -1,6 +1,7 @@
 /**
  * Liveness check for ring consensus: every operator command is decided or rejected, every ring
- * change completes or is canceled, and all live nodes adopt the newest ring.
+ * change completes or is canceled, and all live nodes adopt the newest ring. A node has that ring if
+ * its own has the same owners, tokens and queued changes, whatever its epoch.
  */
 
 import {
