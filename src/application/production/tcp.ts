@@ -2,6 +2,9 @@
  * TCP connections over the simulated network. Bytes arrive in order or the connection is reset. A
  * lost segment is retransmitted, so loss appears as delay. As in an operating system, this continues
  * while a process is paused and after it has ended.
+ *
+ * This model is separate from that of `src/runtime/machine`, because saved scenarios depend on its
+ * timing to reproduce their failures.
  */
 
 import { type Address, isClient } from '../../host/base/address';

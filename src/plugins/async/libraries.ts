@@ -3,7 +3,9 @@
  * instance, and each boot first restores the state that the instance had when it was loaded.
  *
  * A load is a run of top-level library code, or a library's module that the user's code requires.
- * Later boots skip a node's first loads, up to one that is not repeatable.
+ * Later boots skip a node's first loads, up to one that is not repeatable. A load is not repeatable
+ * if it has side effects, or creates state that cannot be restored, such as a generator. To detect a
+ * change that the restore has missed, some boots compare the whole state with the saved one.
  */
 
 import { isSame, propertyOf, setProperty } from '../../runtime/built-ins';

@@ -3,6 +3,10 @@
  * lines of a healthy run, and faults at the lines that only an earlier fault leads to. Each first
  * works through its list, and then combines faults at random. Rolling upgrades are a fourth, if a
  * server has a next version.
+ *
+ * A call is identified by its whole path through the user's code, so each use of a shared helper is a
+ * separate target. The leader in a probe need not lead with another seed. A fault at a call therefore
+ * waits on all copies of a server, and an outage can leave the choice of its victim to the injector.
  */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
