@@ -350,14 +350,10 @@ function withVariedSettings(
   const served =
     shape === 'liveness' || shape === 'single fault' ? withLibraryClient(loaded) : loaded;
   const limited = withSmallLimits(served, random, roundTripTicksOf(scenario), shape);
-  return withoutRepair(
-    shape === 'overlap'
-      ? withFastBackgroundWork(scenario, limited, random)
-      : turn?.subject === 'tour'
-        ? withTourSettings(limited, random)
-        : limited,
-    random,
-  );
+  if (shape === 'overlap')
+    return withoutRepair(withFastBackgroundWork(scenario, limited, random), random);
+  const isTour = turn?.subject === 'tour';
+  return withoutRepair(isTour ? withTourSettings(limited, random) : limited, random);
 }
 
 /**

@@ -57,10 +57,7 @@ export class News {
     const member = peer[event]!;
     const state = this.state.stateBefore(event, member);
     if (state === 'up') return `, although ${nodeName(member)} was running`;
-    return state === 'paused'
-      ? ', which was only paused'
-      : state === 'down'
-        ? ', which was down'
-        : '';
+    if (state === 'paused') return ', which was only paused';
+    return state === 'down' ? ', which was down' : '';
   }
 }

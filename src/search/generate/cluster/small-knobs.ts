@@ -3,7 +3,7 @@
 import { KNOBS } from '../../../node/cluster/knobs';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { hasPlugins } from '../../../scenario/model/under-test';
+import { hasBuiltInInvariants } from '../../../scenario/model/under-test';
 import { valueSizeOf } from '../../../scenario/parts/clients';
 import type { RandomRoot } from '../../../simulation/random';
 import { logUniform, oneOf } from '../random-choice';
@@ -21,7 +21,7 @@ const USUAL = { keys: 48, valueBytes: 16 };
 /** @param mayFail whether requests may fail although the cluster is healthy */
 export function withSmallKnobs(scenario: Scenario, random: RandomRoot, mayFail: boolean): Scenario {
   const { cluster } = scenario;
-  if (cluster.preset === undefined || hasPlugins(cluster)) return scenario;
+  if (!hasBuiltInInvariants(cluster)) return scenario;
   const eighths = oneOf(random.stream('search: knobs'), EIGHTHS);
   const { keys, valueBytes } = dataOf(scenario);
   const lowered: [string, number][] = [];
