@@ -7,7 +7,7 @@ import { execute } from '../../../bench/compare/builds';
 import { APPLICATION, ROOT } from '../../support/cli-program';
 
 /** The release that this checkout is, or will become. */
-export const CURRENT = '0.10';
+export const CURRENT = '0.11';
 
 const COMMITS = {
   '0.2': '4f7a8e443e16f619210aac304d86763bff9ed24b',
@@ -18,6 +18,7 @@ const COMMITS = {
   '0.7': '352b008fae4ccc1550c605057c0870fe7abd1593',
   '0.8': '05deb68948db1b5cfd753f86dc8097b751b0d8b0',
   '0.9': 'a88ff1b2d685cfd3c7560bcc2b04368ec1606864',
+  '0.10': '1a76ebebd8c417747f1f671ba484229c9971fc90',
 };
 
 export type Release = keyof typeof COMMITS | typeof CURRENT;

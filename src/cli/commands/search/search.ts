@@ -34,7 +34,7 @@ export const search = command({
 const STORED_FLAGS = ['seeds', 'faults', 'fault-kinds', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
 /** The releases in which a seed means the same as in this one, if the fault generator is the same. */
-const RESUMABLE_VERSIONS = [VERSION, '0.9.0', '0.8.0', '0.7.0', '0.6.0', '0.2.0'];
+const RESUMABLE_VERSIONS = [VERSION, '0.10.0', '0.9.0', '0.8.0', '0.7.0', '0.6.0', '0.2.0'];
 const JOBS_MAX = 256;
 
 function searchFlags(flags: Argv) {
