@@ -1,4 +1,9 @@
-/** The synchronous driver, for the library, the viewer and the candidates of the shrinker. */
+/**
+ * The synchronous driver, for the library, the viewer and the candidates of the shrinker.
+ *
+ * A task that runs on it must not `wait` for a promise. Commands also use it for each run while
+ * they shrink a failure and explain the result, so Ctrl-C then takes effect only between runs.
+ */
 
 import { createApplication } from '../application/create-application';
 import { repeatUserCode } from '../application/run-limits';

@@ -7,6 +7,11 @@
  * A request stays available once it has been sent, and a replica may handle it at any time or never.
  * Versions are assigned in every order before the run, which covers all clock errors. An operation
  * begins with its first effect and ends as early as it can, which is the hardest case to linearize.
+ *
+ * The model is simpler than the code. Only one fast-path read is in progress at a time, disk writes
+ * are atomic, and a round takes its base from the first quorum that replies. A lineage keeps all of
+ * its receipts, whereas the code removes those of chosen rounds. The largest configuration in
+ * check.sh has 32 million states.
  */
 
 #define QUORUM (N / 2 + 1)

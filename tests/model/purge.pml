@@ -8,6 +8,8 @@
  * A message stays available once it has been sent, and its receiver may handle it at any time, often
  * or never. A primary therefore needs no state of its own, and nodes may restart at any step. There
  * are no clocks, so the result holds for every grace period.
+ *
+ * The largest configuration in check.sh has 26 million states.
  */
 
 #define BIT(n) (1 << (n))

@@ -1,4 +1,9 @@
-/** How an explanation asks for replays of the run. */
+/**
+ * How an explanation asks for replays of the run.
+ *
+ * A pass that needs a changed scenario, the states of nodes or their system calls works only if the
+ * source is a simulation.
+ */
 
 import type { RunRecord } from '../../history/run';
 import type { EventSink } from '../../host/base/events';

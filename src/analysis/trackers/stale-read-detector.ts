@@ -8,6 +8,11 @@
  *
  * The timing and outcome of a client's operation are taken from the client. For an operation that
  * the scenario submits directly to a node, they are taken from the coordinator.
+ *
+ * While B is unfinished, consecutive reads may alternate between A and B, as quorum reads without
+ * read repair do. A read does not end a write whose value coordinators received more than once,
+ * because each attempt may take effect separately. In a recording of real nodes, as after a clock
+ * fault, a read never ends a write of the built-in store.
  */
 
 import type { Address } from '../../host/base/address';

@@ -1,4 +1,11 @@
-/** Applies a fault plan to a simulation, and records the tick and the target nodes of each step. */
+/**
+ * Applies a fault plan to a simulation, and records the tick and the target nodes of each step.
+ *
+ * A rolling restart, a list of ring changes and a fault that a test injects all become ordinary
+ * steps, so checks, replays and the shrinker need no special case for them. A plug-in's assumptions
+ * are enforced only here, because the faults of generated, shrunk and replayed scenarios all pass
+ * through the injector.
+ */
 
 import { type Address, allNodes, isClient, nodeName } from '../../host/base/address';
 import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring';

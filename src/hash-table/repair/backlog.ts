@@ -5,6 +5,11 @@
  *
  * A probe is a `streamRequest` for a single token, because every release answers one. The token is
  * the time of the probe, and the answer repeats it.
+ *
+ * A slow peer gets only probes, however long its queue is. In exchange, a lost message costs one
+ * more round trip than with a plain retry. A source that needs more than three retry intervals to
+ * transmit one record still looks stalled. The receiver then also streams from the other replicas,
+ * and may get a record from several of them.
  */
 
 import type { Address } from '../../host/base/address';

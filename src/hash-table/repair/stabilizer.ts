@@ -3,6 +3,9 @@
  * version to the replicas not known to have it, sends the record to those that request it, and
  * retries until all have acknowledged. Only then does a node that no longer owns the key drop it.
  * Retries resend only the versions, and duplicates are harmless because records are merged.
+ *
+ * A node that rejoins is offered every key that it owns. With `ring.policy: operator` and Merkle
+ * anti-entropy, those offers are skipped, because anti-entropy repairs the node more cheaply.
  */
 
 import type { Audit } from '../../host/base/audit';

@@ -9,6 +9,10 @@
  * rebuilds the additional ranges that it owns in that version. During a ring change, it streams
  * from enough replicas of both the current and the next ring. Otherwise it could miss that the
  * change has already finished, and help to form a quorum under the outdated ring version.
+ *
+ * A node that is not on its copy of the ring has nothing to stream, so it reports its rebuild as
+ * finished once it has waited for twice the operation timeout. If it later learns that it owns a
+ * range, it copies that range before it serves it.
  */
 
 import type { Address } from '../../host/base/address';

@@ -1,6 +1,9 @@
 /**
  * Declarations of messages and events. A declaration gives each kind a number and typed fields. Its
  * encoded size, digest, wire format and validation are all derived from that declaration.
+ *
+ * Code must not modify a message after sending it. Tests verify this by comparing the digest of a
+ * message when it is sent and when it is delivered.
  */
 
 import {

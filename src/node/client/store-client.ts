@@ -2,6 +2,9 @@
  * A client of the key-value store. It has a fixed list of contact nodes and no failure detector.
  * Each operation goes to the preferred contact, unless that node has failed recently. After a
  * timeout or an inconclusive response, the client retries on another node with the same request id.
+ *
+ * If the retry of a write is rejected, the outcome is `unknown`, because the first attempt may have
+ * succeeded.
  */
 
 import type { Address } from '../../host/base/address';

@@ -28,7 +28,10 @@ import { DISCOVERY_ROUNDS, type Seed } from './seeds';
 import type { NodeSession } from './session';
 import { describeOldRelease, describeZoneChange, usesZones } from './zone-support';
 
-/** Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. */
+/**
+ * Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. An unreachable
+ * peer gets one in every round.
+ */
 const KEEP_ALIVE_ROUNDS = 4;
 const CHECKPOINT_ROUNDS = knob('identityCheckpointRounds', 40, 4);
 const FORK_HINT =

@@ -2,6 +2,9 @@
  * Lets a new node add itself to the ring, once the owners can reach it. It does so only once: after a
  * canceled join or a removal, only an operator can add it. A node may be down or lose its disk before it
  * learns that its join began, so its peers remember that too.
+ *
+ * Both records are in `node.json`, and either prevents a second request. An owner drops a queued
+ * request once it has seen the join, or has missed an epoch.
  */
 
 import type { Address } from '../../host/base/address';

@@ -5,6 +5,9 @@
  * A node announces its support for zones only once it has a reason: its cluster uses zones, or
  * another node has announced support. The handshakes of a cluster without zones thus never mention
  * them, while a reply to a node with a zone always tells whether its sender supports them.
+ *
+ * The first node with a zone joins only after every member has confirmed its support. From then on,
+ * `node.json` has format 4, and the members reject nodes without that support.
  */
 
 import type { Identity } from './identity';

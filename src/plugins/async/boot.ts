@@ -1,6 +1,10 @@
 /**
  * One boot of an async plug-in on one node. A runtime takes milliseconds to create, so all boots of
  * a module share one. That is safe because no job outlasts its turn, and all other state is here.
+ *
+ * `Date`, timers and the other globals act on whichever node is running. Synchronous plug-ins run
+ * outside this runtime, because they may rely on real files, environment variables or a test's
+ * mocks.
  */
 
 import type { PluginHost } from '../running/plugin-api';

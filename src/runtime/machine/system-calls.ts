@@ -1,4 +1,8 @@
-/** The one interface through which a process reaches its simulated machine. */
+/**
+ * The one interface through which a process reaches its simulated machine.
+ *
+ * Every system call passes through `Calls.make`, which reports it and applies `interrupt` faults.
+ */
 
 import type { Address } from '../../host/base/address';
 import type { DiskError } from '../../simulation/disk';

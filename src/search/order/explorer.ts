@@ -1,4 +1,11 @@
-/** Runs many schedules on a bare cluster, and proposes the first that fails. */
+/**
+ * Runs many schedules on a bare cluster, and proposes the first that fails.
+ *
+ * The runs of one seed share an instance of the plug-in's module. To detect a module that keeps
+ * state between runs, any failed run and two others are repeated with a fresh instance. If a
+ * repeated run differs, each later run gets its own instance. No built-in membership protocol runs
+ * here, so a store gets the member lists that one ordinary simulation recorded.
+ */
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Schedule } from '../../scenario/parts/schedule';

@@ -1,4 +1,9 @@
-/** Removes the servers that a fault step of programs does not need. */
+/**
+ * Removes the servers that a fault step of programs does not need.
+ *
+ * A server is never removed from the scenario itself, because the other programs still have its
+ * address.
+ */
 
 import { minimize } from '../../common/delta-debugging';
 import { InputError } from '../../common/input-error';

@@ -1,6 +1,11 @@
 /**
  * Notices when someone else removes, replaces or resizes the data directory or a file in it. Writes
  * and syncs would go on succeeding, and the loss would show only at the next start.
+ *
+ * The guard compares inodes and sizes with those that it expects. On Linux, the node opens its
+ * files through a descriptor of the directory, so it never writes into another directory that has
+ * taken the same name. On macOS, it opens them by path, so only this guard detects a replaced
+ * directory.
  */
 
 import type { BigIntStats } from 'node:fs';

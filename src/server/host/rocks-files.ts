@@ -1,6 +1,9 @@
 /**
  * Opens the directory of a RocksDB database. Opening it for writing deletes every data file that its
  * metadata does not list, so with damaged metadata, that would destroy data.
+ *
+ * An existing table is therefore opened read-only first, and a new one is never created in a
+ * directory that has data files.
  */
 
 import {

@@ -1,4 +1,8 @@
-/** Keeps a server from ever waiting for stdout or stderr. */
+/**
+ * Keeps a server from ever waiting for stdout or stderr.
+ *
+ * If the helper process cannot start, the server writes the text itself.
+ */
 
 import { FIRST_SHARED_FD, HelperProcess } from './helper-process';
 

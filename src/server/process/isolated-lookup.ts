@@ -1,4 +1,8 @@
-/** Name lookups for servers. They run in at most two helper processes. */
+/**
+ * Name lookups for servers. They run in at most two helper processes.
+ *
+ * They inherit this process's Node.js options.
+ */
 
 import dns, { type LookupOptions } from 'node:dns';
 import type { LookupFunction } from 'node:net';

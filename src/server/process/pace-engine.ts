@@ -2,6 +2,8 @@
  * Postpones V8's background work while the process is starved of CPU time. An overload runs branches
  * that have never run, so V8 discards much of its optimized code. Under a CPU quota, compiling it again
  * can take half of the time that is left, and one full garbage collection can take seconds.
+ *
+ * This changes only the node's speed, and is not simulated.
  */
 
 import { setFlagsFromString } from 'node:v8';

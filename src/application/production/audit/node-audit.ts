@@ -13,7 +13,10 @@ interface Sighting {
   count: number;
 }
 
-/** Work that ends in a periodic sweep or after several timers may overrun its limit a little. */
+/**
+ * Work that ends in a periodic sweep or after several timers may overrun its limit a little. A pause
+ * of the node restarts the time.
+ */
 const LIMIT_FACTOR = 1.25;
 /** If a limit is shorter than the time between audits, a few sightings may be a coincidence. */
 const SIGHTINGS_MIN = 3;

@@ -1,6 +1,9 @@
 /**
  * Evaluates procedures on one node. A procedure blocks the node, so procedures get at most half of its
  * time, and heartbeats and other commands are handled in between.
+ *
+ * Once that share is used up, procedures wait for a later round. Meanwhile, the coordinator tells
+ * the nodes that forwarded them to keep waiting, so that they do not fail over to another replica.
  */
 
 import type { AppliedChange } from '../../data/apply-change';

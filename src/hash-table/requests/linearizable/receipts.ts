@@ -1,4 +1,10 @@
-/** The names and sizes of receipts, and the rules that keep a lineage small. */
+/**
+ * The names and sizes of receipts, and the rules that keep a lineage small.
+ *
+ * An accept carries the receipts of about two rounds, however busy the key is. When a replica drops
+ * a key in a ring change, it also discards the key's lineage, so receipts never outlive the record
+ * that they describe.
+ */
 
 import type { ChangeResult } from '../../data/change';
 import { laterVersion } from '../../data/record';

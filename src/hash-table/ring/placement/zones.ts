@@ -9,6 +9,9 @@
  * - The primary is the first owner clockwise, as it is without zones.
  * - The list for a smaller count is a prefix of the list for a larger one.
  * - Adding or removing an owner changes only the lists that contain it, and by one replica.
+ *
+ * A replacement in another zone can change two replicas of a key. Each new replica then streams
+ * from a different old one, in its own zone if possible.
  */
 
 import type { Address } from '../../../host/base/address';
