@@ -151,7 +151,8 @@ async function act(action: TimedAction): Promise<void> {
     return;
   }
   const before = draft();
-  const { scenario, outcome: earlier } = latestRun.finished!;
+  const { scenario, outcome: earlier, state } = latestRun.finished!;
+  const clickedAt = state()!.moment;
   const written = await callParser('writeAction', before, action);
   if (!isLatest(before)) return;
   if ('problem' in written) {
@@ -164,7 +165,9 @@ async function act(action: TimedAction): Promise<void> {
     const result = scripted!.find(({ id }) => 'key' in action && !known.has(id));
     const time = formatTime(action.at, scenario.tickMicros);
     actionBar.say(result?.text ?? `Added a step at ${time}. Play from there to see its effect.`);
-    const moment = (result?.at ?? action.at) + END_OF_TICK;
+    // The user may have chosen another time while the new run was being simulated.
+    const hasMoved = !previous!.isPlaying && previous!.moment !== clickedAt;
+    const moment = hasMoved ? previous!.moment : (result?.at ?? action.at) + END_OF_TICK;
     const node = action.kind === 'add' ? scenario.cluster.nodes + 1 : previous!.node;
     return {
       ...previous,

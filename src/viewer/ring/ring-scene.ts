@@ -94,7 +94,7 @@ export class SceneComposer {
     const clients = columns.hosts.filter(isClient);
     const scene = { nodes, tokens, ring, selected, clients, keys: this.hasRing ? keys : undefined };
     const { agreeing, running } = common;
-    const agreement = `${agreeing} of ${running} running nodes agree`;
+    const agreement = `${agreeing} of ${running} running nodes use this ring`;
     const ofViewpoint = isRunning ? '' : `${nodeName(viewpoint ?? 0)} is not running`;
     const note = viewpoint !== undefined ? ofViewpoint : ring ? agreement : '';
     return { scene, placement, note };

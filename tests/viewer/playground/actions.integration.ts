@@ -64,6 +64,23 @@ describeInBrowser("the playground's actions in a browser", () => {
     await expectLinks();
   });
 
+  test('a time that is chosen right after an action is kept', async () => {
+    await openOwn();
+    await goTo(5000);
+    await select('n2');
+    // One script, so that the new run cannot arrive in between.
+    await rerun(() =>
+      tab.page.evaluate(`{
+        document.querySelector('#node-actions button').click();
+        const slider = document.querySelector('.slider');
+        slider.value = '9000';
+        slider.dispatchEvent(new Event('input'));
+      }`),
+    );
+    expect(await text()).toContain('{ at: 5s, crash: n2 }');
+    expect(await tab.page.getByLabel('Simulated time').inputValue()).toBe('9000');
+  });
+
   test('a read shows what was written as text, or why it failed', async () => {
     await openOwn(`${OWN}faults: [{ at: 1s, crash: n1 }]\n`);
     await goTo(5000);
