@@ -1,4 +1,15 @@
-/** Chord (Stoica et al., 2001) and Zave's corrections (2017). See docs/guides/chord.md. */
+/**
+ * Chord (Stoica et al., 2001) and Zave's corrections (2017). docs/guides/chord.md has the main
+ * departures from those sources. These are the others:
+ *
+ * - After dropping a dead successor, the corrected model pads the list with the next identifier.
+ *   Here the list stays short.
+ * - The original rules drop a dead successor during stabilization, not in a separate step.
+ * - Identifiers have 32 bits and do not use SHA-1.
+ * - Fingers are refreshed from the farthest to the nearest.
+ * - A joining node tries one address at a time until it reaches a member.
+ * - Leaving is the same as crashing.
+ */
 
 import { type Address, fields, keyValueStore } from 'ringsim';
 import { between, clockwise, distance, idOf, idOfKey, SIZE, within } from './circle';
