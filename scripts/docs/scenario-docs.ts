@@ -60,9 +60,8 @@ expect: # the run fails if a check does
 - **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
   independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
-- **Step ids** name the entries of \`faults\`, and seed their random choices. The default is the action and trigger, as in
-  \`crash at 12s\`; a second such step is \`crash at 12s (2)\`. Give such duplicates an explicit \`id\`, because otherwise
-  reordering them swaps their random choices.
+- **Step ids** seed the random choices of the entries of \`faults\`. The default id is the action and trigger, as in
+  \`crash at 12s\` and \`crash at 12s (2)\`. Give such duplicates an explicit \`id\`, or reordering them swaps their choices.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
 - **Aliases** (\`*name\`) and merge keys (\`<<: *name\`) reuse a value that has an anchor (\`&name\`).
 - **Nodes** are written \`n3\`. The course's address forms, \`3:0\` and \`3.0.0.0:0\`, mean the same node.
@@ -102,8 +101,7 @@ faults:
   - { at: 10s, rollingRestart: { nodes: all, downFor: 2s, gap: 1s, byZone: true } }
 \`\`\`
 
-\`rollingRestart\` stops one node or zone at a time, in the order given, and starts it again after \`downFor\`. Once that
-node is ready, the step waits for \`gap\` and stops the next. \`all\` means every node, or every server if there is no \`cluster\`.
+\`rollingRestart\` restarts one node or zone at a time, in the order given. \`all\` means every node, or every server if there is no \`cluster\`.
 
 | Target | How it stops, unless \`crash\` is set | When it is ready |
 |---|---|---|
@@ -117,11 +115,7 @@ node is ready, the step waits for \`gap\` and stops the next. \`all\` means ever
   not fail for that reason.
 - A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
 - With \`every\` or \`when\`, each repetition waits for the one before it. Different steps do not wait for each other.
-- The plan of a run lists each turn as an ordinary step, such as \`roll #1\` and \`roll #1 restart\` for the ID \`roll\`. Saved
-  runs and shrunk scenarios have the turns at fixed times.
-
-If \`addOwner\` or \`removeOwner\` lists several nodes, the plan numbers their requests in the same way. The requests are sent
-at once, and the ring makes one change after the other.
+- Saved runs and shrunk scenarios list each turn as an ordinary step at a fixed time, such as \`roll #1\` for the ID \`roll\`.
 `;
 const ANOMALIES_HEAD =
   '## Anomaly switches\n\nThese keys exist only to demonstrate [anomalies](../guides/anomalies.md).\n';

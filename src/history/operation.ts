@@ -31,8 +31,9 @@ export interface ClientOperation {
   /**
    * The value to write, or the value that a read or an increment returned. It is empty if a read found
    * no such key, and undefined if a read or an increment has not succeeded for another reason. The
-   * type omits that case, so that tests which were written for earlier releases still compile.
+   * declared type omits that case.
    */
+  // With `| undefined`, tests that were written for earlier releases would no longer compile.
   readonly value: string;
   /** For a successful put, the previous value; undefined if there was none. */
   readonly replaced?: string | undefined;

@@ -1,4 +1,7 @@
-/** "Before, during and after faults" in docs/reference/results.md, tick by tick. */
+/**
+ * "Before, during and after faults" in docs/reference/results.md, tick by tick. The comment at the top
+ * of src/analysis/state/fault-spans.ts says when each fault is active.
+ */
 
 import { isAnswer } from './model/operations';
 import { requestsOf, timeoutOf } from './clients/service';

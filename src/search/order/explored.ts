@@ -7,7 +7,10 @@ export interface Explored {
   /** How many of them ran in the simulator. */
   readonly simulated: number;
   readonly steps: number;
-  /** The smallest hashes of the states, in ascending order. Their density gives the number of all. */
+  /**
+   * The smallest hashes of the states, in ascending order. Their density gives the number of all.
+   * Only the explorer's guided runs record states.
+   */
   readonly states: readonly number[];
   /** Kinds of message. */
   readonly neverArrived: readonly string[];

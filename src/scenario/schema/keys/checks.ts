@@ -267,7 +267,7 @@ export const CHECKS = {
     { value: text('Value that the operation must have read or written.'), ...exemptKeys },
   ),
   invariants: check(
-    'The invariants of a plug-in always hold. Added automatically. With `preset: production` and no plug-in, those of the built-in node do, and only a search with generated faults adds it.',
+    'The invariants of a plug-in always hold. Added automatically. With `preset: production` and no plug-in, it checks the invariants of the built-in node instead, and is added only by a search with generated faults.',
   ),
   eventually: check(
     'The eventual properties of a plug-in hold once faults have stopped. Added automatically.',

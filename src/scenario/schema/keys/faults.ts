@@ -61,7 +61,7 @@ const anchor = map(
   {
     above: text('The code before it, which tells equal lines apart.'),
     below: text('The code after it.'),
-    repeated: flag('The code alone is not enough, because its file had it more than once.'),
+    repeated: flag('Whether the file had this code more than once when the anchor was saved.'),
   },
 );
 
