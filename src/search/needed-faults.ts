@@ -78,6 +78,7 @@ export function kindsIn(
     sets(crash, 'restart', 'restartAfter') || hasStarts || hasPrograms(scenario);
   const isInjected: Partial<Record<FaultKindName, boolean>> = {
     loss: has('loss', 'lose', 'capacity'),
+    // A schedule holds messages back, so a report counts it as a delay.
     delay: schedule !== undefined || has('delay', 'hold', 'bandwidth') || injects('delay', 'hold'),
     duplicate: has('duplicate'),
     reorder: has('reorder'),

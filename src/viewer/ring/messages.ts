@@ -14,6 +14,7 @@ export const MESSAGE_STYLES: Readonly<Record<MessageClass, { color: string; shap
 };
 export const LOST_SHAPE = 'M-4-4L4 4M-4 4L4-4';
 
+/** The number of messages that the ring shows at a time. */
 const MESSAGES_MAX = 400;
 /** The number of past events that are searched for trails. */
 const TRAIL_EVENTS_MAX = 3000;

@@ -6,6 +6,7 @@ import { formatNumber } from '../ui/format';
 import type { Lane } from './lane';
 import { type Series, seriesLane } from './series-lane';
 
+/** In a larger cluster, only the longest queues are charted. */
 const ROWS_MAX = 12;
 
 /** Returns the queues to show, in their original order. A large cluster shows only the longest. */

@@ -23,6 +23,7 @@ import type { Detail, Source } from './types';
 const WIDTH = { message: 52, file: 32 };
 /** A message that took longer says when it was sent, and a connection that was silent for longer is idle. */
 const [LATE_TICKS, IDLE_TICKS] = [100, 1000];
+/** The number of characters that the viewer shows of each text of a step. */
 const DETAIL_MAX = 4000;
 const FILE_VERBS: Partial<Record<Act['name'], string>> = {
   unlink: 'deleted',
