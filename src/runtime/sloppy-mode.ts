@@ -1,6 +1,10 @@
 /**
  * Keeps code without `'use strict'` inside its process. The engine gives such code its own global
  * object in two ways: as `this`, and as the home of an undeclared variable.
+ *
+ * Unlike in Node.js, an undeclared variable is `undefined` from the start of the module that
+ * assigns it, and after `delete`. `with` ignores properties named `require`, `__dirname`,
+ * `__filename` and `undefined`.
  */
 
 import type { AnyNode } from 'acorn';

@@ -1,6 +1,8 @@
 /**
  * Properties have their own instance of the module. One that reads a variable which nodes change, or
  * compares a node's state with its own symbol, class or object, would pass whatever happens.
+ *
+ * The watch cannot see closures, private fields or the properties that a test adds.
  */
 
 import { isObject, unsupported } from '../../runtime/process/execution';

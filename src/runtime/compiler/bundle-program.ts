@@ -1,4 +1,8 @@
-/** Resolves a program's imports, and bundles it as one ES module. */
+/**
+ * Resolves a program's imports, and bundles it as one ES module.
+ *
+ * If one file cannot resolve a package, other files may fail to load it too.
+ */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';

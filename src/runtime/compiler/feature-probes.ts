@@ -1,4 +1,9 @@
-/** Hides the stand-ins of optional classes and members from code that tests for them. */
+/**
+ * Hides the stand-ins of optional classes and members from code that tests for them.
+ *
+ * A package can also test for Brotli streams while it loads, and consult lists such as
+ * `crypto.getCiphers()`.
+ */
 
 import type { AnyNode } from 'acorn';
 import type { Editor } from './editor';

@@ -2,6 +2,9 @@
  * The bundler renames variables, and restores the name of every function and class with a call of
  * `__name`. Most of those calls change nothing, and they are too slow for a plug-in that boots
  * thousands of times a second, so this removes them wherever syntax can give the same name.
+ *
+ * Some async functions, such as methods with private or computed names, lack the `AsyncFunction`
+ * tag or a `name`.
  */
 
 import type { AnyNode, Literal } from 'acorn';

@@ -1,4 +1,8 @@
-/** The paths and attributes of the files on a machine's disk. */
+/**
+ * The paths and attributes of the files on a machine's disk.
+ *
+ * Reads do not update `atime`, and a rename does not update `ctime`.
+ */
 
 import { bytesOf } from '../../node/redis/protocol/byte-string';
 import { Directory, type Entry, type Files, SimulatedFile } from '../../simulation/file-system';

@@ -2,6 +2,8 @@
  * Keeps a program's changes to built-in objects, such as a polyfill, private to its boot. A browser
  * cannot give a process its own built-ins, so the changes are in place only during its turns.
  * `SharedObjects` finds the changes that bypass `changing`.
+ *
+ * A change through `super`, `?.` or a proxy is indirect, and cannot be confined to its process.
  */
 
 import {

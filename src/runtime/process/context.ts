@@ -1,4 +1,10 @@
-/** The stores of `AsyncLocalStorage`. Jobs and timers inherit them from the code that creates them. */
+/**
+ * The stores of `AsyncLocalStorage`. Jobs and timers inherit them from the code that creates them.
+ *
+ * Promises always carry stores, whereas Node.js 20 tracks them only while a storage is in use. The
+ * events of a `zlib` stream see the stores of the code that wrote to it, not of the code that
+ * created it.
+ */
 
 export type Context = ReadonlyMap<{ readonly isEnabled: boolean }, unknown> | undefined;
 

@@ -1,4 +1,9 @@
-/** Fills the global object of the process. */
+/**
+ * Fills the global object of the process.
+ *
+ * Some globals and exports, such as `EventTarget` and `util.types`, are accessors, whereas in
+ * Node.js they are data properties.
+ */
 
 import { Buffer } from 'buffer';
 import { completeBuffer } from './utilities/buffer';

@@ -1,4 +1,10 @@
-/** Errors with the codes and fields that Node.js gives them. */
+/**
+ * Errors with the codes and fields that Node.js gives them.
+ *
+ * A call with two mistakes can report either one. Unlike in Node.js, these cause no error: a
+ * `process.exitCode` that is not a number, `structuredClone` of a proxy, and a call of a method
+ * such as `performance.now` without its object.
+ */
 
 const ERRNOS = {
   EBADF: -9,

@@ -1,4 +1,9 @@
-/** `process` and `performance`. They describe the same machine on every platform. */
+/**
+ * `process` and `performance`. They describe the same machine on every platform.
+ *
+ * Only `emitWarning` and `util.deprecate` cause a `warning` event. An `exit` listener cannot change
+ * the exit code of an uncaught error.
+ */
 
 import { WORKING_DIRECTORY } from '../process-types';
 import { privately } from './built-in-changes';

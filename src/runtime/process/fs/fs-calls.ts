@@ -2,6 +2,11 @@
  * The calls of `fs`. Each checks its arguments, and then yields before every system call that
  * Node.js would make. An asynchronous form waits for the disk there, so other work or a crash can
  * come between the steps of a call such as `writeFile`.
+ *
+ * If a descriptor does not allow a call, even an empty read or write fails, and `readFile` passes
+ * the read's error to its callback. Node.js 20 can ignore these errors or report others. Also
+ * unlike there, a directory has an `nlink` of 1, `copyFile` from a directory leaves the target
+ * unchanged, and a recursive `readdir` passes its error to the callback instead of throwing it.
  */
 
 import { Buffer } from 'buffer';

@@ -1,4 +1,8 @@
-/** The read and write streams of `fs`. */
+/**
+ * The read and write streams of `fs`.
+ *
+ * Unlike in Node.js, their prototypes have no `_construct` or `_writev` of their own.
+ */
 
 import { Buffer } from 'buffer';
 import { finished, Readable, Writable } from 'stream';

@@ -1,4 +1,10 @@
-/** `fetch`, with the headers, errors and time limit of the one in Node.js. */
+/**
+ * `fetch`, with the headers, errors and time limit of the one in Node.js.
+ *
+ * It parses responses as strictly as `http`, whereas Node.js tolerates a space in a header's name
+ * or a body after status 204. It may reuse a connection where Node.js would open another, and
+ * leaves the connection of an unread response open, which Node.js closes during garbage collection.
+ */
 
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';

@@ -1,4 +1,9 @@
-/** The built-ins that the language has gained since Node.js 20, for the engines that lack them. */
+/**
+ * The built-ins that the language has gained since Node.js 20, for the engines that lack them.
+ *
+ * `Array.fromAsync` and `AsyncDisposableStack` can take a different number of microtasks than in
+ * Node.js.
+ */
 
 import { Buffer } from 'buffer';
 import { WITHOUT_POLYFILL } from '../../built-ins';

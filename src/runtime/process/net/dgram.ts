@@ -1,4 +1,9 @@
-/** The module `dgram`. A datagram is one of the plug-in's messages. */
+/**
+ * The module `dgram`. A datagram is one of the plug-in's messages.
+ *
+ * Unlike on Linux, a socket can join a multicast group before it is bound, and a sender's address
+ * is always IPv4.
+ */
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';

@@ -1,4 +1,10 @@
-/** `net.Socket`. */
+/**
+ * `net.Socket`.
+ *
+ * Between `end()` and `finish`, `resetAndDestroy` works, whereas Node.js reports `EINVAL`. After a
+ * `connect` in that state, writes do not fail with `EPIPE`. `bytesWritten` can differ from that of
+ * Node.js after a failed write.
+ */
 
 import { Buffer } from 'buffer';
 import { addAbortSignal, Duplex } from 'stream';

@@ -1,4 +1,9 @@
-/** The modules `stream` and `stream/consumers`. */
+/**
+ * The modules `stream` and `stream/consumers`.
+ *
+ * Unlike in Node.js 20, `end` does not call its callback if the stream has failed but is not
+ * destroyed.
+ */
 
 import type { Writable } from 'node:stream';
 import { Buffer } from 'buffer';

@@ -1,4 +1,8 @@
-/** The package `buffer`, with what it lacks of Node.js 20. */
+/**
+ * The package `buffer`, with what it lacks of Node.js 20.
+ *
+ * Text that is not valid hexadecimal can decode to other bytes than in Node.js.
+ */
 
 import { Buffer } from 'buffer';
 import { failure, integerOf, invalidType } from '../node-errors';

@@ -1,4 +1,8 @@
-/** `console`, `process.stdout` and `process.stderr`. */
+/**
+ * `console`, `process.stdout` and `process.stderr`.
+ *
+ * Unlike in Node.js, its timers always print milliseconds.
+ */
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';

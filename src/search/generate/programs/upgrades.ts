@@ -1,4 +1,9 @@
-/** Rolling upgrades: servers move to their next version one at a time, while the work goes on. */
+/**
+ * Rolling upgrades: servers move to their next version one at a time, while the work goes on.
+ *
+ * If the servers restart so slowly that the outage would be too long, the remaining ones are
+ * upgraded at the end of `withFaults`.
+ */
 
 import type { Address } from '../../../host/base/address';
 import type { Stream } from '../../../simulation/random';
