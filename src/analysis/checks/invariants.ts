@@ -11,7 +11,7 @@ import { nodeName } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { propertiesOf } from '../../scenario/model/cluster-plugins';
-import { hasBuiltInInvariants } from '../../scenario/model/under-test';
+import { hasBuiltInInvariants, hasPlugins } from '../../scenario/model/under-test';
 import { formatTime } from '../../common/time-format';
 import { abbreviatePadding } from '../../scenario/parts/value-padding';
 
@@ -37,6 +37,11 @@ export class Invariants implements EventSink {
     if (problems.length > 0) return reportProblems(CHECK, 'fail', problems, evidence);
     if (hasBuiltInInvariants(scenario.cluster))
       return pass(CHECK, 'the invariants of the built-in node always held');
+    if (!hasPlugins(scenario.cluster) && scenario.cluster.preset === undefined)
+      return nothingToCheck(
+        CHECK,
+        'invariants; the built-in node has them only with `preset: production`',
+      );
     const names = propertiesOf(scenario.cluster, CHECK);
     if (names.length === 0) return nothingToCheck(CHECK, 'plug-in with invariants');
     return pass(CHECK, `${names.join(', ')} always held`);

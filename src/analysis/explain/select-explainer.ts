@@ -24,7 +24,7 @@ const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };
 export const NO_EXPLAINER: Explainer = { on: () => undefined, analyze: () => NOTHING };
 
 const AUDITED =
-  'A periodic audit of the built-in node found this, so the bug may have acted some seconds earlier.';
+  'Some invariants of the built-in node are checked only periodically, so the bug may have acted seconds earlier. All are defined in docs/internals/invariants.md.';
 
 /**
  * Returns how many gossip rounds without a new heartbeat it takes to suspect a member, and to

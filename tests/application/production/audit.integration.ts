@@ -42,6 +42,7 @@ import { Ownership } from '../../../src/node/cluster/ownership';
 import { Reachability } from '../../../src/node/cluster/reachability';
 import { auditCheck } from '../../support/audit-explanation';
 import { ROOT } from '../../support/cli-program';
+import { explainedCheck, unwrap } from '../../support/explained-runs';
 import { patchMethod } from '../../support/patch-method';
 import { scenarioOf } from '../../support/yaml-files';
 
@@ -489,9 +490,19 @@ test('a violation names its node and key, and can be explained', () => {
   expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
 });
 
-test('the explanation of a violation says if a periodic audit found it', () => {
+test('the explanation of a violation says that it may have been noticed late', () => {
   skip(HintedHandoff, 'onMissed')();
-  expect(auditCheck(scenarioFor('hints'), '1', 'invariants')).toEqual([]);
+  const scenario = scenarioFor('hints');
+  expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
+  const text = unwrap(explainedCheck(scenario, '1', 'invariants')[0]!.lines);
+  expect(text).toContain('are checked only periodically');
+});
+
+test('without the preset, the verdict says what the check needs', () => {
+  const scenario = scenarioOf('duration: 1s\ncluster: { nodes: 3 }\nexpect: [invariants]');
+  expect(runScenario(scenario, { seed: '1' }).expected[0]!.verdict.reason).toContain(
+    'only with `preset: production`',
+  );
 });
 
 test('every invariant has a planted bug, and a row in the manual', () => {

@@ -87,7 +87,11 @@ test('shrinking can drop each knob, and the reproducer and the report name the o
 });
 
 test.each([
-  ['{ hintPerBatch: 1 }', 'cluster.knobs.hintPerBatch: is not a knob; did you mean hintsPerBatch?'],
+  [
+    '{ hintPerBatch: 1 }',
+    'cluster.knobs.hintPerBatch: is not a knob; the most similar name is hintsPerBatch',
+  ],
+  ['{ streamKeysPerPage: 2 }', 'the most similar name is streamingKeysPerPage'],
   ['{ hintsPerBatch: 0 }', 'from 1 to 1000'],
   ['{ hintsPerBatch: 1001 }', 'from 1 to 1000'],
   ['3', 'expected a map of names and numbers'],
