@@ -60,8 +60,8 @@ expect: # the run fails if a check does
 - **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
   independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
-- **Step ids** seed the random choices of the entries of \`faults\`. The default id is the action and trigger, as in
-  \`crash at 12s\` and \`crash at 12s (2)\`. Give such duplicates an explicit \`id\`, or reordering them swaps their choices.
+- **Step ids** name the entries of \`faults\`, and seed their random choices. The default id has the form \`crash at 12s\`.
+  A second such step gets \`crash at 12s (2)\`, so swapping the two steps swaps their choices, unless you set \`id\`.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
 - **Aliases** (\`*name\`) and merge keys (\`<<: *name\`) reuse a value that has an anchor (\`&name\`).
 - **Nodes** are written \`n3\`. The course's address forms, \`3:0\` and \`3.0.0.0:0\`, mean the same node.
@@ -77,8 +77,8 @@ so that a check fails.
 Some keys apply only together with other settings, as their descriptions say. If you set one that does not apply, the
 scenario still runs, with a warning on stderr. \`loadScenario\` and \`cluster\` pass the warning to \`process.emitWarning\`.
 
-A few warnings name a surprising default, such as \`epochCheck: off\` when clients coordinate during a ring change. To keep
-that value without the warning, write it in the scenario.
+A few warnings point out a default that is risky in your scenario. To keep the default and silence the warning, set the
+key explicitly.
 
 ## Notation
 
@@ -115,7 +115,6 @@ faults:
   not fail for that reason.
 - A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
 - With \`every\` or \`when\`, each repetition waits for the one before it. Different steps do not wait for each other.
-- Saved runs and shrunk scenarios list each turn as an ordinary step at a fixed time, such as \`roll #1\` for the ID \`roll\`.
 `;
 const ANOMALIES_HEAD =
   '## Anomaly switches\n\nThese keys exist only to demonstrate [anomalies](../guides/anomalies.md).\n';
@@ -156,7 +155,7 @@ with [those of the server](../operations/deploy.md#configuration), each of which
   'cluster.ring': `\`ring: auto\` is short for \`ring: { policy: auto }\`.
 
 \`pending\`, \`streamFrom\` and \`epochCheck\` apply to a [ring change](../internals/store.md#ring-changes), during which a
-*pending replica* copies (streams) the keys that it takes over. With their defaults, a read can miss an acknowledged
+*pending replica* copies (streams) the keys that it takes over. With the defaults of these keys, a read can miss an acknowledged
 write. To prevent that, set \`pending: slot\`, \`streamFrom: replaced\` and \`epochCheck: on\`, as the production preset does.
 `,
   network: `To give each message its own delay, use a distribution, as in \`latency: { distribution: uniform, min: 1ms, max: 20ms }\`.
@@ -173,7 +172,7 @@ The range \`1ms..20ms\` would instead pick one delay for the whole run.
 To script individual operations at fixed times, list them under \`operations\`. A workload can do both.
 To measure latency or availability, see [realistic figures](results.md#realistic-figures).
 `,
-  'faults[]': `A step's trigger is \`at\`, \`every\` or \`when\`. Its actions are \`crash\` and the keys below it in the table.
+  'faults[]': `A step's trigger is \`at\`, \`every\` or \`when\`. The table lists the actions from \`crash\` onward.
 The [faults guide](../guides/faults.md) has examples, and [System calls](system-calls.md#faults-at-a-call) describes each fault of an \`interrupt\`.
 `,
   schedule: `Each step has one action. The [search guide](../guides/search.md#search-the-order-of-events) has an example.
@@ -182,8 +181,8 @@ In an *untimed* schedule, no step has \`at\`, and each step runs one tick after 
 message has not been sent yet waits for it. If the sender fires 50 timers without sending the message, the step is
 skipped.
 
-If the schedule sets \`pause: true\`, timers do not fire by themselves. A \`deliver\` step whose message has not been sent is
-then skipped at once, unless a \`wake\` step has woken the sender and the sender has received nothing since.
+With \`pause: true\`, timers do not fire by themselves, so a \`deliver\` step does not wait for an unsent message. To make it
+wait, put a \`wake\` step for the sender directly before it.
 
 In a *timed* schedule, every step has \`at\`, and no step waits. A node's messages to itself arrive without a step.
 `,
@@ -191,7 +190,7 @@ In a *timed* schedule, every step has \`at\`, and no step waits. A node's messag
 [Membership protocols](membership.md#checks) explains deadlines, and what the checks of membership and the ring excuse. [Results](results.md#checks-of-clients) lists what the checks of the store excuse.
 
 With \`replication.atomic\`, which the production preset turns on, use \`linearizable\` instead of the following checks.
-They assume writes without consensus, so the scenario is rejected if it lists one:
+These checks assume writes without consensus, so an atomic scenario that lists one is rejected:
 ${PLAIN_WRITE_CHECKS.join(', ')}.
 `,
 };

@@ -312,6 +312,7 @@ export class FaultInjector {
   private applySeries(series: SeriesAction, { id, step }: Occurrence): void {
     const { kernel, cluster } = this;
     const { during, announce } = step;
+    // Saved runs and shrunk scenarios list each part as an ordinary step at a fixed time.
     const runPart = (action: Action, index: number) => {
       const name = { id: `${id} #${index + 1}`, at: kernel.now };
       const part = { ...name, ...omitUndefined({ during, announce }), ...action };

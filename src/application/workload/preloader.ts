@@ -1,7 +1,8 @@
 /**
  * Stores the workload's keys on their replicas as soon as the cluster has formed. The records go
  * through each replica's storage engine, but not through the network. The history shows one put for
- * each key, so the checks treat its value like that of any other write.
+ * each key, so the checks treat its value like that of any other write. A replica that is down or
+ * full misses its keys.
  */
 
 import { recordFrom } from '../../hash-table/conflicts/vector-clocks';

@@ -41,7 +41,8 @@ export interface ClientsOptions {
   readonly zones?: readonly string[];
   /**
    * Where a client turns when its node fails: to the `next` node (default), or with `spread` to the
-   * others in an order of its own.
+   * others in an order of its own. This affects neither its first node nor the replicas through
+   * which a library client commits a write.
    */
   readonly failover?: 'next' | 'spread';
   /**

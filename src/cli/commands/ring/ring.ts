@@ -166,6 +166,7 @@ function parseChanges(
   if (join !== undefined || leave === undefined) {
     const joins = join === undefined ? Math.max(...owners) + 1 : parseNode('--join', join);
     if (owners.includes(joins)) throw new InputError('--join', `${join!} is already on the ring`);
+    // A joining node without a zone is assumed to go to the smallest one.
     const [smallest] = zones.toSorted((a, b) => a.nodes.length - b.nodes.length);
     changes.push({ joins, zone: of.space.zoneOf(joins) ?? smallest?.zone });
   }
