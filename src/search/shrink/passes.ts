@@ -58,6 +58,7 @@ export function* allPasses(trials: Trials): Task<void> {
     return;
   }
   yield* withoutAudits(trials);
+  yield* allOrNothing(trials);
   yield* oneEpisode(trials);
   yield* shorter(trials, isCostly ? COARSE_PARTS : Infinity);
   const { run } = trials.result;
@@ -108,6 +109,14 @@ const SCHEDULE_PASSES = [
   fewerSteps,
   fewerOperations,
 ];
+
+/** A search can afford only a few runs with dozens of knobs and steps, and a bug may need none of either. */
+function* allOrNothing(trials: Trials): Task<void> {
+  const { knobs, ...cluster } = trials.smallest.cluster;
+  if (knobs === undefined) return;
+  yield* trials.attempt(() => ({ ...trials.smallest, faults: [] }));
+  yield* trials.attempt(() => ({ ...trials.smallest, cluster }));
+}
 
 /**
  * An episode run has hundreds of keys and steps, which are too many to try one by one. A failure

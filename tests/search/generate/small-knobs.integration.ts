@@ -4,6 +4,9 @@ import { changeLines } from '../../../src/search/changes';
 import { withSmallKnobs } from '../../../src/search/generate/cluster/small-knobs';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { minimalYaml, settingsOf } from '../../../src/search/shrink/default-settings';
+import { allPasses } from '../../../src/search/shrink/passes';
+import { Trials } from '../../../src/search/shrink/trials';
+import { drive } from '../../../src/run/drive';
 import { RandomRoot } from '../../../src/simulation/random';
 import { problemsIn, scenarioOf } from '../../support/yaml-files';
 
@@ -84,6 +87,16 @@ test('shrinking can drop each knob, and the reproducer and the report name the o
     'Shrinking changed knobs 2 → 1.',
     'The run lowers 1 internal limit (cluster.knobs): streamingKeysPerPage 1000 → 2.',
   ]);
+});
+
+test('two runs suffice to drop the knobs and the faults if a failure needs none', () => {
+  const generated = runsOf(PRODUCTION, 5).find(({ cluster }) => cluster.knobs)!;
+  const failure = { check: 'invariants', code: '', reason: '' };
+  const evaluate = () => ({ events: 100_000, failures: [failure] });
+  const trials = new Trials(generated, '1', failure, { evaluate, effortMax: 600_000 });
+  drive(allPasses(trials));
+  expect(generated.faults).not.toEqual([]);
+  expect([trials.smallest.faults, trials.smallest.cluster.knobs]).toEqual([[], undefined]);
 });
 
 test.each([
