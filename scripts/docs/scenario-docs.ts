@@ -184,7 +184,9 @@ skipped.
 With \`pause: true\`, timers do not fire by themselves, so a \`deliver\` step does not wait for an unsent message. To make it
 wait, put a \`wake\` step for the sender directly before it.
 
-In a *timed* schedule, every step has \`at\`, and no step waits. A node's messages to itself arrive without a step.
+In a *timed* schedule, every step has \`at\`. A \`deliver\` step whose message has not been sent by then is skipped.
+
+A schedule never loses a node's messages to itself, so they need no step.
 `,
   'expect[]': `The checks that \`expect\` and \`expectFailure\` can list.
 [Membership protocols](membership.md#checks) explains deadlines, and what the checks of membership and the ring excuse. [Results](results.md#checks-of-clients) lists what the checks of the store excuse.
