@@ -226,6 +226,7 @@ export const DEFINITIONS = {
       (event) =>
         event.data.operation !== 'read' &&
         event.data.outcome === 'ok' &&
+        !isSameVersion(event.data.version, NO_VERSION) &&
         !holds(stateBefore(log, event), event.node, event.data),
     );
     const stores = [...served, ...hintedStores(log)];

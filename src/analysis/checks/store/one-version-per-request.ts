@@ -114,7 +114,9 @@ export class OneVersionPerRequest implements EventSink {
       const { key, version } = data;
       const before = this.held.get(`${node} ${key}`) ?? NO_VERSION;
       this.held.set(`${node} ${key}`, version);
-      if (compareVersions(version, before) !== 0) this.onEffect(kind, data, { version, event: id });
+      // A replica that is handing the key off reports no version.
+      if ([before, NO_VERSION].every((other) => compareVersions(version, other) !== 0))
+        this.onEffect(kind, data, { version, event: id });
     }
   }
 

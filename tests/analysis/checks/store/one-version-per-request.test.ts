@@ -97,3 +97,10 @@ test('covers the requests that a node makes for Redis commands', () => {
   trace.invokes(1, put).serves([2], put, { version: 5 });
   expect(verdictOf(trace.invokes(2, put).serves([3], put, { version: 6 }))).toBe('fail');
 });
+
+test('a replica that is handing a key off, and so reports no version, has not written it again', () => {
+  const trace = story();
+  const put = trace.createRequest(1, 'put', 'k', 'v');
+  trace.asks(put).serves([2], put, { version: 5 });
+  expect(verdictOf(trace.serves([2], put, { version: 0 }))).toBe('pass');
+});
