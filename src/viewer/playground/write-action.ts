@@ -27,10 +27,14 @@ export function writeAction(draft: Draft, action: TimedAction): WrittenAction {
   const problem = isOperation ? whyNoOperations(scenario) : whyNoNewNode(scenario, action);
   if (problem !== undefined) return { problem };
   try {
-    const steps = stepsOf(scenario, action);
     const list = isOperation ? ['workload', 'operations'] : ['faults'];
     let text = withTimeAfter(draft.text, scenario, action);
-    if (action.kind === 'add') text = withNewNode({ ...draft, text }, scenario);
+    let steps = stepsOf(scenario, action);
+    if (action.kind === 'add') {
+      text = withNewNode({ ...draft, text }, scenario);
+      const { faults } = readDraft({ ...draft, text }).scenario ?? scenario;
+      steps = [...partitionSteps({ ...scenario, faults }, action), ...steps];
+    }
     for (const step of steps) text = appendItem(text, list, step);
     const error = readDraft({ ...draft, text }).remarks.find(({ isError }) => isError);
     return error === undefined ? { text, steps } : { problem: error.text };
@@ -53,8 +57,7 @@ function whyNoNewNode({ faults }: Scenario, { kind, at }: TimedAction): string |
 
 function stepsOf(scenario: Scenario, action: TimedAction): string[] {
   const at = literal(action.at, scenario);
-  const steps = fieldsOf(scenario, action).map((fields) => `{ at: ${at}, ${fields} }`);
-  return action.kind === 'add' ? [...partitionSteps(scenario, action), ...steps] : steps;
+  return fieldsOf(scenario, action).map((fields) => `{ at: ${at}, ${fields} }`);
 }
 
 /** Returns the fields of each step, except for its time. */
@@ -98,6 +101,7 @@ function joinFields({ cluster }: Scenario): string[] {
 /**
  * Returns steps that put a new node on the largest side of each partition, which it would otherwise
  * bridge. The partition's own step cannot change, because its event may be in the past.
+ * @param scenario has the old nodes, but the steps as they read with the new one, which a zone may include
  */
 function partitionSteps(scenario: Scenario, { at, cuts }: TimedAction): string[] {
   const node = scenario.cluster.nodes + 1;
@@ -105,7 +109,12 @@ function partitionSteps(scenario: Scenario, { at, cuts }: TimedAction): string[]
   // The steps for earlier new nodes repeat a partition, and must not be repeated in turn.
   const coveredUntil = new Map<string, number>();
   return cuts.flatMap(({ id, sides, oneWay = false, from, to }) => {
-    if (from >= at && !listsItsNodes(scenario, id)) return [];
+    const step = scenario.faults.find((each) => each.id === id);
+    const targets = step === undefined ? [] : targetsOf(step);
+    if (targets.some((target) => 'nodes' in target && target.nodes.includes(node))) return [];
+    // The new node may change the time of a trigger, or the nodes of a random draw.
+    const isFixed = step && 'at' in step && targets.every((target) => 'nodes' in target);
+    if (from >= at && isFixed !== true) return [];
     const main = mainSide(sides);
     const shape = JSON.stringify([oneWay, sides.map((side) => side === main || side)]);
     if (to <= (coveredUntil.get(shape) ?? 0)) return [];
@@ -120,14 +129,6 @@ function partitionSteps(scenario: Scenario, { at, cuts }: TimedAction): string[]
     const ownId = ids.generate(`cut from ${nodeName(node)}`);
     return `{ at: ${literal(start, scenario)}, id: ${ownId}, partition: { ${options.join(', ')} } }`;
   });
-}
-
-/** Whether a step has a fixed time and fixed nodes, so that a new node changes neither. */
-function listsItsNodes({ faults }: Scenario, id: string): boolean {
-  return faults.some(
-    (step) =>
-      step.id === id && 'at' in step && targetsOf(step).every((target) => 'nodes' in target),
-  );
 }
 
 /** Adds a node that stays down until a step starts it. */
