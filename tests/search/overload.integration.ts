@@ -78,14 +78,18 @@ expect: [{ recovers: { within: 1s } }]`;
   expect(code).toBe(0);
 });
 
-test('every fourth seed is the run that the scenario has without `cpu`', () => {
+test('every fourth seed has no `cpu`, and takes the next turn of a search without it', () => {
   const production = STORM.replace('membership: swim', 'preset: production');
   const slowed = scenarioOf(
     `${production}faults: [{ id: s, at: 6s, slow: n1 }, { at: 7s, heal: s }]`,
   );
   const unlimited = scenarioOf(production.replace(/, cpu: .*?\}/, ''));
-  for (const seed of ['4', '8', '112'])
-    expect(generateScenario(slowed, seed)).toEqual(generateScenario(unlimited, seed));
+  for (const seed of [4, 8, 112]) {
+    const { scenario, shape } = generate(slowed, String(seed));
+    expect(shape).toBe(generate(unlimited, String(seed / 4)).shape);
+    expect(scenario.cluster.cpu).toBeUndefined();
+    expect(scenario.faults.filter((step) => 'slow' in step)).toEqual([]);
+  }
   for (const seed of ['1', '2', '3', '110']) {
     const generated = generateScenario(slowed, seed);
     validateScenario(generated);

@@ -27,9 +27,9 @@ test('separates keys without a quorum from clients that chose a dead node', asyn
   const lost = operations.filter(({ outcome }) => outcome === 'unknown');
   const keys = lost.map(({ key }) => key);
   const located = await runCli(a.here, 'locate', '--scenario', 'x.yaml', ...keys, '--json');
-  const withoutQuorum = (JSON.parse(located.stdout) as object[])
-    .map((place) => JSON.stringify(place))
-    .filter((place) => place.match(/"(n[12]|[12]:0)"/g)?.length === 2).length;
+  const withoutQuorum = (JSON.parse(located.stdout) as { replicas: string[] }[]).filter(
+    ({ replicas }) => replicas.includes('n1') && replicas.includes('n2'),
+  ).length;
   expect(causes['no quorum']).toBe(withoutQuorum);
   expect(causes['dead node']).toBeGreaterThan(0);
   expect(sum(Object.values(causes))).toBe(lost.length);

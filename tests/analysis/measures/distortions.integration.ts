@@ -83,7 +83,8 @@ describe('selfMessages', () => {
       tried.add(each.network.selfMessages);
       return { kinds: [], on: () => undefined };
     };
-    runSeedSync({ scenario, seed: '10' }, 'survivable', { observe });
+    // The main run of this seed does not draw realistic connections, which are local too.
+    runSeedSync({ scenario, seed: '90' }, 'survivable', { observe });
     expect([...tried]).toEqual(expected);
   });
 });

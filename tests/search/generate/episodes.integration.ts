@@ -13,7 +13,7 @@ import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 
 /** Seeds that draw an episode run. */
-const SEEDS = ['4', '6', '14', '25'];
+const SEEDS = ['2', '9', '18', '22'];
 const PRODUCTION = scenarioOf(`duration: 16s
 cluster: { nodes: 3, preset: production }
 workload:
@@ -41,9 +41,9 @@ test("episodes use the scenario's operations, and leave its keys alone", () => {
 });
 
 test('an episode run round-trips through YAML, and can be searched again', () => {
-  const { scenario } = generate(PRODUCTION, '25');
+  const { scenario } = generate(PRODUCTION, '22');
   expect(scenarioOf(toYaml(scenario))).toEqual(scenario);
-  validateScenario(generate(scenario, '4').scenario);
+  validateScenario(generate(scenario, '2').scenario);
 });
 
 test('link faults cover consensus messages, and only the named kinds of fault occur', () => {
@@ -51,7 +51,7 @@ test('link faults cover consensus messages, and only the named kinds of fault oc
   expect(runs.flatMap(messagesOf)).toEqual(expect.arrayContaining(['keyAccept', 'replicaReply']));
   const steps = runs.flatMap(({ faults }) => faults);
   expect(steps.filter((step) => !('link' in step && 'loss' in step.link))).toEqual([]);
-  expect(generate(PRODUCTION, '4', { kinds: ['restart'] }).shape).not.toBe('episodes');
+  expect(generate(PRODUCTION, '2', { kinds: ['restart'] }).shape).not.toBe('episodes');
 });
 
 /** Acknowledges a put without hearing from any replica, so a read misses it if a copy is late. */

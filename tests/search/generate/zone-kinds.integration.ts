@@ -9,7 +9,7 @@ import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 
 const TEXT = readFileSync('testcases/zones.yaml', 'utf8');
-const SEEDS = Array.from({ length: 200 }, (_, i) => String(i + 1));
+const seedsUpTo = (length: number) => Array.from({ length }, (_, i) => String(i + 1));
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -17,7 +17,7 @@ afterEach(() => jest.restoreAllMocks());
 function firstSeeds(text: string): Map<string, string> {
   const scenario = scenarioOf(text);
   const found = new Map<string, string>();
-  for (const seed of SEEDS.toReversed())
+  for (const seed of seedsUpTo(28).toReversed())
     for (const [kind, ids] of generate(scenario, seed).kinds)
       if (kind in ZONE_KINDS && ids.length > 0) found.set(kind, seed);
   return found;
@@ -56,7 +56,10 @@ test('healthyQuorumServes fails if the placement ignores zones', () => {
 });
 
 test('a generated zone loss loses acknowledged writes if the placement ignores zones', () => {
-  const seed = firstSeeds(TEXT).get('zone loss after missed writes')!;
+  const seed = '73';
+  expect(
+    generate(scenarioOf(TEXT), seed).kinds.get('zone loss after missed writes') ?? [],
+  ).not.toEqual([]);
   ignoreZones();
   const failed = runGenerated(scenarioOf(TEXT), seed).unmet;
   expect(failed.map(({ name }) => name)).toContain('quorumsKeepAcknowledged');
@@ -64,7 +67,7 @@ test('a generated zone loss loses acknowledged writes if the placement ignores z
 
 test('a search fails a store whose scans tolerate only one missing owner', () => {
   const scenario = scenarioOf(TEXT);
-  const seed = SEEDS.find((each) => {
+  const seed = seedsUpTo(1000).find((each) => {
     const faults = JSON.stringify(generate(scenario, each).scenario.faults);
     const losesZone = /lasting (crash|pause)[^}]*"nodes":\[(1,2|3,4|5,6)\]/.test(faults);
     // Large values excuse the errors of the client that scans.
