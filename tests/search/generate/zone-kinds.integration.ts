@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { ClusterScan } from '../../../src/hash-table/requests/cluster-scan';
 import { ZonePlacement } from '../../../src/hash-table/ring/placement/zones';
+import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import { ZONE_KINDS } from '../../../src/search/generate/cluster/zone-kinds';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { patchMethod } from '../../support/patch-method';
@@ -9,7 +10,8 @@ import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 
 const TEXT = readFileSync('testcases/zones.yaml', 'utf8');
-const seedsUpTo = (length: number) => Array.from({ length }, (_, i) => String(i + 1));
+/** One round of seeds. */
+const SEEDS = Array.from({ length: 28 }, (_, i) => String(i + 1));
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -17,7 +19,7 @@ afterEach(() => jest.restoreAllMocks());
 function firstSeeds(text: string): Map<string, string> {
   const scenario = scenarioOf(text);
   const found = new Map<string, string>();
-  for (const seed of seedsUpTo(28).toReversed())
+  for (const seed of SEEDS.toReversed())
     for (const [kind, ids] of generate(scenario, seed).kinds)
       if (kind in ZONE_KINDS && ids.length > 0) found.set(kind, seed);
   return found;
@@ -67,17 +69,15 @@ test('a generated zone loss loses acknowledged writes if the placement ignores z
 
 test('a search fails a store whose scans tolerate only one missing owner', () => {
   const scenario = scenarioOf(TEXT);
-  const seed = seedsUpTo(1000).find((each) => {
-    const faults = JSON.stringify(generate(scenario, each).scenario.faults);
-    const losesZone = /lasting (crash|pause)[^}]*"nodes":\[(1,2|3,4|5,6)\]/.test(faults);
-    // Large values excuse the errors of the client that scans.
-    return losesZone && !faults.includes('valueBytes');
-  })!;
+  // A zone stays paused, and no large values excuse the errors of the client that scans.
+  const seed = '316';
   expect(runGenerated(scenario, seed).unmet).toEqual([]);
   patchMethod(
     ClusterScan,
     'isCovered',
-    () => (page: { responses: Map<number, unknown> }) => page.responses.size >= 5,
+    () =>
+      ({ ring, responses }: { ring: RingVersion; responses: Map<number, unknown> }) =>
+        responses.size >= ring.current.owners.length - 1,
   );
   expect(JSON.stringify(runGenerated(scenario, seed).unmet)).toContain('scan failed');
 });
