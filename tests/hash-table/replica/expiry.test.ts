@@ -122,3 +122,12 @@ test('distant expiries share timers and fire less than a second late, never earl
   host.now = 300_400;
   expect(runUntil(301_100)).toEqual(['301000: k expires']);
 });
+
+test('keys that were loaded while the clock was ahead expire in time once it is corrected', () => {
+  const { host, scheduler, put, runUntil } = setUp();
+  host.wallAhead = 1e9;
+  for (let i = 0; i <= 1_000; i++) put(`k${i}`, valueOf(1, 2_000));
+  host.wallAhead = 0;
+  scheduler.onClockTrusted();
+  expect(runUntil(3_010)).toHaveLength(1_001);
+});
