@@ -52,11 +52,15 @@ export class PurgeParticipant {
       const { key, version } = entry;
       const stored = replica.get(key);
       // A tombstone that must be stored first is acknowledged when the primary sends it again.
-      if (stored === undefined || !coversTombstone(stored, version))
-        replica.onCopy(from, key, tombstone(version));
-      // `held` makes the primary request a newer record, which ends the purge.
-      else if (scope === undefined || !this.holds(entry))
+      if (stored === undefined || !coversTombstone(stored, version)) {
+        // A write for each of the primary's retries would keep a slow disk from ever catching up.
+        const latest = replica.latest(key);
+        if (latest === undefined || !coversTombstone(latest, version))
+          replica.onCopy(from, key, tombstone(version));
+      } else if (scope === undefined || !this.holds(entry)) {
+        // `held` makes the primary request a newer record, which ends the purge.
         held.push({ key, version: stored.version });
+      }
     }
     const ready = entries.filter((entry) => this.holds(entry) && view.isQuiet(entry.key));
     this.afterMarking(entries, () => {

@@ -632,7 +632,7 @@ export class Replica {
   }
 
   /** Returns the record of the key's latest write in flight, or else its stored record. */
-  private latest(key: string): StoredRecord | undefined {
+  latest(key: string): StoredRecord | undefined {
     return this.accepted.get(key)?.record ?? this.get(key);
   }
 

@@ -20,3 +20,16 @@ test.each([
   ).onTombstones(2, [{ key: 'k', version: versionAt(5) }], scope);
   expect(sendHeld.mock.calls).toEqual([[2, [{ key: 'k', version }]]]);
 });
+
+test('a retry does not write a tombstone again while its first write is in flight', () => {
+  const onCopy = jest.fn();
+  const latest = (key: string) => tombstone(versionAt(key === 'in flight' ? 5 : 4));
+  const entries = ['in flight', 'older'].map((key) => ({ key, version: versionAt(5) }));
+  new PurgeParticipant(
+    new FakeHost(1),
+    { get: () => undefined, latest, onCopy } as unknown as Replica,
+    { sendHeld: jest.fn(), splitIntoMessages: () => [] } as unknown as RecordExchange,
+    { epoch: () => 1, compareWith: jest.fn(), purgeMark: () => undefined, isQuiet: () => true },
+  ).onTombstones(2, entries, { epoch: 1, pass: 0 });
+  expect(onCopy.mock.calls).toEqual([[2, 'older', tombstone(versionAt(5))]]);
+});
