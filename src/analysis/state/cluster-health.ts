@@ -228,7 +228,10 @@ export class ClusterHealth implements EventSink {
     if (!this.recoversPromptly || 'burst' in step) return latest;
     const noticedAt = until + ('clock' in step ? CLOCK_CHECK_TICKS : 0);
     const nodes = hosts === 'all' ? this.owners : hosts.filter((host) => !isClient(host));
-    const readyAt = Math.max(until, ...nodes.map((node) => this.readiness.readyAt(node, noticedAt)));
+    const readyAt = Math.max(
+      until,
+      ...nodes.map((node) => this.readiness.readyAt(node, noticedAt)),
+    );
     return Math.min(readyAt, latest);
   }
 

@@ -22,7 +22,7 @@ import { isClockJump, withTtls } from './cluster/clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './cluster/run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './cluster/workload';
 import { withRealisticConnections } from './cluster/connections';
-import { CPU_CYCLE, type Turn, turnOf, withTourSettings } from './cluster/rounds';
+import { CPU_CYCLE, shapeOfTurn, type Turn, turnOf, withTourSettings } from './cluster/rounds';
 import {
   dueKindsOf,
   GENERATED_KINDS,
@@ -150,7 +150,7 @@ function generateForCluster(
   tolerance: FaultTolerance,
   turn: Turn | undefined,
 ): GeneratedScenario {
-  const drawn = runShapeOf(scenario, random, turn);
+  const drawn = runShapeOf(scenario, random, turn && shapeOfTurn(turn, random));
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)
     ? scenario

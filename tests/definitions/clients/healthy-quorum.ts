@@ -9,7 +9,14 @@ import { expendableZones } from '../../../src/scenario/model/scenario';
 import { allOf, type Answer, eventsOf, type Log } from '../definition';
 import { positionsOf, replicasOf, stateAt } from '../model/cluster';
 import { ticksFrom } from '../model/deadlines';
-import { isMajority, isQuorum, queuesOf, ringLagOf, unhealthyDuring, wereClocksSetBack } from '../model/health';
+import {
+  isMajority,
+  isQuorum,
+  queuesOf,
+  ringLagOf,
+  unhealthyDuring,
+  wereClocksSetBack,
+} from '../model/health';
 import { clientsOf, isAnswer, isSameRequest, operationsOf } from '../model/operations';
 
 interface Request {

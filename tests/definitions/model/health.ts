@@ -95,7 +95,12 @@ function wrongClocks(log: Log): Outage[] {
     const wrong = clocks.filter(
       ({ offset, drift }) => drift !== 0 || Math.abs(offset - median) > limit,
     );
-    return { hosts: wrong.map(({ node }) => node), from: at, to: steps[i + 1]?.at ?? Infinity, isClock: true };
+    return {
+      hosts: wrong.map(({ node }) => node),
+      from: at,
+      to: steps[i + 1]?.at ?? Infinity,
+      isClock: true,
+    };
   });
 }
 

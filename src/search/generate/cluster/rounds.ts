@@ -10,7 +10,7 @@ import { hasBuiltInInvariants } from '../../../scenario/model/under-test';
 import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
 import type { RandomRoot, Stream } from '../../../simulation/random';
 import { type FaultKinds, type FaultTargets, type Period, TICKS_MIN } from '../fault-kind';
-import { logUniform, someOf } from '../random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 import type { RunShape } from './run-shape';
 
 /**
@@ -65,6 +65,12 @@ export function turnOf({ cluster }: Scenario, seed: string, random: RandomRoot):
     .sort((a, b) => (a.i + 0.5) / TURNS[a.subject] - (b.i + 0.5) / TURNS[b.subject]);
   const { subject, i } = round[number % round.length]!;
   return { subject, ordinal: Math.floor(number / round.length) * TURNS[subject] + i };
+}
+
+export function shapeOfTurn({ subject }: Turn, random: RandomRoot): RunShape {
+  if (subject === 'isolated' || subject === 'join' || subject === 'tour') return 'recovery';
+  if (subject !== 'zone') return subject;
+  return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
 }
 
 /** Returns the choice of a turn. No choice repeats before all the others have had a turn. */

@@ -12,7 +12,6 @@ import { lastingFaultsOf } from '../../lasting-faults';
 import { roundTripTicksOf } from './fault-targets';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { oneOf } from '../random-choice';
-import type { Turn } from './rounds';
 import { allowsGeneratedOperations } from './workload';
 
 export type RunShape =
@@ -82,15 +81,10 @@ const IS_ALLOWED: Readonly<Record<RunShape, (scenario: Scenario) => boolean>> = 
   overlap: (scenario) => hasSpareNode(scenario) && allowsOverlap(scenario),
 };
 
-export function runShapeOf(scenario: Scenario, random: RandomRoot, turn?: Turn): RunShape {
-  const shape = turn === undefined ? drawShape(scenario, random) : shapeOf(turn, random);
+/** @param due the shape whose turn it is, if seeds take turns */
+export function runShapeOf(scenario: Scenario, random: RandomRoot, due?: RunShape): RunShape {
+  const shape = due ?? drawShape(scenario, random);
   return IS_ALLOWED[shape](scenario) ? shape : 'recovery';
-}
-
-function shapeOf({ subject }: Turn, random: RandomRoot): RunShape {
-  if (subject === 'isolated' || subject === 'join' || subject === 'tour') return 'recovery';
-  if (subject !== 'zone') return subject;
-  return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
 }
 
 function drawShape(scenario: Scenario, random: RandomRoot): RunShape {
