@@ -48,7 +48,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
   viewsAgree: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
   failedRemoved: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
   noFalseRemovals: explainFalseRemoval,
-  newerIncarnations: byEvidence,
+  newerIncarnations: explainReadmission,
   detectionTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
   disseminationTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
   falseSuspicions: explainFalseSuspicion,
@@ -105,11 +105,21 @@ function* byEvidence({ scenario, run, verdict, told }: Subject): Passes<Explanat
   if (found === undefined)
     return verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : [];
   // An event before the failure, such as a successful write, does not say what went wrong.
+  return last === undefined ? found : withReason(found, verdict);
+}
+
+/** Gives the check's own reason, if the headline has no other. */
+function withReason(found: Explanation, { reason }: Subject['verdict']): Explanation {
   return found.map((section) =>
-    last !== undefined && section.role === 'headline' && section.why === ''
-      ? headline(section.text, `The check found that ${verdict.reason}.`)
+    section.role === 'headline' && section.why === ''
+      ? headline(section.text, `The check found that ${reason}.`)
       : section,
   );
+}
+
+/** That a node adds a member is harmless, unless the reader learns its incarnation. */
+function* explainReadmission(subject: Subject): Passes<Explanation> {
+  return withReason(yield* byEvidence(subject), subject.verdict);
 }
 
 /** Explains an event, if there is one with this ID. */

@@ -291,7 +291,7 @@ test('a revived member fails newerIncarnations, without earlier rounds of a peri
     },
   });
   const yaml = 'duration: 1s\ncluster: { nodes: 2 }\nexpect: [newerIncarnations]';
-  expect(explain({ protocol }, yaml, 'newerIncarnations')).toContain(
-    'effect: 1 300 ms n2 timer (set at 200 ms)',
-  );
+  const text = explain({ protocol }, yaml, 'newerIncarnations');
+  expect(text).toContain('effect: 1 300 ms n2 timer (set at 200 ms)');
+  expect(text).toContain('The check found that n1 added n2 again at incarnation 0');
 });
