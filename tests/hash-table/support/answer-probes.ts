@@ -8,7 +8,7 @@ export const IDLE_REPLICA = {
   afterWrites: (then: () => void) => {
     then();
   },
-} as Replica;
+} as unknown as Replica;
 
 /** Answers the probes that a host has sent. They must be its only messages. */
 export function answerProbes(host: FakeHost, backlog: Backlog): void {
