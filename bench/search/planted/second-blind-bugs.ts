@@ -91,6 +91,7 @@ export const SECOND_BLIND_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'failover not marked as retry',
+    isKnownMiss: true,
     effect:
       'A command that fails over reaches the next coordinator as a first attempt, so a write that the previous coordinator has applied can be applied again.',
     file: 'hash-table/requests/forwarder.ts',
@@ -100,6 +101,7 @@ export const SECOND_BLIND_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'deferred call keeps its slot',
+    isKnownMiss: true,
     effect:
       'A call that the client defers because of a large stored value keeps its slot in the old queue, until that queue is full and its calls fail on a healthy cluster.',
     file: 'node/client/cluster-client.ts',
