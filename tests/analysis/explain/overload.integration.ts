@@ -131,9 +131,9 @@ expect: [noFalseRemovals]`;
   test('the pages of a stream that were sent again', () => {
     const yaml = `duration: 20s
 cluster: { nodes: 4, later: [n4], replication: { offerRetry: 1s }, ring: { hash: murmur3, pending: slot },
-  cpu: { perMessage: 1ms, perKilobyte: 30ms, membershipFirst: true } }
+  cpu: { perMessage: 1ms, perKilobyte: 120ms, membershipFirst: true } }
 workload: { clients: 1, ratePerClient: 1/s, keys: { count: 100, preload: true } }
-faults: [{ at: 6s, start: n4 }, { at: 6s, slow: { nodes: n4, by: 4 } }, { at: 8s, addOwner: n4 },
+faults: [{ at: 6s, start: n4 }, { at: 8s, addOwner: n4 },
   { at: 8s, link: { from: n4, messages: [want], loss: 100% } }]
 expect: [{ ringChangesFinish: { within: 10s } }]`;
     expect(
