@@ -46,6 +46,8 @@ test('an unreachable node changes nothing, is reported, and joins at the right a
   });
   await until(() => logged.includes('--advertise'));
   expect(logged).toContain(`node1 cannot reach this node at ${address}`);
+  // The first node learns of it from the next keep-alive message.
+  await until(async () => (await owners()).text.includes('cannot reach'));
   expect((await owners()).text).toMatch(`peers cannot reach them: node2 at ${address}`);
   expect(await owners('add', 'node2')).toEqual({
     code: 2,
