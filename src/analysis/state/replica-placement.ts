@@ -6,6 +6,7 @@
 import type { Address } from '../../host/base/address';
 import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring';
 import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
+import { RingVersion } from '../../hash-table/ring/ring-version';
 import type { TokenRange } from '../../hash-table/ring/placement/token-range';
 import { changedRanges, type Owner } from '../../hash-table/ring/placement/token-ring';
 
@@ -51,6 +52,17 @@ export class ReplicaPlacement {
   /** The positions that a node replicates while it runs. */
   rangesOf(node: Address): readonly TokenRange[] {
     return this.ring.afterStart(node).rangesOf(node, this.count);
+  }
+
+  /** Returns a function that lists the pending replicas of a key in a new ring version. */
+  pendingIn(event: RingChangedEvent): (key: string) => Address[] {
+    const { ring, count } = this;
+    const version = new RingVersion(
+      event.epoch,
+      ring.afterChange(event),
+      ring.afterMovement(event),
+    );
+    return (key) => version.pendingList(key, count).map(({ address }) => address);
   }
 
   /** The positions that a ring version will give other replicas. */

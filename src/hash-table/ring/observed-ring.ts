@@ -7,7 +7,7 @@ import type { Address } from '../../host/base/address';
 import type { RingChangedEvent } from './consensus/ring-events';
 import { ringOf } from './placement/initial-ring';
 import type { TokenSpace } from './placement/token-space';
-import { ownersOf, ringOfOwners } from './consensus/ring-state';
+import { ownersOf, ringOfOwners, stateAfterMovement } from './consensus/ring-state';
 import { newOwner, type TokenRing } from './placement/token-ring';
 
 /** A cluster's token space and initial owners. */
@@ -24,6 +24,8 @@ export class ObservedRing {
   private ring: TokenRing | undefined;
   private built: TokenRing | undefined;
   private epoch = 1;
+  /** Whether a node is joining or leaving in the newest version. */
+  isMoving = false;
   /** The latest list of running nodes, or undefined if `ring` already reflects it. */
   private up: readonly Address[] | undefined;
 
@@ -51,16 +53,27 @@ export class ObservedRing {
 
   /** Applies a ring version that a node has recorded. Returns true if it is the newest so far. */
   onRingChanged(event: RingChangedEvent): boolean {
-    if (event.epoch <= this.epoch) return false;
+    if (!this.isNew(event)) return false;
     this.ring = this.afterChange(event);
+    this.isMoving = event.moving.length > 0;
     this.epoch = event.epoch;
     return true;
   }
 
+  isNew(event: RingChangedEvent): boolean {
+    return event.epoch > this.epoch;
+  }
+
   /** Returns what `current` will be once a node has recorded a ring version. */
   afterChange(event: RingChangedEvent): TokenRing {
-    if (event.epoch <= this.epoch) return this.current;
+    if (!this.isNew(event)) return this.current;
     return ringOfOwners(this.initial, ownersOf(this.initial, event));
+  }
+
+  /** Returns the ring that results from the change that a version has in progress. */
+  afterMovement(event: RingChangedEvent): TokenRing {
+    const state = { ...event, since: event.epoch, ...ownersOf(this.initial, event) };
+    return ringOfOwners(this.initial, stateAfterMovement(state));
   }
 
   /** Returns what `current` will be once a node is running. */

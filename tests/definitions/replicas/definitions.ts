@@ -16,6 +16,7 @@ import {
   replicasOf,
   stateAt,
   stateBefore,
+  statesOf,
   versionOn,
   wipesOf,
 } from '../model/cluster';
@@ -89,10 +90,33 @@ function isRebuilding(log: Log, node: number, key: string, tick: number): boolea
   );
 }
 
+/** Whether a node has dropped a key, and not served it since, to receive it in the next ring version. */
+function isAboutToRegain(log: Log, node: number, key: string, tick: number): boolean {
+  const last = eventsOf(log, 'handedOff', 'served').findLast(
+    (each) =>
+      each.node === node &&
+      each.time <= tick &&
+      each.data.key === key &&
+      (each.kind === 'handedOff' || (each.data.operation === 'read' && isAnswer(each.data))),
+  );
+  if (last?.kind !== 'handedOff') return false;
+  const { ring } = stateBefore(log, last);
+  const coming = statesOf(log).find((state) => state.id > last.id && state.ring !== ring);
+  return (
+    coming?.next !== undefined &&
+    coming.time > tick &&
+    !replicasOf(log, coming.ring, key).includes(node) &&
+    replicasOf(log, coming.next, key).includes(node)
+  );
+}
+
 function isInEveryQuorum(log: Log, write: Write, tick: number): boolean {
   const state = stateAt(log, tick);
   const lacking = replicasOf(log, state.ring, write.key).filter(
-    (node) => !holds(state, node, write) && !isRebuilding(log, node, write.key, tick),
+    (node) =>
+      !holds(state, node, write) &&
+      !isRebuilding(log, node, write.key, tick) &&
+      !isAboutToRegain(log, node, write.key, tick),
   );
   return (
     lacking.length < log.scenario.cluster.store!.readQuorum ||

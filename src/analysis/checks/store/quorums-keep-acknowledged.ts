@@ -6,6 +6,10 @@
  * During a ring change, the replicas are those of the old ring, which some coordinators may still
  * use alone. A replica that lost its storage is excused until it is rebuilt or serves the key.
  * Other quorums, such as those with substitutes, are known to be possible once a read has used them.
+ *
+ * One ring version can both take a key from a node and start to give it back. The node then deletes
+ * its copy and stops serving it, possibly before any node has adopted that version. If a quorum lacks
+ * a write only because of drops during a ring change, the next version therefore decides the verdict.
  */
 
 import { type Address, nodeName } from '../../../host/base/address';
@@ -18,6 +22,7 @@ import {
 } from '../../../host/base/events';
 import { isAnswered } from '../../../history/operation-span';
 import { requestKey } from '../../../history/request-key';
+import type { RingChangedEvent } from '../../../hash-table/ring/consensus/ring-events';
 import type { RawVerdict } from '../../../history/verdict';
 import { compareVersions, covers, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
@@ -30,6 +35,13 @@ import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'quorumsKeepAcknowledged';
 const MAY_BE_PURGED = 'that may be purged';
+
+interface Finding {
+  readonly code: string;
+  readonly problem: string;
+  /** Present if the verdict depends on the key's pending replicas in the next ring version. */
+  readonly isExcused?: (pending: readonly Address[]) => boolean;
+}
 
 export class QuorumsKeepAcknowledged implements EventSink {
   readonly kinds: readonly EventName[];
@@ -50,6 +62,10 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly unreported = new Map<Address, number>();
   /** Nodes that went down before they had reported every key. What their disks hold is unknown. */
   private readonly interrupted = new Set<Address>();
+  /** For each key, the nodes that dropped it during this ring change, and have not served it since. */
+  private readonly dropped = new Map<string, Set<Address>>();
+  /** The findings that wait for the next ring version. */
+  private readonly doubts: { key: string; finding: Finding; write: number; time: number }[] = [];
   private time = 0;
 
   /**
@@ -75,9 +91,12 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const { kind, node } = event;
     if (kind === 'storageDamaged') this.lost.set(node, new Set());
     else if (kind === 'rebuilt') this.lost.delete(node);
-    else if (kind === 'served' && event.data.operation === 'read' && isAnswered(event.data))
+    else if (kind === 'handedOff') this.onDrop(node, event.data.key);
+    else if (kind === 'ringChanged') this.onRingChanged(event.data);
+    else if (kind === 'served' && event.data.operation === 'read' && isAnswered(event.data)) {
       this.lost.get(node)?.add(event.data.key);
-    else if (this.hasOtherQuorums && (kind === 'invoked' || kind === 'completed'))
+      this.dropped.get(event.data.key)?.delete(node);
+    } else if (this.hasOtherQuorums && (kind === 'invoked' || kind === 'completed'))
       this.onOperation(event);
     this.followRecovery(event);
     const key = eventKey(event);
@@ -93,8 +112,28 @@ export class QuorumsKeepAcknowledged implements EventSink {
 
   verdict(): RawVerdict {
     this.checkChangedKeys();
+    this.settleDoubts(() => []);
     const passed = 'every quorum had the latest acknowledged write of each key';
     return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
+  }
+
+  private onDrop(node: Address, key: string): void {
+    if (!this.copies.placement.ring.isMoving) return;
+    this.dropped.set(key, (this.dropped.get(key) ?? new Set<Address>()).add(node));
+  }
+
+  private onRingChanged(version: RingChangedEvent): void {
+    const { placement } = this.copies;
+    if (!placement.ring.isNew(version)) return;
+    this.dropped.clear();
+    if (this.doubts.length > 0) this.settleDoubts(placement.pendingIn(version));
+  }
+
+  private settleDoubts(pendingOf: (key: string) => readonly Address[]): void {
+    for (const { key, finding, write, time } of this.doubts.splice(0)) {
+      if (finding.isExcused!(pendingOf(key))) this.violations.excuse('about to be streamed again');
+      else if (!this.reported.has(key)) this.report(key, finding, write, time);
+    }
   }
 
   private followRecovery({ kind, node, data }: EventView): void {
@@ -122,18 +161,15 @@ export class QuorumsKeepAcknowledged implements EventSink {
     this.reads.delete(name);
     if (!isAnswered(data) || covers(data.version, acknowledged) || this.reported.has(key)) return;
     if (this.purges.mayBePurged(key, acknowledged, time)) this.violations.excuse(MAY_BE_PURGED);
-    else
-      this.report(
-        key,
-        'missedWrite',
-        `the quorum of a read on ${nodeName(node)} lacked the latest acknowledged write of ${JSON.stringify(key)}`,
-        writtenBy,
-      );
+    else {
+      const problem = `the quorum of a read on ${nodeName(node)} lacked the latest acknowledged write of ${JSON.stringify(key)}`;
+      this.report(key, { code: 'missedWrite', problem }, writtenBy, time);
+    }
   }
 
-  private report(key: string, code: string, problem: string, write: number): void {
+  private report(key: string, { code, problem }: Finding, write: number, time: number): void {
     this.reported.add(key);
-    const description = `${problem} at ${formatTime(this.time, this.tickMicros)}`;
+    const description = `${problem} at ${formatTime(time, this.tickMicros)}`;
     this.violations.add({ code, key, description }, write);
   }
 
@@ -156,7 +192,9 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const found = results.find((each) => typeof each === 'object') ?? results.find(Boolean);
     if (typeof found === 'string') this.violations.excuse(found);
     else this.violations.examined++;
-    if (typeof found === 'object') this.report(key, ...found, state.writtenBy);
+    if (typeof found !== 'object') return;
+    if (found.isExcused === undefined) this.report(key, found, state.writtenBy, this.time);
+    else this.doubts.push({ key, finding: found, write: state.writtenBy, time: this.time });
   }
 
   /** Returns a violation, or the excuse for one. */
@@ -164,7 +202,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     key: string,
     { held }: KeyReplication,
     write: Version,
-  ): [code: string, problem: string] | string | undefined {
+  ): Finding | string | undefined {
     const lacking = this.copies
       .replicasLacking(key, write)
       .filter((node) => !this.interrupted.has(node));
@@ -178,19 +216,23 @@ export class QuorumsKeepAcknowledged implements EventSink {
       value !== undefined && compareVersions(value, this.purges.newestPurged(key)) < 0;
     const having = without.filter((node) => isSuperseded && isSame(held.get(node), value));
     if (having.length > 0)
-      return [
-        'purgedEarly',
-        `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`,
-      ];
+      return {
+        code: 'purgedEarly',
+        problem: `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`,
+      };
     const cap = this.startsSmall ? this.copies.replicasOf(key).length : Infinity;
     const quorum = Math.min(this.readQuorum, cap);
     if (lacking.length < quorum) return undefined;
     if (without.length < quorum) return 'during a rebuild';
     if (this.purges.mayBePurged(key, write, this.time)) return MAY_BE_PURGED;
-    return [
-      'missedWrite',
-      `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`,
-    ];
+    const dropped = without.filter((node) => this.dropped.get(key)?.has(node));
+    const isExcused = (pending: readonly Address[]) =>
+      without.length - dropped.filter((node) => pending.includes(node)).length < quorum;
+    return {
+      code: 'missedWrite',
+      problem: `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`,
+      ...(isExcused(dropped) && { isExcused }),
+    };
   }
 }
 

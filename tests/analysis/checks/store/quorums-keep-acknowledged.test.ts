@@ -72,6 +72,38 @@ test('a joining node must have the write when the ring change completes', () => 
   expect(verdictOf(trace)).toBe('fail');
 });
 
+describe('a leaving replica drops a key that another replica lacks', () => {
+  /** n1 is leaving, and n4 takes its place. */
+  function dropped(): StoreHistory<QuorumsKeepAcknowledged> {
+    const trace = written().at(20).emit('handedOff', 3, { key: 'k' });
+    trace.emit('ringChanged', 2, ringOf(2, [4])).copies(4, 'k', 5);
+    return trace.at(30).emit('handedOff', 1, { key: 'k' }).at(32);
+  }
+  const stable = ringOf(3, []);
+  const returning = { ...stable, moving: [1], replacing: [{ node: 1, of: 4 }] };
+
+  test('passes if the next ring version streams the key back to it', () => {
+    expect(dropped().emit('ringChanged', 2, returning).sink.verdict()).toMatchObject({
+      verdict: 'pass',
+      excused: { 'about to be streamed again': 1 },
+    });
+  });
+
+  test('fails, with the time of the drop, if that version does not, or never comes', () => {
+    for (const trace of [dropped().emit('ringChanged', 2, stable), dropped()])
+      expect(trace.sink.verdict().reason).toMatch(
+        /^a read quorum \(n1, n3\) lacked .* at tick 30$/,
+      );
+  });
+
+  test('fails if it serves a read in between', () => {
+    const trace = dropped();
+    const absent = { outcome: 'fail', reason: 'no such key', version: 0 } as const;
+    trace.serves([1], trace.createRequest(0, 'read', 'k'), absent);
+    expect(verdictOf(trace.at(33).emit('ringChanged', 2, returning))).toBe('fail');
+  });
+});
+
 test('a tombstone may be purged after its grace period', () => {
   for (const [tick, verdict] of [
     [50, 'fail'],
