@@ -207,12 +207,10 @@ export class ClusterHealth implements EventSink {
     contention: Contention,
   ): ((host: Address) => boolean)[] {
     const all = overlapping(outages, period);
-    const backlogs = all.filter(({ cause }) => cause === 'short of CPU time');
+    const backlogs = all.filter(isBacklog);
     const isStarved = ticksIn(backlogs, period) >= STARVED_SHARE * (period.until - period.from);
     const restarts = all.filter(isRestart);
-    const others = all.filter(
-      (each) => !isRestart(each) && (isStarved || !backlogs.includes(each)),
-    );
+    const others = all.filter((each) => !isRestart(each) && (isStarved || !isBacklog(each)));
     const starts = restarts.map(({ from }) => Math.max(from, period.from));
     return [...new Set([period.from, ...starts])].map((tick) => {
       const active = [...others, ...overlapping(restarts, { from: tick, until: tick })];
@@ -258,8 +256,12 @@ export class ClusterHealth implements EventSink {
   ): (host: Address) => boolean {
     const { conditions, rebuilt, epochs } = this;
     const isSlow = spareRoundTripTicks(this.scenario, contention) < 0;
-    if (isSlow || impairments.some(({ hosts }) => hosts === 'all')) return () => false;
-    const impaired = new Set(impairments.flatMap(({ hosts }) => hosts as readonly Address[]));
+    if (isSlow) return () => false;
+    const impaired = new Set<Address>();
+    for (const { hosts } of impairments) {
+      if (hosts === 'all') return () => false;
+      for (const host of hosts) impaired.add(host);
+    }
     // A rebuild, or the startup from an old backup, may wait for any other node. A node that has
     // lost its data also rebuilds the ranges that it gains later.
     const mayWait = (node: Address) =>
@@ -400,6 +402,10 @@ export class ClusterHealth implements EventSink {
 
 export function overlapping(outages: readonly Outage[], { from, until }: Period): Outage[] {
   return outages.filter((each) => each.from <= until && each.recoveredAt >= from);
+}
+
+function isBacklog({ cause }: Impairment): boolean {
+  return cause === 'short of CPU time';
 }
 
 function isRestart({ cause }: Impairment): boolean {
