@@ -49,9 +49,55 @@ export function roleOf(rank: number): string {
   return ROLES[rank] ?? `replica ${rank + 1}`;
 }
 
-export function drawNodes(layout: RingLayout, scene: NodeScene): SVGElement[] {
-  const { nodes, tokens, selected } = scene;
-  const { nodeRadius, orbit, clients } = layout;
+/**
+ * The marks of fixed nodes on a fixed ring. In a large cluster, some belief changes in every frame,
+ * so only the marks that look different are replaced.
+ */
+export class NodeMarks {
+  readonly elements: readonly SVGElement[];
+  private readonly labels = svg('g', {});
+  private readonly members = svg('g', {});
+  private readonly drawn: { mark: SVGElement; look: string; doubt: string }[] = [];
+
+  constructor(
+    private readonly layout: RingLayout,
+    scene: NodeScene,
+  ) {
+    const { nodes, tokens } = scene;
+    this.elements = [
+      ...(tokens
+        ? nodes.map((each) => drawToken(layout, each, tokens.get(each.node)!, scene))
+        : []),
+      this.labels,
+      this.members,
+      ...layout.clients.map((client) => drawClient(layout, client)),
+    ];
+  }
+
+  update(scene: NodeScene): void {
+    this.labels.replaceChildren(...drawLabels(this.layout, scene));
+    for (const [i, shown] of scene.nodes.entries()) {
+      const { node, state, doubt, replica } = shown;
+      const look = [
+        state,
+        doubt === '',
+        node === scene.selected,
+        replica?.rank,
+        replica?.holds,
+      ].join();
+      const old = this.drawn[i];
+      const mark = old?.look === look ? old.mark : drawNode(this.layout, shown, scene);
+      if (old === undefined) this.members.append(mark);
+      else if (mark !== old.mark) old.mark.replaceWith(mark);
+      else if (doubt !== old.doubt) mark.firstChild!.textContent = titleOf(shown, scene);
+      this.drawn[i] = { mark, look, doubt };
+    }
+  }
+}
+
+function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
+  const { nodes, selected } = scene;
+  const { nodeRadius, orbit } = layout;
   const labels = new Labels(layout);
   for (const point of layout.points.values()) labels.avoid(point, 0.8 * nodeRadius);
   const weightOf = ({ node, state, doubt, replica }: RingNode) =>
@@ -69,12 +115,12 @@ export function drawNodes(layout: RingLayout, scene: NodeScene): SVGElement[] {
       orbit - nodeRadius,
       -1,
     );
-  return [
-    ...(tokens ? nodes.map((each) => drawToken(layout, each, tokens.get(each.node)!, scene)) : []),
-    ...labels.elements,
-    ...nodes.map((each) => drawNode(layout, each, scene)),
-    ...clients.map((client) => drawClient(layout, client)),
-  ];
+  return labels.elements;
+}
+
+function titleOf(shown: RingNode, scene: NodeScene): string {
+  const lines = linesOf(shown, { ...scene, tokens: undefined }, 0);
+  return lines.map(([text]) => text).join(', ');
 }
 
 /** Returns the facts about a node that a disc of this radius has no room for. */
@@ -127,8 +173,7 @@ function drawNode(layout: RingLayout, shown: RingNode, scene: NodeScene): SVGEle
   const r = layout.nodeRadius;
   const { x, y } = layout.points.get(node)!;
   const isNamed = r >= NAMED_RADIUS;
-  const title = linesOf(shown, { ...scene, tokens: undefined }, 0).map(([text]) => text);
-  const parts = [svg('title', {}, title.join(', '))];
+  const parts = [svg('title', {}, titleOf(shown, scene))];
   const halo = r + Math.min(4, r / 3);
   if (node === scene.selected) parts.push(svg('circle', { class: 'chosen', r: r + 7 }));
   if (doubt !== '') parts.push(svg('circle', { class: 'doubt', r: halo }));

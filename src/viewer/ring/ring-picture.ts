@@ -11,7 +11,7 @@ import { drawArcs } from './arcs';
 import { drawKeys, type KeyScene, pointOfKey } from './key-marks';
 import { nearest, type Point, RingLayout } from './layout';
 import { drawMessages, type Traffic } from './messages';
-import { drawNodes, type NodeScene, type RingNode } from './node-marks';
+import { NodeMarks, type NodeScene, type RingNode } from './node-marks';
 import { drawPointers } from './pointer-arrows';
 import { pointersOf } from './ring-pointers';
 
@@ -28,6 +28,7 @@ export class RingPicture {
   /** What each layer was last drawn from, as JSON. */
   private readonly inputs = new Map<string, string>();
   private layout: RingLayout | undefined;
+  private marks: NodeMarks | undefined;
   private scene: RingScene | undefined;
 
   /** @param box an element whose size comes from the style sheet */
@@ -71,8 +72,12 @@ export class RingPicture {
       this.layers.arcs.replaceChildren(...drawArcs(layout, ring, selected));
     if (this.hasChanged('keys', keys && { ...keys, keys: keys.keys.size }))
       this.layers.keys.replaceChildren(...(keys ? drawKeys(layout, keys) : []));
-    if (this.hasChanged('nodes', [nodes, ring?.checksum, selected]))
-      this.layers.nodes.replaceChildren(...drawNodes(layout, scene));
+    if (this.hasChanged('nodes', [nodes.map(({ node, zone }) => [node, zone]), ring?.checksum])) {
+      this.marks = new NodeMarks(layout, scene);
+      this.layers.nodes.replaceChildren(...this.marks.elements);
+      this.inputs.delete('states');
+    }
+    if (this.hasChanged('states', [nodes, selected])) this.marks!.update(scene);
   }
 
   private hasChanged(name: string, input: unknown): boolean {

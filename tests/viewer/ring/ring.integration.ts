@@ -137,6 +137,21 @@ describeInBrowser('the ring', () => {
     await next('copy', /n1 stored a copy of "apple".*removed n6.* to n4, n5 and n1\.$/);
   });
 
+  test("replaces a node's mark only if it looks different, and keeps its tooltip current", async () => {
+    const { page } = tab;
+    await open();
+    const mark = page.locator('[data-node=n6]');
+    await page.locator('.slider').fill('5000');
+    await page.locator('[data-node=n6][data-state=up]').waitFor();
+    await next('removal', /^At 30 s, n1 removed n6/);
+    expect(await mark.getAttribute('data-state')).toBe('down');
+    expect(await mark.locator('title').textContent()).toContain('removed by n1');
+    const drawn = await mark.elementHandle();
+    await next('removal', /n[2-5] removed n6/);
+    expect(await mark.locator('title').textContent()).toMatch(/removed by \d peers/);
+    expect(await drawn!.getProperty('isConnected').then((each) => each.jsonValue())).toBe(true);
+  });
+
   test('hides each class of message, and plays at the chosen speed', async () => {
     const { page } = tab;
     await open();
