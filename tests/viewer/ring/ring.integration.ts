@@ -149,7 +149,7 @@ describeInBrowser('the ring', () => {
     const drawn = await mark.elementHandle();
     await next('removal', /n[2-5] removed n6/);
     expect(await mark.locator('title').textContent()).toMatch(/removed by \d peers/);
-    expect(await drawn!.getProperty('isConnected').then((each) => each.jsonValue())).toBe(true);
+    expect(await drawn.getProperty('isConnected').then((each) => each.jsonValue())).toBe(true);
   });
 
   test('hides each class of message, and plays at the chosen speed', async () => {
