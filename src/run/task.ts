@@ -25,6 +25,11 @@ export type Step =
   | Readonly<{ kind: 'pause'; bar: ProgressBar; done: number }>
   | Readonly<{ kind: 'wait'; work: () => PromiseLike<unknown> }>;
 
+/** The part of an `AbortSignal` that tasks use. The public types must compile without that global. */
+export interface StopSignal {
+  readonly aborted: boolean;
+}
+
 export interface ProgressBar {
   /** The asynchronous driver waits for the result. */
   update(done: number): unknown;

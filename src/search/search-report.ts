@@ -4,7 +4,7 @@
  */
 
 import type { EmptyAssertion, Extent } from '../run/result-rules';
-import { muted, type Task } from '../run/task';
+import { muted, type StopSignal, type Task } from '../run/task';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { type FailureIdentity, NONDETERMINISM } from './failure-identity';
@@ -41,7 +41,7 @@ export interface Reproducing<Reproducer> extends Pick<SeedOptions, 'isHang'> {
   /** Receives the report so far before each failure is reproduced, which can take long. */
   readonly onStart?: ((report: SearchReport<Reproducer>, index: number) => void) | undefined;
   /** Once it aborts, no further failure is reproduced. */
-  readonly signal?: AbortSignal;
+  readonly signal?: StopSignal;
 }
 
 /** The first run of a group of failures, with its generated faults. */

@@ -23,6 +23,18 @@ test.each(declared)('the declared exports of $name', ({ file }) => {
   expect(names.sort()).toMatchSnapshot();
 });
 
+test('the types of the library compile without those of Node.js and the DOM', () => {
+  const options = {
+    strict: true,
+    module: ts.ModuleKind.Node20,
+    lib: ['lib.es2022.d.ts'],
+    types: [],
+  };
+  const strict = ts.createProgram([join(ROOT, 'types/index.d.ts')], options);
+  const host = ts.createCompilerHost(options);
+  expect(ts.formatDiagnostics(ts.getPreEmitDiagnostics(strict), host)).toBe('');
+});
+
 test('the values that the library exports', () => {
   expect(Object.keys(jest.requireActual(join(ROOT, 'dist/index.js'))).sort()).toMatchSnapshot();
 });

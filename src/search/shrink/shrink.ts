@@ -1,6 +1,6 @@
 /** Shrinks a failing scenario, within a limit on the effort. */
 
-import { pause, showProgress, type Task } from '../../run/task';
+import { pause, showProgress, type StopSignal, type Task } from '../../run/task';
 import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
@@ -14,7 +14,7 @@ export interface ShrinkOptions extends Pick<TrialOptions, 'written'> {
   /** The `Effort` after which to stop. Default: no limit. */
   readonly effortMax?: number;
   /** Stops the shrinking after the current candidate. */
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: StopSignal | undefined;
 }
 
 /** Unwinds the passes after a signal. */
