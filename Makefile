@@ -13,7 +13,7 @@ MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
 EVERYDAY := build bundles package run check test lint clean
-LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
+LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model suite-coverage
 MAINTENANCE := schema golden docs api site screenshot distclean
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE)
 
@@ -40,7 +40,7 @@ STRICT := --tsconfig-raw='{ "compilerOptions": { "strict": true } }'
 
 # The alias keeps seedrandom from using system entropy.
 BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node20 --format=cjs --log-level=warning $(STRICT) \
-  --alias:crypto=./src/simulation/no-entropy.ts --define:RINGSIM_VERSION='"$(VERSION)"'
+  --alias:crypto=./src/simulation/no-entropy.ts --define:RINGSIM_VERSION='"$(VERSION)"' $(SOURCE_MAPS)
 
 # Records the contents of a bundle, for the list of licenses.
 METAFILE = --metafile=.build/meta/$(@F).json
@@ -207,10 +207,11 @@ integration-inputs: build $(TEST_PACKAGES)/$(DEPENDENCIES)
 SPARE_WORKER = --maxWorkers=$(shell node -p 'String(os.availableParallelism() + 1)')
 
 # A suite that runs a plug-in leaves memory behind. The limit replaces a worker before that piles up.
-# SUITE_LIST=FILE runs only the suites that the file lists, one on each line.
+WORKERS = $(SPARE_WORKER) --workerIdleMemoryLimit=800MB
+# SUITE_LIST=FILE runs only the suites that the file lists, one on each line, and SHARD=1/3 a third.
 test-integration: integration-inputs ## Runs the tests that need processes, a browser or many runs
-	$(if $(SUITE_LIST),tr '\n' '\0' < $(SUITE_LIST) | xargs -0) $(JEST) $(SPARE_WORKER) \
-	  --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB $(if $(SUITE_LIST),--runTestsByPath)
+	$(if $(SUITE_LIST),tr '\n' '\0' < $(SUITE_LIST) | xargs -0) $(JEST) $(WORKERS) \
+	  --testMatch '**/*.integration.ts' $(SHARD:%=--shard=%) $(if $(SUITE_LIST),--runTestsByPath)
 
 # The change is what differs from the upstream branch or from main, or else the last commit.
 # BASE=COMMIT compares with that commit instead.
@@ -218,15 +219,19 @@ check: $(DEPENDENCIES) ## Runs lint, test and the integration tests near a chang
 	@$(BUNDLE) scripts/check/main.ts --outfile=.build/check.js
 	@node .build/check.js
 
-# Needs Node.js 22.18 or later; npm skips the binding on older ones.
+# The directory of Node.js 24 or later, from RINGSIM_NODE or PATH, and a colon. Empty if there is none.
+CURRENT_NODE = $(shell IFS=:; for node in "$$RINGSIM_NODE" $$(printf '%s/node:' $$PATH); do \
+  "$$node" -e 'process.exit(+(parseInt(process.versions.node) < 24))' 2>/dev/null && \
+  echo "$${node%/*}:" && break; done)
+# RocksDB needs Node.js 22.18 or later; npm skips the binding on older ones.
+WITH_ROCKSDB = export PATH="$(CURRENT_NODE)$$PATH"; $(INSTALL_ROCKSDB)
 test-lsm: bundles ## Tests lsm storage with RocksDB
-	$(INSTALL_ROCKSDB)
-	$(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
+	$(WITH_ROCKSDB) && $(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
 LINT := lint-eslint lint-types lint-format lint-imports lint-api
 .PHONY: $(LINT)
-lint: $(LINT) ## Checks types, ESLint rules, formatting and import rules
+lint: $(LINT) ## Checks types, style, imports and the tests' budgets
 $(LINT): $(GENERATED)
 # With the default heap, ESLint spends much of its time collecting garbage.
 $(LINT): export NODE_OPTIONS += --max-semi-space-size=128 --max-old-space-size=8192
@@ -242,6 +247,9 @@ lint-imports:
 # lint-types reports the compiler's errors.
 lint-api:
 	$(BIN)/typedoc --emit none --skipErrorChecking
+lint-suites:
+	$(BUNDLE) scripts/suites/lint.ts --outfile=.build/lint-suites.js
+	node .build/lint-suites.js $(words $(SLOW_SHARDS))
 
 golden: bundles ## Updates the golden fingerprints and transcripts
 	UPDATE_GOLDEN=1 $(JEST) golden
@@ -249,16 +257,37 @@ golden: bundles ## Updates the golden fingerprints and transcripts
 grade-full: bundles ## Grades each course scenario with 1,000 seeds
 	./Application grade testcases/*.conf --seeds 1000
 
-ALL_TRIALS := --setupFiles ./tests/support/all-trials.ts --findRelatedTests tests/support/trials.ts
-# The directory of Node.js 24 or later, from RINGSIM_NODE or PATH, and a colon. Empty if there is none.
-CURRENT_NODE = $(shell IFS=:; for node in "$$RINGSIM_NODE" $$(printf '%s/node:' $$PATH); do \
-  "$$node" -e 'process.exit(+(parseInt(process.versions.node) < 24))' 2>/dev/null && \
-  echo "$${node%/*}:" && break; done)
-test-slow: integration-inputs ## Runs the slow tests, and property tests with all cases
-	$(JEST) --testMatch '**/*.slow.ts'
-	RINGSIM_RANDOM_SEED=1 $(JEST) --testMatch '**/*.{test,integration}.ts' $(ALL_TRIALS)
-	export PATH="$(CURRENT_NODE)$$PATH"; $(INSTALL_ROCKSDB) && \
-	  $(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts' $(ALL_TRIALS)
+# Each part takes under half an hour on two cores, and has a target of its own, such as test-slow-1.
+SLOW_SHARDS := 1 2 3 4 5 6
+SLOW_PARTS := $(SLOW_SHARDS:%=test-slow-%) test-slow-lsm
+.PHONY: $(SLOW_PARTS)
+test-slow: ## Runs the slow tests, and property tests with all cases
+	$(MAKE) --keep-going --jobs=1 $(SLOW_PARTS)
+
+SLOW_JEST = RINGSIM_SLOW=1 $(JEST) $(WORKERS) --setupFiles ./tests/support/all-trials.ts
+USES_TRIALS := --findRelatedTests tests/support/trials.ts
+$(SLOW_SHARDS:%=test-slow-%): test-slow-%: integration-inputs
+	$(JEST) --listTests --testMatch '**/*.slow.ts' > .build/slow-suites.txt
+	$(JEST) --listTests --testMatch '**/*.{test,integration}.ts' $(USES_TRIALS) >> .build/slow-suites.txt
+	tr '\n' '\0' < .build/slow-suites.txt | xargs -0 env $(SLOW_JEST) --shard=$*/$(words $(SLOW_SHARDS)) \
+	  --testMatch '**/*.{slow,test,integration}.ts' --runTestsByPath
+test-slow-lsm: bundles
+	$(WITH_ROCKSDB) && $(SLOW_JEST) --testMatch '**/*.lsm.ts' $(USES_TRIALS)
+
+# Records the suites of CI, or those in SUITE_LIST, and reports on all recordings so far. Some
+# suites measure memory or inspect their own process, and may fail while they are recorded.
+suite-coverage: ## Shows which suites execute code that no other suite does
+	$(MAKE) --what-if=Makefile integration-inputs SOURCE_MAPS=--sourcemap=external
+	-$(if $(SUITE_LIST),tr '\n' '\0' < $(SUITE_LIST) | xargs -0) $(JEST) $(WORKERS) --env ./scripts/coverage/environment.js \
+	  $(if $(SUITE_LIST),--testMatch '**/*.ts' --runTestsByPath,--testMatch '**/*.{test,integration}.ts')
+	$(BUNDLE) scripts/coverage/main.ts $(LAZY) --external:typescript --outfile=.build/suite-coverage.js
+	node .build/suite-coverage.js
+
+# Records the times that jest wrote to the file RINGSIM_SUITE_TIMES.
+.PHONY: suite-times slow-times
+suite-times slow-times: $(DEPENDENCIES)
+	$(BUNDLE) scripts/suites/update.ts --outfile=.build/update-times.js
+	node .build/update-times.js "$$RINGSIM_SUITE_TIMES" tests/$@.txt
 
 # SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
 test-cluster: bundles ## Injects faults into real nodes for MINUTES=60

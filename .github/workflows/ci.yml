@@ -9,18 +9,24 @@ permissions:
   contents: read
 
 jobs:
-  full:
+  # Together, these jobs run what .ci/run runs without arguments.
+  gate:
+    strategy:
+      fail-fast: false
+      matrix:
+        goals:
+          - lint
+          - test test-lsm
+          - test-integration SHARD=1/3
+          - test-integration SHARD=2/3
+          - test-integration SHARD=3/3
+          - model QUICK=1
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
-      # The tests of a full disk mount a small one in a user namespace.
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/run
+      - uses: ./.github/actions/setup
+      - run: .ci/run ${{ matrix.goals }}
 
   fingerprints:
     strategy:

@@ -1,7 +1,8 @@
 /** Lists the integration suites, and estimates how long they take. */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { GATE_TIMES, readTimes, suitesIn, WORKERS } from '../suites/times';
 
 export interface Suite {
   /** Relative to the repository's root. */
@@ -10,24 +11,18 @@ export interface Suite {
   readonly seconds: number;
 }
 
-/** Assumed for a suite that `tests/suite-times.txt` does not list. */
+/** Assumed for a new suite, until `tests/suite-times.txt` lists it. */
 const TYPICAL_SECONDS = 10;
 
-/** The times were measured on two cores, where three suites run at once. */
-const WORKERS = 3;
-
 export function integrationSuites(root: string): Suite[] {
-  const read = (path: string) => readFileSync(join(root, path), 'utf8');
-  const lines = read('tests/suite-times.txt').matchAll(/^(\S+) (.+)$/gm);
-  const times = new Map([...lines].map(([, seconds, path]) => [path, Number(seconds)]));
-  const suitesIn = (folder: string): Suite[] =>
-    readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-      const path = `${folder}/${entry.name}`;
-      if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : suitesIn(path);
-      if (!path.endsWith('.integration.ts')) return [];
-      return { path, source: read(path), seconds: times.get(path) ?? TYPICAL_SECONDS };
-    });
-  return suitesIn('tests');
+  const times = readTimes(join(root, GATE_TIMES));
+  return suitesIn(root)
+    .filter((path) => path.endsWith('.integration.ts'))
+    .map((path) => ({
+      path,
+      source: readFileSync(join(root, path), 'utf8'),
+      seconds: times.get(path) ?? TYPICAL_SECONDS,
+    }));
 }
 
 /** Estimates the elapsed time of the suites on two cores. */

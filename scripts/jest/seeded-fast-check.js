@@ -6,6 +6,6 @@
 const fc = require('../../node_modules/fast-check/lib/cjs/fast-check');
 
 // `make test-slow` sets this variable, and so tries new cases in every run.
-if (!process.env.RINGSIM_RANDOM_SEED) fc.configureGlobal({ seed: 1 });
+if (!process.env.RINGSIM_SLOW) fc.configureGlobal({ seed: 1 });
 
 module.exports = fc;

@@ -32,13 +32,16 @@ export const SHORT = 'MAX_NNB: 4\nCRUD_TEST: READ\n';
 /** The environment variables that a process needs in order to start, and the tests' cache. */
 const NEEDED =
   /^(PATH|HOME|XDG_CACHE_HOME|TMPDIR|TEMP|TMP|SYSTEMROOT|COMSPEC|PATHEXT|USERPROFILE|APPDATA)$/i;
+/** With these, `make suite-coverage` records child processes too. */
+const RECORDER =
+  'RINGSIM_COVERAGE_FILE' in process.env ? ['RINGSIM_COVERAGE_FILE', 'NODE_OPTIONS'] : [];
 
 /**
  * A minimal environment for child processes, so that make, terminal and CI variables do not leak
  * in.
  */
 export const ENVIRONMENT: NodeJS.ProcessEnv = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => NEEDED.test(name)),
+  Object.entries(process.env).filter(([name]) => NEEDED.test(name) || RECORDER.includes(name)),
 );
 
 /** A temporary working directory with symlinks to `Application` and `testcases`. */

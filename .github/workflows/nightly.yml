@@ -1,0 +1,53 @@
+name: Nightly
+
+on:
+  workflow_dispatch:
+  schedule:
+    - cron: '23 1 * * *'
+
+permissions:
+  contents: read
+
+jobs:
+  slow:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6, lsm]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      # The tests of rollbacks build earlier releases from the history.
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/setup
+      - run: .ci/run test-slow-${{ matrix.part }}
+
+  search:
+    strategy:
+      fail-fast: false
+      matrix:
+        scenario: [production, zones]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      SCENARIO: ${{ matrix.scenario }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: make bundles
+      # The number of the run selects the seeds, so no night repeats another.
+      - run: |
+          first=$((GITHUB_RUN_NUMBER * 100000))
+          ./Application search "testcases/$SCENARIO.yaml" --faults \
+            --seeds "$first..$((first + 999))" --out search.json
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reproducers-${{ matrix.scenario }}
+          path: |
+            search.json
+            shrunk
