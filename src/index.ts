@@ -15,7 +15,7 @@ export { loadScenario, type LoadOptions } from './io/load-scenario';
 export { loadRecording, type RecordingOptions } from './api/load-recording';
 export type { RecordedRun } from './run/recorded-run';
 export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
-export { simulation } from './application/create-simulation';
+export { simulation } from './api/simulation/create-simulation';
 export { type RunOptions, runScenario } from './api/run-scenario';
 export type { FaultOptions } from './search/options';
 export { type SearchOptions, searchScenario } from './api/search/search-scenario';
@@ -75,7 +75,7 @@ export type {
 export type { Measurement } from './analysis/measures/custom-measures';
 export type { WithOptional } from './plugins/running/field-types';
 export type { TicksOrDuration } from './scenario/parts/ticks';
-export type { CrashOptions, FaultTarget, PartitionHandle } from './application/simulation';
+export type { CrashOptions, FaultTarget, PartitionHandle } from './api/simulation/simulation';
 export type { StoreReference } from './plugins/running/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {
@@ -388,7 +388,7 @@ export type {
   SimulatedNode,
   Simulation,
   SimulationOptions,
-} from './application/simulation';
+} from './api/simulation/simulation';
 export type { Outcome } from './hash-table/messages/store-events';
 export type { QuorumOptions } from './hash-table/store/store-options';
 export type { RubricRow } from './course/grade/rubric-row';

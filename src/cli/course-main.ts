@@ -5,7 +5,7 @@
  */
 
 import { DEFAULT_SEED } from '../io/default-seed';
-import { createCourseApplication } from '../application/create-course-application';
+import { driveCourse } from '../run/async/drive-course';
 import { CourseEvaluator } from '../run/course-evaluator';
 import type { CourseScenario } from '../scenario/model/scenario';
 import { runAndReport, type Runner } from './commands/run/run-and-report';
@@ -26,8 +26,7 @@ interface CourseFlags {
 
 const COURSE_RUNNER: Runner = {
   createEvaluator: (scenario, onEntry) => new CourseEvaluator(scenario as CourseScenario, onEntry),
-  start: createCourseApplication,
-  advance: (application, maxEvents) => application.advance(maxEvents),
+  drive: driveCourse,
 };
 
 export async function main(flags: CourseFlags): Promise<void> {

@@ -4,7 +4,7 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import { MemberHistory } from '../analysis/checks/membership/member-history';
 import { settleTicksOf } from '../analysis/measures/settle-time';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
-import { runAsWritten } from '../application/create-simulation';
+import { runAsWritten } from '../api/simulation/create-simulation';
 import { replayScenario } from '../history/replay-scenario';
 import { nodeName } from '../host/base/address';
 import {

@@ -3,7 +3,7 @@
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
 import { ReplicaTracker } from '../analysis/state/replica-tracker';
 import { type ClientOperation, endEventOf } from '../history/operation';
-import type { OperationHandle } from '../application/simulation';
+import type { OperationHandle } from '../api/simulation/simulation';
 import type { ViewFor } from '../host/base/events';
 import type { Outcome } from '../hash-table/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';

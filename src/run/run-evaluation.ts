@@ -25,8 +25,7 @@ export interface RunEvaluation {
   /** The grade, if the scenario is a course scenario. */
   readonly grade?: Grade;
   /**
-   * The results of the scenario's expectations; absent if the scenario is graded by the course
-   * rubric.
+   * The results of the scenario's expectations; absent if a course scenario has none.
    */
   readonly expected?: readonly ExpectationResult[];
   /**

@@ -44,8 +44,11 @@ export class RunEvaluator {
    * @param now the first tick that was not run; the scenario's duration by default
    */
   finish(run: RunRecord, now?: number): RunEvaluation {
-    if (this.course !== undefined) return this.course.finish();
     const checks = this.expectations.evaluate(run, now);
+    if (this.course !== undefined) {
+      const expected = checks.map(([result]) => result);
+      return { ...this.course.finish(), ...(expected.length > 0 && { expected }) };
+    }
     const [unfired] = checks.length === 0 ? this.expectations.unfiredLines(run) : [];
     return unfired === undefined ? evaluateExpectations(checks) : undecidedWithoutChecks(unfired);
   }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { cluster } from '../../src/api/cluster';
-import { Simulation } from '../../src/application/simulation';
+import { Simulation } from '../../src/api/simulation/simulation';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { withNodes } from '../../src/search/shrink/remove-nodes';
 import { IOREDIS, linkPackages } from '../support/app-runs';

@@ -1,6 +1,6 @@
 /** Every scenario that `validate` accepts must run without an internal error. */
 
-import { runAsWritten } from '../../src/application/create-simulation';
+import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { replayScenario } from '../../src/history/replay-scenario';
 import { FAULT_NAMES } from '../../src/scenario/model/fault-traits';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';

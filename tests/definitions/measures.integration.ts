@@ -1,6 +1,6 @@
 /** Compares the measures of the store with plain calculations over the logs of wild scenarios. */
 
-import { runAsWritten } from '../../src/application/create-simulation';
+import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { isPreload } from '../../src/hash-table/messages/request-numbers';
 import { isClient } from '../../src/host/base/address';
 

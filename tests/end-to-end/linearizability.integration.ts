@@ -1,6 +1,6 @@
 /** Checks the statements about linearizability in docs/reference/limits.md. */
 
-import { runAsWritten } from '../../src/application/create-simulation';
+import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { guaranteedChecks } from '../../src/search/guaranteed-checks';
 import { scenarioOf } from '../support/yaml-files';
 

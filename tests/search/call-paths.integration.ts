@@ -1,7 +1,7 @@
 /** Faults and reports identify a call by its whole path through the user's code. */
 
 import { type AppSpec, cluster, type ProgramOptions } from '../../src';
-import { runAsWritten } from '../../src/application/create-simulation';
+import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { withAnchors } from '../../src/scenario/builder/step-lines';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { causeOf } from '../../src/search/cause';

@@ -1,7 +1,7 @@
 /** Runs servers and a client, given as source text, without a built-in cluster. */
 
 import { type AppSpec, cluster, type ProgramOptions, type Run } from '../../src';
-import { runAsWritten } from '../../src/application/create-simulation';
+import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { app } from './app-runs';
 
 /** Stores the body of a PUT in a file, and serves it. `/sync` also waits for an fsync. */

@@ -27,18 +27,36 @@ export function defaultChecksOf({ cluster }: Scenario): readonly Expectation[] {
   return cluster.store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
 }
 
+export class DefaultChecks {
+  /** The event listeners to attach to the run. */
+  readonly sinks: readonly EventSink[];
+  private readonly evaluators: readonly CheckEvaluator[];
+
+  constructor(private readonly scenario: Scenario) {
+    const registry = new SinkRegistry(scenario.cluster);
+    const checks = defaultChecksOf(scenario);
+    this.evaluators = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
+    this.sinks = registry.sinks;
+  }
+
+  finish(run: RunRecord): Verdict[] {
+    const { durationTicks, tickMicros } = this.scenario;
+    return this.evaluators.map((evaluate) =>
+      finalizeDefaultVerdict(evaluate(run, run.counts.ticks ?? durationTicks), tickMicros),
+    );
+  }
+}
+
 export class RunChecks {
   /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
-  private readonly common: readonly CheckEvaluator[];
+  private readonly common: DefaultChecks;
   private readonly own: Expectations;
 
-  constructor(private readonly scenario: Scenario) {
-    const checks = defaultChecksOf(scenario);
-    const registry = new SinkRegistry(scenario.cluster);
-    this.common = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
+  constructor(scenario: Scenario) {
+    this.common = new DefaultChecks(scenario);
     this.own = new Expectations(scenario);
-    this.sinks = [...registry.sinks, ...this.own.sinks];
+    this.sinks = [...this.common.sinks, ...this.own.sinks];
   }
 
   /**
@@ -49,10 +67,6 @@ export class RunChecks {
     readonly verdicts: readonly Verdict[];
     readonly expected: readonly ExpectationResult[];
   } {
-    const { durationTicks, tickMicros } = this.scenario;
-    const verdicts = this.common.map((evaluate) =>
-      finalizeDefaultVerdict(evaluate(run, run.counts.ticks ?? durationTicks), tickMicros),
-    );
-    return { verdicts, expected: this.own.finish(run) };
+    return { verdicts: this.common.finish(run), expected: this.own.finish(run) };
   }
 }

@@ -1,6 +1,6 @@
 /** The search of a test, which runs its seeds in the test's own thread. */
 
-import { runAsWritten } from '../../application/create-simulation';
+import { runAsWritten } from '../simulation/create-simulation';
 import type { EventLevel } from '../../history/history';
 import { drive } from '../../run/drive';
 import { muted, type Task } from '../../run/task';

@@ -2,7 +2,7 @@
 
 import { types } from 'node:util';
 import { InputError } from '../../common/input-error';
-import type { SimulationOptions } from '../../application/simulation';
+import type { SimulationOptions } from '../simulation/simulation';
 import type { Scenario } from '../../scenario/model/scenario';
 import { resolveSeed } from '../../scenario/model/seeding';
 import type { Duration } from '../../scenario/parts/value-input-types';

@@ -4,6 +4,7 @@ import { createApplication } from '../../application/create-application';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ProgressBar, Step, Task } from '../task';
 import { guardedAdvance, type Warn } from './guarded-advance';
+import { performSteps } from './perform-steps';
 import { AbandonedError, handleSignals, takeTurn } from './turns';
 
 /** What the driver needs from the command line. */
@@ -14,24 +15,10 @@ export interface CommandServices {
   readonly warn: Warn;
 }
 
-export async function driveAsync<T>(task: Task<T>, command: CommandServices): Promise<T> {
-  let next = task.next();
-  while (next.done !== true) {
-    let result: unknown;
-    try {
-      result = await perform(next.value, command);
-    } catch (error) {
-      // A task could mistake this error for the failure of its run, so it only gets to clean up.
-      if (error instanceof AbandonedError) {
-        task.return(undefined as T);
-        throw error;
-      }
-      next = task.throw(error);
-      continue;
-    }
-    next = task.next(result);
-  }
-  return next.value;
+export function driveAsync<T>(task: Task<T>, command: CommandServices): Promise<T> {
+  // A task could mistake this error for the failure of its run.
+  const isFatal = (error: unknown) => error instanceof AbandonedError;
+  return performSteps(task, (step) => perform(step, command), isFatal);
 }
 
 async function perform(step: Step, command: CommandServices): Promise<unknown> {

@@ -12,6 +12,8 @@ export interface SimulatedOptions extends ApplicationOptions {
    * default, it runs to its end in one piece.
    */
   readonly sliceEvents?: number;
+  /** Called after each slice of events, including the last. */
+  readonly afterSlice?: ((application: Application, isDone: boolean) => void) | undefined;
   /** Called before the first event. */
   readonly onStart?: ((application: Application) => void) | undefined;
   /** Whether an error only ends the run early. By default, every error is thrown. */
@@ -26,7 +28,7 @@ export interface Simulated extends Played {
 
 export function simulated(
   seeded: SeededScenario,
-  { sliceEvents, onStart, survives, ...options }: SimulatedOptions = {},
+  { sliceEvents, afterSlice, onStart, survives, ...options }: SimulatedOptions = {},
 ): Source<Simulated> {
   return function* ({ sinks, isEnough, variant }) {
     const application = yield* variant
@@ -35,7 +37,7 @@ export function simulated(
     onStart?.(application);
     try {
       if (sliceEvents === undefined) yield* advance(application, Infinity);
-      else yield* advanceInSlices(application, sliceEvents, isEnough);
+      else yield* advanceInSlices(application, sliceEvents, isEnough, afterSlice);
     } catch (error) {
       if (variant === undefined && survives?.(error) !== true) throw error;
       const run = { ...application.run(), ...(variant && { hasThrown: true }) };
@@ -49,12 +51,17 @@ function* advanceInSlices(
   application: Application,
   sliceEvents: number,
   isEnough: () => boolean,
+  afterSlice: SimulatedOptions['afterSlice'],
 ): Task<void> {
   const { total, unit, doneAt } = progressScaleOf(application.scenario);
   const bar = yield* showProgress(total, unit);
   try {
-    while (!(yield* advance(application, sliceEvents)) && !isEnough())
+    for (;;) {
+      const isDone = yield* advance(application, sliceEvents);
+      afterSlice?.(application, isDone);
+      if (isDone || isEnough()) return;
       yield* pause(bar, doneAt(application.now));
+    }
   } finally {
     bar.stop();
   }

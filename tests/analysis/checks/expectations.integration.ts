@@ -2,7 +2,7 @@
 
 import '../../../src/jest';
 import { Expectations } from '../../../src/analysis/checks/expectations';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { clientAddress } from '../../../src/host/base/address';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';

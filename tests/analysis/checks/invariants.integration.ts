@@ -5,7 +5,7 @@
  */
 
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import type { FileOperation } from '../../../src/host/host';
 import { WalStorage } from '../../../src/hash-table/storage/wal-storage';

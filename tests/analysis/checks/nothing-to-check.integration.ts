@@ -1,6 +1,6 @@
 /** A check is undecided if nothing in the run could have failed it. */
 
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,4 +1,4 @@
-import { Simulation } from '../../../src/application/simulation';
+import { Simulation } from '../../../src/api/simulation/simulation';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { runSeedSync } from '../../support/run-seed';
 import { tempDirectoryPerTest } from '../../support/cli-program';

@@ -1,5 +1,5 @@
 import { mergeTicksOf, settleTicksOf } from '../../../src/analysis/measures/settle-time';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 
 function settleTicks(changes: Partial<ClusterOptions> = {}): number {

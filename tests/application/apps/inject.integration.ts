@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type AppSpec, cluster } from '../../../src';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { inject } from '../../../src/api/check';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { ResultAccumulator } from '../../../src/search/results';

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cluster } from '../../../src';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { ENV, IOREDIS, outputOf, verdictOf } from '../../support/app-runs';

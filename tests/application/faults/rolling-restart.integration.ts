@@ -1,5 +1,5 @@
 import { cluster } from '../../../src';
-import { runAsWritten, simulation } from '../../../src/application/create-simulation';
+import { runAsWritten, simulation } from '../../../src/api/simulation/create-simulation';
 import type { Run } from '../../../src/application/run';
 import { describeStep } from '../../../src/analysis/explain/cause/describe-step';
 import { RemovableSteps } from '../../../src/analysis/explain/cause/removable-steps';

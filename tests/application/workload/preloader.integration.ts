@@ -1,4 +1,4 @@
-import { Simulation } from '../../../src/application/simulation';
+import { Simulation } from '../../../src/api/simulation/simulation';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { runSeedSync } from '../../support/run-seed';
 import { shrinkFailure } from '../../support/shrink-helpers';

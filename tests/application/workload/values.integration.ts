@@ -1,4 +1,4 @@
-import { Simulation } from '../../../src/application/simulation';
+import { Simulation } from '../../../src/api/simulation/simulation';
 import { PaddingDigest } from '../../../src/application/workload/values';
 import { cluster } from '../../../src/index';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';

@@ -1,6 +1,6 @@
 /** A check is valid, and has the same verdict, whether a file lists it or a test calls its matcher. */
 
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { InputError } from '../../../src/common/input-error';
 import type { Verdict } from '../../../src/history/verdict';
 import { simulation } from '../../../src/index';

@@ -4,7 +4,7 @@ import { RunChecks } from '../../../src/analysis/checks/run-checks';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import { runToEnd } from '../../../src/run/run-to-end';
-import { runAsWritten as runInLibrary } from '../../../src/application/create-simulation';
+import { runAsWritten as runInLibrary } from '../../../src/api/simulation/create-simulation';
 import { DetectionTracker } from '../../../src/analysis/measures/detection';
 
 const options: ClusterOptions = {

@@ -1,5 +1,5 @@
 import { cluster, loadScenario } from '../../../src';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { runSeedSync } from '../../support/run-seed';

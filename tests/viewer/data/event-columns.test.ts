@@ -1,4 +1,4 @@
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { loadScenario } from '../../../src/io/load-scenario';
 import { ClusterState } from '../../../src/viewer/data/cluster-state';
 import { buildColumns, indexAfter, findInFlight } from '../../../src/viewer/data/event-columns';

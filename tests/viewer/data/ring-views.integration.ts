@@ -1,5 +1,5 @@
 import { createApplication } from '../../../src/application/create-application';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import type { RingSnapshot } from '../../../src/hash-table/ring/ring-version';
 import { allNodes } from '../../../src/host/base/address';
 import { ClusterState } from '../../../src/viewer/data/cluster-state';

@@ -1,5 +1,5 @@
 import { cluster } from '../../../src';
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { client, server } from '../../support/programs';
 

@@ -1,6 +1,6 @@
 import { loadScenario } from '../../../src/io/load-scenario';
-import { runAsWritten } from '../../../src/application/create-simulation';
-import { Simulation } from '../../../src/application/simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
+import { Simulation } from '../../../src/api/simulation/simulation';
 import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { countByBucket } from '../../../src/viewer/data/time-counts';
 import { cluster } from '../../../src/scenario/builder/cluster';

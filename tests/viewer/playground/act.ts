@@ -1,6 +1,6 @@
 /** Applies the playground's actions to a text, and runs the result. */
 
-import { runAsWritten } from '../../../src/application/create-simulation';
+import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import type { Action, Cut } from '../../../src/viewer/playground/action';
 import { writeAction } from '../../../src/viewer/playground/write-action';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,5 +1,5 @@
 import { loadScenario } from '../../../src/io/load-scenario';
-import { runAsWritten, simulation } from '../../../src/application/create-simulation';
+import { runAsWritten, simulation } from '../../../src/api/simulation/create-simulation';
 import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { KeyHoldings } from '../../../src/viewer/worker/key-holdings';
 import { cluster } from '../../../src/scenario/builder/cluster';

@@ -1,5 +1,5 @@
 import { loadScenario } from '../../../src/io/load-scenario';
-import { simulation } from '../../../src/application/create-simulation';
+import { simulation } from '../../../src/api/simulation/create-simulation';
 import { clientAddress } from '../../../src/host/base/address';
 import { NodeInspector } from '../../../src/viewer/worker/node-inspector';
 import { cluster } from '../../../src/scenario/builder/cluster';

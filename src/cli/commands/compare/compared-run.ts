@@ -1,14 +1,13 @@
 /** Executes one run of a comparison and collects its metrics and check results. */
 
-import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
-import { KeyValueCollector } from '../../../analysis/measures/key-value-measures';
+import type { Latency } from '../../../analysis/measures/operation-counts';
 import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-metrics';
-import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
+import type { Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { IdleStep } from '../../../application/faults/idle-steps';
-import { runAndCheck } from '../../../run/run-and-check';
-import type { RunEvaluation } from '../../../run/run-evaluator';
+import { Assessment } from '../../../run/assessment';
+import { type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
 import { simulated } from '../../../run/sources/simulated';
 import { runsOnlyPlugin } from '../../../scenario/model/under-test';
 import { driveCommand } from '../../runs/drive-command';
@@ -35,19 +34,11 @@ export interface ComparedRun {
 const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
 
 export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
-  const measuring = new MeasureCollector(scenario);
-  const operations = new OperationCounter();
-  const keyValue = KeyValueCollector.of(scenario);
-  const sinks = [...measuring.sinks, ...(keyValue?.sinks ?? []), operations];
-  const task = runAndCheck(scenario, simulated({ scenario, seed }), sinks);
-  const { run, application, evaluate } = await driveCommand(task);
-  const sent = application.sentByKind();
-  const measures = {
-    ...measuring.finish(sent, run.counts.ticks, application.unfinishedServices()),
-    keyValue: keyValue?.finish(run, sent, application.sentByNode()),
-  };
-  const { expected = [], result, unmet } = evaluate();
-  const { ok, availability } = operations.finish(run);
+  const assessment = new Assessment(scenario, new RunEvaluator(scenario), true);
+  const assessed = await driveCommand(assessment.play(simulated({ scenario, seed })));
+  const { measures, idleSteps } = assessed;
+  const { expected = [], result, unmet } = assessed.evaluation;
+  const { ok, availability } = assessed.operations;
   const hasDetector = !runsOnlyPlugin(scenario.cluster);
   return {
     figures: RUN_METRICS.map(({ of, unit }) =>
@@ -62,6 +53,6 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
     availability: availability.ended === 0 ? undefined : availability.answered / availability.ended,
     result: expected.length + unmet.length === 0 ? undefined : result,
     unmet: [...new Set(unmet.map(({ name }) => name))],
-    idleSteps: application.idleSteps(),
+    idleSteps,
   };
 }

@@ -1,9 +1,6 @@
 /** Runs scenarios with one seed, writes their logs and prints their summaries. */
 
 import { join } from 'node:path';
-import { OperationCounter } from '../../../analysis/measures/operation-counts';
-import { KeyValueCollector } from '../../../analysis/measures/key-value-measures';
-import { MeasureCollector } from '../../../analysis/measures/measures';
 import { CourseOutput } from '../../../course/course-output';
 import { DBG_LOG_HEAD, dbgLogLine, isStatistic, type LogEntry } from '../../../course/dbg-log';
 import { MessageCounts } from '../../../course/message-counts';
@@ -17,12 +14,13 @@ import type { Part } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Application } from '../../../application/application';
-import type { EventSink } from '../../../host/base/events';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatJson } from '../../terminal/json';
 import { type RunEvaluation, pickCheckToExplain } from '../../../run/run-evaluation';
 import { exitCodeOf } from '../../../run/result-rules';
-import type { RunEvaluator } from '../../../run/run-evaluator';
+import { type AssessedRun, Assessment, type Evaluator } from '../../../run/assessment';
+import { simulated } from '../../../run/sources/simulated';
+import type { ProgressBar, Task } from '../../../run/task';
 import type { OutputFiles } from '../../files/output-files';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
 import type { RunDocument } from './run-document';
@@ -48,7 +46,6 @@ import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import type { FaultMode } from '../../../search/saved-search';
 import { consoleSink } from '../../../analysis/summary/console-output';
-import { yieldToEventLoop } from '../../../os/event-loop';
 import { progressScaleOf } from '../../../run/progress-scale';
 
 /** A story takes several replays, so a longer run leaves it to `explain`. */
@@ -75,22 +72,15 @@ export interface Runner {
   /** Modifies the scenario before it runs. */
   prepare?(seeded: SeededScenario): Promise<SeededScenario>;
   createSaver?(seeded: SeededScenario, files: OutputFiles): RunSaver;
-  createEvaluator(
-    scenario: Scenario,
-    onEntry: ((entry: LogEntry) => void) | undefined,
-  ): Pick<RunEvaluator, 'sinks' | 'finish'>;
-  start(
-    scenario: Scenario,
-    seed: string,
-    sinks: readonly EventSink[],
-  ): Application | Promise<Application>;
+  createEvaluator(scenario: Scenario, onEntry: ((entry: LogEntry) => void) | undefined): Evaluator;
+  drive<T>(task: Task<T>, bar: ProgressBar): Promise<T>;
+  /** Called between two slices of events. */
+  watch?(application: Application): void;
   /**
    * Returns the steps behind a plug-in's failed check or, without `check`, its exception.
    * @param linesTaken the lines that the report has beyond the usual ones
    */
   tell?(seeded: SeededScenario, check?: string, linesTaken?: number): Promise<readonly string[]>;
-  /** Processes about `maxEvents` events, and returns whether the run is complete. */
-  advance(application: Application, maxEvents: number): boolean | Promise<boolean>;
   /** Returns the lines that say why each of these tests of the course lost points. */
   describeMistakes?(seeded: SeededScenario, tests: readonly string[]): Promise<string[][]>;
 }
@@ -137,12 +127,7 @@ function outputDirectories(scenarios: readonly ScenarioFile[], out: string): str
   return [...taken].map((directory) => join(out, directory));
 }
 
-interface RunResults extends Pick<
-  RunDocument,
-  'run' | 'operations' | 'measures' | 'idleSteps' | 'wallSeconds'
-> {
-  readonly evaluation: RunEvaluation;
-}
+type RunResults = AssessedRun & Pick<RunDocument, 'wallSeconds'>;
 
 type Report = RunResults & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
 
@@ -205,7 +190,7 @@ async function runOne(
   }
 }
 
-/** Runs a scenario in batches of events, writing its logs after each batch. */
+/** Runs a scenario, and writes its logs after each slice of events. */
 async function record(
   runner: Runner,
   scenario: Scenario,
@@ -217,10 +202,6 @@ async function record(
   const isShown = !quiet && !json;
   // The `performance` global would take a millisecond to load.
   const startedAt = process.uptime();
-  const operations = new OperationCounter();
-  const measuring = new MeasureCollector(scenario);
-  const showsKeyValue = json || (isShown && scenario.rubric === undefined);
-  const keyValue = showsKeyValue ? KeyValueCollector.of(scenario) : undefined;
   const counts = scenario.rubric === undefined ? undefined : new MessageCounts(scenario);
   let written = DBG_LOG_HEAD;
   let statistics = '';
@@ -236,45 +217,35 @@ async function record(
       (printed += `${wrapToTerminal(escapeControlCharacters(line))}
 `),
   );
-  const counted = counts === undefined ? [] : [counts];
-  const collectors = [operations, ...measuring.sinks, ...(keyValue?.sinks ?? []), ...counted];
-  const sinks = [...evaluator.sinks, ...collectors, output, ...(saver?.sinks ?? [])];
+  const showsKeyValue = json || (isShown && scenario.rubric === undefined);
+  const assessment = new Assessment(scenario, evaluator, showsKeyValue);
+  const sinks = [...(counts === undefined ? [] : [counts]), output, ...(saver?.sinks ?? [])];
   if (isShown && scenario.apps)
     sinks.push(consoleSink(scenario, (line) => (printed += `${line}\n`)));
-  const application = await runner.start(scenario, seed, sinks);
-  const { total, unit, doneAt } = progressScaleOf(scenario);
+
+  const flush = () => {
+    files.write('dbg.log', written);
+    files.write('stats.log', statistics);
+    saver?.flush();
+    if (isShown) print(printed);
+    written = statistics = printed = '';
+  };
+  const { total, unit } = progressScaleOf(scenario);
   const progress = new Progress(total, unit, isShown, 'this run');
+  const afterSlice = (application: Application, isDone: boolean) => {
+    if (!isDone) runner.watch?.(application);
+    flush();
+  };
+  const source = simulated({ scenario, seed }, { sliceEvents: SLICE_EVENTS, afterSlice });
   try {
-    for (let isDone = false; !isDone;) {
-      isDone = await runner.advance(application, SLICE_EVENTS);
-      files.write('dbg.log', written);
-      files.write('stats.log', statistics);
-      saver?.flush();
-      if (isShown) print(printed);
-      written = statistics = printed = '';
-      await progress.update(doneAt(application.now));
-      if (!isDone) await yieldToEventLoop();
-    }
+    const assessed = await runner.drive(assessment.play(source, sinks), progress);
+    for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
+    await saver?.finish(assessed.run);
+    return { ...assessed, wallSeconds: process.uptime() - startedAt };
   } finally {
-    progress.stop();
     // The last lines before an error are the ones that explain it.
     if (isShown && scenario.apps && printed !== '') print(printed);
   }
-  for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
-  const run = application.run();
-  await saver?.finish(run);
-  const sent = application.sentByKind();
-  return {
-    run,
-    operations: operations.finish(run),
-    measures: {
-      ...measuring.finish(sent, run.counts.ticks, application.unfinishedServices()),
-      keyValue: keyValue?.finish(run, sent, application.sentByNode()),
-    },
-    idleSteps: application.idleSteps(),
-    evaluation: evaluator.finish(run),
-    wallSeconds: process.uptime() - startedAt,
-  };
 }
 
 function figureLines(report: Report, written: readonly string[]): string[] {

@@ -15,7 +15,7 @@ import { type ReportFlags, runAndReport } from './run-and-report';
 import { type SaveOptions, RunSaver } from './run-saver';
 import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
-import { advance, muted, start } from '../../../run/task';
+import { muted } from '../../../run/task';
 import { parseSeed, parseSeeds } from '../../flags/seeds';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import type { Plugins } from '../../../scenario/builder/plugins';
@@ -170,14 +170,11 @@ async function runCommand(flags: RunFlags): Promise<number> {
       const { causeOf } = await import('../../../search/cause.js');
       return causeOf(seeded, { check, linesTaken });
     },
-    start: (scenario, seed, sinks) => driveCommand(start({ scenario, seed }, sinks)),
-    advance: async (application, maxEvents) => {
-      const isDone = await driveCommand(advance(application, maxEvents));
-      if (!isDone && !isWarned && isHeapFull()) {
-        isWarned = true;
-        warn(`warning: ${describeFullHeap(application.scenario, application.now)}`);
-      }
-      return isDone;
+    drive: driveCommand,
+    watch: (application) => {
+      if (isWarned || !isHeapFull()) return;
+      isWarned = true;
+      warn(`warning: ${describeFullHeap(application.scenario, application.now)}`);
     },
     describeMistakes: async (seeded, tests) => {
       const { describeMistakes } = await import('../../../course/mistakes/describe-mistakes.js');

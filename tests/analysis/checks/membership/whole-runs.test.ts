@@ -1,4 +1,4 @@
-import { runAsWritten } from '../../../../src/application/create-simulation';
+import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import { scenarioOf } from '../../../support/yaml-files';
 
 function runOf(text: string) {

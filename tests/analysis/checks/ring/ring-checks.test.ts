@@ -1,6 +1,6 @@
 import { OneRingPerEpoch } from '../../../../src/analysis/checks/ring/one-ring-per-epoch';
 import { INITIAL_RING } from '../../../../src/analysis/checks/ring/adopted-ring';
-import { runAsWritten } from '../../../../src/application/create-simulation';
+import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import { scenarioOf } from '../../../support/yaml-files';
 import { feed } from '../../../support/feed-event';
 

@@ -1,5 +1,5 @@
 import { AvailabilityCheck } from '../../../../src/analysis/checks/store/availability';
-import { runAsWritten } from '../../../../src/application/create-simulation';
+import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import type { Outcome } from '../../../../src/hash-table/messages/store-events';
 import type { OperationName, Reason } from '../../../../src/hash-table/messages/store-messages';
 import { cluster, type ClusterOptions } from '../../../../src/scenario/builder/cluster';

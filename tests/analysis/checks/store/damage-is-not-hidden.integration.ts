@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAsWritten } from '../../../../src/application/create-simulation';
+import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import { IdentityRecord } from '../../../../src/hash-table/store/identity-record';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
 import type { SearchEvaluation } from '../../../../src/search/generated-run';

@@ -1,6 +1,6 @@
 import type { FaultStep } from '../../../../src/scenario/model/fault-plan';
 import type { Expectation } from '../../../../src/scenario/model/expectation';
-import { runAsWritten } from '../../../../src/application/create-simulation';
+import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { OperationStep } from '../../../../src/scenario/parts/workload';
 

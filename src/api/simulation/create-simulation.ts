@@ -1,7 +1,7 @@
 /** Library entry points for running scenarios. */
 
-import type { Scenario } from '../scenario/model/scenario';
-import type { Run } from './run';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { Run } from '../../application/run';
 import { Simulation, type SimulationOptions } from './simulation';
 
 /**

@@ -1,41 +1,39 @@
-import type { Application } from './application';
-import { createApplication } from './create-application';
-import type { RunRecord } from '../history/run';
-import { RunChecks } from '../analysis/checks/run-checks';
-import type { IdleStep } from './faults/idle-steps';
-import { stepValueOf } from './faults/call-arguments';
-import { currentReplicas } from '../analysis/state/current-replicas';
-import { Grader } from '../course/grade/grade';
-import { withKeyValueMeasures } from '../analysis/measures/replayed-measures';
-import { MeasureCollector } from '../analysis/measures/measures';
-import { type Address, nodeName, type NodeName, parseAddress } from '../host/base/address';
-import type { OperationName } from '../hash-table/messages/store-messages';
-import { DbgLog } from '../course/dbg-log';
+import type { Application } from '../../application/application';
+import { createApplication } from '../../application/create-application';
+import type { RunRecord } from '../../history/run';
+import { DefaultChecks } from '../../analysis/checks/run-checks';
+import type { IdleStep } from '../../application/faults/idle-steps';
+import { stepValueOf } from '../../application/faults/call-arguments';
+import { currentReplicas } from '../../analysis/state/current-replicas';
+import { Assessment } from '../../run/assessment';
+import { RunEvaluator } from '../../run/run-evaluator';
+import { withKeyValueMeasures } from '../../analysis/measures/replayed-measures';
+import { type Address, nodeName, type NodeName, parseAddress } from '../../host/base/address';
+import type { OperationName } from '../../hash-table/messages/store-messages';
 import {
   type OperationQuorum,
   requireQuorumIntersection,
   requireOperation,
-} from '../scenario/validate/operations';
-import { ineffectiveStepLines } from '../analysis/summary/run-summary';
-import { isScheduled } from '../scenario/parts/schedule';
-import { escapeControlCharacters, InputError } from '../common/input-error';
-import { rejectExtraArgument, requireKnownOptions } from '../common/options';
-import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
-import { resolveSeed } from '../scenario/model/seeding';
-import type { EventSink } from '../host/base/events';
-import type { NodeStatus } from '../node/node';
-import type { OperationStep } from '../scenario/parts/workload';
-import { type EventList, eventListOf } from '../history/event-list';
-import { type EventLevel, History } from '../history/history';
-import { type ClientOperation, operationsOf } from '../history/operation';
-import { type Observation, Run } from './run';
-import { pluginPathsOf } from '../scenario/builder/plugins';
-import type * as Reader from '../scenario/formats/yaml/read-step';
-import type { ActionSpec } from '../scenario/generated/input-types';
-import type { Action, FaultStep, Target } from '../scenario/model/fault-plan';
-import { isHealable } from '../scenario/model/fault-traits';
-import type { TargetSpec } from '../scenario/parts/value-input-types';
-import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
+} from '../../scenario/validate/operations';
+import { ineffectiveStepLines } from '../../analysis/summary/run-summary';
+import { isScheduled } from '../../scenario/parts/schedule';
+import { escapeControlCharacters, InputError } from '../../common/input-error';
+import { rejectExtraArgument, requireKnownOptions } from '../../common/options';
+import { type Scenario } from '../../scenario/model/scenario';
+import { resolveSeed } from '../../scenario/model/seeding';
+import type { NodeStatus } from '../../node/node';
+import type { OperationStep } from '../../scenario/parts/workload';
+import { type EventList, eventListOf } from '../../history/event-list';
+import { type EventLevel, History } from '../../history/history';
+import { type ClientOperation, operationsOf } from '../../history/operation';
+import { type Observation, Run } from '../../application/run';
+import { pluginPathsOf } from '../../scenario/builder/plugins';
+import type * as Reader from '../../scenario/formats/yaml/read-step';
+import type { ActionSpec } from '../../scenario/generated/input-types';
+import type { Action, FaultStep, Target } from '../../scenario/model/fault-plan';
+import { isHealable } from '../../scenario/model/fault-traits';
+import type { TargetSpec } from '../../scenario/parts/value-input-types';
+import { ticksOf, type TicksOrDuration } from '../../scenario/parts/ticks';
 
 /** Options for running a scenario. */
 export interface SimulationOptions {
@@ -90,9 +88,8 @@ export class Simulation implements Observation {
   /** The events recorded so far. */
   readonly events: EventList;
   private readonly application: Application;
-  private readonly checks: RunChecks;
-  private readonly measuring: MeasureCollector;
-  private readonly grader: Grader | undefined;
+  private readonly defaultChecks: DefaultChecks;
+  private readonly assessment: Assessment;
   private readonly takenIds: ReadonlySet<string>;
   /**
    * The operations that override the read or write quorum, whether submitted from code or listed in
@@ -116,18 +113,9 @@ export class Simulation implements Observation {
     this.seed = seed;
     const history = new History(events, undefined, scenario);
     this.events = eventListOf(history);
-    this.checks = new RunChecks(scenario);
-    this.measuring = new MeasureCollector(scenario);
-    const sinks: EventSink[] = [history, ...this.measuring.sinks, ...this.checks.sinks];
-    if (isCourseScenario(scenario)) {
-      const grader = new Grader(scenario);
-      this.grader = grader;
-      sinks.push(
-        new DbgLog(scenario, (entry) => {
-          grader.add(entry);
-        }),
-      );
-    }
+    this.defaultChecks = new DefaultChecks(scenario);
+    this.assessment = new Assessment(scenario, new RunEvaluator(scenario), false);
+    const sinks = [history, ...this.defaultChecks.sinks, ...this.assessment.sinks];
     this.application = createApplication(scenario, seed, sinks);
     const { workload, faults } = scenario;
     const operations = 'operations' in workload ? workload.operations : [];
@@ -327,14 +315,11 @@ export class Simulation implements Observation {
   /** @internal For a search, which reports on the steps of all its runs together. */
   finishSilently(): Run {
     this.runUntil(this.scenario.durationTicks);
-    const record = this.application.run();
-    const { verdicts, expected } = this.checks.finish(record);
+    const { run: record, evaluation, ...assessed } = this.assessment.finish(this.application);
+    const { expected = [], grade } = evaluation;
+    const verdicts = this.defaultChecks.finish(record);
     const measures = withKeyValueMeasures(
-      this.measuring.finish(
-        this.application.sentByKind(),
-        record.counts.ticks,
-        this.application.unfinishedServices(),
-      ),
+      assessed.measures,
       // The plan alone does not show which of its steps form a rolling restart.
       {
         ...record,
@@ -343,15 +328,14 @@ export class Simulation implements Observation {
       this.events,
       this.application.sentByNode(),
     );
-    const grade = this.grader?.grade();
     return new Run(record, this.events, verdicts, expected, grade, measures, this.idleSteps);
   }
 
   /** Validates the value of a step, in the syntax of a scenario file, and returns its action. */
   private read<K extends keyof ActionSpec>(kind: K, value: unknown, call: string = kind) {
     this.requireNotEnded(call);
-    // eslint-disable-next-line @typescript-eslint/no-require-imports, no-restricted-globals -- A static import would load zod for every scenario.
-    const { readStep } = require('../scenario/formats/yaml/read-step') as typeof Reader;
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- A static import would load zod for every scenario.
+    const { readStep } = require('../../scenario/formats/yaml/read-step') as typeof Reader;
     const seed = `${this.seed} step ${this.steps + 1}`;
     const { action } = readStep({ [kind]: value ?? null }, this.scenario, seed);
     this.application.faults.trackEvents(action, this.events);
@@ -572,7 +556,6 @@ export function noteUntriggeredSteps(written: Scenario, { seed, idleSteps }: Run
   if (warnedSubjects.has(subject)) return;
   warnedSubjects.add(subject);
   const lines = [`${name}, seed ${seed}:`, ...ineffectiveStepLines(steps)];
-  // eslint-disable-next-line no-restricted-globals -- The run is over, so output cannot affect it.
   console.warn(lines.map(escapeControlCharacters).join('\n'));
 }
 
@@ -582,6 +565,5 @@ function warnOnce(scenario: Scenario, warning: Error): void {
   const subject = `${paths} ${warning.message.split(/[ []/)[0]!}`;
   if (paths !== '' && warnedSubjects.has(subject)) return;
   warnedSubjects.add(subject);
-  // eslint-disable-next-line no-restricted-globals -- The run is paused, so output cannot affect it.
   console.warn(warning);
 }
