@@ -75,7 +75,16 @@ export type {
 export type { Measurement } from './analysis/measures/custom-measures';
 export type { WithOptional } from './plugins/running/field-types';
 export type { TicksOrDuration } from './scenario/parts/ticks';
-export type { CrashOptions, FaultTarget, PartitionHandle } from './api/simulation/simulation';
+export type {
+  CrashOptions,
+  FaultHandle,
+  FaultTarget,
+  InjectedStep,
+  PartitionHandle,
+  WithAnyNames,
+} from './api/simulation/simulation';
+export { WaitError, type WaitOptions } from './api/simulation/wait';
+export { saveRun } from './api/save-run';
 export type { StoreReference } from './plugins/running/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {
@@ -382,13 +391,13 @@ export type { StoreMeasures } from './analysis/measures/store-measures';
 export type { NetworkCounts, NetworkOptions } from './simulation/network/emulnet';
 export type { Observation, Run } from './application/run';
 export type { OperationName, Reason } from './hash-table/messages/store-messages';
+export type { OperationHandle, SimulatedOperation } from './api/simulation/operations';
 export type {
-  OperationHandle,
+  MemberBelief,
   OperationSettings,
   SimulatedNode,
-  Simulation,
-  SimulationOptions,
-} from './api/simulation/simulation';
+} from './api/simulation/simulated-node';
+export type { Simulation, SimulationOptions } from './api/simulation/simulation';
 export type { Outcome } from './hash-table/messages/store-events';
 export type { QuorumOptions } from './hash-table/store/store-options';
 export type { RubricRow } from './course/grade/rubric-row';

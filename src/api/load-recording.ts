@@ -10,6 +10,7 @@ import type { Recording } from '../recording/recording';
 import { Replayer } from '../recording/replayer';
 import type { EventLevel } from '../history/history';
 import { openRecordings } from '../io/recording-files';
+import { namingWorkingDirectory } from '../io/working-directory';
 
 /** Options for {@link loadRecording}. */
 export interface RecordingOptions {
@@ -42,7 +43,7 @@ export function loadRecording(
   requireKnownOptions('loadRecording', options, ['events', 'allowDifferences']);
   const { events = 'outcomes', allowDifferences = false } = options;
   const given = [paths].flat();
-  const { recordings, unreadable } = openRecordings(given);
+  const { recordings, unreadable } = namingWorkingDirectory(given, () => openRecordings(given));
   const differences: string[] = [];
   const replay = (recording: Recording): Recording => {
     const replayer = new Replayer(recording);

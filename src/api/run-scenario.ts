@@ -3,7 +3,8 @@
 import { requireKnownOptions } from '../common/options';
 import type { Run } from '../application/run';
 import { runAsWritten, simulation } from './simulation/create-simulation';
-import { noteUntriggeredSteps, type SimulationOptions } from './simulation/simulation';
+import { noteUntriggeredSteps } from './simulation/notes';
+import type { SimulationOptions } from './simulation/simulation';
 import { drive } from '../run/drive';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';

@@ -11,9 +11,9 @@ import { allNodes } from '../host/base/address';
 import type { Catalog } from '../host/base/message';
 import type { PluginSink } from '../plugins/running/property-monitor';
 import type { Lan } from '../runtime/machine/lan';
-import type { FaultStep } from '../scenario/model/fault-plan';
+import { type FaultStep, sparesOf } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
-import type { OperationStep } from '../scenario/parts/workload';
+import type { OperationStep, ResolvedOperation } from '../scenario/parts/workload';
 import type { UnfinishedService } from '../simulation/cpu';
 import type { Kernel } from '../simulation/kernel';
 import type { Apps } from './apps/apps';
@@ -90,6 +90,16 @@ export class Application {
     return this.kernel.now;
   }
 
+  /** The operations and faults of the scenario, including those of a course test. */
+  get timeline(): CourseTimeline {
+    return this.parts.timeline;
+  }
+
+  /** The scripted operations that have started, in the order of their request numbers. */
+  get startedOperations(): readonly ResolvedOperation[] {
+    return this.parts.script.resolved;
+  }
+
   /** The networks on which users' code makes system calls. */
   get lans(): Lan[] {
     return [this.apps, ...(this.monitors?.all ?? [])].flatMap((each) => each?.lan ?? []);
@@ -127,16 +137,29 @@ export class Application {
   }
 
   /**
+   * Processes the next tick in which anything is due, if that is before `endTick`. Returns the first
+   * tick that has not been processed.
+   */
+  advanceOneTick(endTick: number): number {
+    const { kernel } = this;
+    const next = kernel.skipTo(endTick - 1) ? endTick : kernel.now + 1;
+    if (this.userCode === undefined && this.apps === undefined) kernel.advanceUnguarded(next - 1);
+    else this.advanceTo(next);
+    return next;
+  }
+
+  /**
    * Schedules a fault step. Its tick must not have been processed yet.
    * @param lane `plan` runs the step exactly as if it were the scenario's last, as a replay will
    */
   addFault(step: FaultStep, lane: FaultLane = 'faults'): void {
+    for (const node of sparesOf([step])) this.deployment?.spares.add(node);
     this.faults.add(step, lane);
   }
 
   /** Schedules an operation. Its tick must not have been processed yet. */
   addOperation(step: OperationStep): void {
-    this.parts.script.add(step);
+    this.parts.script.add(step, 'script');
   }
 
   /** Returns the warnings about the plug-ins' code that no earlier call has returned. */

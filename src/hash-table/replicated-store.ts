@@ -131,7 +131,8 @@ export class ReplicatedStore {
   inspect(): unknown {
     const { replica, repairs } = this;
     return {
-      records: replica.inspect(),
+      // A key such as `constructor` must not find an inherited property.
+      records: Object.setPrototypeOf(replica.inspect(), null) as unknown,
       operations: this.calls.inspect(),
       unacknowledged: repairs.offers.inspect(),
       hints: repairs.hints?.inspect(),

@@ -30,6 +30,7 @@ import { APP_EVENT_KINDS } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
 import { clusterNodeEvents } from '../node/cluster/catalogs';
 import { pluginEventsOf } from '../scenario/model/cluster-plugins';
+import { deepCopy } from '../common/deep-copy';
 
 /**
  * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
@@ -153,7 +154,8 @@ export class History implements EventSink {
    * @internal
    */
   at(index: number): SimulationEvent | undefined {
-    return index >= 0 && index < this.length ? toSimulationEvent(this.view(index)) : undefined;
+    if (!(index >= 0 && index < this.length)) return undefined;
+    return detached(toSimulationEvent(this.view(index)));
   }
 
   /** Returns the events that match a filter, in order. */
@@ -170,7 +172,7 @@ export class History implements EventSink {
     for (let i = 0; i < this.length; i++) {
       if (!wanted[this.kindIndexAt(i)]!) continue;
       const event = toSimulationEvent(this.view(i));
-      if (containsPattern(event, pattern)) found.push(event);
+      if (containsPattern(event, pattern)) found.push(detached(event));
     }
     return found as EventOf<K>[];
   }
@@ -255,4 +257,10 @@ export class History implements EventSink {
       messages: this.messages,
     });
   }
+}
+
+/** Copies the objects inside a new event, which it shares with the history and with running nodes. */
+function detached(event: SimulationEvent): SimulationEvent {
+  const hasObjects = Object.values(event).some((field) => typeof field === 'object');
+  return hasObjects ? deepCopy(event) : event;
 }

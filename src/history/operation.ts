@@ -7,6 +7,7 @@ import { type Address, nodeName, type NodeName } from '../host/base/address';
 import type { StoreCompletedEvent, Outcome } from '../hash-table/messages/store-events';
 import type { OperationName, Reason } from '../hash-table/messages/store-messages';
 import type { EventSink, ViewFor, EventName, EventView } from '../host/base/events';
+import type { ResolvedOperation } from '../scenario/parts/workload';
 import type { EventList } from './event-list';
 import type { History } from './history';
 
@@ -74,7 +75,7 @@ type IssuedOperation = Omit<
 >;
 
 /** The payload of an operation event, with its tick. */
-type Timed<K extends EventName> = EventView<K>['data'] & { readonly time: number };
+export type Timed<K extends EventName> = EventView<K>['data'] & { readonly time: number };
 
 function withEnd(
   asked: IssuedOperation,
@@ -98,6 +99,15 @@ function withEnd(
     ...(reason === '' ? {} : { reason }),
     ...(replaced === undefined ? {} : { replaced: replaced[0] }),
   };
+}
+
+/** @param end the payload of its `completed` event, if it has one */
+export function scriptedOperation(
+  { id, request, operation, key, value, coordinator, at }: ResolvedOperation,
+  end: Timed<'completed'> | undefined,
+): ClientOperation {
+  const asked = { id, request, operation, key, value, invokedAt: at };
+  return withEnd(asked, coordinator, end, end?.replaced);
 }
 
 /**
@@ -131,11 +141,9 @@ export class OperationEvents implements EventSink {
   }
 
   scripted({ plan }: RunRecord): ClientOperation[] {
-    return plan.operations.map(({ id, request, operation, key, value, coordinator, at }) => {
-      const end = this.completed.get(requestKey({ client: 0, request }));
-      const asked = { id, request, operation, key, value, invokedAt: at };
-      return withEnd(asked, coordinator, end, end?.replaced);
-    });
+    return plan.operations.map((step) =>
+      scriptedOperation(step, this.completed.get(requestKey({ client: 0, request: step.request }))),
+    );
   }
 
   /** Returns the first `count` operations of clients, and forgets them. */

@@ -1,6 +1,7 @@
 /** Builds a scenario that replays a run, with every time, target node and coordinator fixed. */
 
 import type { RunRecord } from './run';
+import { omitUndefined } from '../common/omit-undefined';
 import { isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hasPrograms } from '../scenario/model/under-test';
@@ -58,7 +59,7 @@ export function replayUntil(run: RunRecord, now: number): Scenario {
   const pending = run.scenario.faults.flatMap((step) =>
     'addOwner' in step &&
     !replayed.faults.some(({ id }) => isExecutionOf(id, (name) => name === step.id))
-      ? { id: step.id, at: now, addOwner: step.addOwner }
+      ? { id: step.id, at: now, addOwner: step.addOwner, ...omitUndefined({ spare: step.spare }) }
       : [],
   );
   return { ...replayed, faults: [...replayed.faults, ...pending], durationTicks: now };

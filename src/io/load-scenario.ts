@@ -22,6 +22,7 @@ import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import { seedOf, withSeeding } from '../scenario/model/seeding';
 import { describeSystemError } from '../common/system-error';
+import { namingWorkingDirectory } from './working-directory';
 import { programLoader } from './app-programs';
 import { importedPlugins } from './imported-plugins';
 import type { Override } from '../scenario/formats/yaml/overrides';
@@ -63,7 +64,8 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
   requireKnownOptions('loadScenario', options, ['seed', 'part', ...PLUGIN_OPTIONS]);
   const { part, protocols = [] } = options;
   const given = seedOf(options.seed);
-  const parsed = readScenarioFile(file, part, importedPlugins(options));
+  const plugins = importedPlugins(options);
+  const parsed = namingWorkingDirectory([file], () => readScenarioFile(file, part, plugins));
   const { scenarioFor, drawnFor, warnings } = parsed;
   if (protocols.length > 0 && !isYaml(file)) {
     const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';

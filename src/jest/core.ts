@@ -1,11 +1,14 @@
 /** The bundle that `ringsim`, `ringsim/jest` and `ringsim/vitest` share. The package hides it. */
 
+import { type RunningTest, testRunner } from '../api/search/test-command';
+
 export * as library from '../index';
 
 /* eslint-disable @typescript-eslint/no-require-imports -- import() is asynchronous */
 
 /** Evaluates the code that only tests need, which would slow the start of other programs. */
-export function loadTesting() {
+export function loadTesting(running: () => RunningTest) {
+  testRunner.running = running;
   const { matchers } = require('./matchers') as typeof import('./matchers');
   const { searchingTest } = require('./test-search') as typeof import('./test-search');
   const { simulatingTest } = require('./simulate') as typeof import('./simulate');

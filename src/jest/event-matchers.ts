@@ -38,6 +38,7 @@ export function toHaveEventsInOrder(
   const missing = `no ${found.length === 0 ? '' : 'later '}event matches ${printed(expected[found.length])}`;
   return buildResult(this, run, 'toHaveEventsInOrder', [], {
     pass,
+    code: `${found.length} found`,
     expected:
       expected.length === 1 ? 'a matching event' : `${expected.length} events in this order`,
     negated:

@@ -3,82 +3,125 @@
  * that prints one.
  */
 
-import { writeFileSync } from 'node:fs';
-import { ReactorError } from '../simulation/execution-context';
-import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
-import { type CheckToExplain, explainRun, explanationOf, runPasses } from '../run/explain-run';
+import { CauseFinder } from '../analysis/explain/cause/cause-finder';
+import { causeFinderOf } from '../analysis/explain/cause/check-failure';
+import { explainCause } from '../analysis/explain/explain-check';
+import { formatExplanation } from '../analysis/explain/format-explanation';
+import { judgeCheck } from '../analysis/explain/judge-check';
+import { hasStory } from '../analysis/explain/story/story';
+import { MESSAGE_LINES_MAX } from '../api/search/seeds';
+import type { RunningTest } from '../api/search/test-command';
+import { CallSites } from '../api/simulation/call-sites';
+import { asRecorded, EXPLAIN_VARIABLE, explainingCommand, PAGE, viewLines } from '../api/view-run';
 import { describeMistakes } from '../course/mistakes/describe-mistakes';
-import { withoutConsole } from '../simulation/leak-guard';
 import { replayScenario, replayUntil } from '../history/replay-scenario';
+import { whyNotShown } from '../io/viewer-html';
+import { drive } from '../run/drive';
+import { type CheckToExplain, explainRun, explanationOf, runPasses } from '../run/explain-run';
+import { recorded } from '../run/sources/recorded';
+import { analyze } from '../run/sources/source';
+import type { Expectation } from '../scenario/model/expectation';
+import type { SeededScenario } from '../scenario/model/seeding';
 import { matcherLogOf } from '../search/assertion';
 import { causeOf } from '../search/cause';
-import { hasStory } from '../analysis/explain/story/story';
-import { asRecorded, type ObservedRun } from './observation';
-import { MESSAGE_LINES_MAX } from '../api/search/seeds';
-import { type RunningTest, testCommand } from '../api/search/test-command';
-import { formatExplanation } from '../analysis/explain/format-explanation';
-import { explainCause } from '../analysis/explain/explain-check';
-import type { Expectation } from '../scenario/model/expectation';
-import { drive } from '../run/drive';
-import { recorded } from '../run/sources/recorded';
-import { simulated } from '../run/sources/simulated';
-import { analyze, wholeRun } from '../run/sources/source';
-import type { SeededScenario } from '../scenario/model/seeding';
-import { seedVariable } from './test-seeds';
+import { withoutConsole } from '../simulation/leak-guard';
+import type { Judgment, Rejudge } from './matcher';
+import { CannotJudgeError, matcherFailure } from './matcher-failure';
+import type { ObservedRun } from './observation';
 
-/**
- * The environment variable that requests an explanation. Its value is `yes`, an event id, or the
- * name of an `.html` file to write the viewer to.
- */
-const VARIABLE = 'RINGSIM_EXPLAIN';
-const PAGE = 'run.html';
 /** If this variable is `no`, a message does not rerun the seed to find the cause. */
 const RERUNS_VARIABLE = 'RINGSIM_RERUNS';
 
+interface FailedMatcher {
+  /** The event id or the check to explain, or undefined if there is nothing to explain. */
+  readonly what: number | CheckToExplain | undefined;
+  /** Whether a check asserts the same as the matcher, and not only something related. */
+  readonly isCheck: boolean;
+  readonly judgment: Judgment;
+  readonly rejudge: Rejudge | undefined;
+}
+
 /**
- * Returns the lines that end a failure message: the explanation if `RINGSIM_EXPLAIN` is set,
- * otherwise the commands that request one.
- * @param what the event id or the check to explain, or undefined if there is nothing to explain
+ * Returns the lines that end a failure message: the cause, and then the explanation if
+ * `RINGSIM_EXPLAIN` is set, or else the commands that request one.
  */
 export function explanationLines(
   running: RunningTest,
   run: ObservedRun,
-  what: number | CheckToExplain | undefined,
+  failed: FailedMatcher,
 ): readonly string[] {
-  const setting = process.env[VARIABLE] ?? '';
+  const { what } = failed;
+  const expectation = typeof what === 'object' ? what.expectation : undefined;
+  const setting = process.env[EXPLAIN_VARIABLE] ?? '';
   // A search adds its own explanation and commands.
   if (setting === '' && matcherLogOf(run)) return [];
+  if (setting.endsWith('.html')) return viewLines(run, running, expectation);
   const reruns = process.env[RERUNS_VARIABLE] !== 'no';
   if (setting === '') {
-    const summary = typeof what === 'object' ? summaryLines(run, what.expectation, reruns) : [];
-    return [...summary, ...commandsFor(running, run, what !== undefined)];
+    const cause = reruns ? causeLines(run, failed) : [];
+    const story = expectation ? storyLines(run, expectation, cause.length) : [];
+    return [...paragraphs(cause, story), ...commandsFor(running, run, what !== undefined)];
   }
-  if (setting.endsWith('.html'))
-    return [writePage(setting, run, typeof what === 'object' ? what.expectation : undefined)];
-  const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
-  const explained = id ?? what;
-  if (explained === undefined) return [];
+  const explained = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : what;
+  // The explanation of a check begins with its cause.
+  const cause = reruns && typeof explained !== 'object' ? causeLines(run, failed) : [];
+  if (explained === undefined) return cause;
   const history = asRecorded(run)?.history;
   const explanation = history
     ? drive(analyze(recorded(history), explanationOf(run.scenario, explained)))
     : withoutConsole(() => explainRun(run.record(), run.now, explained, reruns));
-  return formatExplanation(explanation, run.scenario, VARIABLE);
+  return [...paragraphs(cause), ...formatExplanation(explanation, run.scenario, EXPLAIN_VARIABLE)];
 }
 
-/** Returns the faults that a failed check needs and, for a plug-in, the steps that led to it. */
-function summaryLines(run: ObservedRun, expectation: Expectation, reruns: boolean): string[] {
-  if (asRecorded(run)) return [];
+function paragraphs(...all: (readonly string[])[]): string[] {
+  return all.flatMap((lines) => (lines.length === 0 ? [] : [...lines, '']));
+}
+
+/** Returns a scenario that replays the run, with one check or none. */
+function replayOf(run: ObservedRun, expectation?: Expectation): SeededScenario {
   const replayed = replayUntil(run.record(), run.now);
-  const scenario = { ...replayed, expect: [expectation], expectFailure: [] };
-  const seeded = { scenario, seed: run.seed };
+  const expect = expectation ? [expectation] : replayed.expect;
+  return { scenario: { ...replayed, expect, expectFailure: [] }, seed: run.seed };
+}
+
+/** Returns the faults that a failure needs, or nothing if reruns cannot tell. */
+function causeLines(run: ObservedRun, failed: FailedMatcher): string[] {
+  if (asRecorded(run) || run.now === 0) return [];
+  try {
+    return withoutConsole(() => {
+      const finder = finderOf(run, failed);
+      if (finder === undefined) return [];
+      const { scenario } = finder.failure.run;
+      return formatExplanation(
+        runPasses({ scenario, seed: run.seed }, explainCause(finder)),
+        scenario,
+      );
+    });
+  } catch (error) {
+    if (error instanceof CannotJudgeError) return [];
+    throw error;
+  }
+}
+
+function finderOf(run: ObservedRun, failed: FailedMatcher): CauseFinder | undefined {
+  const { what, isCheck, judgment, rejudge } = failed;
+  const sites = CallSites.of(run);
+  const siteOf = sites?.find.bind(sites);
+  if (isCheck && typeof what === 'object') {
+    const seeded = replayOf(run, what.expectation);
+    const [judged] = runPasses(seeded, judgeCheck(seeded.scenario, what.expectation.check));
+    return judged && causeFinderOf(judged, siteOf);
+  }
+  if (judgment.verdict !== 'fail' || rejudge === undefined) return undefined;
+  const failure = matcherFailure(run, replayOf(run).scenario, judgment, rejudge);
+  return new CauseFinder({ ...failure, siteOf });
+}
+
+/** Returns the steps that led a plug-in to fail a check. */
+function storyLines(run: ObservedRun, expectation: Expectation, linesAbove: number) {
   const { check } = expectation;
-  const needs = reruns
-    ? withoutConsole(() => runPasses(seeded, explainCause(scenario, check)))
-    : [];
-  const cause = formatExplanation(needs, scenario);
-  const linesTaken = MESSAGE_LINES_MAX + cause.length;
-  const story = hasStory(scenario, check) ? causeOf(seeded, { check, linesTaken }) : [];
-  return [cause, story].flatMap((lines) => (lines.length === 0 ? [] : [...lines, '']));
+  if (asRecorded(run) || !hasStory(run.scenario, check)) return [];
+  return causeOf(replayOf(run, expectation), { check, linesTaken: MESSAGE_LINES_MAX + linesAbove });
 }
 
 /** Returns, for each test of the course that lost points, what the student's code did and where. */
@@ -90,43 +133,8 @@ export function mistakeLines(run: ObservedRun, tests: readonly string[]): string
 }
 
 function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {
-  const commandWith = (value: string) =>
-    testCommand({ [VARIABLE]: value, ...seedVariable(run.seed, running) }, running);
+  if (!isExplained) return viewLines(run, running);
+  const page = `View: run the same command with ${EXPLAIN_VARIABLE}=${PAGE}`;
   const isShown = whyNotShown(run.scenario) === undefined;
-  if (!isExplained) return isShown ? [`View: ${commandWith(PAGE)}`] : [];
-  const page = `View: run the same command with ${VARIABLE}=${PAGE}`;
-  return [`Explain: ${commandWith('yes')}`, ...(isShown ? [page] : [])];
-}
-
-/**
- * Writes the HTML viewer for a run, and returns a message that says whether the write succeeded.
- * @param failed the matcher's check, which the page explains although the scenario may not list it
- */
-function writePage(file: string, run: ObservedRun, failed: Expectation | undefined): string {
-  const why = whyNotShown(run.scenario);
-  if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;
-  // Show an unfinished run only up to its current time.
-  const replayed = replayUntil(run.record(), Math.max(1, run.now));
-  const { expect, expectFailure } = replayed;
-  const listed = [...expect, ...expectFailure].map((each) => JSON.stringify(each));
-  const isNew = failed !== undefined && !listed.includes(JSON.stringify(failed));
-  const scenario = isNew ? { ...replayed, expect: [failed, ...expect] } : replayed;
-  try {
-    const real = asRecorded(run);
-    if (real === undefined) writeFileSync(file, renderRerun({ scenario, seed: run.seed }));
-    else {
-      const html = renderViewerHtml(recordedViewerRun(real.window(), real.gaps));
-      writeFileSync(file, html, { mode: 0o600 });
-    }
-  } catch (error) {
-    // Do not throw, which would hide the matcher's own message.
-    return `Cannot write ${file}: ${(error as Error).message}`;
-  }
-  return `Wrote ${file}. Open it in a browser to view the run.`;
-}
-
-/** The page runs a scenario that has the test's steps and ends now, so that gives the fingerprint. */
-function renderRerun(seeded: SeededScenario): string {
-  const source = simulated(seeded, { survives: (error) => error instanceof ReactorError });
-  return renderViewerHtml(expecting(seeded, drive(source(wholeRun())).run));
+  return [`Explain: ${explainingCommand('yes', run.seed, running)}`, ...(isShown ? [page] : [])];
 }

@@ -49,7 +49,9 @@ export interface TestWithSeeds extends SeededTest, SearchingTest, SimulatingTest
   readonly failing: TestWithSeeds;
 }
 
-const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
+const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest } = loadTesting(
+  () => expect.getState(),
+);
 expect.extend(matchers);
 
 // Jest has no public way to call a built-in matcher from its replacement.

@@ -45,7 +45,8 @@ function matchRun(
   const expectation = expectationOf('linearizable', options, run);
   const { verdict, reason } = evaluateCheck(expectation, run);
   return buildResult(context, run, NAME, isEmpty(options) ? [] : [options], {
-    pass: passes(context, verdict),
+    pass: verdict === 'pass',
+    isUndecided: verdict === 'unknown',
     expected: 'a linearizable history',
     received:
       verdict === 'fail'

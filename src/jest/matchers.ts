@@ -3,7 +3,7 @@
 import { toHaveEventsInOrder } from './event-matchers';
 import { toMeetExpectations } from './expectations-matcher';
 import { toBeLinearizable } from './linearizable-matcher';
-import type { MatcherContext, MatcherResult } from './matcher';
+import type { MatcherContext, MatcherResult, Rejudge } from './matcher';
 import { toHaveFalseRemovals, toHaveJoined, toHaveRemoved } from './membership-matchers';
 import { toHaveOutcome, toReplicate } from './store-matchers';
 import type { Expectation } from '../scenario/model/expectation';
@@ -30,8 +30,8 @@ function matcherOf(check: Expectation['check']): CheckMatcher {
     const holds = check === 'sometimes' ? evidence.length > 0 : verdict === 'pass';
     const args = Object.keys(parameters).length === 0 ? [] : [parameters];
     return buildResult(this, run, check, args, {
-      // An undecided check fails the assertion both with and without `.not`.
-      pass: verdict === 'unknown' ? this.isNot === true : holds,
+      pass: holds,
+      isUndecided: verdict === 'unknown',
       expected: `${check} to pass`,
       negated: `${check} to fail`,
       received: [verdict === 'unknown' ? `undecided: ${reason}` : reason],
@@ -59,12 +59,15 @@ const ALL: Readonly<Record<string, readonly [Matcher, number]>> = {
 };
 
 export const matchers = Object.fromEntries(
-  Object.entries(ALL).map(([name, [matcher, most]]) => [name, limitArguments(name, matcher, most)]),
+  Object.entries(ALL).map(([name, [matcher, most]]) => [name, asRegistered(name, matcher, most)]),
 );
 
-function limitArguments(name: string, matcher: Matcher, most: number) {
+/** Rejects extra arguments, and lets a failed matcher evaluate itself on reruns. */
+function asRegistered(name: string, matcher: Matcher, most: number) {
   return function (this: MatcherContext, received: unknown, ...args: unknown[]): MatcherResult {
-    const result = matcher.call(this, received, ...(args as never[]));
+    const rejudge: Rejudge = (rerun) => matcher.call(this, rerun, ...(args as never[])).judgment!;
+    const context = Object.assign(Object.create(this) as MatcherContext, { rejudge });
+    const result = matcher.call(context, received, ...(args as never[]));
     if (args.slice(most).some((arg) => arg !== undefined)) {
       const limit = ['no arguments', 'one argument'][most] ?? `${most} arguments`;
       throw new TypeError(`${name} takes ${limit}, but got ${args.length}`);

@@ -9,7 +9,6 @@ import { replayScenario } from '../history/replay-scenario';
 import { nodeName } from '../host/base/address';
 import {
   addressOf,
-  asRecorded,
   formatRunDuration,
   formatRunTime,
   names,
@@ -22,9 +21,12 @@ import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { evaluateCheck, findCheckToExplain } from './evaluate-check';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
 import { isRecord, requireOptions } from '../api/require-options';
+import { asRecorded } from '../api/view-run';
 
 /** Bounds the time that a longer replay adds, as a multiple of the run's length. */
 const EXTENSION_MAX = 10;
+
+const TOO_SHORT = 'undecided: the run ended before the time limit; make it longer';
 
 /** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {
@@ -74,6 +76,7 @@ function checkAllJoined(run: ObservedRun, observers: Observers): MatcherFinding 
   const bad = findings.filter(({ pass }) => !pass);
   return {
     pass: findings.length > 0 && findings.every(({ pass }) => pass),
+    code: 'not all joined',
     isUndecided: bad.length > 0 && bad.every(({ isUndecided }) => isUndecided),
     expected: `every started node to have joined the view of every other node${formatTimeLimit(ticksWithin(observers.within, run), run)}`,
     received:
@@ -98,6 +101,7 @@ function checkJoined(
   const { result, episode, seen, missing } = observers.judge(starts);
   return {
     ...result,
+    code: episode === undefined ? 'never started' : 'started',
     ...observers.describe(`to have seen ${name} join${formatTimeLimit(within, run)}`),
     received: [
       episode === undefined
@@ -148,6 +152,7 @@ function checkRemoved(
   const isBack = failure !== undefined && failure.endedAt !== Infinity;
   return {
     ...result,
+    code: `${failure === undefined ? 'never failed' : 'failed'}, ${missing.size > 0 ? 'kept' : 'removed'}`,
     ...observers.describe(`to have removed ${name}${formatTimeLimit(within, run)}`),
     received: [
       failure === undefined
@@ -156,7 +161,7 @@ function checkRemoved(
       ...(isBack ? [`it restarted at ${formatRunTime(failure.endedAt, run)}`] : []),
       ...(seen.length === 0 ? [] : [`removed by ${formatSeen(seen, run)}`]),
       ...(seen.length === 0 && episode !== undefined ? ['no node removed it'] : []),
-      ...(missing.size === 0 ? [] : [`not removed by ${names(missing)}`]),
+      ...(seen.length === 0 || missing.size === 0 ? [] : [`not removed by ${names(missing)}`]),
       ...(late.length === 0 ? [] : [`removed too late by ${formatSeen(late, run)}`]),
     ],
     toExplain: () => {
@@ -177,13 +182,16 @@ function decide(
   check: (run: ObservedRun) => MatcherFinding,
 ): MatcherFinding {
   const finding = check(run);
-  if (isNot !== true || finding.isUndecided !== true || asRecorded(run) !== undefined)
-    return finding;
+  if (finding.isUndecided !== true) return finding;
+  const undecided = { ...finding, received: [...finding.received, TOO_SHORT] };
+  if (isNot !== true || asRecorded(run) !== undefined) return undecided;
   const durationTicks = run.now + Math.min(ticksWithin(within, run)!, EXTENSION_MAX * run.now);
   // Faults that have yet to start or end belong to the longer run.
   const replay = replayScenario(run.record(), run.scenario.faults);
   const longer = check(runAsWritten({ ...replay, durationTicks }, { seed: run.seed }));
-  return { ...finding, isUndecided: longer.pass || longer.isUndecided === true };
+  return longer.pass || longer.isUndecided === true
+    ? undecided
+    : { ...finding, isUndecided: false };
 }
 
 export function toHaveFalseRemovals(this: MatcherContext, received: unknown): MatcherResult {
@@ -201,7 +209,8 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
     );
   const more = falseRemovalCount > 5 ? [`and ${falseRemovalCount - 5} more`] : [];
   return buildResult(this, run, 'toHaveFalseRemovals', [], {
-    pass: verdict === 'unknown' ? this.isNot === true : verdict === 'fail',
+    pass: verdict === 'fail',
+    isUndecided: verdict === 'unknown',
     expected: 'a live node to have been removed',
     negated: 'no live node to have been removed',
     received: { pass: [reason], unknown: [`undecided: ${reason}`], fail: [...shown, ...more] }[

@@ -1,17 +1,13 @@
 /** Argument validation and formatting shared by the matchers. */
 
-import type { RecordedRun } from '../run/recorded-run';
-import type { Observation } from '../application/run';
+import type { ViewedRun } from '../api/view-run';
 import type { Pattern } from '../history/event-pattern';
 import { type Address, nodeName, parseAddress } from '../host/base/address';
-import type { Scenario } from '../scenario/model/scenario';
 import { formatTime, formatDuration } from '../common/time-format';
 import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
 /** The simulation run that a matcher inspects. It may be finished or still in progress. */
-export interface ObservedRun extends Observation {
-  readonly scenario: Scenario;
-  readonly seed: string;
+export interface ObservedRun extends ViewedRun {
   /** See `Run.generated`. */
   readonly generated?: readonly string[];
 }
@@ -35,13 +31,6 @@ export function requireRun(received: unknown, matcher: string): ObservedRun {
     );
   }
   return run as ObservedRun;
-}
-
-type RecordedSource = Pick<RecordedRun, 'gaps' | 'history' | 'window'>;
-
-/** Returns the run if it comes from recordings instead of a simulation. */
-export function asRecorded(run: ObservedRun): RecordedSource | undefined {
-  return run.scenario.cluster.recorded && (run as ObservedRun & RecordedSource);
 }
 
 /** Returns the address of the named node. Throws a TypeError if the run has no such node. */

@@ -9,13 +9,16 @@ import type { Expectation } from '../scenario/model/expectation';
 import { matcherLogOf } from '../search/assertion';
 import { evaluateCheck } from './evaluate-check';
 import { callingTest } from '../api/search/seeds';
-
-const TOO_SHORT = 'undecided: the run ended before the time limit; make it longer';
+import { CallSites } from '../api/simulation/call-sites';
 
 export interface MatcherFinding {
   readonly pass: boolean;
-  /** Whether the run ended before the deadline, which fails the assertion even with `.not`. */
+  /** Whether the run gives no answer, which fails the assertion even with `.not`. */
   readonly isUndecided?: boolean;
+  /** The way in which the matcher fails, which its cause must repeat. Omitted if a check decides. */
+  readonly code?: string;
+  /** See `Judgment.subject`. */
+  readonly subject?: string | undefined;
   /** The text after "Expected:". */
   readonly expected: string;
   /** The text after "Expected:" under `.not`. Defaults to `expected` prefixed with "not". */
@@ -40,9 +43,15 @@ export function buildResult(
   finding: MatcherFinding,
 ): MatcherResult {
   const { isNot, utils } = context;
-  const { expected, negated = `not ${expected}`, isUndecided, checks = [], toExplain } = finding;
+  const {
+    expected,
+    negated = `not ${expected}`,
+    received,
+    isUndecided,
+    checks = [],
+    toExplain,
+  } = finding;
   const pass = isUndecided ? isNot === true : finding.pass;
-  const received = [...finding.received, ...(isUndecided ? [TOO_SHORT] : [])];
   const [first, second] = args
     .filter((arg) => arg !== undefined)
     .map((arg) => utils.stringify(arg, 2));
@@ -59,12 +68,22 @@ export function buildResult(
   if (failed === undefined) log?.checks.push(...matched);
   // A search judges an undecided check over all its seeds, so the assertion continues.
   const isDeferred = failed === undefined && matched.some(({ unmet }) => unmet);
+  const verdict = isUndecided ? 'unknown' : isMet ? 'pass' : 'fail';
+  const judgment = { verdict, code: finding.code ?? '', subject: finding.subject } as const;
   return {
     pass: isDeferred ? !pass : pass,
+    judgment,
     message: () => {
       const { generated = [] } = run;
       const subject = toExplain?.();
-      const why = explanationLines(callingTest(context), run, subject);
+      const why = explanationLines(callingTest(context), run, {
+        what: subject,
+        isCheck: finding.code === undefined,
+        judgment,
+        rejudge: context.rejudge,
+      });
+      // Many generated steps have no effect.
+      const idle = ineffectiveStepLines(log || generated.length > 0 ? [] : idleSoFar(run));
       const message = [
         utils.matcherHint(matcher, 'run', first ?? '', options),
         '',
@@ -75,8 +94,8 @@ export function buildResult(
         }),
         `Run:      ${describeRun(run)}`,
         ...generated,
-        // Many generated steps have no effect.
-        ...ineffectiveStepLines(log || generated.length > 0 ? [] : idleSoFar(run)),
+        ...idle,
+        ...legendOf(run, [...idle, ...why]),
         ...(why.length === 0 ? [] : ['', ...why]),
       ].join('\n');
       if (log === undefined) return message;
@@ -95,6 +114,20 @@ export function buildResult(
 function idleSoFar({ idleSteps, now, scenario }: ObservedRun): ObservedRun['idleSteps'] {
   const isOver = now === scenario.durationTicks;
   return idleSteps.filter(({ why }) => isOver || why !== 'it never came to it');
+}
+
+/** Says which line of the test injected each step that the lines mention by its ID. */
+function legendOf(run: ObservedRun, lines: readonly string[]): string[] {
+  const ids = new Set(
+    lines
+      .join(' ')
+      .replace(/ +/g, ' ')
+      .match(/step \d+/g),
+  );
+  return [...ids].flatMap((id) => {
+    const site = CallSites.of(run)?.find(id);
+    return site === undefined ? [] : `${id} is the call at ${site}`;
+  });
 }
 
 export function isEmpty(options: object): boolean {

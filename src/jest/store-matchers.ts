@@ -3,7 +3,7 @@
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
 import { ReplicaTracker } from '../analysis/state/replica-tracker';
 import { type ClientOperation, endEventOf } from '../history/operation';
-import type { OperationHandle } from '../api/simulation/simulation';
+import type { OperationHandle } from '../api/simulation/operations';
 import type { ViewFor } from '../host/base/events';
 import type { Outcome } from '../hash-table/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';
@@ -89,6 +89,7 @@ export function toReplicate(
     [key, isEmpty(replication) ? undefined : replication],
     {
       pass: isWritten && !isShort() && isInTime,
+      code: isWritten ? 'written' : 'not written',
       expected: `${required()} ${required() === 1 ? 'copy' : 'copies'} of ${JSON.stringify(key)} on its replicas${limit}`,
       received: isWritten
         ? [
@@ -182,6 +183,8 @@ export function toHaveOutcome(
   const pass = found !== undefined && this.equals(found, expected, testers);
   return buildResult(this, run, 'toHaveOutcome', [id, outcome], {
     pass,
+    code: `${found?.outcome ?? 'not started'}: ${found?.reason ?? ''}`,
+    subject: found && `${found.operation} ${found.key}`,
     expected: `${id} to have outcome ${this.utils.stringify(outcome)}`,
     negated: `${id} not to have outcome ${this.utils.stringify(outcome)}`,
     received: [
@@ -229,8 +232,9 @@ function requireOwnOperation(
   run: ObservedRun,
 ): void {
   const id = idOf(given);
-  const { step, operation, key, invokedAt } = Object(given) as OperationHandle &
-    Partial<ClientOperation>;
+  const { step } = Object(given) as OperationHandle;
+  // The fields of a handle throw while its operation is pending.
+  const { operation, key, invokedAt } = Object(step ? {} : given) as Partial<ClientOperation>;
   if (found === undefined) {
     const mayStart = run.now < run.scenario.durationTicks && (step?.at ?? Infinity) >= run.now;
     if (typeof given === 'string' || !mayStart) throw new TypeError(unknownOperation(id, run));

@@ -1,6 +1,6 @@
 /** `test.seeds`: defines one test per seed. */
 
-import { SEED_VARIABLE, type SeedContext, seedsOf, withReplay } from '../api/search/seeds';
+import { nameFor, type SeedContext, seedsOf, withReplay } from '../api/search/seeds';
 import type { RunningTest } from '../api/search/test-command';
 
 /** Defines one test per seed, with the seed appended to its name. */
@@ -37,16 +37,4 @@ export function seededTest(add: AddTest, running: () => RunningTest): SeededTest
       }
     };
   };
-}
-
-function nameFor(name: string, seed: string): string {
-  return `${name}, seed ${seed}`;
-}
-
-/**
- * Returns the environment variables for rerunning the current test: `RINGSIM_SEED` if `test.seeds`
- * created the test for this seed, otherwise none.
- */
-export function seedVariable(seed: string, { currentTestName = '' }: RunningTest) {
-  return currentTestName.endsWith(nameFor('', seed)) ? { [SEED_VARIABLE]: seed } : {};
 }

@@ -8,7 +8,7 @@ import type { Model } from '../analysis/linearizability/model';
 import type { ExpectedEvent } from './event-matchers';
 import type { Observers } from './membership-matchers';
 import type { ExpectedOutcome, Replication } from './store-matchers';
-import type { OperationHandle } from '../api/simulation/simulation';
+import type { OperationHandle } from '../api/simulation/operations';
 import type { CheckSpec } from '../scenario/generated/input-types';
 import type { CheckOptions } from '../scenario/generated/validators';
 import type { TicksOrDuration } from '../scenario/parts/ticks';

@@ -37,7 +37,9 @@ declare module 'vitest' {
   interface Assertion extends RingsimMatchers<void> {}
 }
 
-const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
+const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest } = loadTesting(
+  () => expect.getState(),
+);
 expect.extend(matchers);
 chai.Assertion.overwriteMethod(
   'toContainEqual',

@@ -92,7 +92,7 @@ const NO_OP_LISTENER: MembershipListener = {
 
 export class Node implements Reactor {
   readonly membership: Membership;
-  private readonly ring: RingPolicy | undefined;
+  readonly ring: RingPolicy | undefined;
   /** Undefined if the node runs only the membership protocol. */
   readonly store: ReplicatedStore | undefined;
   private readonly clockGuard: ClockGuard | undefined;

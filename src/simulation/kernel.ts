@@ -70,6 +70,8 @@ export interface KernelOptions {
   readonly digest?: typeof Digest | undefined;
 }
 
+export type ActionLane = 'plan' | 'faults' | 'script' | 'application';
+
 /** A placeholder digest for runs that compute no fingerprint. */
 const NO_DIGEST = new Digest();
 /** The maximum number of events queued for a paused node. Further messages are dropped. */
@@ -94,6 +96,11 @@ export class Kernel {
   readonly unpowered = new Set<Address>();
   /** Ends the run after the current event, once it is set. */
   isOver = false;
+  /**
+   * Set once the scenario's operations are scheduled. Until then, `application` actions join them in
+   * the lane `script`. An operation that is added to that lane later thus runs as if it were listed.
+   */
+  hasScript = false;
   private readonly scheduler: Scheduler;
   /** The host of each node and client, indexed by `World.slotOf`. Created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
@@ -213,6 +220,11 @@ export class Kernel {
       const reactor = this.world.reactors[this.world.slotOf(node)];
       if (reactor !== undefined) sink.afterHandler!(event, node, reactor);
     };
+  }
+
+  /** Tells the filters of link rules which operations each message serves, from now on. */
+  classifyMessages(classify: ParcelMaker['classify']): void {
+    this.world.parcels.classify = classify;
   }
 
   /** Boots a node. Throws if it is already up. */
@@ -421,10 +433,11 @@ export class Kernel {
 
   /**
    * Schedules `action` for tick `time`. `lane` selects the phase of the tick in which it runs:
-   * `plan` runs after the nodes' own events, then `faults`, and `application` runs last.
+   * `plan` runs after the nodes' own events, then `faults`, then `script`, and `application` last.
    */
-  at(time: number, lane: 'plan' | 'faults' | 'application', action: () => void): void {
-    this.scheduler.schedule(time, LANE[lane], 0, ENTRY.action, 0, 0, 0, 0, 0, action);
+  at(time: number, lane: ActionLane, action: () => void): void {
+    const phase = lane === 'application' && !this.hasScript ? LANE.script : LANE[lane];
+    this.scheduler.schedule(time, phase, 0, ENTRY.action, 0, 0, 0, 0, 0, action);
   }
 
   /** A node's state as plain data; undefined if it is down. */
@@ -444,13 +457,16 @@ export class Kernel {
    */
   advance(limit: number, maxEvents = Infinity): boolean {
     if (maxEvents > 0 ? this.skipTo(limit) : limit < this.now) return true;
-    return withLeakGuard(() => {
-      try {
-        return this.run(limit, this.log.count + maxEvents);
-      } catch (error) {
-        throw this.context.wrapError(error);
-      }
-    }, this.outputLabel);
+    return withLeakGuard(() => this.advanceUnguarded(limit, maxEvents), this.outputLabel);
+  }
+
+  /** Like `advance`, but only for built-in code. Installing the guard takes longer than most ticks. */
+  advanceUnguarded(limit: number, maxEvents = Infinity): boolean {
+    try {
+      return this.run(limit, this.log.count + maxEvents);
+    } catch (error) {
+      throw this.context.wrapError(error);
+    }
   }
 
   /**
@@ -618,11 +634,11 @@ export class Kernel {
       forEachInFlight: (visit) => {
         for (const entry of scheduler.queued()) {
           if (scheduler.tag(entry) !== ENTRY.delivery) continue;
-          visit(scheduler.x(entry), scheduler.node(entry));
+          visit(scheduler.x(entry), scheduler.node(entry), scheduler.refOf(entry));
         }
         for (const node of this.world.paused) {
-          for (const { tag, x } of this.host(node).deferred ?? []) {
-            if (tag === ENTRY.delivery) visit(x, node);
+          for (const { tag, x, ref } of this.host(node).deferred ?? []) {
+            if (tag === ENTRY.delivery) visit(x, node, ref);
           }
         }
       },

@@ -13,6 +13,8 @@ import type { MutationDetector } from './mutation-detector';
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class ParcelMaker {
+  /** Sees every message, and returns the operations that it serves. */
+  classify: ((message: Message) => readonly string[] | undefined) | undefined;
   private readonly isDigested: boolean;
   /** The message that `parcel` describes. */
   private latest: Message | undefined;
@@ -22,6 +24,7 @@ export class ParcelMaker {
   private readonly parcel: Mutable<Parcel> = {
     kind: '',
     name: '',
+    operations: undefined,
     isDivisible: false,
     isRequest: false,
     content: undefined,
@@ -51,6 +54,7 @@ export class ParcelMaker {
     const { parcel, digest } = this;
     const message = unwrap(content);
     parcel.content = content;
+    if (this.classify !== undefined) parcel.operations = this.classify(message);
     if (this.latest === message) return parcel;
     const kind = this.messages.kindOf(message);
     if (this.isDigested) {

@@ -35,6 +35,7 @@ export const LANES = [
   'store',
   'plan',
   'faults',
+  'script',
   'application',
 ] as const;
 export const LANE = {
@@ -44,7 +45,8 @@ export const LANE = {
   store: 3,
   plan: 4,
   faults: 5,
-  application: 6,
+  script: 6,
+  application: 7,
 } as const;
 
 /** The types of events in the scheduler's queue. */

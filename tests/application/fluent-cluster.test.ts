@@ -217,13 +217,31 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
   surge: [[(to) => to.at('1s').surge({ by: 1.5 }), '{ at: 1s, surge: { by: 1.5 } }']],
   stop: [[(to) => to.at('1s').stop('n3'), '{ at: 1s, stop: n3 }']],
   burst: [[(to) => to.at('1s').burst({ clients: [] }), '{ at: 1s, burst: { clients: [] } }']],
+  plant: [
+    [
+      (to) => to.at('1s').plant({ nodes: 'n3', key: 'k', value: 'v' }),
+      '{ at: 1s, plant: { nodes: n3, key: k, value: v } }',
+    ],
+  ],
+  repair: [[(to) => to.at('1s').repair('n3'), '{ at: 1s, repair: n3 }']],
   backup: [[(to) => to.at('1s').backup('n3'), '{ at: 1s, backup: n3 }']],
   restore: [[(to) => to.at('1s').restore('n3'), '{ at: 1s, restore: n3 }']],
   clone: [[(to) => to.at('1s').clone('n3'), '{ at: 1s, clone: n3 }']],
   changeAddress: [[(to) => to.at('1s').changeAddress('n3'), '{ at: 1s, changeAddress: n3 }']],
 };
-const { stop, burst, backup, restore, clone, changeAddress, slow, surge, ...ORDINARY_STEPS } =
-  STEPS;
+const {
+  stop,
+  burst,
+  backup,
+  restore,
+  clone,
+  changeAddress,
+  slow,
+  surge,
+  plant,
+  repair,
+  ...ORDINARY_STEPS
+} = STEPS;
 type Add = (to: FluentScenario) => FluentScenario;
 
 test.each([stop, burst, backup, restore, clone, changeAddress].flat())(
@@ -234,6 +252,12 @@ test.each([stop, burst, backup, restore, clone, changeAddress].flat())(
     expect(() => add(cluster({ nodes: 5 }))).toThrow('needs `preset: production`');
   },
 );
+
+test.each([plant, repair].flat())('%s equals the YAML step %s with a store', (add, step) => {
+  const file = `${BASE.replace('5', '5, replication: { antiEntropy: {} }')}faults: [${step}]`;
+  const stored = cluster({ nodes: 5, replication: { antiEntropy: {} } });
+  expect(add(stored)).toStrictEqual(scenarioOf(file));
+});
 
 test.each([slow, surge].flat())('%s equals the YAML step %s under load', (add, step) => {
   const file = `${BASE.replace('5', '5, replication: {}, cpu: { perMessage: 200us }')}workload: { clients: 1, thinkTime: 1s }\nfaults: [${step}]`;

@@ -4,7 +4,8 @@ import { isExplainable, type Verdict } from '../../history/verdict';
 import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
-import { type Cause, CauseFinder } from './cause/cause-finder';
+import type { Cause, CauseFinder } from './cause/cause-finder';
+import { causeFinderOf } from './cause/check-failure';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
@@ -41,18 +42,16 @@ export function* explainCheck(
 ): Passes<ExplainedVerdict[]> {
   const explained: ExplainedVerdict[] = [];
   for (const judged of yield* judgeCheck(scenario, name)) {
-    const finder = reruns ? CauseFinder.of(judged) : undefined;
+    const finder = reruns ? causeFinderOf(judged) : undefined;
     if (finder !== undefined) yield* finder.rerun();
     explained.push(yield* explainVerdict(judged, finder, about));
   }
   return explained;
 }
 
-/** Returns only the sections on the faults that a check needs to fail. */
-export function* explainCause(scenario: Scenario, name: string): Passes<Explanation> {
-  const [judged] = yield* judgeCheck(scenario, name);
-  const finder = judged && CauseFinder.of(judged);
-  if (finder === undefined) return [];
+/** Returns only the sections on the faults that a failure needs. */
+export function* explainCause(finder: CauseFinder): Passes<Explanation> {
+  const { scenario } = finder.failure.run;
   yield* finder.rerun();
   return [causeSection(finder, scenario), ...stepSections(finder, scenario)];
 }

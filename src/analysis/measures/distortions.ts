@@ -1,6 +1,6 @@
 /** Notices when a run's figures describe something other than what its scenario seems to ask. */
 
-import { isPreload } from '../../hash-table/messages/request-numbers';
+import { isPlanted, isPreload } from '../../hash-table/messages/request-numbers';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { clientNumber, isClient } from '../../host/base/address';
 import { serves } from '../../scenario/model/cluster-plugins';
@@ -33,7 +33,7 @@ export class Distortions implements EventSink {
     } else if (kind === 'asked') {
       this.asked++;
       this.usedKeys.add(data.key);
-    } else if (isPreload(data)) {
+    } else if (isPreload(data) && !isPlanted(data)) {
       this.preload.endedAt = time;
       this.preload.hasFailed ||= data.outcome !== 'ok';
     }

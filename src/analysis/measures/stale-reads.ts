@@ -1,6 +1,6 @@
 /** Counts the reads that `acknowledgedWritesSurvive` or `deletesStayDeleted` would report. */
 
-import { isPreload } from '../../hash-table/messages/request-numbers';
+import { isPlanted, isPreload } from '../../hash-table/messages/request-numbers';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import { requestKey, type RequestKey } from '../../history/request-key';
 import {
@@ -102,7 +102,7 @@ export class StaleReadCollector implements EventSink {
   private defers(event: EventView<(typeof OPERATION_KINDS)[number]>): boolean {
     const { key } = event.data;
     const held = this.deferred.get(key);
-    const isPut = hasKind(event, PUT_KINDS) && isPreload(event.data);
+    const isPut = hasKind(event, PUT_KINDS) && isPreload(event.data) && !isPlanted(event.data);
     if (isPut && (event.kind === 'invoked' || held !== undefined)) {
       this.deferred.set(key, event.copy());
       return true;

@@ -137,7 +137,7 @@ export class FaultSpans implements EventSink {
 }
 
 function isHarmless(step: ResolvedFault): boolean {
-  return 'backup' in step || 'act' in step;
+  return 'backup' in step || 'act' in step || 'repair' in step;
 }
 
 /** Links that have a setting for the whole run, such as a bandwidth, are not faulty unless blocked. */

@@ -71,7 +71,7 @@ function impairedBy(step: ResolvedFault, cluster: Scenario['cluster']): Impairme
   if ('slow' in step) return nodesIn(step.slow);
   if ('surge' in step) return cluster.cpu === undefined ? [] : 'all';
   if ('disk' in step) return step.rot === undefined ? nodesIn(step.disk) : [];
-  if (hasEffect(step, 'down', 'up', 'pause', 'resume', 'heal', 'ring')) return [];
+  if (hasEffect(step, 'down', 'up', 'pause', 'resume', 'heal', 'ring', 'data')) return [];
   if (!('link' in step)) {
     // `wrongClocks` and `disturbances` cover the first four. The others at most restart a host.
     type Covered = 'clock' | 'lose' | 'clone' | 'burst';

@@ -39,6 +39,19 @@ export function listOf(seeds: number | readonly string[]): readonly string[] {
   );
 }
 
+/** Returns the name of the test that `test.seeds` creates for a seed. */
+export function nameFor(name: string, seed: string): string {
+  return `${name}, seed ${seed}`;
+}
+
+/**
+ * Returns the environment variables for rerunning the current test: `RINGSIM_SEED` if `test.seeds`
+ * created the test for this seed, otherwise none.
+ */
+export function seedVariable(seed: string, { currentTestName = '' }: RunningTest) {
+  return currentTestName.endsWith(nameFor('', seed)) ? { [SEED_VARIABLE]: seed } : {};
+}
+
 /** Calls `body` with a seed. If it throws or rejects, appends the replay command to the error. */
 export function withReplay(
   body: (context: SeedContext) => unknown,

@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import { detectShell } from '../../io/detect-shell';
 import { PACKAGE_RUNNER } from '../../io/package-runner';
 import { type Shell, quoteShellArg, withEnvironment } from '../../io/shell-quote';
+import { configurationFlags } from './runner-flags';
 
 /** What remains of 80 columns after the test runner's indentation and a label. */
 const WIDTH = 67;
@@ -17,6 +18,9 @@ export interface RunningTest {
   /** The command that reruns it, if neither Jest nor Vitest has named the test. */
   readonly command?: readonly string[];
 }
+
+/** `ringsim/jest` and `ringsim/vitest` replace this, because they know the name of the test. */
+export const testRunner = { running: runningScript };
 
 /**
  * Returns the shell command that reruns the current test.
@@ -38,7 +42,9 @@ export function testCommand(
   const commandFor = process.env['VITEST'] === undefined ? jestCommand : vitestCommand;
   const [file, pattern] = commandFor(path, currentTestName, shell);
   const all = { ...variables, ...(commandFor === jestCommand && esModuleOptions()) };
-  const parts = [withEnvironment(all, file, shell), `-t ${quoteShellArg(pattern, shell)}`];
+  const flags = configurationFlags().map((flag) => quoteShellArg(flag, shell));
+  const start = [file, ...flags].join(' ');
+  const parts = [withEnvironment(all, start, shell), `-t ${quoteShellArg(pattern, shell)}`];
   return parts.join(shell === 'posix' && parts.join(' ').length > WIDTH ? ' \\\n  ' : ' ');
 }
 
@@ -76,8 +82,10 @@ function exactPattern(name: string): string {
 /** Describes the running script or `node:test` file. Inside Jest or Vitest, the file is unknown. */
 export function runningScript(): RunningTest {
   const { env, argv, execArgv } = process;
-  if (env['VITEST'] !== undefined) return { command: [PACKAGE_RUNNER, 'vitest', 'run'] };
-  if (env['JEST_WORKER_ID'] !== undefined) return { command: [PACKAGE_RUNNER, 'jest'] };
+  if (env['VITEST'] !== undefined)
+    return { command: [PACKAGE_RUNNER, 'vitest', 'run', ...configurationFlags()] };
+  if (env['JEST_WORKER_ID'] !== undefined)
+    return { command: [PACKAGE_RUNNER, 'jest', ...configurationFlags()] };
   const [, testPath = '', ...args] = argv;
   // `node --test` passes dozens of default flags to each file. Only those that load code matter.
   const loads = /^(-r|--require|--import|--loader|--experimental-\w+-types)(=|$)/;

@@ -8,11 +8,10 @@ import { Simulation, type SimulationOptions } from './simulation';
  * Creates a simulation at tick 0 that you can advance step by step.
  *
  * ```ts
- * const sim = simulation(cluster({ nodes: 10, store: true }), { seed: '7' });
- * sim.runUntil(150);
- * sim.node('n3').create('k', 'v');
+ * const sim = simulation(cluster({ duration: '5min', nodes: 5, replication: {} })).settle();
+ * sim.result(sim.node('n3').put('k', 'v'));
  * sim.crash('n4');
- * const run = sim.finish();
+ * sim.runUntil(() => sim.node('n1').view().n4.state === 'removed');
  * ```
  *
  * @param scenario from `loadScenario`, `readConf` or `cluster`

@@ -39,7 +39,7 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
   if (!hasTargets(action)) return 'no node to act on';
   if (hasEffect(action, 'links')) return 'no message was sent over its links';
   if (hasEffect(action, 'pause', 'load')) return 'nothing was due meanwhile';
-  if (hasEffect(action, 'down', 'up', 'resume', 'heal', 'ring', 'admin')) return undefined;
+  if (hasEffect(action, 'down', 'up', 'resume', 'heal', 'ring', 'admin', 'data')) return undefined;
   if ('lose' in action) return 'no such message';
   if ('interrupt' in action) return 'no such call';
   if ('disk' in action) return action.rot === undefined ? 'no disk operation followed' : undefined;

@@ -23,6 +23,8 @@ import { type IdleReason, type IdleStep, idleReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
 import type { FaultWindow } from './fault-window';
 import { BurstRunner } from '../workload/burst-runner';
+import { DataSteps } from './data-steps';
+import { MessageOperations } from './message-operations';
 import { applyIncident } from './incidents';
 import { countedFrom, endingOf } from './window-steps';
 import { LinkChanges } from './link-changes';
@@ -150,7 +152,9 @@ export class FaultInjector {
   private readonly restarts = new Map<Address, Restarts>();
   private readonly rollingRestarts = new Map<FaultStep, RollingRestart>();
   private readonly ring: ObservedRing;
+  private readonly data: DataSteps;
   private bursts: BurstRunner | undefined;
+  private operations: MessageOperations | undefined;
   /** Fault steps that have had no effect so far, with the reasons. */
   private readonly idle = new Map<FaultStep, IdleReason>();
   /**
@@ -176,6 +180,7 @@ export class FaultInjector {
         if (!isPreload(data)) this.coordinators.set(data.key, node);
       },
     });
+    this.data = new DataSteps(kernel, cluster.deployment);
     this.ring = new ObservedRing(cluster.ring);
     kernel.subscribe({
       kinds: ['ringChanged'],
@@ -351,7 +356,7 @@ export class FaultInjector {
     const { announce } = step;
     const details = announce === undefined ? {} : { announce };
     this.resolved.push({ id, at, ...action, ...details, rule: actionOf(drawn) });
-    window?.whenClosed(this.end.bind(this, id, { ...actionOf(drawn), ...action }));
+    window?.whenClosed(this.end.bind(this, id, { ...actionOf(drawn), ...action } as Action));
     return action;
   }
 
@@ -433,7 +438,7 @@ export class FaultInjector {
         ? { kind: 'addOwner', member }
         : { kind: 'replaceOwner', member, replaced: replaces };
     const sent = this.sendRingCommand(step, command);
-    return { addOwner: member, ...omitUndefined({ replaces }), ...sent };
+    return { addOwner: member, ...omitUndefined({ replaces, spare: step.spare }), ...sent };
   }
 
   private removeOwner(step: StepOf<'removeOwner'>): Action {
@@ -545,6 +550,16 @@ export class FaultInjector {
     return { upgrade: { nodes }, ...omitUndefined({ restartAfter: step.restartAfter }) };
   }
 
+  private plant(step: StepOf<'plant'>, { id }: Occurrence): Action {
+    const { key, value, tombstone } = step;
+    const nodes = this.data.plant(id, step, this.nodesOf(step.plant, step.id));
+    return { plant: { nodes }, ...omitUndefined({ key, value, tombstone }) };
+  }
+
+  private repair(step: StepOf<'repair'>, { id }: Occurrence): Action {
+    return { repair: { nodes: this.data.repair(id, this.nodesOf(step.repair, step.id)) } };
+  }
+
   private burst(step: StepOf<'burst'>): Action {
     this.bursts ??= new BurstRunner(this.kernel, this.cluster.deployment!);
     this.bursts.begin(step);
@@ -639,6 +654,7 @@ export class FaultInjector {
     const receivers = to === undefined ? undefined : this.nodesOf(to, id);
     const ends = { from: senders?.map(nodeName), to: receivers?.map(nodeName) };
     if (!this.allows({ kind: 'link', ...ends })) return undefined;
+    if (step.operations !== undefined) this.operations ??= MessageOperations.attachTo(this.kernel);
     const filter = filterOf(step);
     const rule: LinkRule = { ...link, from: senders ?? 'all', to: receivers ?? 'all', ...filter };
     this.changeLinks([rule], step, occurrence, `links ${JSON.stringify(rule)}`);

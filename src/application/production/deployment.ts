@@ -16,7 +16,7 @@ import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import { nodeZonesOf } from '../../scenario/parts/zones';
 import type { Host } from '../../host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
-import { isSpare } from '../../scenario/model/fault-plan';
+import { sparesOf } from '../../scenario/model/fault-plan';
 import { isAudited } from '../../scenario/model/under-test';
 import { samplesWork } from '../../scenario/model/expectation';
 import type { Kernel } from '../../simulation/kernel';
@@ -57,6 +57,8 @@ export class Deployment {
   resets: Resets | undefined;
   /** The library client that was most recently started on each client machine. */
   readonly clients = new Map<Address, LibraryClient>();
+  /** The nodes that start as spares. */
+  readonly spares: Set<Address>;
   private readonly servers = new Map<Address, Server>();
   private readonly founders: readonly Address[];
   private readonly auditor: Auditor | undefined;
@@ -66,6 +68,7 @@ export class Deployment {
     private readonly scenario: Scenario,
   ) {
     this.founders = startingNodes(scenario.cluster);
+    this.spares = new Set(sparesOf(scenario.faults));
     kernel.subscribe({
       kinds: ['clientCrashed'],
       on: ({ node: client }) => {
@@ -245,7 +248,7 @@ export class Deployment {
       address: this.addressOf(node),
       join: isPlain ? [] : this.seeds(),
       bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
-      isSpare: isSpare(node, scenario.faults),
+      isSpare: this.spares.has(node),
       ...withZone(zoneLookup(nodeZonesOf(scenario.cluster.zones))(node)),
       settings: { ...scenario.cluster, store },
       ...this.discovery?.flags(node),

@@ -17,6 +17,7 @@ import type { Node } from '../../node/node';
 import { type Scenario, startingNodes, startTick } from '../../scenario/model/scenario';
 import { type ClientsOptions, COORDINATOR } from '../../scenario/parts/clients';
 import type { Kernel } from '../../simulation/kernel';
+import { builtInNodeAt } from '../built-in-node';
 import type { Deployment } from '../production/deployment';
 import { murmur3 } from '../../host/base/murmur3';
 import { ValuePadder } from './values';
@@ -148,10 +149,7 @@ export class Preloader {
   }
 
   private nodeAt(address: Address): Node | undefined {
-    const { kernel, deployment } = this;
-    const reactor = kernel.reactorOf(address);
-    if (deployment === undefined) return reactor as Node | undefined;
-    return reactor && deployment.server(address).reactor!.active?.node;
+    return builtInNodeAt(this.kernel, this.deployment, address);
   }
 
   private record(event: StoreEvent): void {

@@ -60,16 +60,20 @@ export class ScriptRunner {
         },
       });
     }
-    for (const step of operations) this.add(step);
+    for (const step of operations) this.add(step, 'script');
+    kernel.hasScript = true;
   }
 
-  /** Schedules an additional operation, for the current tick or later. */
-  add(step: OperationStep): void {
+  /**
+   * Schedules an additional operation, for the current tick or later.
+   * @param lane `script` runs it exactly as if the scenario listed it last, as a replay will
+   */
+  add(step: OperationStep, lane: 'script' | 'application' = 'application'): void {
     const steps = this.due.get(step.at) ?? [];
     steps.push(step);
     if (steps.length > 1) return;
     if (this.options.startsTogether === true) this.due.set(step.at, steps);
-    this.kernel.at(step.at, 'application', () => {
+    this.kernel.at(step.at, lane, () => {
       this.due.delete(step.at);
       for (const each of steps) this.run(each);
     });

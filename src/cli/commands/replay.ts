@@ -20,7 +20,8 @@ import { InputError, escapeControlCharacters } from '../../common/input-error';
 import type { FingerprintCheckpoint } from '../../host/base/fingerprint';
 import { command, requirePositionals, collectPositionals } from '../flags/command';
 import { driveRun } from '../runs/drive-command';
-import { CLI_NAME, VERSION } from '../terminal/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
+import { VERSION } from '../../common/bundle';
 import {
   explainDivergence,
   type SavedRunFile,

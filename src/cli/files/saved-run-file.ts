@@ -10,7 +10,7 @@ import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builde
 import { hasPlugins } from '../../scenario/model/under-test';
 import { changedVersions, mapApps, withPrograms } from '../../scenario/builder/programs';
 import { programLoader } from '../../io/app-programs';
-import { VERSION } from '../terminal/cli-name';
+import { VERSION } from '../../common/bundle';
 import { warn } from '../terminal/terminal';
 import { pluginDigestOf } from './plugin-sources';
 

@@ -1,14 +1,9 @@
-/** The CLI's version, and its name in the command lines that ringsim prints. */
+/** The CLI's name in the command lines that ringsim prints. */
 
 import { posix, win32 } from 'node:path';
 import { type Shell, quoteShellArg } from '../../io/shell-quote';
 import { detectShell } from '../../io/detect-shell';
 import { PACKAGE_RUNNER } from '../../io/package-runner';
-
-declare const RINGSIM_VERSION: string | undefined;
-
-/** The package version, or `0.0.0` when running from source. */
-export const VERSION = typeof RINGSIM_VERSION === 'string' ? RINGSIM_VERSION : '0.0.0';
 
 /** How the CLI was started. */
 export interface Invocation {

@@ -15,11 +15,18 @@ export const FIRST_INTERNAL_CLIENT = 0x8000_0000;
 /** Plus a key's number, the request of client 0 that preloads it in a simulation. */
 export const FIRST_PRELOAD_REQUEST = 1_000_000_000;
 
+/** Plus its number, the request of client 0 that stands for a `plant` step. */
+export const FIRST_PLANT_REQUEST = 2_000_000_000;
+
 const REQUESTS_PER_BOOT = 0x1_0000_0000;
 
-/** Whether a request preloads a key. It is a write like any other, but no part of the load. */
+/** Whether a request preloads or plants a key. It is a write like any other, but no part of the load. */
 export function isPreload({ client, request = 0 }: { client?: number; request?: number }): boolean {
   return client === 0 && request >= FIRST_PRELOAD_REQUEST;
+}
+
+export function isPlanted({ client, request = 0 }: { client?: number; request?: number }): boolean {
+  return client === 0 && request >= FIRST_PLANT_REQUEST;
 }
 
 /** Returns the first number of the requests that a simulated client's cache makes on its own. */

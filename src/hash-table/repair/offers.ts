@@ -70,6 +70,12 @@ export class Offers {
     return this.unacknowledged.size;
   }
 
+  /** Whether a replica that is up has yet to confirm a key. */
+  get isAwaitingLiveOwner(): boolean {
+    for (const [, owners] of this.unacknowledged) if (owners.some(this.isUp)) return true;
+    return false;
+  }
+
   keys(): string[] {
     return [...this.unacknowledged.keys()];
   }
@@ -141,8 +147,7 @@ export class Offers {
   });
 
   audit(audit: Audit): void {
-    if ([...this.unacknowledged].some(([, owners]) => owners.some(this.isUp)))
-      audit.requireTimer(this.retry ?? this.next, 'offersAreResent');
+    if (this.isAwaitingLiveOwner) audit.requireTimer(this.retry ?? this.next, 'offersAreResent');
   }
 
   inspect(): unknown {

@@ -94,6 +94,11 @@ export class Stabilizer {
     this.leftovers = new Leftovers(host, options.replicas, state);
   }
 
+  /** Whether keys remain to be checked after a ring change. */
+  get isReviewing(): boolean {
+    return this.changed.length > 0;
+  }
+
   /**
    * Handles a ring change. Re-replicates the keys whose replicas changed, and the keys whose
    * earlier re-replication has not been acknowledged.

@@ -202,6 +202,10 @@ export class OperatorRing implements RingPolicy {
       options.store && new HealthReports(host, options.members, () => this.conditions());
   }
 
+  get hasRequests(): boolean {
+    return this.commands.length > 0 || this.force.isPending;
+  }
+
   get current(): RingVersion {
     return this.version;
   }

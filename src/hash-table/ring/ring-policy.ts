@@ -29,6 +29,8 @@ export interface RingPolicy {
   /** The ring version that this node currently uses. */
   readonly current: RingVersion;
   status(): RingStatus;
+  /** Whether this node holds an operator's request that has not been decided. */
+  readonly hasRequests?: boolean;
   /**
    * Returns the information needed to diagnose ring problems. Available only under the `operator`
    * policy with `reportsHealth`.

@@ -28,6 +28,8 @@ export interface View {
   readonly size: number;
   /** Returns a member's state, or undefined if it was never in the view. */
   stateOf(member: Address): MemberState | undefined;
+  /** Returns the incarnation of a member that has a state. */
+  incarnationOf?(member: Address): number;
   /** The members in the view, in the order in which they first joined it. */
   members(): Iterable<Address>;
 }

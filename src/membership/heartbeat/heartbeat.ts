@@ -117,6 +117,10 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     return state === ALIVE ? 'alive' : state === SUSPECTED ? 'suspected' : 'removed';
   }
 
+  incarnationOf(member: Address): number {
+    return this.table.incarnation[this.table.find(member)]!;
+  }
+
   *members(): Iterable<Address> {
     for (let row = 0; row < this.table.size; row++) {
       if (this.table.stateOf(row) !== REMOVED) yield this.table.address[row]!;

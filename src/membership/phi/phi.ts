@@ -70,6 +70,10 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     return member === this.host.self ? 'alive' : this.others.get(member)?.state;
   }
 
+  incarnationOf(member: Address): number {
+    return member === this.host.self ? this.incarnation : this.others.get(member)!.incarnation;
+  }
+
   *members(): Iterable<Address> {
     yield this.host.self;
     for (const { address, state } of this.others.values()) if (state !== 'removed') yield address;

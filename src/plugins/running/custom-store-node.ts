@@ -3,12 +3,13 @@
 import type { Address } from '../../host/base/address';
 import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
 import { Timer } from '../../host/timer';
-import type { Membership } from '../../membership/core/membership';
+import type { Membership, View } from '../../membership/core/membership';
 import type { ViewStore } from '../../membership/core/membership-protocol';
 import { protocolOf } from '../../membership/protocols';
 import type { Message } from '../../host/base/message';
 import { memberNames, type NodeOptions, type NodeStatus } from '../../node/node';
 import { AutoRing } from '../../hash-table/ring/auto-ring';
+import type { RingVersion } from '../../hash-table/ring/ring-version';
 import type { Operation, OperationResponse } from '../../hash-table/messages/store-messages';
 import { NO_VERSION } from '../../hash-table/data/record';
 import type { StoreOptions } from '../../hash-table/store/store-options';
@@ -54,6 +55,14 @@ export class CustomStoreNode implements Reactor {
       this.membership = protocolOf(membership).create(host, membership, listener, views);
     const view = this.membership?.view ?? new PluginView(host, listener);
     this.store = new PluginRuntime(monitor.hostFor(host), monitor, view);
+  }
+
+  get view(): View {
+    return this.store.view;
+  }
+
+  ringVersion(): RingVersion {
+    return this.ring.current;
   }
 
   start(): void {

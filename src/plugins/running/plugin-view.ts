@@ -34,6 +34,13 @@ export class PluginView implements View {
     return this.current?.get(member) ?? (this.incarnations?.has(member) ? 'removed' : undefined);
   }
 
+  incarnationOf(member: Address): number {
+    const { host } = this;
+    return member === host.self
+      ? firstIncarnationOfBoot(host.boot)
+      : this.incarnations!.get(member)!;
+  }
+
   addSelf(): void {
     this.add('joined', this.host.self, firstIncarnationOfBoot(this.host.boot));
   }

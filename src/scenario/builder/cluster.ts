@@ -316,6 +316,7 @@ export function validateScenario(scenario: Scenario): void {
     programs: appMachines(scenario).filter(({ app }) => isProgram(app)),
     durationTicks,
     membership: built.membership,
+    store: built.store,
     customStore: built.customStore,
     ring: built.ring,
     storage: built.storage,

@@ -54,7 +54,7 @@ export type SingleAction =
 /** Returns one change for each node of an `addOwner` or `removeOwner` step, and none for other steps. */
 export function singleChangesOf(step: Action): OwnerChange<Address>[] {
   if ('addOwner' in step) {
-    const options = omitUndefined({ replaces: step.replaces, by: step.by });
+    const options = omitUndefined({ replaces: step.replaces, by: step.by, spare: step.spare });
     return [step.addOwner].flat().map((addOwner) => ({ addOwner, ...options }));
   }
   if (!('removeOwner' in step)) return [];
@@ -62,9 +62,9 @@ export function singleChangesOf(step: Action): OwnerChange<Address>[] {
   return [step.removeOwner].flat().map((removeOwner) => ({ removeOwner, ...options }));
 }
 
-/** Whether a production node waits for a step to add it to the ring, instead of adding itself. */
-export function isSpare(node: Address, steps: readonly Action[]): boolean {
-  return steps.some((step) => 'addOwner' in step && [step.addOwner].flat().includes(node));
+/** Returns the production nodes that wait for one of the steps, instead of adding themselves to the ring. */
+export function sparesOf(steps: readonly Action[]): Address[] {
+  return steps.flatMap((step) => ('addOwner' in step && step.spare !== false ? step.addOwner : []));
 }
 
 /** A fault that waits for a call of an app. */

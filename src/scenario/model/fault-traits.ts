@@ -27,9 +27,9 @@ interface FaultTraits {
   /**
    * A host that is `down` stays so until `restartAfter` or an `up` step, and `links` and `load` stay
    * changed until `for` or a `heal` step. A `device` is a disk or a clock, and `admin` is an
-   * operator's action on a server.
+   * operator's action on a server. A `data` step works on the records of the built-in store.
    */
-  readonly effect: HostEffect | 'links' | 'load' | 'heal' | 'ring' | 'traffic';
+  readonly effect: HostEffect | 'links' | 'load' | 'heal' | 'ring' | 'traffic' | 'data';
   /** The event that each targeted host records when the step runs. */
   readonly event: 'crashed' | 'started' | 'stopped' | 'paused' | 'resumed' | 'changed' | 'none';
   /** The valid targets: only `nodes`, also `apps`, or all `hosts`, which includes clients. */
@@ -61,6 +61,8 @@ const TRAITS = {
   removeOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'ringChanges' },
   forceRemove: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'dataLoss' },
   disk: { effect: 'device', event: 'changed', on: 'apps', preset: false, risk: 'none' },
+  plant: { effect: 'data', event: 'none', on: 'nodes', preset: false, risk: 'none' },
+  repair: { effect: 'data', event: 'none', on: 'nodes', preset: false, risk: 'none' },
   backup: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },
   restore: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'dataLoss' },
   clone: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },

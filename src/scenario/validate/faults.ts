@@ -17,6 +17,7 @@ import { isMessageName } from '../../host/base/segment';
 import { RING_SIZE } from '../../hash-table/ring/placement/course-hash';
 import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
 import { hasWal, type StorageOptions } from '../../hash-table/storage/storage-options';
+import type { StoreOptions } from '../../hash-table/store/store-options';
 import type { MembershipOptions } from '../../membership/core/parameters';
 import { customProtocolOf } from '../../membership/protocols';
 import { clusterNodeMessages } from '../../node/cluster/catalogs';
@@ -26,6 +27,7 @@ import { type ErrorLocation, itemAt, withDetail } from '../../common/field-locat
 import { InputError, quoteInput, truncateInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import { requireBetween, type Hosts, requireHosts, requireNodes } from './assertions';
+import { requireDataStep, requireOperationFilter } from './store-steps';
 import { requireDelay } from './network';
 import { requireInteger, type Validator } from '../../common/validators';
 import { type Faults, faults } from '../generated/validators';
@@ -43,6 +45,7 @@ interface Limits extends Hosts {
   readonly hasLoad?: boolean;
   readonly durationTicks: number;
   readonly membership: MembershipOptions;
+  readonly store?: StoreOptions | undefined;
   readonly customStore?: StoreReference | undefined;
   readonly ring: RingSettings;
   readonly storage: StorageOptions | undefined;
@@ -202,9 +205,12 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
     if (step.rolling !== true && (step.withinTicks ?? step.maxDowntime) !== undefined)
       throw new InputError(place, '`within` and `maxDowntime` need `rolling: true`');
   } else if ('partition' in step) requireGroups(place, step.partition);
-  else if ('link' in step)
+  else if (hasEffect(step, 'data')) requireDataStep(place, step, limits);
+  else if ('link' in step) {
     requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
-  else if (!hasEffect(step, 'up', 'pause', 'resume', 'load', 'heal', 'admin'))
+    if (step.operations)
+      requireOperationFilter(withDetail(place, 'operations'), step.operations, limits);
+  } else if (!hasEffect(step, 'up', 'pause', 'resume', 'load', 'heal', 'admin'))
     kindOf(step) satisfies 'stop' | 'clock' | 'burst' | 'interrupt';
 }
 

@@ -1,6 +1,6 @@
 /** Finds `addOwner` and `removeOwner` steps that the ring would reject. */
 
-import { type FaultStep, isSpare, singleChangesOf } from '../model/fault-plan';
+import { type FaultStep, singleChangesOf, sparesOf } from '../model/fault-plan';
 import { type Address, nodeName } from '../../host/base/address';
 import { itemAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
@@ -37,7 +37,8 @@ export function requireOwnerChanges(scenario: Scenario): void {
 export function findRejectedOwnerChanges({ faults, cluster }: Scenario): RejectedOwnerChange[] {
   if (faults.every((step) => ownerChangesOf(step).length === 0)) return [];
   const owners = new Set(startingNodes(cluster));
-  const selfAdding = cluster.preset ? cluster.later.filter((node) => !isSpare(node, faults)) : [];
+  const spares = sparesOf(faults);
+  const selfAdding = cluster.preset ? cluster.later.filter((node) => !spares.includes(node)) : [];
   const earliest = earliestChanges(faults, selfAdding);
   const replicas = cluster.store?.replicas ?? 0;
   return faults.flatMap((step, index) => {

@@ -11,7 +11,7 @@ import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/mod
 import type { Scenario } from '../../scenario/model/scenario';
 import type { OperationStep } from '../../scenario/parts/workload';
 import { isExecutionOf } from '../../scenario/model/step-ids';
-import { isPreload } from '../../hash-table/messages/request-numbers';
+import { isPlanted, isPreload } from '../../hash-table/messages/request-numbers';
 
 /**
  * The fields of a fault step that say when and how the fault ends. A recorded run omits them and
@@ -55,7 +55,7 @@ export class ClientRequestRecorder implements EventSink {
 
   on({ node, time, data }: ViewFor<ClientRequestRecorder>): void {
     const { client, operation, key, value, options } = data;
-    if (isPreload(data))
+    if (isPreload(data) && !isPlanted(data))
       this.preloads.set(key, { id: `preload ${key}`, at: time, operation, key, value });
     if (client === 0) return;
     const preload = this.preloads.get(key);

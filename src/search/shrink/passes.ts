@@ -282,7 +282,10 @@ function* smallerBursts(trials: Trials): Task<void> {
     if (!('burst' in step)) continue;
     const changed = (change: Partial<Faults['burst']>) => {
       const { faults } = trials.smallest;
-      return { ...trials.smallest, faults: faults.with(i, { ...faults[i]!, ...change }) };
+      return {
+        ...trials.smallest,
+        faults: faults.with(i, { ...(faults[i] as typeof step), ...change }),
+      };
     };
     if (step.keys !== undefined)
       yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));

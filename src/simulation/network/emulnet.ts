@@ -142,7 +142,7 @@ export interface Transport {
     bytes: number,
   ): void;
   /** Visits every scheduled, undelivered message, in no particular order. */
-  forEachInFlight(visit: (from: number, to: number) => void): void;
+  forEachInFlight(visit: (from: number, to: number, content: unknown) => void): void;
 }
 
 /** A message that is waiting because a link rule with `hold` has suspended delivery on its link. */
@@ -346,13 +346,14 @@ export class EmulNet {
     return cut || hold || loss === 1 ? undefined : delay;
   }
 
-  private beginTransit(from: number, to: number, { kind, name = kind }: Parcel): MessageTransit {
+  private beginTransit(from: number, to: number, parcel: Parcel): MessageTransit {
+    const { kind, name = kind, operations } = parcel;
     const transit = new MessageTransit(
       this.log.time,
       this.waitsAt(from)!,
       this.waitsAt(to)!,
       this.transport.bootOf(to),
-      (setting) => this.rules.deciding(setting, from, to, { kind, name }),
+      (setting) => this.rules.deciding(setting, from, to, { kind, name, operations }),
     );
     this.log.attach(transit);
     return transit;
@@ -387,6 +388,12 @@ export class EmulNet {
   ): void {
     this.leave(from, to);
     this.drop(reason, from, to, type, sentId);
+  }
+
+  /** Visits each message that has been sent but not delivered, including those that are held. */
+  forEachUndelivered(visit: (from: number, to: number, content: unknown) => void): void {
+    this.transport.forEachInFlight(visit);
+    for (const { from, to, parcel } of this.held) visit(from, to, parcel.content);
   }
 
   /** Drops the held messages that a sender sent before an event, if they are of this kind. */
@@ -568,10 +575,9 @@ export class EmulNet {
   /** Counts the messages already in flight on each link, when a capacity limit is first applied. */
   private countLoad(): LinkLoad {
     const load = new LinkLoad();
-    this.transport.forEachInFlight((from, to) => {
+    this.forEachUndelivered((from, to) => {
       load.add(from, to);
     });
-    for (const { from, to } of this.held) load.add(from, to);
     return load;
   }
 

@@ -3,12 +3,15 @@
  * fault injection and the `explain` command need no changes.
  */
 
+import { omitUndefined } from '../../common/omit-undefined';
 import { isMessageName } from '../../host/base/segment';
 
 /** Criteria for selecting messages. A message must match every criterion that is set. */
 export interface MessageFilter {
   /** The message kinds to match. Default: all. */
   readonly messages?: readonly string[];
+  /** Matches only the messages that serve one of these operations of a store. */
+  readonly operations?: readonly string[];
 }
 
 /** The message properties that a filter can test. */
@@ -16,11 +19,13 @@ export interface FilteredMessage {
   readonly kind: string;
   /** See `messageName`. Default: the kind. */
   readonly name?: string;
+  /** The operations that it serves. Known only once a filter has asked for them. */
+  readonly operations?: readonly string[] | undefined;
 }
 
 /** Extracts the message filter from a scenario's fault or from a link rule. */
-export function filterOf({ messages }: MessageFilter): MessageFilter {
-  return messages === undefined ? {} : { messages };
+export function filterOf<F extends MessageFilter>({ messages, operations }: F) {
+  return omitUndefined({ messages, operations }) as Pick<F, keyof MessageFilter>;
 }
 
 /**
@@ -28,9 +33,11 @@ export function filterOf({ messages }: MessageFilter): MessageFilter {
  * everything.
  */
 export function matchesFilter(
-  { kind, name = kind }: Partial<FilteredMessage>,
-  { messages }: MessageFilter,
+  { kind, name = kind, operations: served }: Partial<FilteredMessage>,
+  { messages, operations }: MessageFilter,
 ): boolean {
+  if (operations !== undefined && served?.some((each) => operations.includes(each)) !== true)
+    return false;
   if (messages === undefined) return true;
   if (name === undefined) return false;
   // A plug-in's `store.heartbeat` also matches the name that the plug-in gave it.
@@ -43,8 +50,9 @@ export function matchesFilter(
  * @param listed joins message kinds into a phrase such as `ping and ack`
  */
 export function describeFilter(
-  { messages }: MessageFilter,
+  { messages, operations }: MessageFilter,
   listed: (parts: readonly string[]) => string,
 ): string {
-  return messages === undefined ? '' : ` for ${listed(messages)}`;
+  const kinds = messages === undefined ? '' : ` for ${listed(messages)}`;
+  return operations === undefined ? kinds : `${kinds} in ${listed(operations)} operations`;
 }

@@ -1,6 +1,7 @@
 /** Lists the checks of a finished run, and explains the failed ones from its stored history. */
 
-import { CauseFinder } from '../../analysis/explain/cause/cause-finder';
+import type { CauseFinder } from '../../analysis/explain/cause/cause-finder';
+import { causeFinderOf } from '../../analysis/explain/cause/check-failure';
 import { explainVerdict } from '../../analysis/explain/explain-check';
 import { judgeCheck } from '../../analysis/explain/judge-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
@@ -107,7 +108,7 @@ export function* explainFailure(
   else {
     const alone = { ...scenario, expect: [expectation], expectFailure: [] };
     const judged = replay(judgeCheck(alone, expectation.check))[0]!;
-    const finder = CauseFinder.of(judged);
+    const finder = causeFinderOf(judged);
     if (finder !== undefined) yield* rerun(finder, source);
     explanation = replay(explainVerdict(judged, finder)).explanation;
   }

@@ -42,9 +42,16 @@ test('every kind of step is generated, unless there is a reason not to', () => {
       .flatMap((settings) => generatedSteps(production(settings)))
       .map(kindOf),
   );
-  // `for` and `loss` replace the first three. A forced removal loses writes, and the last three need
-  // users' code.
-  const exempt = ['resume', 'heal', 'lose', 'forceRemove', 'interrupt', 'upgrade', 'act'];
+  const exempt = [
+    // `for` and `loss` replace these.
+    ...['resume', 'heal', 'lose'],
+    // It loses writes.
+    'forceRemove',
+    // These set up by hand what lost messages and periodic repair bring about.
+    ...['plant', 'repair'],
+    // These need users' code.
+    ...['interrupt', 'upgrade', 'act'],
+  ];
   expect(FAULT_NAMES.filter((kind) => !generated.has(kind))).toEqual(exempt);
 });
 

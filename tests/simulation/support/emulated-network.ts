@@ -38,7 +38,7 @@ export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
     scheduleDelivery: (from, to, boot, type, content, sentId, ticks) =>
       carried.push({ from, to, boot, type, content, sentId, ticks }),
     forEachInFlight: (visit) => {
-      for (const { from, to } of carried) visit(from, to);
+      for (const { from, to, content } of carried) visit(from, to, content);
     },
   });
   const events: EventView[] = [];

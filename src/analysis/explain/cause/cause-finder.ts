@@ -1,9 +1,9 @@
 /** Finds the fault steps that a failure needs, by rerunning its seed with subsets of them. */
 
 import { minimize, minimizeSingly } from '../../../common/delta-debugging';
-import { isExplainable, type Problem, type Verdict } from '../../../history/verdict';
-import { Expectations } from '../../checks/expectations';
-import type { JudgedCheck } from '../judge-check';
+import type { RunRecord } from '../../../history/run';
+import type { Verdict } from '../../../history/verdict';
+import type { SeededScenario } from '../../../scenario/model/seeding';
 import type { Passes } from '../passes';
 import { RemovableSteps } from './removable-steps';
 
@@ -13,14 +13,6 @@ const EVENTS_MAX = 10_000_000;
 const RERUNS = { min: 12, max: 100 };
 /** Up to this many steps, trying each in turn takes about as many reruns as halving does. */
 const FEW_STEPS = 8;
-/** These checks compare a figure with a limit, and their reason states that figure. */
-const WITH_FIGURE = [
-  'availability',
-  'messageLoad',
-  'falseSuspicions',
-  'detectionTime',
-  'disseminationTime',
-];
 
 /** What the check finds in a rerun. A run that throws counts as one that fails in another way. */
 export interface Outcome extends Pick<Verdict, 'verdict' | 'reason'> {
@@ -42,9 +34,29 @@ export interface Cause {
   readonly without: readonly (Outcome & { readonly step: string })[];
 }
 
-interface Rerun extends Pick<Verdict, 'verdict' | 'reason'> {
+export const THROWN: Rerun = {
+  verdict: 'fail',
+  reason: 'the run throws an exception',
+  failures: [],
+};
+
+export interface Rerun extends Pick<Verdict, 'verdict' | 'reason'> {
   /** The kinds of problem that count as a failure in this rerun. */
   readonly failures: readonly string[];
+}
+
+/** Something that went wrong in a run, and a way to look for it in a rerun. */
+export interface Failure {
+  readonly run: RunRecord;
+  /** Its kind, as `Rerun.failures` names it. */
+  readonly kind: string;
+  /** What failed, as in "the check passes". */
+  readonly subject: 'check' | 'assertion';
+  /** Whether the reason of a verdict states a figure, which is worth giving without each step. */
+  readonly hasFigure: boolean;
+  readonly judge: (variant: SeededScenario) => Passes<Rerun>;
+  /** Returns the line of a test that injected a step. */
+  readonly siteOf?: ((id: string) => string | undefined) | undefined;
 }
 
 /** Unwinds the search when the reruns have used up their budget. */
@@ -60,26 +72,13 @@ export class CauseFinder {
   private next: Cause['next'];
   /** The result of each rerun, by the steps that it kept. */
   private readonly reruns = new Map<string, Rerun>();
-  private readonly failure: string;
   private readonly budget: number;
 
-  /** Returns undefined unless the check has found a problem, and a changed run can be checked. */
-  static of(judged: JudgedCheck): CauseFinder | undefined {
-    const { verdict, run } = judged;
-    const canRerun = run.scenario.cluster.recorded === undefined && verdict.check !== 'assertion';
-    return isExplainable(verdict) && canRerun ? new CauseFinder(judged) : undefined;
-  }
-
-  private constructor(private readonly judged: JudgedCheck) {
-    this.steps = new RemovableSteps(judged.run);
+  constructor(readonly failure: Failure) {
+    this.steps = new RemovableSteps(failure.run);
     this.smallest = this.steps.ids;
-    this.failure = kindOf(judged.problems[0]!);
-    const affordable = Math.floor(EVENTS_MAX / judged.run.counts.events);
+    const affordable = Math.floor(EVENTS_MAX / failure.run.counts.events);
     this.budget = Math.min(RERUNS.max, Math.max(RERUNS.min, affordable));
-  }
-
-  get hasFigure(): boolean {
-    return WITH_FIGURE.includes(this.judged.verdict.check);
   }
 
   /** The number of steps that the reruns have cleared or shown to be needed. */
@@ -125,7 +124,7 @@ export class CauseFinder {
       yield* this.dropLatentCauses();
       this.areCausesKnown = true;
       yield* this.findNextFailure();
-      if (this.hasFigure) for (const step of all) yield* this.fails(except(all, [step]));
+      if (this.failure.hasFigure) for (const step of all) yield* this.fails(except(all, [step]));
     } catch (error) {
       if (!(error instanceof ExhaustedError)) throw error;
     }
@@ -134,7 +133,7 @@ export class CauseFinder {
   /** Later steps go first, because an explanation is about the earliest problem of a check. */
   private *minimalSubset(
     failing: readonly string[],
-    failure = this.failure,
+    failure = this.failure.kind,
   ): Passes<readonly string[]> {
     const startOf = (id: string) => this.steps.executed([id])[0]?.at ?? Number.MAX_VALUE;
     const latestFirst = failing.toSorted((a, b) => startOf(a) - startOf(b)).reverse();
@@ -180,7 +179,7 @@ export class CauseFinder {
   private *findNextFailure(): Passes<void> {
     const rest = except(this.steps.ids, this.causes.flat());
     const { reason = '', failures: [failure] = [] } = this.reruns.get(JSON.stringify(rest)) ?? {};
-    if (failure === undefined || failure === this.failure) return;
+    if (failure === undefined || failure === this.failure.kind) return;
     this.next = { reason, steps: yield* this.minimalSubset(rest, failure) };
   }
 
@@ -188,11 +187,11 @@ export class CauseFinder {
     const rerun = this.reruns.get(JSON.stringify(kept));
     if (rerun === undefined) return undefined;
     const { verdict, reason, failures } = rerun;
-    return { verdict, reason, isSameFailure: failures.includes(this.failure) };
+    return { verdict, reason, isSameFailure: failures.includes(this.failure.kind) };
   }
 
   /** Whether the run with only these steps has this failure. */
-  private *fails(kept: readonly string[], failure = this.failure): Passes<boolean> {
+  private *fails(kept: readonly string[], failure = this.failure.kind): Passes<boolean> {
     const name = JSON.stringify(kept);
     const rerun = this.reruns.get(name) ?? (yield* this.runWith(kept));
     this.reruns.set(name, rerun);
@@ -201,25 +200,9 @@ export class CauseFinder {
 
   private *runWith(kept: readonly string[]): Passes<Rerun> {
     if (this.reruns.size === this.budget) throw new ExhaustedError();
-    const { expectation, run, verdict: original } = this.judged;
     const scenario = this.steps.without(except(this.steps.ids, kept));
-    const checks = new Expectations({ ...scenario, expect: [expectation], expectFailure: [] });
-    const variant = { scenario, seed: run.seed };
-    const rerun = yield { sinks: checks.sinks, isEnough: () => false, variant };
-    if (rerun.hasThrown === true)
-      return { verdict: 'fail', reason: 'the run throws an exception', failures: [] };
-    const [result, problems] = checks.evaluate(rerun)[0]!;
-    const { verdict, reason } = result.verdict;
-    const kinds = problems.map(kindOf);
-    // A problem that is still pending counts only if it was pending in the original run too.
-    const pending =
-      verdict === original.verdict ? kinds.filter((each) => each === this.failure) : [];
-    return { verdict, reason, failures: verdict === 'fail' ? kinds : pending };
+    return yield* this.failure.judge({ scenario, seed: this.failure.run.seed });
   }
-}
-
-function kindOf({ code, site }: Problem): string {
-  return JSON.stringify([code, site]);
 }
 
 function except(ids: readonly string[], removed: readonly string[]): string[] {

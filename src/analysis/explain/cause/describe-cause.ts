@@ -2,7 +2,6 @@
 
 import { groupBy } from '../../../common/group-by';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { formatStepName } from '../../state/fault-steps';
 import { wrapLine } from '../../wrap-line';
 import { joinWithAnd } from '../format/join-with-and';
 import type { Section } from '../types';
@@ -15,10 +14,10 @@ const NAMED_MAX = 4;
 const CAUSES_NAMED_MAX = 2;
 const LISTED_MAX = 10;
 
-const RESULTS: Readonly<Record<Outcome['verdict'], string>> = {
-  pass: 'the check passes',
-  unknown: 'the check is undecided and does not find this problem',
-  fail: 'the run fails in another way',
+const RESULTS: Readonly<Record<Outcome['verdict'], (subject: string) => string>> = {
+  pass: (subject) => `the ${subject} passes`,
+  unknown: (subject) => `the ${subject} is undecided and does not find this problem`,
+  fail: () => 'the run fails in another way',
 };
 
 /** The section for the first screen, which describes the steps if there is room. */
@@ -29,7 +28,8 @@ export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
     const line = `Cause: ${source} or the code, because the scenario has no fault steps.`;
     return { role: 'needs', lines: [line] };
   }
-  const lines = describedLines(finder, scenario) ?? linesOf(cause, (ids) => [formatSteps(ids)]);
+  const lines =
+    describedLines(finder, scenario) ?? linesOf(finder, (ids) => [formatSteps(ids, finder)]);
   const title =
     cause.untested.length === 0
       ? 'Cause, confirmed by reruns of this seed'
@@ -47,21 +47,27 @@ export function stepSections(finder: CauseFinder, scenario: Scenario): Section[]
 }
 
 /** For a check that compares a figure with a limit, gives that figure without each step. */
-export function costSection({ cause, hasFigure, steps }: CauseFinder): Section {
+export function costSection(finder: CauseFinder): Section {
+  const { cause, steps } = finder;
   const isBlamed = (step: string) => Number(!cause.notNeeded.includes(step));
-  const ranked = (hasFigure ? cause.without : []).toSorted(
+  const ranked = (finder.failure.hasFigure ? cause.without : []).toSorted(
     (a, b) => isBlamed(b.step) - isBlamed(a.step),
   );
   const lines = Array.from(
     groupBy(ranked, ({ reason }) => reason),
     ([reason, alike]) => {
-      const names = formatSteps(alike.map(({ step }) => step));
+      const names = formatSteps(
+        alike.map(({ step }) => step),
+        finder,
+      );
       return `Without ${alike.length > 1 ? 'any one of ' : ''}${names}: ${reason}.`;
     },
   );
   const untested = steps.ids.filter((id) => !ranked.some(({ step }) => step === id));
   const rest =
-    lines.length > 0 && untested.length > 0 ? [`Not tested: ${formatSteps(untested)}.`] : [];
+    lines.length > 0 && untested.length > 0
+      ? [`Not tested: ${formatSteps(untested, finder)}.`]
+      : [];
   return { role: 'costs', title: 'What each step costs', lines: [...limited(lines), ...rest] };
 }
 
@@ -71,33 +77,39 @@ function limited(lines: readonly string[]): string[] {
   return [...lines.slice(0, LISTED_MAX), ...more];
 }
 
-function nameStep(id: string, { steps }: CauseFinder, scenario: Scenario): string {
-  return formatStepName({ id }) + describeStep(steps.executed([id]), scenario);
+function nameStep(id: string, finder: CauseFinder, scenario: Scenario): string {
+  return formatSteps([id], finder) + describeStep(finder.steps.executed([id]), scenario);
 }
 
 /** Returns undefined if the descriptions of the steps do not fit the first screen. */
 function describedLines(finder: CauseFinder, scenario: Scenario): string[] | undefined {
-  const lines = linesOf(finder.cause, (ids) => ids.map((id) => nameStep(id, finder, scenario)));
+  const lines = linesOf(finder, (ids) => ids.map((id) => nameStep(id, finder, scenario)));
   return lines.flatMap((line) => wrapLine(`  ${line}`)).length <= LINES_MAX ? lines : undefined;
 }
 
 /** @param name returns one or more phrases for a set of steps */
-function linesOf(cause: Cause, name: (ids: readonly string[]) => string[]): string[] {
+function linesOf(finder: CauseFinder, name: (ids: readonly string[]) => string[]): string[] {
+  const { cause } = finder;
   const { steps, others, untested, next } = cause;
   const hidden = next?.steps ?? [];
   const notNeeded = cause.notNeeded.filter((id) => !hidden.includes(id));
   const rest = [
     ...(hidden.length > 0 ? [`The next failure needs ${name(hidden).join(', with ')}.`] : []),
     ...(next && hidden.length === 0 ? ['The next failure needs no fault step.'] : []),
-    ...(notNeeded.length > 0 ? [`Not needed: ${formatSteps(notNeeded)}.`] : []),
-    ...(untested.length > 0 ? [`Not tested: ${formatSteps(untested)}.`] : []),
+    ...(notNeeded.length > 0 ? [`Not needed: ${formatSteps(notNeeded, finder)}.`] : []),
+    ...(untested.length > 0 ? [`Not tested: ${formatSteps(untested, finder)}.`] : []),
   ];
   if (steps.length === 0) {
     if (untested.length > 0) return rest;
-    return [`No fault step: the run has the same problem without ${formatSteps(notNeeded)}.`];
+    return [
+      `No fault step: the run has the same problem without ${formatSteps(notNeeded, finder)}.`,
+    ];
   }
   const named = name(steps).map((phrase) => `${phrase}.`);
-  const first = named.with(-1, `${named.at(-1)!} ${describeNeed(cause)}`.trimEnd());
+  const first = named.with(
+    -1,
+    `${named.at(-1)!} ${describeNeed(cause, finder.failure.subject)}`.trimEnd(),
+  );
   const further = others
     .slice(0, CAUSES_NAMED_MAX)
     .map((ids) => `Also enough: ${name(ids).join(', with ')}.`);
@@ -107,20 +119,31 @@ function linesOf(cause: Cause, name: (ids: readonly string[]) => string[]): stri
 }
 
 /** Claims only what a rerun of the whole scenario without that step has shown. */
-function describeNeed({ steps, others, without }: Cause): string {
+function describeNeed({ steps, others, without }: Cause, subject: string): string {
   const isOne = steps.length === 1;
   if (others.length > 0 || without.some((each) => steps.includes(each.step) && each.isSameFailure))
     return `${isOne ? 'It is' : 'Together, they are'} enough, but there is another cause.`;
   const verdicts = steps.map((id) => without.find(({ step }) => step === id)?.verdict);
   if (verdicts.includes(undefined)) return '';
-  const results = [...new Set(verdicts)].map((verdict) => RESULTS[verdict!]).join(' or ');
+  const results = [...new Set(verdicts)].map((verdict) => RESULTS[verdict!](subject)).join(' or ');
   return `Without ${isOne ? 'it' : 'any one of them'}, ${results}.`;
 }
 
-function formatSteps(ids: readonly string[]): string {
-  if (ids.length === 1) return formatStepName({ id: ids[0]! });
-  const names = ids.map((id) => JSON.stringify(id));
-  const isLong = names.length > NAMED_MAX;
+/** Names a step that a test injected by its line, and any other by its ID. */
+function formatSteps(ids: readonly string[], { failure }: CauseFinder): string {
+  const sites = [...new Set(ids.flatMap((id) => failure.siteOf?.(id) ?? []))];
+  const listed = ids
+    .filter((id) => failure.siteOf?.(id) === undefined)
+    .map((id) => JSON.stringify(id));
+  const steps = listed.length === 1 ? 'step' : 'steps';
+  const calls = ids.length - listed.length === 1 ? 'the call at' : 'the calls at';
+  return [
+    ...(listed.length === 0 ? [] : [`${steps} ${abridged(listed)}`]),
+    ...(sites.length === 0 ? [] : [`${calls} ${abridged(sites)}`]),
+  ].join(', and ');
+}
+
+function abridged(names: readonly string[]): string {
   const rest = `${names.length - NAMED_MAX + 1} more`;
-  return `steps ${joinWithAnd(isLong ? [...names.slice(0, NAMED_MAX - 1), rest] : names)}`;
+  return joinWithAnd(names.length > NAMED_MAX ? [...names.slice(0, NAMED_MAX - 1), rest] : names);
 }

@@ -38,7 +38,7 @@ export class RemovableSteps {
       // A node that lost its disk as it started must still start.
       if ('start' in step && ids.includes(step.id)) return [{ ...step, wipe: false }];
       // A production node would add itself if no step named it.
-      if ('addOwner' in step)
+      if ('addOwner' in step && step.spare !== false)
         return [{ id: step.id, at: scenario.durationTicks, addOwner: step.addOwner }];
       return [];
     });
@@ -86,5 +86,5 @@ function isRecovery(step: FaultStep): boolean {
       ([name, value]: [string, unknown]) =>
         DEVICE_SETTINGS.includes(name) && Boolean(Array.isArray(value) ? value.length : value),
     );
-  return hasEffect(step, 'heal', 'resume') || 'backup' in step;
+  return hasEffect(step, 'heal', 'resume') || 'backup' in step || 'repair' in step;
 }

@@ -1,7 +1,7 @@
 /** Traces a write to explain why some replicas did not have it. */
 
 import { covers } from '../../../hash-table/data/record';
-import { isPreload } from '../../../hash-table/messages/request-numbers';
+import { isPlanted, isPreload } from '../../../hash-table/messages/request-numbers';
 import { nodeName, parseAddress } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { Version } from '../../../host/stored-record';
@@ -160,6 +160,7 @@ export class MissedWrite {
 
   private describeRequest(node: string, before: number, context: ExplainContext): string {
     const { operationTrace } = this;
+    if (isPlanted(this.of)) return 'had not received the planted write from another replica';
     if (isPreload(this.of))
       return 'had received the key neither by preload nor from another replica';
     const result = operationTrace.resultAt(node, before);

@@ -12,7 +12,7 @@ import { formatStepName, stepOf } from '../../state/fault-steps';
 import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from '../times';
 import { pluralize } from '../../../common/pluralize';
 import { describeMove, describeRejection } from './describe-ring-change';
-import { isPreload } from '../../../hash-table/messages/request-numbers';
+import { isPlanted, isPreload } from '../../../hash-table/messages/request-numbers';
 import { quoteValue } from '../../../common/quote-value';
 import { abbreviatePadding } from '../../../scenario/parts/value-padding';
 
@@ -331,6 +331,7 @@ export function describeOperation(
   },
   style: IdStyle = {},
 ): string {
+  if (isPlanted({ client, request })) return `planted ${operation} of ${quoteValue(key)}`;
   if (isPreload({ client, request })) return `preload of ${quoteValue(key)}`;
   const name = `${command?.name ?? operation} of ${quoteValue(key)}`;
   return isInternalClient(client)

@@ -10,6 +10,7 @@ import { describeFilter } from '../../../simulation/network/message-filter';
 import { joinWithAnd } from './join-with-and';
 import { nodesIn } from '../../state/fault-steps';
 import { formatPercent } from '../../../common/percent';
+import { quoteValue } from '../../../common/quote-value';
 
 /**
  * Describes a fault step, for example `30% loss from n1 to n3`. Returns an empty string for other
@@ -33,6 +34,11 @@ export function describeFault(step: ResolvedFault, tickMicros?: number): string 
     return `disk on ${describeTarget(step.disk)} ${describeDiskFault(step, duration)}`;
   if ('stop' in step) return `SIGTERM sent to ${describeTarget(step.stop)}`;
   if ('upgrade' in step) return `upgrade of ${describeTarget(step.upgrade)}`;
+  if ('plant' in step) {
+    const what = step.value === undefined ? 'tombstone' : `value ${quoteValue(step.value)}`;
+    return `${what} of ${quoteValue(step.key!)} planted on ${describeTarget(step.plant)}`;
+  }
+  if ('repair' in step) return `anti-entropy started on ${describeTarget(step.repair)}`;
   if ('backup' in step) return `backup of ${describeTarget(step.backup)} taken`;
   if ('restore' in step) return `${describeTarget(step.restore)} restored from backup`;
   if ('clone' in step) return `clone of ${describeTarget(step.clone)} started`;

@@ -15,7 +15,7 @@ import { EVENTS_FILE, detectEdits, type SavedRun } from '../../../history/saved-
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { driveRun } from '../../runs/drive-command';
-import { VERSION } from '../../terminal/cli-name';
+import { VERSION } from '../../../common/bundle';
 import { type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import type { ReportPart } from './reports';

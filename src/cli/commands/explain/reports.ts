@@ -1,6 +1,6 @@
 /** Builds the report on an event or on a check's result, for a simulated or a recorded run. */
 
-import { CauseFinder } from '../../../analysis/explain/cause/cause-finder';
+import { causeFinderOf } from '../../../analysis/explain/cause/check-failure';
 import {
   type ExplainedVerdict,
   explainSiblings,
@@ -109,7 +109,7 @@ export async function reportCheck(request: ExplainRequest, name: string): Promis
     const hint = suggestName(name, [...checkNamesOf(scenario), ...rows.map(({ test }) => test)]);
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
-  const finders = all.map((judged) => (request.reruns ? CauseFinder.of(judged) : undefined));
+  const finders = all.map((judged) => (request.reruns ? causeFinderOf(judged) : undefined));
   let exitCode: number | undefined;
   for (const finder of finders)
     if (finder !== undefined) exitCode ??= await rerunUntilSignal(finder, request.source());

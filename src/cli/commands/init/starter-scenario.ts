@@ -1,4 +1,4 @@
-/** The files that `init` writes without a template: a commented scenario and a Jest test. */
+/** The files that `init` writes without a template: a commented scenario and two Jest tests. */
 
 export const SCENARIO = 'scenario.yaml';
 export const SCHEMA = 'scenario.schema.json';
@@ -49,7 +49,19 @@ expect:
 
 const TEST_TEXT = `const { join } = require('node:path');
 const { test } = require('ringsim/jest');
-const { loadScenario } = require('ringsim');
+const { cluster, loadScenario, simulation } = require('ringsim');
+
+// Act, wait for the effect, and look inside a node.
+test('a replica that was cut off gets the write that it missed', () => {
+  const sim = simulation(cluster({ duration: '5min', nodes: 3, replication: { hints: {} } })).settle();
+  const partition = sim.partition([['n1', 'n2'], ['n3']]);
+  expect(sim.result(sim.node('n1').put('pear', 'green')).outcome).toBe('ok');
+  expect(sim.node('n3').stored('pear')).toBeUndefined();
+
+  sim.heal(partition);
+  sim.settle();
+  expect(sim.node('n3').stored('pear').value).toBe('green');
+});
 
 const FILE = join(__dirname, '${SCENARIO}');
 

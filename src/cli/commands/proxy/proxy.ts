@@ -9,7 +9,7 @@ import type { ProxyServer } from '../../../server/proxy/proxy-server';
 import { readProxyCredentials } from '../../flags/credentials';
 import { parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
-import { VERSION } from '../../terminal/cli-name';
+import { VERSION } from '../../../common/bundle';
 import { onStopSignal } from '../../../os/stop-signals';
 import { command, requireNoPositionals } from '../../flags/command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';

@@ -8,7 +8,7 @@ import { Coverage } from '../../../recording/merge/coverage';
 import { describeEnding, type Recording } from '../../../recording/recording';
 import { type Difference, Replayer } from '../../../recording/replayer';
 import { formatCommand } from '../../files/scenario-file';
-import { VERSION } from '../../terminal/cli-name';
+import { VERSION } from '../../../common/bundle';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { findEventAt } from './replay-until';
 import { pluralize } from '../../../common/pluralize';

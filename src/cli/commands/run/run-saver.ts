@@ -13,7 +13,7 @@ import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
 import { OperationsCsv } from './operations-csv';
-import { VERSION } from '../../terminal/cli-name';
+import { VERSION } from '../../../common/bundle';
 
 export interface SaveOptions {
   /** The file given to `--events`. */

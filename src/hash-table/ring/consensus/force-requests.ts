@@ -48,6 +48,10 @@ export class ForceRequests {
     private readonly options: ForceOptions,
   ) {}
 
+  get isPending(): boolean {
+    return this.request !== undefined;
+  }
+
   /** Starts a request to remove `members` by force, replacing any earlier request. */
   begin(members: readonly Address[]): void {
     this.end();

@@ -24,6 +24,10 @@ export class MemberView implements View {
     return NAMES[stateOf(this.table, member)];
   }
 
+  incarnationOf(member: Address): number {
+    return this.table.incarnationAt(this.table.find(member));
+  }
+
   *members(): Iterable<Address> {
     for (let index = 0; index < this.table.size; index++) {
       if (isInView(this.table.stateAt(index))) yield this.table.addressAt(index);

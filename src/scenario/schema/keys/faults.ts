@@ -1,6 +1,7 @@
 /** The actions that a fault step can perform, with their parameters. */
 
 import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
+import { ALL_OPERATIONS } from '../../../hash-table/messages/store-messages';
 import { FILES } from '../../../hash-table/storage/file-names';
 import { DISK_ERRORS } from '../../../simulation/disk';
 import {
@@ -157,6 +158,11 @@ export const FAULTS = {
           implicitDefault: 'all',
         },
       ),
+      operations: list(
+        'Change only the requests and replies that serve these operations, such as `[read]`.',
+        word('An operation.', ALL_OPERATIONS),
+        { implicitDefault: 'all messages' },
+      ),
       for: faultDuration,
     },
   ),
@@ -220,6 +226,10 @@ export const FAULTS = {
     {
       replaces: node('Owner, up or down, whose tokens the new node takes over.'),
       by,
+      spare: flag(
+        'Whether a production node starts as a spare, which waits for this step instead of adding itself.',
+        { implicitDefault: 'true' },
+      ),
     },
   ),
   removeOwner: keyedFaultWithShorthand('Removes an owner from the ring.', 'node', changedOwner, {
@@ -263,6 +273,21 @@ export const FAULTS = {
       ),
     },
     { changes: ['slow', 'slowSync', 'stall', 'fails', 'full', 'rot'] },
+  ),
+  plant: nodeFault(
+    nodeTarget(
+      'Stores a new version of a key on these nodes only. The checks treat it as a write that nobody acknowledged.',
+    ),
+    {
+      key: text('The key.'),
+      value: text('The value to store.'),
+      tombstone: flag('Store a tombstone instead of a value.'),
+    },
+  ),
+  repair: nodeFault(
+    nodeTarget(
+      'Makes nodes compare their data with all other replicas now. Needs `replication.antiEntropy`.',
+    ),
   ),
   backup: nodeFault(
     nodeTarget(

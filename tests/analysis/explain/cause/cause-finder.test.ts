@@ -1,4 +1,4 @@
-import { CauseFinder } from '../../../../src/analysis/explain/cause/cause-finder';
+import { causeFinderOf } from '../../../../src/analysis/explain/cause/check-failure';
 import {
   causeSection,
   costSection,
@@ -34,7 +34,7 @@ function find(scenario: Scenario, events?: number) {
   const seeded = { scenario, seed: '1' };
   const judged = runPasses(seeded, judgeCheck(scenario, scenario.expect[0]!.check))[0]!;
   const counts = { ...judged.run.counts, ...(events !== undefined && { events }) };
-  const finder = CauseFinder.of({ ...judged, run: { ...judged.run, counts } })!;
+  const finder = causeFinderOf({ ...judged, run: { ...judged.run, counts } })!;
   runPasses(seeded, finder.rerun());
   return { finder, cause: finder.cause, ...causeSection(finder, scenario) };
 }
@@ -72,7 +72,7 @@ test('several steps that each suffice', () => {
 test('reruns that stop before they have found the second cause do not deny it', () => {
   const scenario = store([crash('a', '[n2, n3]'), cut('b', '[n2, n3]'), CLOCK]);
   const seeded = { scenario, seed: '1' };
-  const finder = CauseFinder.of(runPasses(seeded, judgeCheck(scenario, 'availability'))[0]!)!;
+  const finder = causeFinderOf(runPasses(seeded, judgeCheck(scenario, 'availability'))[0]!)!;
   const passes = finder.rerun();
   for (let pass = passes.next(); !pass.done && finder.cause.without.length === 0;) {
     const { variant, sinks } = pass.value;

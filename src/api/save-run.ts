@@ -1,0 +1,38 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Run } from '../application/run';
+import { VERSION } from '../common/bundle';
+import { InputError } from '../common/input-error';
+import { describeSystemError } from '../common/system-error';
+import { EventLogWriter } from '../history/event-log';
+import { replayScenario } from '../history/replay-scenario';
+import { createSavedRun, EVENTS_FILE, RUN_BYTES_MAX, RUN_FILE } from '../history/saved-run';
+import { withPathsFrom } from '../io/app-programs';
+
+/**
+ * Saves a finished run as `run --save` does, with the operations and faults that the test added. The
+ * commands `replay`, `view` and `explain` accept the directory.
+ * @throws InputError if the run has not finished, or the files cannot be written
+ */
+export function saveRun(run: Run, directory: string): void {
+  if (!(run instanceof Run) || typeof directory !== 'string')
+    throw new InputError('saveRun', 'pass the run that finish() returned, and a directory');
+  const { scenario, seed, verdicts, expected } = run;
+  const lines: string[] = [];
+  const header = { scenario: scenario.name, seed, level: 'outcomes' } as const;
+  const log = new EventLogWriter(header, Infinity, (line) => lines.push(`${line}\n`));
+  run.events.replayInto(log).finish();
+  const events = { level: header.level, kept: log.kept, leftOut: run.events.leftOut };
+  const record = { ...run.record(), scenario: withPathsFrom(directory, replayScenario(run)) };
+  const saved = createSavedRun(record, { verdicts, expected, events }, VERSION);
+  const text = `${JSON.stringify(saved, null, 2)}\n`;
+  if (Buffer.byteLength(text) > RUN_BYTES_MAX)
+    throw new InputError('saveRun', `the run has too many steps for ${RUN_FILE}; use fewer`);
+  try {
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, EVENTS_FILE), lines.join(''));
+    writeFileSync(join(directory, RUN_FILE), text);
+  } catch (error) {
+    throw new InputError(directory, `cannot be written: ${describeSystemError(error)}`);
+  }
+}

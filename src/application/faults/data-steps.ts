@@ -1,0 +1,129 @@
+/** Applies `plant` and `repair`, the steps that work on the records of the built-in store. */
+
+import { timeAfter } from '../../hash-table/clock/hybrid-clock';
+import { applyWrite } from '../../hash-table/conflicts/dotted-write';
+import {
+  laterVersion,
+  NO_EXPIRY,
+  NO_VERSION,
+  tombstone,
+  versionAt,
+} from '../../hash-table/data/record';
+import { FIRST_PLANT_REQUEST } from '../../hash-table/messages/request-numbers';
+import type { StoreEvent } from '../../hash-table/messages/store-events';
+import type { ReplicatedStore } from '../../hash-table/replicated-store';
+import type { Address } from '../../host/base/address';
+import type { StoredRecord, Version } from '../../host/stored-record';
+import type { Faults } from '../../scenario/generated/validators';
+import { COORDINATOR } from '../../scenario/parts/clients';
+import type { Kernel } from '../../simulation/kernel';
+import { builtInNodeAt } from '../built-in-node';
+import type { Deployment } from '../production/deployment';
+
+interface PlantedWrite {
+  readonly operation: 'put' | 'delete';
+  readonly key: string;
+  readonly value: string;
+}
+
+export class DataSteps {
+  private plants = 0;
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly deployment: Deployment | undefined,
+  ) {}
+
+  /** Returns the nodes that were ready for the record. The history shows a write of unknown outcome. */
+  plant(id: string, step: Faults['plant'], targets: readonly Address[]): Address[] {
+    const stores = this.readyStores(targets);
+    if (stores.length === 0) return [];
+    const { key = '', value = '' } = step;
+    const write: PlantedWrite = { operation: step.tombstone ? 'delete' : 'put', key, value };
+    const number = ++this.plants;
+    const version = this.newestVersion(key, stores[0]!, number);
+    const record = recordOf(write, version, stores);
+    const request = { client: 0, request: FIRST_PLANT_REQUEST + number, ...write };
+    this.record({ kind: 'invoked', ...request });
+    this.record({
+      kind: 'completed',
+      ...request,
+      outcome: 'unknown',
+      reason: 'no quorum',
+      version,
+    });
+    return this.runOn(stores, id, 'plant', ({ replica }) => {
+      replica.preload(key, record, () => undefined);
+    });
+  }
+
+  /** Returns the nodes that were ready to compare their data. */
+  repair(id: string, targets: readonly Address[]): Address[] {
+    return this.runOn(this.readyStores(targets), id, 'repair', ({ replica, repairs }) => {
+      replica.afterWrites(() => {
+        repairs.antiEntropy!.syncWithAll();
+      });
+    });
+  }
+
+  /**
+   * The version exceeds every record and promise of the key, as that of a write with a quorum would.
+   * No node has the storage ID 0, so an operation in the same tick still gets a later version.
+   */
+  private newestVersion(key: string, { context }: ReplicatedStore, number: number): Version {
+    const newest = this.readyStores(this.kernel.upNodes())
+      .flatMap(({ replica, store }) => [replica.stateOf(key)?.version, store.promises?.openOf(key)])
+      .reduce<Version>(laterVersion, NO_VERSION);
+    return versionAt(timeAfter(newest, context.clock.wall.now()), 0, number);
+  }
+
+  private readyStores(nodes: readonly Address[]): ReplicatedStore[] {
+    return nodes
+      .flatMap((node) => builtInNodeAt(this.kernel, this.deployment, node)?.store ?? [])
+      .filter(({ replica }) => !replica.recovering);
+  }
+
+  /** Works from a timer of each node, because storage may abort the handler that calls it. */
+  private runOn(
+    stores: readonly ReplicatedStore[],
+    id: string,
+    text: string,
+    work: (store: ReplicatedStore) => void,
+  ): Address[] {
+    return stores.map((store) => {
+      const { host, after } = store.context;
+      this.kernel.changed(host.self, id, text);
+      after(0, work.bind(undefined, store));
+      return host.self;
+    });
+  }
+
+  private record(event: StoreEvent): void {
+    this.kernel.record(COORDINATOR, event);
+  }
+}
+
+/** With vector clocks, the write replaces only what its nodes hold, so others keep their siblings. */
+function recordOf(
+  { operation, key, value }: PlantedWrite,
+  stamp: Version,
+  stores: readonly ReplicatedStore[],
+): StoredRecord {
+  if (stores[0]!.context.options.clock !== 'vector') {
+    if (operation === 'delete') return tombstone(stamp);
+    return { version: stamp, deleted: false, value, expiresAt: undefined };
+  }
+  const held = stores.reduce<StoredRecord | undefined>((merged, { replica }) => {
+    const record = replica.stateOf(key);
+    return record === undefined ? merged : replica.conflicts.merge(merged, record);
+  }, undefined);
+  const write = { operation, value, stamp, expiresAt: NO_EXPIRY, isRetry: false, isBlind: true };
+  // A blind write that replaces every sibling cannot be rejected.
+  return applyWrite(
+    held,
+    write,
+    { actor: stamp.counter, counter: 1 },
+    -Infinity,
+    {},
+  ) as StoredRecord;
+}

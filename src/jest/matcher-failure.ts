@@ -1,0 +1,53 @@
+/** Looks for the failure of a matcher in reruns, by evaluating the matcher on each of them. */
+
+import { type Failure, type Rerun, THROWN } from '../analysis/explain/cause/cause-finder';
+import type { Passes } from '../analysis/explain/passes';
+import { InputError } from '../common/input-error';
+import { eventListOf } from '../history/event-list';
+import { EVENT_LEVELS, type EventLevel, History } from '../history/history';
+import { operationsOf } from '../history/operation';
+import type { SeededScenario } from '../scenario/model/seeding';
+import type { Judgment, Rejudge } from './matcher';
+import type { ObservedRun } from './observation';
+
+/** A rerun lacks what the matcher is about, so it shows nothing about the failure. */
+export class CannotJudgeError extends Error {}
+
+/** @param scenario replays the run */
+export function matcherFailure(
+  run: ObservedRun,
+  scenario: SeededScenario['scenario'],
+  original: Judgment,
+  rejudge: Rejudge,
+): Omit<Failure, 'siteOf'> {
+  const levels = Object.keys(EVENT_LEVELS) as EventLevel[];
+  const level = levels.find((each) => EVENT_LEVELS[each].length === run.events.kinds.length)!;
+
+  function* judge(variant: SeededScenario): Passes<Rerun> {
+    const history = new History(level, undefined, variant.scenario);
+    const record = yield { sinks: [history], isEnough: () => false, variant };
+    if (record.hasThrown === true) return THROWN;
+    const { verdict, code, subject } = judgeRerun(rejudge, {
+      ...variant,
+      events: eventListOf(history),
+      operations: operationsOf(record, history),
+      idleSteps: [],
+      now: run.now,
+      record: () => record,
+    });
+    if (subject !== original.subject) throw new CannotJudgeError();
+    return { verdict, reason: '', failures: verdict === 'fail' ? [code] : [] };
+  }
+
+  const replayed = { ...run.record(), scenario };
+  return { run: replayed, kind: original.code, subject: 'assertion', hasFigure: false, judge };
+}
+
+function judgeRerun(rejudge: Rejudge, rerun: ObservedRun): Judgment {
+  try {
+    return rejudge(rerun);
+  } catch (error) {
+    if (error instanceof TypeError || error instanceof InputError) throw new CannotJudgeError();
+    throw error;
+  }
+}
