@@ -7,6 +7,7 @@ import { searchingTest } from '../../src/jest/test-search';
 import { type AddTest, seededTest } from '../../src/jest/test-seeds';
 import { Heartbeat } from '../../src/membership/heartbeat/heartbeat';
 import { Stabilizer } from '../../src/hash-table/repair/stabilizer';
+import { Replica } from '../../src/hash-table/replica/replica';
 import { Coordinator } from '../../src/hash-table/requests/eventual/coordinator';
 import { codeBlocksOf, readDocument } from '../support/documents';
 import { patchMethod } from '../support/patch-method';
@@ -24,8 +25,20 @@ const REMOVES_SUSPECTS: Bug = [
     },
 ];
 
+const NEEDS_ONE_REPLY: Bug = [
+  Coordinator,
+  'decide',
+  (decide) =>
+    function (this: Coordinator, job, call: { quorum: object }) {
+      Object.assign(call.quorum, { required: 1 });
+      decide.call(this, job, call);
+    },
+];
+
 /** For each title, one bug for each of its claims. */
 const BUGS: Readonly<Record<string, readonly Bug[]>> = {
+  'a read needs two of three replicas': [NEEDS_ONE_REPLY],
+  'a read repairs an outdated replica': [[Replica, 'onCopy', skip]],
   'a crashed node is removed and its keys are re-replicated': [
     [Heartbeat, 'removeNode', skip],
     [Stabilizer, 'onRing', skip],
@@ -35,17 +48,7 @@ const BUGS: Readonly<Record<string, readonly Bug[]>> = {
     REMOVES_SUSPECTS,
   ],
   'views converge after a partition': [[Heartbeat, 'refute', skip]],
-  'a read finds an acknowledged write': [
-    [
-      Coordinator,
-      'decide',
-      (decide) =>
-        function (this: Coordinator, job, call: { quorum: object }) {
-          Object.assign(call.quorum, { required: 1 });
-          decide.call(this, job, call);
-        },
-    ],
-  ],
+  'a read finds an acknowledged write': [NEEDS_ONE_REPLY],
   'every node joins': [[Heartbeat, 'requestJoin', skip]],
 };
 
@@ -90,8 +93,8 @@ test.each(EXAMPLES)('$file passes, and fails with each bug', ({ file, content })
     runAll();
     for (const bug of BUGS[title]!) {
       patchMethod(...bug);
-      // A crash does not count: one of the example's own assertions must fail.
-      expect(runAll).toThrow(/^\S*expect\(/);
+      // A crash does not count: one of the example's own assertions or waits must fail.
+      expect(runAll).toThrow(/^(\S*expect\(|\w+ gave up)/);
       jest.restoreAllMocks();
     }
   }

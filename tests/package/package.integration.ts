@@ -115,6 +115,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
       'system.yaml',
       'table.js',
     ].map((file) => `examples/ring-store/${file}`),
+    'examples/ring.test.js',
     'examples/sharded-search/github-actions.yml',
     'examples/sharded-search/kubernetes.yaml',
     'examples/sharded-search/slurm.sh',
@@ -304,7 +305,7 @@ test('the scenario and the test that init writes both pass', () => {
   );
   project.mustRun(PROGRAM, 'run', 'scenario.yaml', '--quiet');
   const { code, stderr } = project.runJest('scenario.test.js', { transform: {} });
-  expect(stderr).toContain('Tests:       1 passed, 1 total');
+  expect(stderr).toContain('Tests:       2 passed, 2 total');
   expect(code).toBe(0);
 });
 
