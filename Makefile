@@ -78,8 +78,8 @@ dist/course.js.cache: dist/course.js entry/code-cache.js scripts/build/course-ca
 	node scripts/build/course-cache.js > /dev/null
 
 # Less text loads faster. Lines stay short, because test runners quote them.
-dist/core.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/text-codecs.mjs
-	$(BUNDLE) src/jest/core.ts $(LAZY) --inject:scripts/build/text-codecs.mjs \
+dist/core.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/node-globals.mjs
+	$(BUNDLE) src/jest/core.ts $(LAZY) --inject:scripts/build/node-globals.mjs \
 	  --minify-whitespace --minify-syntax --line-limit=100 $(METAFILE) --outfile=$@
 
 dist/index.js: dist/core.js scripts/build/library-entry.js

@@ -2,10 +2,13 @@
 
 import { type Failure, type Rerun, THROWN } from '../analysis/explain/cause/cause-finder';
 import type { Passes } from '../analysis/explain/passes';
+import { nodesIn } from '../analysis/state/fault-steps';
 import { InputError } from '../common/input-error';
 import { eventListOf } from '../history/event-list';
 import { EVENT_LEVELS, type EventLevel, History } from '../history/history';
 import { operationsOf } from '../history/operation';
+import type { FaultStep } from '../scenario/model/fault-plan';
+import { hasEffect, targetOf } from '../scenario/model/fault-traits';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { Judgment, Rejudge } from './matcher';
 import type { ObservedRun } from './observation';
@@ -39,8 +42,17 @@ export function matcherFailure(
     return { verdict, reason: '', failures: verdict === 'fail' ? [code] : [] };
   }
 
+  const isPremise = (step: FaultStep) =>
+    hasEffect(step, 'down') && nodesIn(targetOf(step)).some((node) => node === original.failed);
   const replayed = { ...run.record(), scenario };
-  return { run: replayed, kind: original.code, subject: 'assertion', hasFigure: false, judge };
+  return {
+    run: replayed,
+    kind: original.code,
+    subject: 'assertion',
+    hasFigure: false,
+    judge,
+    isPremise,
+  };
 }
 
 function judgeRerun(rejudge: Rejudge, rerun: ObservedRun): Judgment {

@@ -2,6 +2,7 @@
 
 import type { RunningTest } from '../api/search/test-command';
 import type { ObservedRun } from './observation';
+import type { Address } from '../host/base/address';
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- matches both frameworks' types
 type Tester = (a: any, b: any, customTesters: any[]) => boolean | undefined;
@@ -13,6 +14,8 @@ export interface Judgment {
   readonly code: string;
   /** What the matcher's arguments refer to, if another run could give them another meaning. */
   readonly subject: string | undefined;
+  /** The node whose failure the matcher expects others to notice. */
+  readonly failed: Address | undefined;
 }
 
 /** Evaluates a matcher with the same arguments on another run. */

@@ -149,10 +149,13 @@ function checkRemoved(
     within === undefined ? [...failures, wholeRun] : failures,
   );
   const failure = episode === wholeRun ? failures.at(-1) : episode;
+  const isOpen = run.now < run.scenario.durationTicks && failure?.endedAt === Infinity;
+  const isEarly = isOpen && !isNot && within === undefined && missing.size > 0;
   const isBack = failure !== undefined && failure.endedAt !== Infinity;
   return {
     ...result,
     code: `${failure === undefined ? 'never failed' : 'failed'}, ${missing.size > 0 ? 'kept' : 'removed'}`,
+    failed: isNot ? undefined : subject,
     ...observers.describe(`to have removed ${name}${formatTimeLimit(within, run)}`),
     received: [
       failure === undefined
@@ -162,6 +165,9 @@ function checkRemoved(
       ...(seen.length === 0 ? [] : [`removed by ${formatSeen(seen, run)}`]),
       ...(seen.length === 0 && episode !== undefined ? ['no node removed it'] : []),
       ...(seen.length === 0 || missing.size === 0 ? [] : [`not removed by ${names(missing)}`]),
+      ...(isEarly
+        ? ['the simulation may need more time; wait first, for example with settle()']
+        : []),
       ...(late.length === 0 ? [] : [`removed too late by ${formatSeen(late, run)}`]),
     ],
     toExplain: () => {

@@ -1,6 +1,6 @@
 /** Builds matcher results and their failure messages in jest's format. */
 
-import type { MatcherContext, MatcherResult } from './matcher';
+import type { Judgment, MatcherContext, MatcherResult } from './matcher';
 import type { CheckToExplain } from '../run/explain-run';
 import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
@@ -11,14 +11,12 @@ import { evaluateCheck } from './evaluate-check';
 import { callingTest } from '../api/search/seeds';
 import { CallSites } from '../api/simulation/call-sites';
 
-export interface MatcherFinding {
+export interface MatcherFinding extends Partial<Pick<Judgment, 'subject' | 'failed'>> {
   readonly pass: boolean;
   /** Whether the run gives no answer, which fails the assertion even with `.not`. */
   readonly isUndecided?: boolean;
   /** The way in which the matcher fails, which its cause must repeat. Omitted if a check decides. */
   readonly code?: string;
-  /** See `Judgment.subject`. */
-  readonly subject?: string | undefined;
   /** The text after "Expected:". */
   readonly expected: string;
   /** The text after "Expected:" under `.not`. Defaults to `expected` prefixed with "not". */
@@ -69,7 +67,12 @@ export function buildResult(
   // A search judges an undecided check over all its seeds, so the assertion continues.
   const isDeferred = failed === undefined && matched.some(({ unmet }) => unmet);
   const verdict = isUndecided ? 'unknown' : isMet ? 'pass' : 'fail';
-  const judgment = { verdict, code: finding.code ?? '', subject: finding.subject } as const;
+  const judgment: Judgment = {
+    verdict,
+    code: finding.code ?? '',
+    subject: finding.subject,
+    failed: finding.failed,
+  };
   return {
     pass: isDeferred ? !pass : pass,
     judgment,

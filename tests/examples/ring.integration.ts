@@ -34,8 +34,9 @@ test('every example passes with many seeds, and none guesses a time', () => {
   expect(EXAMPLE).not.toMatch(/runFor|runUntil\(['\d]|within/);
 });
 
-test('without TextEncoder, as in jsdom, the setup file loads; a worker prints a command with --config', () => {
-  a.here.write('bare.js', 'delete globalThis.TextEncoder; delete globalThis.TextDecoder;');
+test('without the globals that jsdom lacks, the setup file loads; a worker prints a command with --config', () => {
+  const missing = ['TextEncoder', 'TextDecoder', 'structuredClone', 'setImmediate', 'fetch'];
+  a.here.write('bare.js', missing.map((name) => `delete globalThis.${name};`).join(''));
   a.here.write(
     'page.test.js',
     "test('a page', () => expect(typeof TextEncoder).toBe('undefined'));",

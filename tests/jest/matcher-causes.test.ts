@@ -58,6 +58,16 @@ test('a failure that no fault explains blames none', () => {
   );
 });
 
+test('the crash that toHaveRemoved is about is not its cause', () => {
+  const sim = simulation(cluster({ duration: '20s', nodes: 3 })).settle();
+  sim.crash('n3');
+  const tooEarly = () => {
+    expect(sim.runFor(10)).toHaveRemoved('n3');
+  };
+  expect(tooEarly).toThrow('wait first, for example with settle()');
+  expect(causeOf(tooEarly)).toContain('has no other fault steps');
+});
+
 test('a fault from a call is named by its file and line', () => {
   const sim = simulation(cluster({ duration: '20s', nodes: 3, replication: {} })).settle();
   const line = Number(/:(\d+):\d+/.exec(new Error().stack!)![1]);

@@ -145,7 +145,7 @@ export class Simulation implements Observation {
   runUntil(time: TicksOrDuration): this;
   /**
    * Runs at least one tick, and then until the condition holds. It is evaluated after each tick in
-   * which something happened. It does not hold if it returns an empty list, or looks at something
+   * which something happened. It does not hold if it returns an empty list or object, or looks at something
    * that does not exist yet, such as the view of a node that is down.
    * @throws WaitError if the condition does not hold in time
    */

@@ -50,6 +50,9 @@ export function* unsettled(
       yield `${each.name} and ${nodes[0]!.name} use different rings`;
   }
   yield* workInTransit(application);
+  for (const node of application.faults.data.repairingNodes())
+    yield `${nodeName(node)} has not finished its repair`;
+  yield* partitions(application);
   for (const { why, isUnfinished } of application.idleSteps())
     if (isUnfinished === true) yield `a rolling restart has not finished (${why})`;
 }
@@ -101,6 +104,28 @@ function workOf(
   if (repairs.stabilizer.isReviewing || repairs.offers.isAwaitingLiveOwner)
     return 'is copying keys to other replicas';
   return repairs.hints?.hasHintsForLiveNode === true ? 'has hints to deliver' : undefined;
+}
+
+/** Views still agree just after a partition has begun, but they will not for long. */
+function* partitions({ kernel }: Application): Generator<string> {
+  const [first, ...others] = kernel.upNodes();
+  if (first === undefined) return;
+  for (const isOutbound of [true, false]) {
+    const reached = [first];
+    const unreached = new Set(others);
+    // The loop also visits the nodes that it appends.
+    for (const node of reached)
+      for (const other of unreached) {
+        if (isOutbound ? kernel.net.isBlocked(node, other) : kernel.net.isBlocked(other, node))
+          continue;
+        unreached.delete(other);
+        reached.push(other);
+      }
+    for (const other of unreached) {
+      const [from, to] = (isOutbound ? [first, other] : [other, first]).map(nodeName);
+      yield `no message can get from ${from!} to ${to!}`;
+    }
+  }
 }
 
 function* workInTransit({ kernel }: Application): Generator<string> {

@@ -14,6 +14,7 @@ import { ticksOf, type TicksOrDuration } from '../../scenario/parts/ticks';
 import { type ViewedRun, viewLines } from '../view-run';
 import { CallSites } from './call-sites';
 import { NotYetError } from './not-yet-error';
+import type { OperationHandle } from './operations';
 import type { RunState } from './run-state';
 
 /** Options of the methods that wait. */
@@ -60,8 +61,7 @@ export class Waiter {
       run.now = application.advanceOneTick(last === undefined ? from + 1 : limit);
       if (last !== undefined && log.count === events) continue;
       last = this.evaluate(wait);
-      // An empty selection of events is not what a test waits for.
-      if ('value' in last && last.value && (last.value as unknown[]).length !== 0) return;
+      if ('value' in last && last.value && !isEmpty(last.value)) return;
     }
     const result =
       'value' in last! ? `returned ${describeFalse(last.value)}` : `threw ${String(last!.error)}`;
@@ -91,9 +91,15 @@ export class Waiter {
     } finally {
       this.run.isLooking = false;
     }
-    if (typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function')
-      return { value };
-    throw new InputError(call, 'the condition must not be async, because time is virtual');
+    const { then, step } = Object(value) as Partial<PromiseLike<unknown> & OperationHandle>;
+    if (typeof then === 'function')
+      throw new InputError(call, 'the condition must not be async, because time is virtual');
+    if (step !== undefined && Object.keys(value!).join() === 'id')
+      throw new InputError(
+        call,
+        'the condition returned an operation; wait for it with sim.result',
+      );
+    return { value };
   }
 
   private describeFailure(wait: Wait, from: number, result: string): string[] {
@@ -142,6 +148,12 @@ export function describeCondition(condition: () => unknown): string {
   return source.length > CONDITION_LENGTH_MAX
     ? `${source.slice(0, CONDITION_LENGTH_MAX)}...`
     : source;
+}
+
+/** An empty selection of events or records is not what a test waits for. */
+function isEmpty(value: unknown): boolean {
+  const isCollection = /^\[object (Array|Object)\]$/.test(Object.prototype.toString.call(value));
+  return isCollection && (Array.isArray(value) ? value : Object.keys(value!)).length === 0;
 }
 
 function describeFalse(value: unknown): string {

@@ -3,6 +3,7 @@
 import { timeAfter } from '../../hash-table/clock/hybrid-clock';
 import { applyWrite } from '../../hash-table/conflicts/dotted-write';
 import {
+  isSameVersion,
   laterVersion,
   NO_EXPIRY,
   NO_VERSION,
@@ -26,8 +27,16 @@ interface PlantedWrite {
   readonly value: string;
 }
 
+/** A `repair` on one node. It ends once the keys that existed at its start agree, or the node stops. */
+interface Repair {
+  readonly store: ReplicatedStore;
+  keys: readonly string[];
+}
+
 export class DataSteps {
   private plants = 0;
+  private readonly planted = new Set<string>();
+  private readonly repairs = new Set<Repair>();
 
   constructor(
     private readonly kernel: Kernel,
@@ -40,6 +49,7 @@ export class DataSteps {
     if (stores.length === 0) return [];
     const { key = '', value = '' } = step;
     const write: PlantedWrite = { operation: step.tombstone ? 'delete' : 'put', key, value };
+    this.planted.add(key);
     const number = ++this.plants;
     const version = this.newestVersion(key, stores[0]!, number);
     const record = recordOf(write, version, stores);
@@ -59,10 +69,52 @@ export class DataSteps {
 
   /** Returns the nodes that were ready to compare their data. */
   repair(id: string, targets: readonly Address[]): Address[] {
-    return this.runOn(this.readyStores(targets), id, 'repair', ({ replica, repairs }) => {
-      replica.afterWrites(() => {
-        repairs.antiEntropy!.syncWithAll();
-      });
+    return this.runOn(this.readyStores(targets), id, 'repair', (store) => {
+      // A planted record may not have reached its disk yet.
+      const others = this.readyStores(this.kernel.upNodes());
+      const keys = new Set([
+        ...this.planted,
+        ...others.flatMap(({ replica }) => Object.keys(replica.inspect())),
+      ]);
+      const repair = { store, keys: [...keys] };
+      this.repairs.add(repair);
+      this.runRound(repair);
+    });
+  }
+
+  /** Returns the nodes whose repairs have not ended. */
+  repairingNodes(): Address[] {
+    const repairing = [...this.repairs].filter((repair) => this.differingKeys(repair).length > 0);
+    return repairing.map(({ store }) => store.context.host.self);
+  }
+
+  /** One round of anti-entropy may lose a message, or give two peers different versions. */
+  private runRound(repair: Repair): void {
+    const { replica, repairs, context } = repair.store;
+    replica.afterWrites(() => {
+      repairs.antiEntropy!.syncWithAll();
+    });
+    context.after(context.options.offerRetryTicks, () => {
+      repair.keys = this.differingKeys(repair);
+      if (repair.keys.length > 0) this.runRound(repair);
+      else this.repairs.delete(repair);
+    });
+  }
+
+  /** Returns the keys of a repair that its node and another live replica hold in different versions. */
+  private differingKeys({ store, keys }: Repair): string[] {
+    const { host, options, ring } = store.context;
+    if (this.readyStores([host.self])[0] !== store) return [];
+    return keys.filter((key) => {
+      const replicas = ring()
+        .preferenceList(key, options.replicas)
+        .map(({ address }) => address);
+      if (!replicas.includes(host.self)) return false;
+      const versionIn = ({ replica }: ReplicatedStore) =>
+        replica.latest(key)?.version ?? NO_VERSION;
+      return this.readyStores(replicas).some(
+        (each) => !isSameVersion(versionIn(each), versionIn(store)),
+      );
     });
   }
 

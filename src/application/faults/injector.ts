@@ -135,6 +135,7 @@ interface Restarts {
 
 export class FaultInjector {
   readonly resolved: ResolvedFault[] = [];
+  readonly data: DataSteps;
   /** The clients of the workload, if it has any. They are created after the injector. */
   clients: Scalable | undefined;
   private readonly streams = new Map<string, Stream>();
@@ -152,7 +153,6 @@ export class FaultInjector {
   private readonly restarts = new Map<Address, Restarts>();
   private readonly rollingRestarts = new Map<FaultStep, RollingRestart>();
   private readonly ring: ObservedRing;
-  private readonly data: DataSteps;
   private bursts: BurstRunner | undefined;
   private operations: MessageOperations | undefined;
   /** Fault steps that have had no effect so far, with the reasons. */

@@ -346,6 +346,13 @@ export class EmulNet {
     return cut || hold || loss === 1 ? undefined : delay;
   }
 
+  /** Whether a rule cuts a link, or holds its messages, whatever their kind. */
+  isBlocked(from: number, to: number): boolean {
+    const blocks = (setting: 'cut' | 'hold') =>
+      this.rules.deciding(setting, from, to, RESET).length > 0;
+    return blocks('cut') || blocks('hold');
+  }
+
   private beginTransit(from: number, to: number, parcel: Parcel): MessageTransit {
     const { kind, name = kind, operations } = parcel;
     const transit = new MessageTransit(

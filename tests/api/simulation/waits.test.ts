@@ -1,5 +1,11 @@
 import { inspect } from 'node:util';
-import { cluster, loadScenario, simulation, WaitError } from '../../../src/index';
+import {
+  cluster,
+  type InjectedStep,
+  loadScenario,
+  simulation,
+  WaitError,
+} from '../../../src/index';
 import '../../../src/jest/index';
 
 const THREE = cluster({ duration: '5min', nodes: 3, replication: {} });
@@ -52,6 +58,14 @@ describe('runUntil with a condition', () => {
     expect(() => sim.runUntil(() => sim.node('n1').read('k'))).toThrow('a condition may only look');
     expect(() => sim.runUntil(() => Promise.resolve(false))).toThrow('must not be async');
     expect(() => sim.runUntil(() => sim.node('n9'))).toThrow('unknown node');
+    const put = sim.node('n1').put('k', 'v');
+    expect(() => sim.runUntil(() => put)).toThrow('wait for it with sim.result');
+    expect(
+      sim
+        .runUntil(() => sim.node('n3').stored())
+        .node('n3')
+        .stored('k'),
+    ).toBeDefined();
     expect(() => sim.runUntil(true as never)).toThrow('pass a time, or a function');
   });
 
@@ -108,6 +122,16 @@ describe('result', () => {
     const sim = simulation(loadScenario('testcases/read.conf'));
     expect(sim.result('T1').outcome).toBe('ok');
   });
+});
+
+test.each<InjectedStep>([
+  { partition: { groups: [['n1'], ['n2', 'n3']] } },
+  { link: { to: 'n3', cut: true } },
+  { link: { from: 'n3', hold: true } },
+])('settle does not end just after %j', (step) => {
+  const sim = simulation(THREE).settle();
+  sim.inject(step);
+  expect(messageOf(() => sim.settle({ within: 5 }))).toContain('no message can get from');
 });
 
 test('runFor stays within the run', () => {

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { cluster, runScenario, simulation } from '../../../src/index';
 import '../../../src/jest/index';
-import { scaledTrials } from '../../support/trials';
+import { scaledTrials, trialSeeds } from '../../support/trials';
 import { problemsIn, scenarioOf, unmetOf } from '../../support/yaml-files';
 
 const SAFE = 'clock: hybrid, readRepair: blocking, antiEntropy: { every: 1s }';
@@ -83,6 +83,24 @@ test('with vector clocks, values that are planted on different nodes become sibl
     { value: 'n1' },
   ]);
 });
+
+test.each(trialSeeds(40))(
+  'a repair ends with the newest version everywhere, despite loss (seed %s)',
+  (seed) => {
+    const replication = { antiEntropy: { every: '1h' } } as const;
+    const scenario = cluster({ duration: '5min', nodes: 3, replication, network: { loss: '20%' } });
+    const sim = simulation(scenario, { seed }).settle();
+    sim.inject({ plant: { nodes: 'n1', key: 'k', value: 'old' } });
+    sim.inject({ plant: { nodes: 'n2', key: 'k', value: 'new' } });
+    sim.inject({ repair: 'n3' });
+    sim.settle();
+    expect(['n1', 'n2', 'n3'].map((name) => sim.node(name).stored('k')?.value)).toEqual([
+      'new',
+      'new',
+      'new',
+    ]);
+  },
+);
 
 describe.each([{ replication: {} }, { preset: 'production' }] as const)(
   'link.operations in %j',

@@ -3,6 +3,7 @@
 import { minimize, minimizeSingly } from '../../../common/delta-debugging';
 import type { RunRecord } from '../../../history/run';
 import type { Verdict } from '../../../history/verdict';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import type { Passes } from '../passes';
 import { RemovableSteps } from './removable-steps';
@@ -55,6 +56,8 @@ export interface Failure {
   /** Whether the reason of a verdict states a figure, which is worth giving without each step. */
   readonly hasFigure: boolean;
   readonly judge: (variant: SeededScenario) => Passes<Rerun>;
+  /** Whether the assertion is about the effect of a step, which every rerun must then keep. */
+  readonly isPremise?: ((step: FaultStep) => boolean) | undefined;
   /** Returns the line of a test that injected a step. */
   readonly siteOf?: ((id: string) => string | undefined) | undefined;
 }
@@ -75,7 +78,7 @@ export class CauseFinder {
   private readonly budget: number;
 
   constructor(readonly failure: Failure) {
-    this.steps = new RemovableSteps(failure.run);
+    this.steps = new RemovableSteps(failure.run, failure.isPremise);
     this.smallest = this.steps.ids;
     const affordable = Math.floor(EVENTS_MAX / failure.run.counts.events);
     this.budget = Math.min(RERUNS.max, Math.max(RERUNS.min, affordable));

@@ -25,7 +25,7 @@ export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
   const { cause, steps } = finder;
   if (steps.ids.length === 0) {
     const source = scenario.schedule === undefined ? 'the settings, the workload' : 'the schedule';
-    const line = `Cause: ${source} or the code, because the scenario has no fault steps.`;
+    const line = `Cause: ${source} or the code, because the scenario has no ${steps.hasPremise ? 'other ' : ''}fault steps.`;
     return { role: 'needs', lines: [line] };
   }
   const lines =

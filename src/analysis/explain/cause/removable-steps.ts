@@ -18,16 +18,22 @@ const DEVICE_SETTINGS = [
 export class RemovableSteps {
   /** The IDs of the steps, in the order of the scenario. */
   readonly ids: readonly string[];
+  /** Whether the scenario also has a step that the failed assertion is about. */
+  readonly hasPremise: boolean;
   private readonly scenario: Scenario;
   private readonly written: ReadonlySet<string>;
 
-  constructor(private readonly run: RunRecord) {
+  constructor(
+    private readonly run: RunRecord,
+    isPremise: (step: FaultStep) => boolean = () => false,
+  ) {
     // The faults of a course scenario become steps only in a replay.
     this.scenario = 'course' in run.scenario.workload ? replayScenario(run) : run.scenario;
     const { faults } = this.scenario;
     this.written = new Set(faults.map(({ id }) => id));
     const own = faults.filter((step) => !isRecovery(step) && this.ownerOf(step) === step.id);
-    this.ids = own.map(({ id }) => id);
+    this.ids = own.filter((step) => !isPremise(step)).map(({ id }) => id);
+    this.hasPremise = this.ids.length < own.length;
   }
 
   without(ids: readonly string[]): Scenario {

@@ -192,7 +192,10 @@ function describeMemberOrOperationEvent(
 function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
   switch (event.kind) {
     case 'copied':
-      return `stored a copy of ${quoteValue(event.key)} from ${event.from}`;
+      // No node has the storage ID 0, and no node sends a copy to itself.
+      return event.version.storageId === 0 && event.from === event.node
+        ? `stored the preloaded or planted record of ${quoteValue(event.key)}`
+        : `stored a copy of ${quoteValue(event.key)} from ${event.from}`;
     case 'handedOff':
       return `dropped ${quoteValue(event.key)} after handing it off to its new owners`;
     case 'clockRecovered':

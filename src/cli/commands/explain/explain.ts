@@ -100,7 +100,7 @@ export const explain = command({
       return 0;
     }
     rejectOtherDirectories(given);
-    const example = `${CLI_NAME} explain saved --event 4396`;
+    const example = `${CLI_NAME} explain saved --event ID`;
     const [file, ...more] = requirePositionals(given, 'run', example);
     if (more.length > 0) throw new InputError(CLI_NAME, 'the explain command accepts only one run');
     const plugins = await loadPlugins(paths);

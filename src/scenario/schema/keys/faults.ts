@@ -286,7 +286,7 @@ export const FAULTS = {
   ),
   repair: nodeFault(
     nodeTarget(
-      'Makes nodes compare their data with all other replicas now. Needs `replication.antiEntropy`.',
+      'Makes nodes run anti-entropy now, and again until their keys agree with those of all live replicas. Needs `replication.antiEntropy`.',
     ),
   ),
   backup: nodeFault(
