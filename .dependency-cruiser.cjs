@@ -18,6 +18,7 @@ const LAYERS = [
   'server',
   'application',
   'run',
+  'explain',
   'search',
   'viewer',
   'io',
@@ -134,7 +135,10 @@ module.exports = {
       name: 'application-and-server-are-apart',
       comment: 'Simulated and real hosts are independent implementations.',
       severity: 'error',
-      from: { path: '^src/(application|run|search|viewer|io|api)/', pathNot: '^src/api/client/' },
+      from: {
+        path: '^src/(application|run|explain|search|viewer|io|api)/',
+        pathNot: '^src/api/client/',
+      },
       to: { path: '^src/(server|api/client)/' },
     },
     {
@@ -166,7 +170,7 @@ module.exports = {
       name: 'pure-layers-use-no-packages',
       severity: 'error',
       from: {
-        path: '^src/(host|simulation|membership|hash-table|node|plugins/running|history|analysis|course|recording|application|run|search)/',
+        path: '^src/(host|simulation|membership|hash-table|node|plugins/running|history|analysis|course|recording|application|run|explain|search)/',
         pathNot: '^src/(course/submissions|run/async)/',
       },
       to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?seedrandom/' },

@@ -3,7 +3,7 @@
  * and ring changes. In contrast, `explain` draws only the causes of one event.
  */
 
-import { renderDiagram } from '../../src/analysis/explain/diagram/text';
+import { renderDiagram } from '../../src/explain/diagram/text';
 import { messageTypeOf, toSimulationEvent } from '../../src/history/event';
 import { nodeName, parseAddress } from '../../src/host/base/address';
 import { compareVersions, NO_VERSION } from '../../src/hash-table/data/record';
@@ -11,9 +11,9 @@ import type { Version } from '../../src/host/stored-record';
 import type { OperationName } from '../../src/hash-table/messages/store-messages';
 import type { Outcome } from '../../src/hash-table/messages/store-events';
 import type { EventSink, EventView, EventName } from '../../src/host/base/events';
-import { type DiagramMark, abbreviate } from '../../src/analysis/explain/diagram/model';
+import { type DiagramMark, abbreviate } from '../../src/explain/diagram/model';
 import { Lifecycles } from '../../src/analysis/state/lifecycles';
-import { labelOf } from '../../src/analysis/explain/diagram/marks';
+import { labelOf } from '../../src/explain/diagram/marks';
 
 type Weight = DiagramMark['weight'];
 

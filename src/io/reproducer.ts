@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import { hasStory } from '../analysis/explain/story/story';
+import { hasStory } from '../explain/story/story';
 import { pluralize } from '../common/pluralize';
 import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';

@@ -15,7 +15,7 @@ import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { hasClient, hasPrograms } from '../scenario/model/under-test';
 import { workloadClientsOf } from '../scenario/model/machines';
 import { programsOf } from '../scenario/builder/programs';
-import type { HistoryWindow } from '../recording/merge/window';
+import type { HistoryWindow } from '../run/history-window';
 import { readLuaBinary } from '../lua/binary';
 import { compileAsyncPlugin } from '../plugins/loading/async-plugin';
 import { compileModule, PACKAGE_FILE } from '../plugins/loading/compile-module';

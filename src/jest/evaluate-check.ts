@@ -2,7 +2,7 @@
 
 import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
-import type { CheckToExplain } from '../run/explain-run';
+import type { CheckToExplain } from '../explain/explain-run';
 import { type Address, parseAddress } from '../host/base/address';
 import { type Expectation, samplesWork } from '../scenario/model/expectation';
 import { InputError } from '../common/input-error';

@@ -3,21 +3,21 @@
  * that prints one.
  */
 
-import { CauseFinder } from '../analysis/explain/cause/cause-finder';
-import { causeFinderOf } from '../analysis/explain/cause/check-failure';
-import { explainCause } from '../analysis/explain/explain-check';
-import { formatExplanation } from '../analysis/explain/format-explanation';
-import { judgeCheck } from '../analysis/explain/judge-check';
-import { hasStory } from '../analysis/explain/story/story';
+import { CauseFinder } from '../explain/cause/cause-finder';
+import { causeFinderOf } from '../explain/cause/check-failure';
+import { explainCause } from '../explain/explain-check';
+import { formatExplanation } from '../explain/format-explanation';
+import { judgeCheck } from '../explain/judge-check';
+import { hasStory } from '../explain/story/story';
 import { MESSAGE_LINES_MAX } from '../api/search/seeds';
 import type { RunningTest } from '../api/search/test-command';
 import { CallSites } from '../api/simulation/call-sites';
 import { asRecorded, EXPLAIN_VARIABLE, explainingCommand, PAGE, viewLines } from '../api/view-run';
-import { describeMistakes } from '../course/mistakes/describe-mistakes';
+import { describeMistakes } from '../explain/course/describe-mistakes';
 import { replayScenario, replayUntil } from '../history/replay-scenario';
 import { whyNotShown } from '../io/viewer-html';
 import { drive } from '../run/drive';
-import { type CheckToExplain, explainRun, explanationOf, runPasses } from '../run/explain-run';
+import { type CheckToExplain, explainRun, explanationOf, runPasses } from '../explain/explain-run';
 import { recorded } from '../run/sources/recorded';
 import { analyze } from '../run/sources/source';
 import type { Expectation } from '../scenario/model/expectation';

@@ -1,7 +1,8 @@
 /** Looks for the failure of a matcher in reruns, by evaluating the matcher on each of them. */
 
-import { type Failure, type Rerun, THROWN } from '../analysis/explain/cause/cause-finder';
-import type { Passes } from '../analysis/explain/passes';
+import { type Failure, type Rerun, THROWN } from '../explain/cause/cause-finder';
+import { replay } from '../run/replay';
+import type { Task } from '../run/task';
 import { nodesIn } from '../analysis/state/fault-steps';
 import { InputError } from '../common/input-error';
 import { eventListOf } from '../history/event-list';
@@ -26,9 +27,9 @@ export function matcherFailure(
   const levels = Object.keys(EVENT_LEVELS) as EventLevel[];
   const level = levels.find((each) => EVENT_LEVELS[each].length === run.events.kinds.length)!;
 
-  function* judge(variant: SeededScenario): Passes<Rerun> {
+  function* judge(variant: SeededScenario): Task<Rerun> {
     const history = new History(level, undefined, variant.scenario);
-    const record = yield { sinks: [history], isEnough: () => false, variant };
+    const record = yield* replay({ sinks: [history], isEnough: () => false, variant });
     if (record.hasThrown === true) return THROWN;
     const { verdict, code, subject } = judgeRerun(rejudge, {
       ...variant,

@@ -1,7 +1,7 @@
 /** Builds matcher results and their failure messages in jest's format. */
 
 import type { Judgment, MatcherContext, MatcherResult } from './matcher';
-import type { CheckToExplain } from '../run/explain-run';
+import type { CheckToExplain } from '../explain/explain-run';
 import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
 import { explanationLines } from './explanation';

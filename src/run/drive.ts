@@ -40,6 +40,8 @@ function perform(step: Step, bar: ProgressBar): unknown {
       return bar;
     case 'pause':
       return step.bar.update(step.done);
+    case 'replay':
+      throw new Error('a task that replays needs a source; pass it to `analyze`');
     case 'wait':
       throw new Error('a task that waits needs the asynchronous driver');
   }

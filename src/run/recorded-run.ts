@@ -7,7 +7,7 @@ import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import type { RunRecord } from '../history/run';
 import type { ClusterHistory } from '../recording/merge/cluster-history';
-import { cutWindow, type HistoryWindow } from '../recording/merge/window';
+import { cutWindow, type HistoryWindow } from './history-window';
 import type { Scenario } from '../scenario/model/scenario';
 import type { Observation } from '../application/run';
 import { drive } from './drive';

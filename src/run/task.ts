@@ -5,6 +5,7 @@
  */
 
 import type { Application, ApplicationOptions } from '../application/application';
+import type { RunRecord } from '../history/run';
 import type { EventSink } from '../host/base/events';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { consoleOutput } from '../simulation/leak-guard';
@@ -20,10 +21,32 @@ export type Step =
       options: ApplicationOptions;
     }>
   | Readonly<{ kind: 'advance'; application: Application; maxEvents: number; endTick: number }>
+  | Readonly<{ kind: 'replay'; pass: Pass }>
   | Readonly<{ kind: 'repeat'; slice: () => boolean }>
   | Readonly<{ kind: 'showProgress'; total: number; unit: string }>
   | Readonly<{ kind: 'pause'; bar: ProgressBar; done: number }>
   | Readonly<{ kind: 'wait'; work: () => PromiseLike<unknown> }>;
+
+/** A request to replay a run with event listeners. The replay stops when `isEnough` returns true. */
+export interface Pass {
+  readonly sinks: readonly EventSink[];
+  readonly isEnough: () => boolean;
+  /** A similar run to replay instead, for comparison. An error in it only ends it early. */
+  readonly variant?: SeededScenario;
+}
+
+/** The record of a replay, with what its caller knows and wants of the explanation. */
+export interface PassResult extends RunRecord {
+  /** Whether an error has ended a variant early. */
+  readonly hasThrown?: boolean;
+  /** Omits the IDs of events, requests and steps, which matter only on the command line. */
+  readonly omitsIds?: boolean | undefined;
+  /**
+   * The IDs of the executed fault steps that reruns have shown the failure not to need. Evidence may
+   * say what they did, but an explanation must not give them as the reason.
+   */
+  readonly innocent?: ReadonlySet<string> | undefined;
+}
 
 /** The part of an `AbortSignal` that tasks use. The public types must compile without that global. */
 export interface StopSignal {

@@ -1,14 +1,14 @@
 /** Summarizes why a scenario fails. */
 
-import { explainVerdict } from '../analysis/explain/explain-check';
-import { judgeCheck, type JudgedCheck } from '../analysis/explain/judge-check';
-import { formatExplanation } from '../analysis/explain/format-explanation';
-import { formatStory, formatStoryInFull } from '../analysis/explain/story/format-story';
-import { crashOf, hasStory, storyOf } from '../analysis/explain/story/story';
-import { storyOfCheck } from '../analysis/explain/story-of-check';
+import { explainVerdict } from '../explain/explain-check';
+import { judgeCheck, type JudgedCheck } from '../explain/judge-check';
+import { formatExplanation } from '../explain/format-explanation';
+import { formatStory, formatStoryInFull } from '../explain/story/format-story';
+import { crashOf, hasStory, storyOf } from '../explain/story/story';
+import { storyOfCheck } from '../explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';
 import type { Application } from '../application/application';
-import { runPasses } from '../run/explain-run';
+import { runPasses } from '../explain/explain-run';
 import { escapeControlCharacters } from '../common/input-error';
 import { drive } from '../run/drive';
 import { simulated } from '../run/sources/simulated';

@@ -1,7 +1,8 @@
 /** Names the faults of a reproducer, as `tolerates` and `--fault-kinds` do. */
 
-import type { Passes } from '../analysis/explain/passes';
-import { runPasses } from '../run/explain-run';
+import { replay } from '../run/replay';
+import type { Task } from '../run/task';
+import { runPasses } from '../explain/explain-run';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { drive } from '../run/drive';
@@ -102,8 +103,8 @@ export function kindsIn(
 
 /** Returns the faults that the test runs itself, which shrinking cannot remove. */
 function injectedSteps(scenario: Scenario, seed: string): FaultStep[] {
-  function* watch(): Passes<FaultStep[]> {
-    const { plan } = yield { sinks: [], isEnough: () => false };
+  function* watch(): Task<FaultStep[]> {
+    const { plan } = yield* replay({ sinks: [], isEnough: () => false });
     return plan.faults.filter(({ id }) => id.startsWith(INJECTED));
   }
   return withoutConsole(() => runPasses({ scenario, seed }, watch(), true));
@@ -113,10 +114,10 @@ function injectedSteps(scenario: Scenario, seed: string): FaultStep[] {
 function losesAtEnd(scenario: Scenario, seed: string): boolean {
   const { until } = scenario.schedule ?? {};
   if (until === undefined) return false;
-  function* watch(): Passes<boolean> {
+  function* watch(): Task<boolean> {
     let isLost = false;
     const on = ({ time }: EventView) => (isLost ||= time === until);
-    yield { sinks: [{ kinds: ['dropped'], on }], isEnough: () => isLost };
+    yield* replay({ sinks: [{ kinds: ['dropped'], on }], isEnough: () => isLost });
     return isLost;
   }
   return withoutConsole(() => runPasses({ scenario, seed }, watch(), true));

@@ -2,13 +2,13 @@
  * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
  */
 
-import { timedPlanOf } from '../analysis/explain/times';
+import { timedPlanOf } from '../explain/times';
 import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
-import { chainSteps } from '../analysis/explain/format/causal-chain';
-import { renamerOf, withHostNames } from '../analysis/explain/format/host-names';
-import { describeEvent } from '../analysis/explain/format/describe-event';
-import type { Story } from '../analysis/explain/story/types';
+import { chainSteps } from '../explain/format/causal-chain';
+import { renamerOf, withHostNames } from '../explain/format/host-names';
+import { describeEvent } from '../explain/format/describe-event';
+import type { Story } from '../explain/story/types';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
@@ -19,7 +19,7 @@ import { escapeControlCharacters } from '../common/input-error';
 import { addressesOf, type Scenario } from '../scenario/model/scenario';
 import { nodeZonesOf } from '../scenario/parts/zones';
 import { RunRecordBuilder } from '../recording/merge/run-record';
-import { readWindow } from '../recording/merge/window';
+import { readWindow } from '../run/history-window';
 import { queueLengths } from './data/queue-lengths';
 import { buildColumns } from './data/event-columns';
 import { stabilizationOf } from './data/stabilization';
@@ -37,7 +37,7 @@ import { scriptedResults } from './worker/scripted-results';
 import { pluginRingAt } from './worker/plugin-ring';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { runsOnlyPlugin } from '../scenario/model/under-test';
-import { pluginStateOf } from '../analysis/explain/story/state-changes';
+import { pluginStateOf } from '../explain/story/state-changes';
 import { classOfMessage } from './worker/message-classes';
 import { Narrator } from './worker/narrator';
 import { NodeInspector } from './worker/node-inspector';
@@ -57,7 +57,7 @@ import { attachPrograms } from '../scenario/builder/programs';
 import { asyncDefinition } from '../plugins/loading/async-module';
 import { evaluateModule } from '../plugins/loading/compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
-import { formatExplanation } from '../analysis/explain/format-explanation';
+import { formatExplanation } from '../explain/format-explanation';
 import type { EventSink } from '../host/base/events';
 import { drive } from '../run/drive';
 import { runAndCheck } from '../run/run-and-check';

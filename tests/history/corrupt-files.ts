@@ -5,7 +5,7 @@ import { createApplication } from '../../src/application/create-application';
 import { readEventLine, readHeader } from '../../src/history/event-log';
 import { readSavedRun } from '../../src/history/saved-run';
 import { replayScenario } from '../../src/history/replay-scenario';
-import { describeEventWithTime } from '../../src/analysis/explain/format/describe-event';
+import { describeEventWithTime } from '../../src/explain/format/describe-event';
 import { toSimulationEvent } from '../../src/history/event';
 import { InputError } from '../../src/common/input-error';
 import { anyCharacter } from '../support/any-character';

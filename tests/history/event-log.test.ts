@@ -1,5 +1,5 @@
 import { EventLogWriter, readEventLine, readHeader } from '../../src/history/event-log';
-import { MessageTracker } from '../../src/analysis/explain/trace/message-tracker';
+import { MessageTracker } from '../../src/explain/trace/message-tracker';
 import { EventLogComparer } from '../../src/history/event-log-comparer';
 import { EVENT_LEVELS } from '../../src/history/history';
 import { runScenario } from '../../src/index';

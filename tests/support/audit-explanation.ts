@@ -1,21 +1,21 @@
 /** Compares the explanation of a failed check with the history of its run. */
 
-import type { ExplainedVerdict } from '../../src/analysis/explain/explain-check';
-import { explainCheck } from '../../src/analysis/explain/explain-check';
-import { timeOf } from '../../src/analysis/explain/times';
-import { runPasses } from '../../src/run/explain-run';
+import type { ExplainedVerdict } from '../../src/explain/explain-check';
+import { explainCheck } from '../../src/explain/explain-check';
+import { timeOf } from '../../src/explain/times';
+import { runPasses } from '../../src/explain/explain-run';
 import { runToEnd } from '../../src/run/run-to-end';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { formatExplanation, formatLine } from '../../src/analysis/explain/format-explanation';
+import { formatExplanation, formatLine } from '../../src/explain/format-explanation';
 import {
   type AnySection,
   type Diagram,
   type Explanation,
   listsOf,
   sectionOf,
-} from '../../src/analysis/explain/types';
+} from '../../src/explain/types';
 import { stepOf } from '../../src/analysis/state/fault-steps';
 import { unwrap } from './explained-runs';
 

@@ -1,10 +1,10 @@
-import { explainCheck, type ExplainedVerdict } from '../../src/analysis/explain/explain-check';
-import { explainEvent } from '../../src/analysis/explain/explain-event';
-import type { Passes } from '../../src/analysis/explain/passes';
+import { explainCheck, type ExplainedVerdict } from '../../src/explain/explain-check';
+import { explainEvent } from '../../src/explain/explain-event';
+import type { Pass, PassResult, Task } from '../../src/run/task';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 import { scenarioOf } from './yaml-files';
-import { formatExplanation } from '../../src/analysis/explain/format-explanation';
+import { formatExplanation } from '../../src/explain/format-explanation';
 
 /** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {
@@ -22,13 +22,18 @@ export function explainedCheck(
   return found.map((each) => ({ ...each, lines: formatExplanation(each.explanation, scenario) }));
 }
 
-function runPasses<T>(scenario: Scenario, seed: string, passes: Passes<T>): T {
-  let pass = passes.next();
-  while (pass.done !== true) {
-    const { sinks, variant = { scenario, seed } } = pass.value;
-    pass = passes.next(runWith(variant.scenario, variant.seed, sinks));
-  }
-  return pass.value;
+function runPasses<T>(scenario: Scenario, seed: string, passes: Task<T>): T {
+  return withReplays(passes, ({ sinks, variant = { scenario, seed } }) =>
+    runWith(variant.scenario, variant.seed, sinks),
+  );
+}
+
+/** Performs a task whose only steps are replays. */
+export function withReplays<T>(task: Task<T>, play: (pass: Pass) => PassResult): T {
+  let next = task.next();
+  while (next.done !== true)
+    next = task.next(next.value.kind === 'replay' && play(next.value.pass));
+  return next.value;
 }
 
 /** Explains a failed check of a YAML scenario with seed 1, and undoes the line wrapping. */

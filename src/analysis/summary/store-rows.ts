@@ -13,7 +13,7 @@ import {
   describeRingChange,
   formatNodes,
   describeRejection,
-} from '../explain/format/describe-ring-change';
+} from './describe-ring-change';
 import { pluralize } from '../../common/pluralize';
 
 type Row = [name: string, value: string];

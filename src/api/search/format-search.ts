@@ -1,7 +1,7 @@
 /** Formats the report of a test's search, as the message of an error or of a pass. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { hasStory } from '../../analysis/explain/story/story';
+import { hasStory } from '../../explain/story/story';
 import { wrapLine } from '../../analysis/wrap-line';
 import { escapeControlCharacters } from '../../common/input-error';
 import { reproducerLines } from '../../io/reproducer-text';

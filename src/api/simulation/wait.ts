@@ -1,6 +1,6 @@
 /** Advances a run until a condition holds, and explains a wait that fails. */
 
-import { describeFault } from '../../analysis/explain/format/describe-fault';
+import { describeFault } from '../../explain/format/describe-fault';
 import { faultTimeline } from '../../analysis/state/fault-timeline';
 import { nodesIn } from '../../analysis/state/fault-steps';
 import { wrapLine } from '../../analysis/wrap-line';

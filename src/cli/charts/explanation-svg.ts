@@ -1,13 +1,13 @@
 /** Renders an explanation as SVG: a headline, a sequence diagram, and the evidence below it. */
 
 import columnsOf from 'string-width';
-import { type Explanation, type Line, listsOf, sectionOf } from '../../analysis/explain/types';
+import { type Explanation, type Line, listsOf, sectionOf } from '../../explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
-import { withSource } from '../../analysis/explain/story/format-source';
-import { formatRead } from '../../analysis/explain/story/format-story';
-import { formatStuck } from '../../analysis/explain/story/stuck-text';
-import type { Story } from '../../analysis/explain/story/types';
-import type { Passes } from '../../analysis/explain/passes';
+import { withSource } from '../../explain/story/format-source';
+import { formatRead } from '../../explain/story/format-story';
+import { formatStuck } from '../../explain/story/stuck-text';
+import type { Story } from '../../explain/story/types';
+import type { Task } from '../../run/task';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
 import {
   drawSequence,
@@ -17,8 +17,8 @@ import {
 } from '../../viewer/diagram/story-diagram';
 import { sequenceOf } from '../../viewer/worker/sequence';
 import { type Content, element, type Markup } from './markup';
-import { type TickLength, timeOf } from '../../analysis/explain/times';
-import { formatLine } from '../../analysis/explain/format-explanation';
+import { type TickLength, timeOf } from '../../explain/times';
+import { formatLine } from '../../explain/format-explanation';
 import { readViewerAsset } from '../../io/viewer-html';
 
 const WIDTH = 800;
@@ -53,7 +53,7 @@ export function* renderExplanationSvg(
   ticks: TickLength,
   about: string,
   verdict: string,
-): Passes<string | undefined> {
+): Task<string | undefined> {
   const told = sectionOf(explanation, 'steps');
   if (told && told.code !== 'built-in') return renderStorySvg(told.story, ticks, about);
   const sequence = yield* sequenceOf(explanation, verdict);

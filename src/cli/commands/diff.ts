@@ -1,17 +1,17 @@
 /** `diff`: shows where two saved runs diverge, the cause, and the consequences. */
 
 import type { Argv } from 'yargs';
-import { timedPlanOf } from '../../analysis/explain/times';
+import { timedPlanOf } from '../../explain/times';
 import type { RunRecord } from '../../history/run';
 import { RunChecks } from '../../analysis/checks/run-checks';
-import { Ancestry } from '../../analysis/explain/trace/ancestry';
-import { describeCausalChain } from '../../analysis/explain/format/causal-chain';
+import { Ancestry } from '../../explain/trace/ancestry';
+import { describeCausalChain } from '../../explain/format/causal-chain';
 import { findCheckpointDivergence } from '../../history/checkpoints';
-import { EventTrace } from '../../analysis/explain/trace/event-trace';
-import { formatRunDiff, type DivergencePoint } from '../../analysis/explain/diff/run-diff';
-import { OutcomeDiff, type Side } from '../../analysis/explain/diff/outcome-diff';
-import { differingVerdicts } from '../../analysis/explain/diff/verdict-diff';
-import { FingerprintTrail } from '../../analysis/explain/diff/fingerprint-trail';
+import { EventTrace } from '../../explain/trace/event-trace';
+import { formatRunDiff, type DivergencePoint } from '../../explain/diff/run-diff';
+import { OutcomeDiff, type Side } from '../../explain/diff/outcome-diff';
+import { differingVerdicts } from '../../explain/diff/verdict-diff';
+import { FingerprintTrail } from '../../explain/diff/fingerprint-trail';
 import { seededReplay } from '../../history/replay-scenario';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
@@ -25,7 +25,7 @@ import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths } from '../../scenario/builder/plugins';
-import { formatLine } from '../../analysis/explain/format-explanation';
+import { formatLine } from '../../explain/format-explanation';
 import type { SeededScenario } from '../../scenario/model/seeding';
 
 export const diff = command({

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { timedPlanOf } from '../../analysis/explain/times';
+import { timedPlanOf } from '../../explain/times';
 import type { RunRecord } from '../../history/run';
 import type { ExpectationResult, Verdict } from '../../history/verdict';
 import { RunChecks } from '../../analysis/checks/run-checks';
@@ -12,7 +12,7 @@ import { readEventLine, readHeader } from '../../history/event-log';
 import { type EventLogEnd, EventLogComparer } from '../../history/event-log-comparer';
 import { seededReplay } from '../../history/replay-scenario';
 import { EVENTS_FILE, differingSteps, detectEdits, type SavedRun } from '../../history/saved-run';
-import { describeEventWithTime } from '../../analysis/explain/format/describe-event';
+import { describeEventWithTime } from '../../explain/format/describe-event';
 import type { EventLevel } from '../../history/history';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { formatTime } from '../../common/time-format';

@@ -1,6 +1,5 @@
 /** Connects the asynchronous driver to the terminal and to the plug-ins of a command. */
 
-import type { Passes } from '../../analysis/explain/passes';
 import type { RunRecord } from '../../history/run';
 import type { EventSink } from '../../host/base/events';
 import { driveAsync, type CommandServices } from '../../run/async/drive-async';
@@ -59,6 +58,6 @@ export async function driveRun(
 }
 
 /** Simulates a scenario once for each pass of an analysis. */
-export function analyzeRun<T>(seeded: SeededScenario, passes: Passes<T>): Task<T> {
+export function analyzeRun<T>(seeded: SeededScenario, passes: Task<T>): Task<T> {
   return analyze(withProgress(seeded), passes);
 }

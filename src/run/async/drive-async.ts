@@ -38,6 +38,8 @@ async function perform(step: Step, command: CommandServices): Promise<unknown> {
     case 'pause':
       await step.bar.update(step.done);
       return handleSignals();
+    case 'replay':
+      throw new Error('a task that replays needs a source; pass it to `analyze`');
     case 'wait':
       return step.work();
   }

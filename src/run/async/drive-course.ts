@@ -20,6 +20,7 @@ async function perform(step: Step, bar: ProgressBar): Promise<unknown> {
     case 'pause':
       await step.bar.update(step.done);
       return yieldToEventLoop();
+    case 'replay':
     case 'repeat':
     case 'wait':
       throw new Error(`a course run has no step of the kind ${step.kind}`);

@@ -1,7 +1,7 @@
 /** A source emits the events of one run, as often as an analysis needs them. */
 
-import type { Pass, Passes, PassResult } from '../../analysis/explain/passes';
-import type { Task } from '../task';
+import { replaying } from '../replay';
+import type { Pass, PassResult, Task } from '../task';
 
 export interface Played {
   readonly run: PassResult;
@@ -16,8 +16,8 @@ export function wholeRun(sinks: Pass['sinks'] = []): Pass {
 }
 
 /** Plays the source once for each pass of an analysis, and returns the result of the analysis. */
-export function* analyze<T>(source: Source, passes: Passes<T>): Task<T> {
-  let pass = passes.next();
-  while (pass.done !== true) pass = passes.next((yield* source(pass.value)).run);
-  return pass.value;
+export function analyze<T>(source: Source, analysis: Task<T>): Task<T> {
+  return replaying(analysis, function* (pass) {
+    return (yield* source(pass)).run;
+  });
 }

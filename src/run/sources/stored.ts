@@ -1,6 +1,6 @@
 /** The source that replays the events that a finished run has kept in memory. */
 
-import type { PassResult } from '../../analysis/explain/passes';
+import type { PassResult } from '../task';
 import type { History } from '../../history/history';
 import { type EventView, mergeSinks } from '../../host/base/events';
 import type { Source } from './source';

@@ -1,9 +1,9 @@
 /** Converts the faults injected during a run into labeled time intervals for the timeline. */
 
-import { withHostNames } from '../../analysis/explain/format/host-names';
-import { describeEvent } from '../../analysis/explain/format/describe-event';
-import { describeFault } from '../../analysis/explain/format/describe-fault';
-import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
+import { withHostNames } from '../../explain/format/host-names';
+import { describeEvent } from '../../explain/format/describe-event';
+import { describeFault } from '../../explain/format/describe-fault';
+import { joinWithAnd } from '../../common/join-with-and';
 import { formatStepName, nodesIn } from '../../analysis/state/fault-steps';
 import type { History } from '../../history/history';
 import { nodeName, isClient } from '../../host/base/address';

@@ -3,10 +3,10 @@
  * each step a row.
  */
 
-import { timeOf, type TickLength } from '../../analysis/explain/times';
-import { formatSource } from '../../analysis/explain/story/format-source';
-import { outcomeOf } from '../../analysis/explain/story/format-story';
-import type { StoryStep } from '../../analysis/explain/story/types';
+import { timeOf, type TickLength } from '../../explain/times';
+import { formatSource } from '../../explain/story/format-source';
+import { outcomeOf } from '../../explain/story/format-story';
+import type { StoryStep } from '../../explain/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluralize } from '../../common/pluralize';
 import { wordsOf, wrapWords } from '../../common/word-wrap';

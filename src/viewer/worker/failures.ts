@@ -1,19 +1,19 @@
 /** Lists the checks of a finished run, and explains the failed ones from its stored history. */
 
-import type { CauseFinder } from '../../analysis/explain/cause/cause-finder';
-import { causeFinderOf } from '../../analysis/explain/cause/check-failure';
-import { explainVerdict } from '../../analysis/explain/explain-check';
-import { judgeCheck } from '../../analysis/explain/judge-check';
-import { explainEvent } from '../../analysis/explain/explain-event';
-import type { Passes } from '../../analysis/explain/passes';
-import { type Explanation, listsOf, type Section, sectionOf } from '../../analysis/explain/types';
-import { crashOf, hasStory, storyOf } from '../../analysis/explain/story/story';
-import { formatRead } from '../../analysis/explain/story/format-story';
-import { formatStuck } from '../../analysis/explain/story/stuck-text';
-import type { Failure, Story } from '../../analysis/explain/story/types';
+import type { CauseFinder } from '../../explain/cause/cause-finder';
+import { causeFinderOf } from '../../explain/cause/check-failure';
+import { explainVerdict } from '../../explain/explain-check';
+import { judgeCheck } from '../../explain/judge-check';
+import { explainEvent } from '../../explain/explain-event';
+import type { Task } from '../../run/task';
+import { type Explanation, listsOf, type Section, sectionOf } from '../../explain/types';
+import { crashOf, hasStory, storyOf } from '../../explain/story/story';
+import { formatRead } from '../../explain/story/format-story';
+import { formatStuck } from '../../explain/story/stuck-text';
+import type { Failure, Story } from '../../explain/story/types';
 import { drawSequence, sequenceOfSteps } from '../diagram/story-diagram';
-import { explainTest } from '../../course/explain-test';
-import { failureOfTest } from '../../course/mistakes/describe-mistakes';
+import { explainTest } from '../../explain/course/explain-test';
+import { failureOfTest } from '../../explain/course/describe-mistakes';
 import type { RunEvaluation } from '../../run/run-evaluator';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { History } from '../../history/history';
@@ -27,7 +27,7 @@ import type {
   ViewerStory,
 } from './protocol';
 import { sequenceOf } from './sequence';
-import { formatExplanation, formatLine } from '../../analysis/explain/format-explanation';
+import { formatExplanation, formatLine } from '../../explain/format-explanation';
 import { drive } from '../../run/drive';
 import { analyze, type Source } from '../../run/sources/source';
 import { stored } from '../../run/sources/stored';
@@ -40,7 +40,7 @@ export interface ListedCheck {
   /** Present for a check of the scenario. */
   readonly expectation?: Expectation;
   /** Present for a course test that failed, and for an exception. */
-  readonly explain?: (() => Passes<Explanation>) | undefined;
+  readonly explain?: (() => Task<Explanation>) | undefined;
   /** Present for an exception. */
   readonly failure?: Failure;
 }
@@ -84,7 +84,7 @@ export function listException(text: string, error: Error, id: number, run: RunRe
   };
 }
 
-export function* explainOneEvent(run: RunRecord, id: number): Passes<Explanation> {
+export function* explainOneEvent(run: RunRecord, id: number): Task<Explanation> {
   const found = yield* explainEvent(run.scenario, id);
   return 'events' in found ? [] : found;
 }
@@ -102,7 +102,7 @@ export function* explainFailure(
   }
   const { scenario } = run;
   const source = stored(history, { ...run, omitsIds: true }, live);
-  const replay = <T>(passes: Passes<T>) => drive(analyze(source, passes));
+  const replay = <T>(passes: Task<T>) => drive(analyze(source, passes));
   let explanation: Explanation;
   if (expectation === undefined) explanation = replay(explain!());
   else {
@@ -149,7 +149,9 @@ function* rerun(finder: CauseFinder, source: Source): Generator<RerunProgress, v
   const passes = finder.rerun();
   let pass = passes.next();
   while (pass.done !== true && !(yield { tested: finder.tested, of: finder.steps.ids.length }))
-    pass = passes.next(drive(source(pass.value)).run);
+    pass = passes.next(
+      pass.value.kind === 'replay' ? drive(source(pass.value.pass)).run : undefined,
+    );
 }
 
 function toViewerSection({ title = '', lines }: Section, { scenario }: RunRecord): ViewerSection {

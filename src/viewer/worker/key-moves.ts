@@ -1,7 +1,7 @@
 /** Explains why a node stored a copy of a key, or dropped the key. */
 
-import { describeEvent } from '../../analysis/explain/format/describe-event';
-import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
+import { describeEvent } from '../../explain/format/describe-event';
+import { joinWithAnd } from '../../common/join-with-and';
 import { storesKey } from '../../analysis/state/replica-effects';
 import { formatTime } from '../../common/time-format';
 import type { History } from '../../history/history';

@@ -1,6 +1,6 @@
 /** Sorts a run's message types into the classes that the ring tells apart. */
 
-import { REPAIR_TYPES } from '../../analysis/explain/overload/message-purposes';
+import { REPAIR_TYPES } from '../../explain/overload/message-purposes';
 import { clockMessages } from '../../hash-table/clock/clock-messages';
 import { ringMessages } from '../../hash-table/ring/consensus/ring-messages';
 import { protocolOf } from '../../membership/protocols';

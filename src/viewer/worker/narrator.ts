@@ -1,10 +1,10 @@
 /** Says in one sentence what an event did, and why if the run's events show it. */
 
-import { describeEvent } from '../../analysis/explain/format/describe-event';
-import { describeFault } from '../../analysis/explain/format/describe-fault';
-import { renamerOf, withHostNames } from '../../analysis/explain/format/host-names';
-import { timedPlanOf } from '../../analysis/explain/times';
-import { sectionOf } from '../../analysis/explain/types';
+import { describeEvent } from '../../explain/format/describe-event';
+import { describeFault } from '../../explain/format/describe-fault';
+import { renamerOf, withHostNames } from '../../explain/format/host-names';
+import { timedPlanOf } from '../../explain/times';
+import { sectionOf } from '../../explain/types';
 import type { SimulationEvent } from '../../history/event';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';

@@ -1,6 +1,6 @@
 /** Describes how each operation that a scenario lists has ended. */
 
-import { describeResult } from '../../analysis/explain/format/describe-event';
+import { describeResult } from '../../explain/format/describe-event';
 import { quoteValue } from '../../common/quote-value';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';

@@ -1,11 +1,11 @@
 /** Short labels for the messages and events of a sequence diagram. */
 
-import { describeStoreEvent, splitDescription } from '../../analysis/explain/format/describe-event';
+import { describeStoreEvent, splitDescription } from '../../explain/format/describe-event';
 import { quoteValue } from '../../common/quote-value';
-import { formatMessage, nameOfMessage } from '../../analysis/explain/format/message-fields';
+import { formatMessage, nameOfMessage } from '../../explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
-import type { TimedPlan } from '../../analysis/explain/times';
+import type { TimedPlan } from '../../explain/times';
 
 const MESSAGE_NAMES: Readonly<Record<string, string>> = {
   replicaReply: 'reply',

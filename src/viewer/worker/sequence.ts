@@ -5,16 +5,17 @@
  */
 
 import type { Outage } from '../../analysis/state/lifecycles';
-import { describeEvent } from '../../analysis/explain/format/describe-event';
-import { type Moment, type TimedPlan, timeOf, timedPlanOf } from '../../analysis/explain/times';
-import type { Passes, PassResult } from '../../analysis/explain/passes';
-import { type Explanation, type Diagram, sectionOf } from '../../analysis/explain/types';
+import { describeEvent } from '../../explain/format/describe-event';
+import { type Moment, type TimedPlan, timeOf, timedPlanOf } from '../../explain/times';
+import { replay } from '../../run/replay';
+import type { Task, PassResult } from '../../run/task';
+import { type Explanation, type Diagram, sectionOf } from '../../explain/types';
 import { type SentEvent, type SimulationEvent, toSimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { Arrow, Band, Row, Sequence } from '../diagram/story-diagram';
 import { type EventView, eventKey } from '../../host/base/events';
 import { isOperationBoundary, labelOfEvent, labelOfMessage } from './sequence-labels';
-import type { DiagramMark } from '../../analysis/explain/diagram/model';
+import type { DiagramMark } from '../../explain/diagram/model';
 
 /** Only the diagram of a failure that has no explainer can exceed the first screen. */
 const ROWS_MAX = { specific: 22, general: 40 };
@@ -66,16 +67,13 @@ interface SequenceSource {
  * Returns undefined if the explanation has no diagram.
  * @param verdict what failed, for the last row if no event shows it
  */
-export function* sequenceOf(
-  explanation: Explanation,
-  verdict: string,
-): Passes<Sequence | undefined> {
+export function* sequenceOf(explanation: Explanation, verdict: string): Task<Sequence | undefined> {
   const [told, diagram] = [sectionOf(explanation, 'steps'), sectionOf(explanation, 'diagram')];
   if (diagram === undefined) return undefined;
   const messages = diagram.marks.flatMap(({ message }) => message?.id ?? []);
   const ids = new Set([diagram.event, diagram.last, ...diagram.keyEvents, ...messages]);
   const events = new Map<number, SimulationEvent>();
-  const run = yield* replay(diagram.last, (view) => {
+  const run = yield* replayThrough(diagram.last, (view) => {
     if (ids.has(view.id)) events.set(view.id, toSimulationEvent(view));
   });
   const plan = timedPlanOf(run);
@@ -99,12 +97,15 @@ export function* sequenceOf(
   return { rows, bands: bandsOf(diagram, steps), omitted: all.length - steps.length };
 }
 
-function* replay(last: number, watch: (view: EventView) => void): Passes<PassResult> {
+function* replayThrough(last: number, watch: (view: EventView) => void): Task<PassResult> {
   let seen = 0;
   const on = (view: EventView) => {
     if ((seen = view.id) <= last) watch(view);
   };
-  return yield { sinks: [{ kinds: EVENT_LEVELS.messages, on }], isEnough: () => seen >= last };
+  return yield* replay({
+    sinks: [{ kinds: EVENT_LEVELS.messages, on }],
+    isEnough: () => seen >= last,
+  });
 }
 
 function toRow({ id, time, arrow, notes, banner, look, text }: Step, { last }: Diagram): Row {
@@ -140,7 +141,7 @@ class StepFinder {
   }
 
   /** Returns the steps in the order of the history. */
-  *steps(): Passes<Step[]> {
+  *steps(): Task<Step[]> {
     const { diagram } = this.source;
     yield* this.addMessages();
     for (const id of diagram.keyEvents) this.addNote(this.eventOf(id), PRIORITY.cited);
@@ -153,14 +154,14 @@ class StepFinder {
   }
 
   /** Adds the messages, the operations that sent them, and what their receivers did with them. */
-  private *addMessages(): Passes<void> {
+  private *addMessages(): Task<void> {
     const { diagram } = this.source;
     const sent = [...this.messages.keys()].map((id) => this.eventOf(id) as SentEvent);
     const arrivals = new Map<number, Moment>();
     const handlers = new Set([...sent.map(({ cause }) => cause), ...diagram.chain.slice(1, 2)]);
     const effects: SimulationEvent[] = [];
     const commands = new Set<number>();
-    yield* replay(diagram.last, (view) => {
+    yield* replayThrough(diagram.last, (view) => {
       const { kind, id, cause } = view;
       if (kind === 'command' && handlers.has(id)) commands.add(id);
       if (kind === 'delivered' && this.messages.has(cause) && !arrivals.has(cause)) {
@@ -184,12 +185,12 @@ class StepFinder {
   }
 
   /** Adds what else happened in the interval to the key, or to the observer's view of the member. */
-  private *addBackground(): Passes<void> {
+  private *addBackground(): Task<void> {
     const { diagram } = this.source;
     const { since, last, key } = diagram;
     const subject = this.eventOf(diagram.event);
     const found: SimulationEvent[] = [];
-    yield* replay(last, (view) => {
+    yield* replayThrough(last, (view) => {
       if (view.time < since || !BACKGROUND.includes(view.kind) || eventKey(view) !== key) return;
       const event = toSimulationEvent(view);
       if ('operation' in event && event.operation === 'read') return;

@@ -1,7 +1,7 @@
 /** Formats what a plug-in's `inspect()` returns as a table, with one column per node. */
 
-import { formatValue } from '../../analysis/explain/format/message-fields';
-import { isCompound, snapshotOf } from '../../analysis/explain/format/state-diff';
+import { formatValue } from '../../explain/format/message-fields';
+import { isCompound, snapshotOf } from '../../explain/format/state-diff';
 
 export interface StateTable {
   readonly nodes: readonly string[];

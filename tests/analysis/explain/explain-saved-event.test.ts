@@ -1,4 +1,4 @@
-import { explainSavedEvent } from '../../../src/analysis/explain/explain-saved-event';
+import { explainSavedEvent } from '../../../src/explain/explain-saved-event';
 import { runScenario } from '../../../src/index';
 import { cluster } from '../../../src/scenario/builder/cluster';
 

@@ -1,5 +1,5 @@
-import { formatSource } from '../../../src/analysis/explain/story/format-source';
-import { decodePayload, excerpt, readable } from '../../../src/analysis/explain/format/payload';
+import { formatSource } from '../../../src/explain/story/format-source';
+import { decodePayload, excerpt, readable } from '../../../src/explain/format/payload';
 
 test('text stays text, and other bytes are hex', () => {
   expect(readable('caf\xc3\xa9\n')).toBe('café\n');

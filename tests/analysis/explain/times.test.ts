@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { describeFault } from '../../../src/analysis/explain/format/describe-fault';
-import { renderDiagram } from '../../../src/analysis/explain/diagram/text';
+import { describeFault } from '../../../src/explain/format/describe-fault';
+import { renderDiagram } from '../../../src/explain/diagram/text';
 import { wrapLine } from '../../../src/analysis/wrap-line';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,4 +1,4 @@
-import { describeFault } from '../../../src/analysis/explain/format/describe-fault';
+import { describeFault } from '../../../src/explain/format/describe-fault';
 import { faultTimeline } from '../../../src/analysis/state/fault-timeline';
 import { runWith } from '../../support/random-plans';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,6 +1,6 @@
 import { cluster } from '../../../src/index';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { describeEvent } from '../../../src/analysis/explain/format/describe-event';
+import { describeEvent } from '../../../src/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
 import type { RingChangedEvent } from '../../../src/hash-table/ring/consensus/ring-events';
 import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';

@@ -1,8 +1,8 @@
 import { cluster } from '../../../src';
 import { runAsWritten, simulation } from '../../../src/api/simulation/create-simulation';
 import type { Run } from '../../../src/application/run';
-import { describeStep } from '../../../src/analysis/explain/cause/describe-step';
-import { RemovableSteps } from '../../../src/analysis/explain/cause/removable-steps';
+import { describeStep } from '../../../src/explain/cause/describe-step';
+import { RemovableSteps } from '../../../src/explain/cause/removable-steps';
 import { stepOf } from '../../../src/analysis/state/fault-steps';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { findHealthProblem } from '../../../src/node/cluster/health';

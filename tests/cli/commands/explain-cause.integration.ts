@@ -1,4 +1,4 @@
-import type { Cause } from '../../../src/analysis/explain/cause/cause-finder';
+import type { Cause } from '../../../src/explain/cause/cause-finder';
 import { writeProtocol } from '../../run/lonely-protocol';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';

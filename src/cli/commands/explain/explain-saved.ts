@@ -4,10 +4,7 @@
  */
 
 import { join } from 'node:path';
-import {
-  explainSavedEvent,
-  type SavedHistory,
-} from '../../../analysis/explain/explain-saved-event';
+import { explainSavedEvent, type SavedHistory } from '../../../explain/explain-saved-event';
 import type { SimulationEvent } from '../../../history/event';
 import { readEventLine, readHeader } from '../../../history/event-log';
 import { seededReplay } from '../../../history/replay-scenario';

@@ -1,8 +1,8 @@
 /** Prints a report of `explain` as text or as JSON, and writes its diagram. */
 
-import { formatExplanation, sectionsAsData } from '../../../analysis/explain/format-explanation';
-import type { Passes } from '../../../analysis/explain/passes';
-import { hasStory, storyOf } from '../../../analysis/explain/story/story';
+import { formatExplanation, sectionsAsData } from '../../../explain/format-explanation';
+import type { Task } from '../../../run/task';
+import { hasStory, storyOf } from '../../../explain/story/story';
 import { describeKnobs } from '../../../analysis/summary/describe-knobs';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -61,7 +61,7 @@ export async function writeDiagram(
   const { file, about } = picture;
   const isTold = failure !== undefined && hasStory(scenario, failure.check);
   // The run may end with an exception, which the report has.
-  const replay = <T>(passes: Passes<T>) => runPasses(request, passes, () => undefined);
+  const replay = <T>(passes: Task<T>) => runPasses(request, passes, () => undefined);
   let svg = isTold
     ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about)
     : undefined;

@@ -1,21 +1,20 @@
 /** Builds the report on an event or on a check's result, for a simulated or a recorded run. */
 
-import { causeFinderOf } from '../../../analysis/explain/cause/check-failure';
+import { causeFinderOf } from '../../../explain/cause/check-failure';
 import {
   type ExplainedVerdict,
   explainSiblings,
   explainVerdict,
-} from '../../../analysis/explain/explain-check';
-import { explainEvent } from '../../../analysis/explain/explain-event';
-import { checkNamesOf, judgeCheck } from '../../../analysis/explain/judge-check';
-import type { Passes } from '../../../analysis/explain/passes';
-import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
-import { crashOf } from '../../../analysis/explain/story/story';
-import type { Failure } from '../../../analysis/explain/story/types';
+} from '../../../explain/explain-check';
+import { explainEvent } from '../../../explain/explain-event';
+import { checkNamesOf, judgeCheck } from '../../../explain/judge-check';
+import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
+import { crashOf } from '../../../explain/story/story';
+import type { Failure } from '../../../explain/story/types';
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
-import { explainTest } from '../../../course/explain-test';
-import { describeMistakes, failureOfTest } from '../../../course/mistakes/describe-mistakes';
+import { explainTest } from '../../../explain/course/explain-test';
+import { describeMistakes, failureOfTest } from '../../../explain/course/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';
 import { pickCheckToExplain, type RunEvaluation } from '../../../run/run-evaluator';
@@ -28,7 +27,7 @@ import { formatVerdictLine } from '../../terminal/verdict-line';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
 import { runAndCheck } from '../../../run/run-and-check';
 import { analyze, type Source } from '../../../run/sources/source';
-import { muted } from '../../../run/task';
+import { muted, type Task } from '../../../run/task';
 import { driveCommand, type OnCrash } from '../../runs/drive-command';
 import { rerunUntilSignal } from './reruns';
 
@@ -65,7 +64,7 @@ export type ReportPart = Pick<ExplainedVerdict, 'explanation'> &
 
 export function runPasses<T>(
   { source }: ExplainRequest,
-  passes: Passes<T>,
+  passes: Task<T>,
   onCrash?: OnCrash,
 ): Promise<T> {
   return driveCommand(analyze(source(onCrash), passes));

@@ -1,6 +1,6 @@
 /** Runs the reruns that find a cause, with one progress bar for all of them. */
 
-import type { CauseFinder } from '../../../analysis/explain/cause/cause-finder';
+import type { CauseFinder } from '../../../explain/cause/cause-finder';
 import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
 import { unlessAborted } from '../../../run/async/turns';
 import { analyze, type Source } from '../../../run/sources/source';

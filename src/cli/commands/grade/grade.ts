@@ -26,7 +26,7 @@ import {
 import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../runs/checked-runs';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
-import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
+import { describeMistakes } from '../../../explain/course/describe-mistakes';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';

@@ -1,6 +1,6 @@
 /** `replay --until`: replays one node up to an event, and shows its state there. */
 
-import { describeEventWithTime } from '../../../analysis/explain/format/describe-event';
+import { describeEventWithTime } from '../../../explain/format/describe-event';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';

@@ -1,6 +1,7 @@
 /** Selects the reply that `explain` follows through the recordings. */
 
-import type { Passes } from '../../../analysis/explain/passes';
+import { replay } from '../../../run/replay';
+import type { Task } from '../../../run/task';
 import { quoteInput } from '../../../common/input-error';
 import { isClient } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
@@ -16,7 +17,7 @@ export function* selectReply(
   history: ClusterHistory,
   key: string | undefined,
   at: number | undefined,
-): Passes<number> {
+): Task<number> {
   let best = { id: 0, distance: Infinity };
   let isPast = false;
   const on = ({ id, time, node, data }: EventView<'answered'>) => {
@@ -27,7 +28,7 @@ export function* selectReply(
     const isMatch = !isClient(node) && (key ?? own) === own;
     if (isMatch && distance <= best.distance) best = { id, distance };
   };
-  yield { sinks: [{ kinds: ['answered'], on }], isEnough: () => isPast };
+  yield* replay({ sinks: [{ kinds: ['answered'], on }], isEnough: () => isPast });
   if (best.id > 0) return best.id;
   if (key === undefined)
     throw notRecordedError('--at', 'the recordings contain no reply to a client', history);

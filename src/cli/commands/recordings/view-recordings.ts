@@ -4,7 +4,7 @@ import { escapeControlCharacters, InputError } from '../../../common/input-error
 import { formatTime } from '../../../common/time-format';
 import { openRecordings } from '../../../io/recording-files';
 import { recordedViewerRun } from '../../../io/viewer-html';
-import { cutWindow } from '../../../recording/merge/window';
+import { cutWindow } from '../../../run/history-window';
 import { recorded } from '../../../run/sources/recorded';
 import { analyze } from '../../../run/sources/source';
 import { driveCommand } from '../../runs/drive-command';

@@ -165,7 +165,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
     tell: async (seeded, check = 'crash', linesTaken = 0) => {
       if (!hasPlugins(seeded.scenario.cluster)) return [];
-      const { hasStory } = await import('../../../analysis/explain/story/story.js');
+      const { hasStory } = await import('../../../explain/story/story.js');
       if (!hasStory(seeded.scenario, check)) return [];
       const { causeOf } = await import('../../../search/cause.js');
       return causeOf(seeded, { check, linesTaken });
@@ -177,7 +177,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
       warn(`warning: ${describeFullHeap(application.scenario, application.now)}`);
     },
     describeMistakes: async (seeded, tests) => {
-      const { describeMistakes } = await import('../../../course/mistakes/describe-mistakes.js');
+      const { describeMistakes } = await import('../../../explain/course/describe-mistakes.js');
       return driveCommand(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))));
     },
   });

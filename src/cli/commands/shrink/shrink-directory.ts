@@ -3,7 +3,7 @@
  */
 
 import { join } from 'node:path';
-import { explainCheck } from '../../../analysis/explain/explain-check';
+import { explainCheck } from '../../../explain/explain-check';
 import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
@@ -19,7 +19,7 @@ import { NO_LOGS } from '../../files/run-directory';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { warn } from '../../terminal/terminal';
-import { formatExplanation } from '../../../analysis/explain/format-explanation';
+import { formatExplanation } from '../../../explain/format-explanation';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 
 const SCENARIO = 'shrunk.yaml';

@@ -25,7 +25,7 @@ import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
-import { hasStory } from '../../../analysis/explain/story/story';
+import { hasStory } from '../../../explain/story/story';
 import { neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
 import { describeNeeded, SHOWN_MAX } from '../../../io/reproducer-text';

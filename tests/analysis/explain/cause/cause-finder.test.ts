@@ -1,15 +1,16 @@
-import { causeFinderOf } from '../../../../src/analysis/explain/cause/check-failure';
+import { causeFinderOf } from '../../../../src/explain/cause/check-failure';
 import {
   causeSection,
   costSection,
   stepSections,
-} from '../../../../src/analysis/explain/cause/describe-cause';
-import { judgeCheck } from '../../../../src/analysis/explain/judge-check';
+} from '../../../../src/explain/cause/describe-cause';
+import { judgeCheck } from '../../../../src/explain/judge-check';
 import { replayScenario } from '../../../../src/history/replay-scenario';
-import { runPasses } from '../../../../src/run/explain-run';
+import { runPasses } from '../../../../src/explain/explain-run';
 import { runToEnd } from '../../../../src/run/run-to-end';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../../support/yaml-files';
+import type { Pass } from '../../../../src/run/task';
 
 /** A put through n1 at 3 s needs n2 or n3, and a read through n1 at 6 s looks for its value. */
 function store(faults: readonly string[], check = 'availability: { atLeast: 100% }'): Scenario {
@@ -75,7 +76,7 @@ test('reruns that stop before they have found the second cause do not deny it', 
   const finder = causeFinderOf(runPasses(seeded, judgeCheck(scenario, 'availability'))[0]!)!;
   const passes = finder.rerun();
   for (let pass = passes.next(); !pass.done && finder.cause.without.length === 0;) {
-    const { variant, sinks } = pass.value;
+    const { variant, sinks } = (pass.value as { pass: Pass }).pass;
     pass = passes.next(runToEnd(variant!.scenario, '1', sinks));
   }
   const [first, last] = causeSection(finder, scenario).lines;

@@ -1,6 +1,6 @@
 /** The headline gives the mechanism of a failure, and ignores a decoy on the same nodes. */
 
-import { sectionOf } from '../../../../src/analysis/explain/types';
+import { sectionOf } from '../../../../src/explain/types';
 import { explainedCheck } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';
 

@@ -1,7 +1,7 @@
-import { renderDiagram } from '../../../../src/analysis/explain/diagram/text';
-import { type DiagramMark, type Sign, SIGNS } from '../../../../src/analysis/explain/diagram/model';
+import { renderDiagram } from '../../../../src/explain/diagram/text';
+import { type DiagramMark, type Sign, SIGNS } from '../../../../src/explain/diagram/model';
 import type { SimulationEvent } from '../../../../src/history/event';
-import { markOf } from '../../../../src/analysis/explain/diagram/marks';
+import { markOf } from '../../../../src/explain/diagram/marks';
 
 const up = () => 'up' as const;
 

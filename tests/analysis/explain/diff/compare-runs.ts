@@ -1,13 +1,10 @@
 import { createApplication } from '../../../../src/application/create-application';
 import { RunChecks } from '../../../../src/analysis/checks/run-checks';
-import { Ancestry } from '../../../../src/analysis/explain/trace/ancestry';
-import {
-  formatRunDiff,
-  type DivergencePoint,
-} from '../../../../src/analysis/explain/diff/run-diff';
-import { OutcomeDiff, type Side } from '../../../../src/analysis/explain/diff/outcome-diff';
-import { differingVerdicts } from '../../../../src/analysis/explain/diff/verdict-diff';
-import { FingerprintTrail } from '../../../../src/analysis/explain/diff/fingerprint-trail';
+import { Ancestry } from '../../../../src/explain/trace/ancestry';
+import { formatRunDiff, type DivergencePoint } from '../../../../src/explain/diff/run-diff';
+import { OutcomeDiff, type Side } from '../../../../src/explain/diff/outcome-diff';
+import { differingVerdicts } from '../../../../src/explain/diff/verdict-diff';
+import { FingerprintTrail } from '../../../../src/explain/diff/fingerprint-trail';
 import type { Scenario } from '../../../../src/index';
 import { eventsOf } from '../../../support/course-runs';
 import { runWith } from '../../../support/random-plans';

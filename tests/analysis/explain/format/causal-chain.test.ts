@@ -1,6 +1,6 @@
-import { describeCausalChain } from '../../../../src/analysis/explain/format/causal-chain';
+import { describeCausalChain } from '../../../../src/explain/format/causal-chain';
 import type { SimulationEvent } from '../../../../src/index';
-import { formatLine } from '../../../../src/analysis/explain/format-explanation';
+import { formatLine } from '../../../../src/explain/format-explanation';
 
 function timer(id: number, name = 'period'): SimulationEvent {
   return { kind: 'timer', id, time: id, cause: id - 1, node: 'n1', timer: name, number: 0 };

@@ -1,7 +1,7 @@
 /** Store events as prose and as event log lines. */
 
 import { EventLogWriter, readEventLine } from '../../../../src/history/event-log';
-import { describeEvent } from '../../../../src/analysis/explain/format/describe-event';
+import { describeEvent } from '../../../../src/explain/format/describe-event';
 import { toSimulationEvent } from '../../../../src/history/event';
 import { cluster, runScenario } from '../../../../src/index';
 import { NO_VERSION } from '../../../../src/hash-table/data/record';

@@ -1,7 +1,7 @@
 /** Explanations that involve hinted handoff. */
 
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../../src/index';
-import { HintTracker } from '../../../../src/analysis/explain/hints/hint-tracker';
+import { HintTracker } from '../../../../src/explain/hints/hint-tracker';
 import type { StoreEvent } from '../../../../src/hash-table/messages/store-events';
 import { ANOMALIES } from '../../../support/anomalies';
 import { explained, explainedCheck } from '../../../support/explained-runs';

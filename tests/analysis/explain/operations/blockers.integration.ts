@@ -1,10 +1,10 @@
 /** An unanswered operation is blamed on what happened to its own messages, and not on a nearby fault. */
 
-import { explainEvidence } from '../../../../src/analysis/explain/check-explainers';
-import { formatLine } from '../../../../src/analysis/explain/format-explanation';
-import { UnansweredOperations } from '../../../../src/analysis/explain/operations/unanswered-operations';
-import { listsOf, sectionOf } from '../../../../src/analysis/explain/types';
-import { explanationOf } from '../../../support/explained-runs';
+import { explainEvidence } from '../../../../src/explain/check-explainers';
+import { formatLine } from '../../../../src/explain/format-explanation';
+import { UnansweredOperations } from '../../../../src/explain/operations/unanswered-operations';
+import { listsOf, sectionOf } from '../../../../src/explain/types';
+import { explanationOf, withReplays } from '../../../support/explained-runs';
 import { runWith } from '../../../support/random-plans';
 import { scenarioOf } from '../../../support/yaml-files';
 
@@ -22,10 +22,11 @@ faults: [${faults}]`);
   const operations = new UnansweredOperations(scenario, { atLeast: 1 });
   operations.finish({ ...runWith(scenario, '1', [operations]), innocent });
   const passes = explainEvidence(scenario, operations.example);
-  let pass = passes.next();
-  while (pass.done !== true)
-    pass = passes.next({ ...runWith(scenario, '1', pass.value.sinks), innocent });
-  const explanation = [...operations.sections(), ...pass.value!];
+  const found = withReplays(passes, ({ sinks }) => ({
+    ...runWith(scenario, '1', sinks),
+    innocent,
+  }));
+  const explanation = [...operations.sections(), ...found!];
   const lines = listsOf(explanation, 'cause').flatMap((section) => section.lines);
   const causes = lines.map((line) => formatLine(line, scenario)).join('\n');
   return { causes, why: sectionOf(explanation, 'headline')!.why };

@@ -1,15 +1,15 @@
 import {
   explainAttemptOutcome,
   describeRejection,
-} from '../../../../src/analysis/explain/operations/describe-attempt';
-import type { ExplainContext } from '../../../../src/analysis/explain/types';
+} from '../../../../src/explain/operations/describe-attempt';
+import type { ExplainContext } from '../../../../src/explain/types';
 import {
   type Attempt,
   OperationTrace,
   type ReplicaExchange,
-} from '../../../../src/analysis/explain/operations/operation-trace';
-import { NO_EXPLAINER } from '../../../../src/analysis/explain/select-explainer';
-import { EventTrace } from '../../../../src/analysis/explain/trace/event-trace';
+} from '../../../../src/explain/operations/operation-trace';
+import { NO_EXPLAINER } from '../../../../src/explain/select-explainer';
+import { EventTrace } from '../../../../src/explain/trace/event-trace';
 import { cluster } from '../../../../src/index';
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import type { Outcome } from '../../../../src/hash-table/messages/store-events';

@@ -1,6 +1,6 @@
 import chord from '../../../../examples/chord/chord';
 import gossip from '../../../../examples/gossip-membership';
-import { formatMessage } from '../../../../src/analysis/explain/format/message-fields';
+import { formatMessage } from '../../../../src/explain/format/message-fields';
 import { History } from '../../../../src/history/history';
 import { fields, keyValueStore, membershipProtocol } from '../../../../src/index';
 import { loadImported } from '../../../../src/plugins/loading/load-plugin';

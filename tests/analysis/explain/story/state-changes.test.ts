@@ -1,8 +1,4 @@
-import {
-  diffStates,
-  formatChange,
-  snapshotOf,
-} from '../../../../src/analysis/explain/format/state-diff';
+import { diffStates, formatChange, snapshotOf } from '../../../../src/explain/format/state-diff';
 import { fields, keyValueStore } from '../../../../src/index';
 import { createPlugins } from '../../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';

@@ -1,11 +1,11 @@
 /** A liveness failure says where each node got stuck, and what it was waiting for. */
 
-import { formatExplanation } from '../../../../src/analysis/explain/format-explanation';
-import { formatStory } from '../../../../src/analysis/explain/story/format-story';
-import { judgeCheck } from '../../../../src/analysis/explain/judge-check';
+import { formatExplanation } from '../../../../src/explain/format-explanation';
+import { formatStory } from '../../../../src/explain/story/format-story';
+import { judgeCheck } from '../../../../src/explain/judge-check';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
-import { storyOfCheck } from '../../../../src/analysis/explain/story-of-check';
-import { explanationOf, runPasses } from '../../../../src/run/explain-run';
+import { storyOfCheck } from '../../../../src/explain/story-of-check';
+import { explanationOf, runPasses } from '../../../../src/explain/explain-run';
 import { loadScenario } from '../../../../src/io/load-scenario';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { unwrap } from '../../../support/explained-runs';

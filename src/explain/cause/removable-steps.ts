@@ -1,0 +1,96 @@
+/** Decides which fault steps a rerun can leave out, and what it runs without them. */
+
+import type { RunRecord } from '../../history/run';
+import { replayScenario } from '../../history/replay-scenario';
+import { targetsOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
+import { hasEffect } from '../../scenario/model/fault-traits';
+import type { Scenario } from '../../scenario/model/scenario';
+import { withoutRepetition } from '../../scenario/model/step-ids';
+import { hasPrograms } from '../../scenario/model/under-test';
+
+const ENDING = / (heal|resume|restart|end)$/;
+const DRAWS = ['draw', 'random', 'replicas'];
+const DEVICE_SETTINGS = [
+  ...['slowTicks', 'slowSyncTicks', 'stallTicks', 'fails', 'full', 'rot'],
+  ...['driftPpm', 'stepTicks'],
+];
+
+export class RemovableSteps {
+  /** The IDs of the steps, in the order of the scenario. */
+  readonly ids: readonly string[];
+  /** Whether the scenario also has a step that the failed assertion is about. */
+  readonly hasPremise: boolean;
+  private readonly scenario: Scenario;
+  private readonly written: ReadonlySet<string>;
+
+  constructor(
+    private readonly run: RunRecord,
+    isPremise: (step: FaultStep) => boolean = () => false,
+  ) {
+    // The faults of a course scenario become steps only in a replay.
+    this.scenario = 'course' in run.scenario.workload ? replayScenario(run) : run.scenario;
+    const { faults } = this.scenario;
+    this.written = new Set(faults.map(({ id }) => id));
+    const own = faults.filter((step) => !isRecovery(step) && this.ownerOf(step) === step.id);
+    this.ids = own.filter((step) => !isPremise(step)).map(({ id }) => id);
+    this.hasPremise = this.ids.length < own.length;
+  }
+
+  without(ids: readonly string[]): Scenario {
+    const { scenario } = this;
+    const pinned = scenario.faults.flatMap((step) => this.withSameNodes(step));
+    const faults = pinned.flatMap((step): FaultStep[] => {
+      if (!ids.includes(this.ownerOf(step))) return [step];
+      // A node that lost its disk as it started must still start.
+      if ('start' in step && ids.includes(step.id)) return [{ ...step, wipe: false }];
+      // A production node would add itself if no step named it.
+      if ('addOwner' in step && step.spare !== false)
+        return [{ id: step.id, at: scenario.durationTicks, addOwner: step.addOwner }];
+      return [];
+    });
+    return { ...scenario, faults };
+  }
+
+  /** Returns what the run executed for some steps, with their repetitions and their ends. */
+  executed(ids: readonly string[]): ResolvedFault[] {
+    return this.run.plan.faults.filter((step) => ids.includes(this.ownerOf(step)));
+  }
+
+  /** Returns the steps that executed something other than the given steps of the plan. */
+  except(executed: ReadonlySet<string>): string[] {
+    return this.ids.filter((id) => this.executed([id]).some((step) => !executed.has(step.id)));
+  }
+
+  /**
+   * Replaces a step that draws its nodes with what it executed, because it would draw others once an
+   * earlier step is gone. The steps of programs stay as written, as they do in a replay.
+   */
+  private withSameNodes(step: FaultStep): FaultStep[] {
+    const draws = targetsOf(step).some((target) => DRAWS.some((kind) => kind in target));
+    if (!draws || hasPrograms(this.scenario)) return [step];
+    return this.executed([step.id]).map(({ rule: _rule, ...executed }) => executed);
+  }
+
+  /** Returns the ID of the step that this one repeats or ends, or else its own. */
+  private ownerOf(step: FaultStep): string {
+    const isEnd = 'start' in step || isRecovery(step);
+    let id = isEnd ? step.id.replace(ENDING, '') : step.id;
+    while (!this.written.has(id) && withoutRepetition(id) !== id) id = withoutRepetition(id);
+    return this.written.has(id) ? id : step.id;
+  }
+}
+
+/**
+ * Whether a step only ends faults or prepares for them. Reruns keep such a step, because leaving it
+ * out would add a fault that the run did not have, such as a crash that never ends.
+ */
+function isRecovery(step: FaultStep): boolean {
+  if ('start' in step) return step.wipe !== true;
+  if ('link' in step) return !Object.values(step.link).some(Boolean);
+  if (hasEffect(step, 'device'))
+    return !Object.entries(step).some(
+      ([name, value]: [string, unknown]) =>
+        DEVICE_SETTINGS.includes(name) && Boolean(Array.isArray(value) ? value.length : value),
+    );
+  return hasEffect(step, 'heal', 'resume') || 'backup' in step || 'repair' in step;
+}

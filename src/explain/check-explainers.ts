@@ -1,0 +1,220 @@
+/** Maps each check to its explainer. Most explain the first event that the check cites. */
+
+import { type Address, allNodes, nodeName } from '../host/base/address';
+import type { CheckOptions } from '../scenario/generated/validators';
+import type { Expectation } from '../scenario/model/expectation';
+import { traitsOfCheck } from '../scenario/model/check-traits';
+import type { Scenario } from '../scenario/model/scenario';
+import { explainAppEvent } from './apps/explain-apps';
+import { type Evidence, explainEvent, explainWith, firstPass } from './explain-event';
+import type { JudgedCheck } from './judge-check';
+import { replay } from '../run/replay';
+import type { Task } from '../run/task';
+import { explainReplicas } from './explain-replicas';
+import { explainWholeRun } from './explanation';
+import {
+  explainDetectionTime,
+  explainUnjoinedReplica,
+  explainViews,
+  findFalseAlarm,
+} from './membership/explain-membership';
+import { explainLoad } from './membership/explain-load';
+import { explainHealthyQuorum } from './operations/healthy-quorum';
+import { explainOverdue } from './operations/overdue-operation';
+import { UnansweredOperations } from './operations/unanswered-operations';
+import { explainSlowRingChange } from './overload/slow-ring-change';
+import { NO_EXPLAINER } from './select-explainer';
+import type { Telling } from './story/story';
+import { type Explanation, headline } from './types';
+import { findViolationEnd } from './violation-end';
+import { LinearizableCheck } from '../analysis/checks/store/linearizable';
+
+type Named<Check> = Extract<Expectation, { readonly check: Check }>;
+
+interface Subject<Expected extends Expectation = Expectation> extends JudgedCheck {
+  readonly expectation: Expected;
+  readonly scenario: Scenario;
+  /** For a membership check, the node to explain. By default, that is the first affected node. */
+  readonly about: Address | undefined;
+  /** The story of the failure, if it is one of a plug-in. */
+  readonly told: Telling | undefined;
+}
+
+/** An explainer returns undefined if it has nothing to add to the event that the check cites. */
+type CheckExplainer<Expected extends Expectation> = (
+  subject: Subject<Expected>,
+) => Task<Explanation | undefined>;
+
+const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Named<Check>> } = {
+  viewsAgree: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
+  failedRemoved: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
+  noFalseRemovals: explainFalseRemoval,
+  newerIncarnations: explainReadmission,
+  detectionTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
+  disseminationTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
+  falseSuspicions: explainFalseSuspicion,
+  messageLoad: ({ run, verdict }) => explainLoad(run, verdict.reason),
+
+  oneRingPerEpoch: byEvidence,
+  ringChangesFinish: explainRingChange,
+
+  availability: ({ scenario, expectation }) => explainAvailability(scenario, expectation),
+  recovers: explainOutage,
+  healthyQuorumServes: explainUnserved,
+  goesQuiet: explainActivity,
+  outcome: byEvidence,
+
+  replicated: ({ scenario, verdict }) => explainUnjoinedReplica(scenario, verdict.evidence[0]),
+  replicasAgree: ({ scenario, run }) => explainReplicas(scenario, run.counts.events),
+  readsWereWritten: byEvidence,
+  linearizable: explainConflict,
+  acknowledgedWritesSurvive: byEvidence,
+  noLostUpdates: byEvidence,
+  deletesStayDeleted: byEvidence,
+  writesReachQuorum: byEvidence,
+  readsAreMonotone: byEvidence,
+  lemmasHold: byEvidence,
+  locksAreExclusive: byEvidence,
+  tokensNeverFall: byEvidence,
+  cacheCoherent: byEvidence,
+  versionsNeverFall: byEvidence,
+  quorumsMeet: byEvidence,
+  quorumsKeepAcknowledged: byEvidence,
+  oneVersionPerRequest: byEvidence,
+  storageKeepsAcknowledged: byEvidence,
+  damageIsNotHidden: byEvidence,
+
+  invariants: byEvidence,
+  eventually: explainStuckProperty,
+  appsPass: explainApps,
+  assertion: byEvidence,
+  sometimes: byEvidence,
+};
+
+export function* explainByCheck(subject: Subject): Task<Explanation> {
+  const explain = EXPLAINERS[subject.expectation.check] as CheckExplainer<Expectation>;
+  return (yield* explain(subject)) ?? (yield* byEvidence(subject));
+}
+
+/** Explains the first event that a check cites. If it cites none, lists the run's disruptions. */
+function* byEvidence({ scenario, run, verdict, told }: Subject): Task<Explanation> {
+  const { events } = run.counts;
+  const [first, ...cited] = new Set(verdict.evidence);
+  const last = traitsOfCheck(verdict.check)?.cites === 'cause' ? events : undefined;
+  const isMissed = verdict.check === 'quorumsMeet';
+  const found = yield* explainEvidence(scenario, first, { cited, isMissed, last, told });
+  if (found === undefined)
+    return verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : [];
+  // An event before the failure, such as a successful write, does not say what went wrong.
+  return last === undefined ? found : withReason(found, verdict);
+}
+
+/** Gives the check's own reason, if the headline has no other. */
+function withReason(found: Explanation, { reason }: Subject['verdict']): Explanation {
+  return found.map((section) =>
+    section.role === 'headline' && section.why === ''
+      ? headline(section.text, `The check found that ${reason}.`)
+      : section,
+  );
+}
+
+/** That a node adds a member is harmless, unless the reader learns its incarnation. */
+function* explainReadmission(subject: Subject): Task<Explanation> {
+  return withReason(yield* byEvidence(subject), subject.verdict);
+}
+
+/** Explains an event, if there is one with this ID. */
+export function* explainEvidence(
+  scenario: Scenario,
+  id: number | undefined,
+  evidence?: Evidence,
+): Task<Explanation | undefined> {
+  if (id === undefined) return undefined;
+  const found = yield* explainEvent(scenario, id, evidence);
+  return 'events' in found ? undefined : found;
+}
+
+function* explainFalseSuspicion({ scenario, run }: Subject): Task<Explanation | undefined> {
+  return yield* explainEvidence(scenario, yield* findFalseAlarm(run, 'falseSuspicions'));
+}
+
+function* explainFalseRemoval(
+  subject: Subject<Named<'noFalseRemovals'>>,
+): Task<Explanation | undefined> {
+  const { scenario, run, expectation, told } = subject;
+  // Without an allowance, the first false removal is the failure.
+  if (!expectation.atMost || told !== undefined) return undefined;
+  return yield* explainEvidence(
+    scenario,
+    yield* findFalseAlarm(run, 'falseRemovals', expectation.except),
+  );
+}
+
+function* explainRingChange(subject: Subject): Task<Explanation> {
+  const found = yield* byEvidence(subject);
+  return found.toSpliced(1, 0, ...(yield* explainSlowRingChange(subject.scenario)));
+}
+
+function* explainAvailability(
+  scenario: Scenario,
+  options: CheckOptions['availability'],
+): Task<Explanation> {
+  const operations = new UnansweredOperations(scenario, options);
+  const run = yield* replay({ sinks: [operations], isEnough: () => false });
+  operations.finish(run);
+  const { example, exampleWaitedUntil: last } = operations;
+  const found =
+    last === undefined
+      ? yield* explainEvidence(scenario, example)
+      : yield* explainOverdue(scenario, example!, last, last === run.counts.events);
+  return [...operations.sections(), ...(found ?? [])];
+}
+
+function* explainOutage({ scenario, verdict }: Subject): Task<Explanation | undefined> {
+  const [asked] = verdict.evidence;
+  if (asked === undefined) return undefined;
+  const { event } = yield* firstPass(scenario, asked, []);
+  return yield* explainAvailability(scenario, { atLeast: 1, firstTick: event!.time });
+}
+
+function* explainUnserved(subject: Subject): Task<Explanation | undefined> {
+  if (subject.verdict.verdict !== 'fail') return undefined;
+  return [...(yield* explainHealthyQuorum(subject.scenario)), ...(yield* byEvidence(subject))];
+}
+
+/** Explains the last sign of unfinished work. Any disruption of the run may have caused it. */
+function* explainActivity({ scenario, verdict }: Subject): Task<Explanation | undefined> {
+  const [id] = verdict.evidence;
+  if (id === undefined) return undefined;
+  const { event: start } = yield* firstPass(scenario, 1, []);
+  const ancestry = yield* firstPass(scenario, id, []);
+  const why = 'The node did not return to normal after the faults and requests had stopped.';
+  const nodes = allNodes(scenario.cluster.nodes).map(nodeName);
+  const explainer = { ...NO_EXPLAINER, analyze: () => ({ why, parts: [], marks: [], nodes }) };
+  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { earlier: [start!] });
+}
+
+/** Adds the timeline of the conflicting operations. */
+function* explainConflict(subject: Subject<Named<'linearizable'>>): Task<Explanation | undefined> {
+  if (subject.verdict.verdict !== 'fail') return undefined;
+  const check = new LinearizableCheck(subject.scenario, subject.expectation);
+  yield* replay({ sinks: [check.recorder], isEnough: () => false });
+  const timeline = check.timeline();
+  return timeline && [{ role: 'conflict', ...timeline }, ...(yield* byEvidence(subject))];
+}
+
+/** Any fault of the run may be the one that the cluster did not recover from. */
+function* explainStuckProperty(subject: Subject): Task<Explanation | undefined> {
+  const { scenario, verdict, told } = subject;
+  const { events } = subject.run.counts;
+  const [first] = verdict.evidence;
+  const last = first && Math.min(events, yield* findViolationEnd(first));
+  const found = yield* explainEvidence(scenario, first, { cited: [], last, told });
+  const faults = (yield* explainWholeRun(scenario, events)).filter(({ role }) => role === 'faults');
+  return found?.filter(({ role }) => role !== 'faults').concat(faults);
+}
+
+function* explainApps({ scenario, verdict }: Subject): Task<Explanation | undefined> {
+  const [first] = verdict.evidence;
+  return first === undefined ? undefined : yield* explainAppEvent(scenario, first, true);
+}

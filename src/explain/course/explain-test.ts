@@ -1,0 +1,32 @@
+/** Explains the result of one test of the course's rubric. */
+
+import { explainEvidence } from '../check-explainers';
+import { explainVerdict } from '../explain-check';
+import { judgeCheck } from '../judge-check';
+import { replay } from '../../run/replay';
+import type { Task } from '../../run/task';
+import { explainWholeRun } from '../explanation';
+import type { Explanation } from '../types';
+import type { Scenario } from '../../scenario/model/scenario';
+import { StoreMistakes } from './store-mistakes';
+
+/** The checks that find the same problems as each membership test, most specific first. */
+const CHECKS: Readonly<Record<string, readonly string[]>> = {
+  join: ['viewsAgree'],
+  completeness: ['failedRemoved', 'noFalseRemovals'],
+  accuracy: ['noFalseRemovals', 'failedRemoved'],
+};
+
+/** Explains a test that lost points. */
+export function* explainTest(scenario: Scenario, test: string): Task<Explanation> {
+  for (const name of CHECKS[test] ?? []) {
+    const [judged] = yield* judgeCheck(scenario, name);
+    if (judged && judged.verdict.verdict !== 'pass')
+      return (yield* explainVerdict(judged)).explanation;
+  }
+  const results = new StoreMistakes(scenario);
+  const run = yield* replay({ sinks: [results], isEnough: () => false });
+  const operation = results.operationOf(test, run);
+  const found = yield* explainEvidence(scenario, (operation?.end ?? operation?.start)?.id);
+  return found ?? (yield* explainWholeRun(scenario, run.counts.events));
+}

@@ -1,0 +1,39 @@
+/** Explains a failed `replicasAgree` check by replaying the run. */
+
+import { SinkRegistry } from '../analysis/checks/sink-registry';
+import { differingKeys } from '../analysis/checks/store/replicas-agree';
+import { laterVersion, NO_VERSION } from '../hash-table/data/record';
+import type { Scenario } from '../scenario/model/scenario';
+import type { Explanation } from './types';
+import { explainWith, findWrite, firstPass, traceWrite } from './explain-event';
+import { replay } from '../run/replay';
+import type { Task } from '../run/task';
+import { ReplicaDivergenceExplainer } from './consistency/replica-divergence';
+
+/**
+ * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if
+ * no event records the write of its newest version.
+ * @param events total number of events in the run
+ */
+export function* explainReplicas(
+  scenario: Scenario,
+  events: number,
+): Task<Explanation | undefined> {
+  const { cluster } = scenario;
+  const registry = new SinkRegistry(cluster);
+  const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
+  yield* replay({ sinks: registry.sinks, isEnough: () => false });
+  const keys = differingKeys(copies);
+  const [key] = keys;
+  if (key === undefined) return undefined;
+  const { held } = copies.keys.get(key)!;
+  const version = copies
+    .nodesStoring(key)
+    .reduce((newest, node) => laterVersion(newest, held.get(node)), NO_VERSION);
+  const write = yield* findWrite(key, version);
+  if (write === undefined) return undefined;
+  const missed = yield* traceWrite(scenario, write.result, version);
+  const ancestry = yield* firstPass(scenario, write.id, []);
+  const explainer = new ReplicaDivergenceExplainer(missed, ancestry.event!, keys.length);
+  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { last: events });
+}
