@@ -24,6 +24,8 @@ interface Compiled {
 
 /** Whatever wraps a script in a function ends it with these characters. */
 const WRAPPER_END = '\n})';
+/** `scriptOf` in `create-process.ts` wraps the runtime in two functions. */
+const RUNTIME_WRAPPER_END = `\n}${WRAPPER_END}`;
 
 const compileSource = createRequire(resolve('package.json'))('./scripts/jest/compile-source') as (
   source: string,
@@ -96,12 +98,14 @@ const scriptNamed = memoized((script) => {
 });
 
 function functionsOf({ url, length, starts }: Recorded): string[] {
-  const script = scriptNamed(/(src\/.*\.ts|dist\/\w+\.js)$/.exec(url)?.[1] ?? 'runtime');
+  const file = /(src\/.*\.ts|dist\/\w+\.js)$/.exec(url)?.[1];
+  const script = scriptNamed(file ?? 'runtime');
   if (script === undefined) return [];
   const added = length - script.length;
   // Another build of the script, such as an earlier release, has other offsets.
   if (!(added >= 0 && added < 1000)) return [];
-  const prefix = added === 0 ? 0 : added - WRAPPER_END.length;
+  const suffix = file === undefined ? RUNTIME_WRAPPER_END : WRAPPER_END;
+  const prefix = added === 0 ? 0 : added - suffix.length;
   return starts.flatMap((start) => script.functionAt(String(start - prefix)) ?? []);
 }
 

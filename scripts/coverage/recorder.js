@@ -26,9 +26,8 @@ module.exports = (file) => {
     if (!lengths.has(scriptId)) lengths.set(scriptId, functions[0]?.ranges[0]?.endOffset);
     const length = lengths.get(scriptId);
     const isOwn = OWN_FILE.test(url) || length >= RUNTIME_LENGTH_MIN;
-    const ends = ranges.map(({ endOffset }) => endOffset);
     const starts = ranges.map(({ startOffset }) => startOffset);
-    return isOwn && ranges.length > 0 ? `${JSON.stringify({ url, length, starts, ends })}\n` : '';
+    return isOwn && ranges.length > 0 ? `${JSON.stringify({ url, length, starts })}\n` : '';
   }
 
   // A session on its own thread answers synchronously.
