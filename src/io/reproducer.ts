@@ -8,7 +8,7 @@ import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { ASSERTION } from '../search/failure-identity';
+import { ASSERTION } from '../run/failure-identity';
 import { type NeededFaults, neededFaults, type ShrunkFailure } from '../search/needed-faults';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';

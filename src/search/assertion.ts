@@ -6,7 +6,7 @@ import type { UnmetExpectation } from '../run/run-evaluator';
 import { limitAssertion } from '../application/run-limits';
 import type { Expectation } from '../scenario/model/expectation';
 import { HangError } from '../simulation/hang-error';
-import { ASSERTION, type Failure, failureOf } from './failure-identity';
+import { ASSERTION, type Failure, failureOf } from '../run/failure-identity';
 
 /**
  * Checks a finished run. It fails by throwing, or by returning false, an Error or a description of

@@ -15,7 +15,7 @@ import { simulated } from '../run/sources/simulated';
 import { wholeRun } from '../run/sources/source';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
-import { CRASH } from './failure-identity';
+import { CRASH } from '../run/failure-identity';
 
 /** After this many lines, only the reason is added. */
 const ENOUGH_LINES = 35;

@@ -14,7 +14,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { Schedule } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
-import { identityKey } from './failure-identity';
+import { identityKey } from '../run/failure-identity';
 import { runSeed } from './seed-run';
 import { usesTcp } from '../scenario/model/cluster-plugins';
 

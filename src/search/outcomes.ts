@@ -4,7 +4,7 @@ import type { Bounds } from './bounds';
 import type { Caveat } from './caveats';
 import type { CodeCoverage } from './code-coverage';
 import type { Coverage, KindCount } from './coverage';
-import type { Failure } from './failure-identity';
+import type { Failure } from '../run/failure-identity';
 import type { PropertyReads } from './property-reads';
 
 /**

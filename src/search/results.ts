@@ -11,7 +11,7 @@ import { mergeBounds, NO_BOUNDS } from './bounds';
 import { type Caveat, caveatsOf } from './caveats';
 import { type CodeCoverage, mergeCoverage } from './code-coverage';
 import type { CallCount, Coverage, KindCount } from './coverage';
-import { type Failure, failureOf, identityKey } from './failure-identity';
+import { type Failure, failureOf, identityKey } from '../run/failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
 import type { FailureGroup, Goal, SearchResults, SeedResult } from './outcomes';
 import { mergeReads, type PropertyReads } from './property-reads';

@@ -7,7 +7,7 @@ import type { EmptyAssertion, Extent } from '../run/result-rules';
 import { muted, type StopSignal, type Task } from '../run/task';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { type FailureIdentity, NONDETERMINISM } from './failure-identity';
+import { type FailureIdentity, NONDETERMINISM } from '../run/failure-identity';
 import type { FailureGroup, SearchResults } from './outcomes';
 import type { Findings } from './seed-loop';
 import type { FaultMode } from './saved-search';

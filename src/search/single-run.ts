@@ -13,7 +13,7 @@ import type { AssertionResult } from './assertion';
 import { NO_BOUNDS } from './bounds';
 import { caveatsOf, networkCaveats } from './caveats';
 import type { CodeRecorder } from './code-coverage';
-import { crashOf, NONDETERMINISM } from './failure-identity';
+import { crashOf, NONDETERMINISM } from '../run/failure-identity';
 import type { Requirements } from '../run/result-rules';
 import { advanceTo, start, type Task } from '../run/task';
 import type { GeneratedRun, SearchEvaluation } from './generated-run';

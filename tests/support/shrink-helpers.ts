@@ -5,7 +5,7 @@ import type { Scenario } from '../../src/scenario/model/scenario';
 import { allNodes } from '../../src/host/base/address';
 import { drive } from '../../src/run/drive';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
-import type { FailureIdentity } from '../../src/search/failure-identity';
+import type { FailureIdentity } from '../../src/run/failure-identity';
 import { shrink } from '../../src/search/shrink/shrink';
 import { failureIn, Trials } from '../../src/search/shrink/trials';
 import { withNodes } from '../../src/search/shrink/remove-nodes';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
-import { crashOf } from '../../../src/search/failure-identity';
+import { crashOf } from '../../../src/run/failure-identity';
 import { seedResultOf } from '../../../src/search/results';
 import { runGenerated } from '../../../tests/search/run-generated';
 

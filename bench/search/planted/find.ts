@@ -4,7 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { crashOf, type Failure } from '../../../src/search/failure-identity';
+import { crashOf, type Failure } from '../../../src/run/failure-identity';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { seedResultOf } from '../../../src/search/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';

@@ -8,7 +8,7 @@ import { reproducerLines } from '../../io/reproducer-text';
 import { UNEXPECTED_PASS } from '../../run/run-evaluator';
 import type { Scenario } from '../../scenario/model/scenario';
 import { boundsLines } from '../../search/bounds';
-import { ASSERTION, CRASH } from '../../search/failure-identity';
+import { ASSERTION, CRASH } from '../../run/failure-identity';
 import { exploredLines } from '../../search/order/explored';
 import { programLines } from '../../search/program-coverage';
 import type { FaultMode } from '../../search/saved-search';

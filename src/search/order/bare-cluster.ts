@@ -14,7 +14,7 @@ import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monit
 import { nodeOfStep, type Schedule, type Step } from '../../scenario/parts/schedule';
 import { lanOf } from '../../plugins/running/plugin-machines';
 import type { Lan } from '../../runtime/machine/lan';
-import { crashOf, type FailureIdentity } from '../failure-identity';
+import { crashOf, type FailureIdentity } from '../../run/failure-identity';
 import { noteProgress } from '../../simulation/time-limit';
 import { BareHistory } from './bare-history';
 import { BareNode } from './bare-node';

@@ -10,7 +10,7 @@ import type { AdaptedStore } from '../../plugins/running/attached-store';
 import { resultFieldsOf, toStoreOperation } from '../../plugins/running/operation-events';
 import type { AtomicResult, StoreNode } from '../../plugins/running/store-api';
 import type { Invocation } from '../../scenario/parts/schedule';
-import type { FailureIdentity } from '../failure-identity';
+import type { FailureIdentity } from '../../run/failure-identity';
 import type { BareSetup } from './bare-setup';
 
 /** A harder history is not worth the many schedules that would fit in its time. */

@@ -3,7 +3,7 @@
 import type { Stepper } from '../../application/schedule/stepper';
 import type { Scenario } from '../../scenario/model/scenario';
 import { nodeOfStep, type Schedule, type Step, stepsOf } from '../../scenario/parts/schedule';
-import { type FailureIdentity, identityKey } from '../failure-identity';
+import { type FailureIdentity, identityKey } from '../../run/failure-identity';
 import { endingAt } from '../times';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';

@@ -7,7 +7,7 @@ import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
 import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
-import { CRASH } from '../failure-identity';
+import { CRASH } from '../../run/failure-identity';
 import type { Requirements } from '../../run/result-rules';
 import { endingAt } from '../times';
 import { type Director, plainDirector, runOnce, type Seed, type SeedRun } from '../single-run';

@@ -14,7 +14,7 @@ import {
   type AssertionResult,
   evaluateAssertion,
 } from '../assertion';
-import { crashOf, identityKey } from '../failure-identity';
+import { crashOf, identityKey } from '../../run/failure-identity';
 import { SEARCH_EFFORT } from './effort';
 import { watchSelection } from './selection';
 import { fewerOperations, fewerSteps, rounderTimes } from './passes';

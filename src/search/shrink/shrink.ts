@@ -4,7 +4,7 @@ import { pause, showProgress, type StopSignal, type Task } from '../../run/task'
 import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import { type FailureIdentity, HANG } from '../failure-identity';
+import { type FailureIdentity, HANG } from '../../run/failure-identity';
 import type { ShrunkFailure } from '../needed-faults';
 import { allPasses } from './passes';
 import { sizeOf } from './size';

@@ -21,7 +21,7 @@ import {
   type FailureIdentity,
   failureOf,
   identityKey,
-} from '../failure-identity';
+} from '../../run/failure-identity';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { timeLimit } from '../../simulation/time-limit';
 import { Effort } from './effort';

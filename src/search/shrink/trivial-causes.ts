@@ -13,7 +13,7 @@ import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
-import { ASSERTION } from '../failure-identity';
+import { ASSERTION } from '../../run/failure-identity';
 import { guaranteedChecks } from '../guaranteed-checks';
 import { faultToleranceOf, losesData } from '../fault-tolerance';
 

@@ -2,7 +2,7 @@
 
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { FailureGroup } from '../../../search/outcomes';
-import { NONDETERMINISM } from '../../../search/failure-identity';
+import { NONDETERMINISM } from '../../../run/failure-identity';
 import { hasOtherGenerator, type Search, type SeedRange } from '../../../search/saved-search';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import { NO_LOGS } from '../../files/run-directory';

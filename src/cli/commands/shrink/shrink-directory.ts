@@ -7,7 +7,7 @@ import { explainCheck } from '../../../explain/explain-check';
 import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
-import type { FailureIdentity } from '../../../search/failure-identity';
+import type { FailureIdentity } from '../../../run/failure-identity';
 import type { ShrunkFailure } from '../../../search/needed-faults';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { muted } from '../../../run/task';

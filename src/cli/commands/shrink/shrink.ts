@@ -6,7 +6,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { FailureIdentity } from '../../../search/failure-identity';
+import type { FailureIdentity } from '../../../run/failure-identity';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { isHang } from '../../../run/async/guarded-advance';
 import { driveCommand, driveRun } from '../../runs/drive-command';

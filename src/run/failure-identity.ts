@@ -2,7 +2,7 @@
 
 import { siteOfStack } from '../common/failure-site';
 import { InputError } from '../common/input-error';
-import type { UnmetExpectation } from '../run/run-evaluator';
+import type { UnmetExpectation } from './run-evaluator';
 import type { Problem } from '../history/verdict';
 import { InvariantError } from '../host/base/invariant';
 import { ReactorError } from '../simulation/execution-context';

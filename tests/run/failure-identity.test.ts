@@ -1,7 +1,7 @@
 import { Violations } from '../../src/analysis/checks/violations';
 import { siteOfStack } from '../../src/common/failure-site';
 import { invariant } from '../../src/host/base/invariant';
-import { crashOf, identityKey } from '../../src/search/failure-identity';
+import { crashOf, identityKey } from '../../src/run/failure-identity';
 import { ReactorError } from '../../src/simulation/execution-context';
 
 function crashIn(work: () => unknown) {
