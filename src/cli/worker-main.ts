@@ -3,9 +3,10 @@
 import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
 import { compareJob } from './commands/compare/comparison-runs';
 import { searchJob } from './commands/search/search-job';
+import { trialJob } from './runs/trial-job';
 import { serveTasks } from './runs/worker-pool';
 
 export function runWorker(): void {
   limitHandlerTime(LIMITS_MS.command);
-  serveTasks([compareJob, searchJob]);
+  serveTasks([compareJob, searchJob, trialJob]);
 }

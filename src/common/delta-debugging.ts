@@ -1,9 +1,11 @@
+/** Yields candidates, is told whether each reproduces the failure, and returns the smallest. */
+export type Search<T> = Generator<T, T, boolean>;
+
 /**
  * Finds a 1-minimal sublist by delta debugging: tries to remove all items, then halves, and finally
- * single items. Yields each candidate; the caller passes back whether it still reproduces the
- * failure.
+ * single items.
  */
-export function* minimize<T>(items: readonly T[]): Generator<readonly T[], readonly T[], boolean> {
+export function* minimize<T>(items: readonly T[]): Search<readonly T[]> {
   let kept = items;
   let size = kept.length;
   while (kept.length > 0) {
@@ -25,9 +27,7 @@ export function* minimize<T>(items: readonly T[]): Generator<readonly T[], reado
  * Like `minimize`, but tries no item, then each item alone from the last to the first, and then
  * removes one at a time. An item that never changes the answer does not change the result.
  */
-export function* minimizeSingly<T>(
-  items: readonly T[],
-): Generator<readonly T[], readonly T[], boolean> {
+export function* minimizeSingly<T>(items: readonly T[]): Search<readonly T[]> {
   for (const few of [[], ...items.map((item) => [item]).reverse()])
     if (few.length === items.length || (yield few)) return few;
   let kept = items;
@@ -41,11 +41,8 @@ export function* minimizeSingly<T>(
   return kept;
 }
 
-/**
- * Finds the smallest integer that reproduces the failure by binary search. Yields each candidate;
- * the caller passes back whether it reproduces the failure.
- */
-export function* bisect(tooSmall: number, largeEnough: number): Generator<number, number, boolean> {
+/** Finds the smallest integer that reproduces the failure by binary search. */
+export function* bisect(tooSmall: number, largeEnough: number): Search<number> {
   let [low, high] = [tooSmall, largeEnough];
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);

@@ -5,12 +5,11 @@ import type { Address } from '../host/base/address';
 import type { Scenario } from '../scenario/model/scenario';
 import { notApplicable } from '../analysis/checks/applicability';
 import type { Cause, CauseFinder } from './cause/cause-finder';
-import { causeFinderOf } from './cause/check-failure';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import { fitFirstScreen } from './first-screen';
-import { judgeCheck, type JudgedCheck } from './judge-check';
+import type { JudgedCheck } from './judge-check';
 import { replay, withResults } from '../run/replay';
 import type { Task } from '../run/task';
 import { hasStory, tell, type Telling } from './story/story';
@@ -24,61 +23,40 @@ export interface ExplainedVerdict {
   readonly explanation: Explanation;
 }
 
-export interface ExplainOptions {
+export interface VerdictOptions {
+  /** It has done its reruns, or as many as its caller has waited for. */
+  readonly finder?: CauseFinder | undefined;
+  /** Whether the verdict is that of the finder's reduced run. */
+  readonly isReduced?: boolean;
+  readonly cure?: Explanation;
   /** For a membership check, the node to explain. By default, that is the first affected node. */
   readonly about?: Address | undefined;
-  /** Whether to find the cause by reruns. Default: true. */
-  readonly reruns?: boolean;
 }
 
 /** Checks that pass despite duplicate siblings. Their explanations report such siblings. */
 const ACCEPTS_SIBLINGS = ['acknowledgedWritesSurvive', 'noLostUpdates'];
 const NOT_RERUN = 'Cause: not confirmed, because a recording of real nodes cannot be rerun.';
 
-/** Explains each verdict that `judgeCheck` returns. */
-export function* explainCheck(
-  scenario: Scenario,
-  name: string,
-  { about, reruns = true }: ExplainOptions = {},
-): Task<ExplainedVerdict[]> {
-  const explained: ExplainedVerdict[] = [];
-  for (const judged of yield* judgeCheck(scenario, name)) {
-    const finder = reruns ? causeFinderOf(judged) : undefined;
-    if (finder !== undefined) yield* finder.rerun();
-    explained.push(yield* explainVerdict(judged, finder, about));
-  }
-  return explained;
-}
-
-/** Returns only the sections on the faults that a failure needs. */
-export function* explainCause(finder: CauseFinder): Task<Explanation> {
-  const { scenario } = finder.failure.run;
-  yield* finder.rerun();
-  return [causeSection(finder, scenario), ...stepSections(finder, scenario)];
-}
-
-/**
- * Explains one verdict. Every failure has an explanation.
- * @param finder has done its reruns, or as many as its caller has waited for
- */
+/** Explains one verdict. Every failure has an explanation. */
 export function* explainVerdict(
   judged: JudgedCheck,
-  finder?: CauseFinder,
-  about?: Address,
+  { finder, isReduced = false, cure = [], about }: VerdictOptions = {},
 ): Task<ExplainedVerdict> {
   const { verdict, run } = judged;
-  const found = yield* withResults(findSections(judged, about), { innocent: finder?.innocent });
+  const innocent = isReduced ? undefined : finder?.innocent;
+  const found = yield* withResults(findSections(judged, about), { innocent });
   if (!isExplainable(verdict)) return { verdict, cause: undefined, explanation: found };
   const isSummary = ({ role }: AnySection) => role === 'headline' || role === 'cause';
   const summary = found.filter(isSummary);
   const isRecorded = run.scenario.cluster.recorded !== undefined;
   const needs: AnySection = finder
-    ? causeSection(finder, run.scenario)
+    ? causeSection(finder, isReduced)
     : { role: 'needs', lines: isRecorded ? [NOT_RERUN] : [] };
   if (summary.length === 0) summary.push(headline(`${verdict.check}: ${verdict.reason}.`, ''));
   const explanation: Explanation = [
     ...fitFirstScreen(needs, summary, run.scenario),
-    ...(finder ? stepSections(finder, run.scenario) : []),
+    ...cure,
+    ...(finder ? stepSections(finder, isReduced) : []),
     ...found.filter((section) => !isSummary(section)),
   ];
   return { verdict, cause: finder?.cause, explanation };

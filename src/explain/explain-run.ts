@@ -3,7 +3,7 @@
 import type { RunRecord } from '../history/run';
 import type { Address } from '../host/base/address';
 import type { Expectation } from '../scenario/model/expectation';
-import { explainCheck } from './explain-check';
+import { explainCheck } from './explain-failure';
 import { explainEvent } from './explain-event';
 import type { Task } from '../run/task';
 import { replayUntil } from '../history/replay-scenario';

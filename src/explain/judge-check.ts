@@ -1,5 +1,7 @@
 /** Evaluates the checks of one name, with the details that their explanations need. */
 
+import { EVENT_LEVELS } from '../history/history';
+import type { EventView } from '../host/base/events';
 import type { RunRecord } from '../history/run';
 import { NOTHING_TO_CHECK, type Problem, type Verdict } from '../history/verdict';
 import type { Expectation } from '../scenario/model/expectation';
@@ -14,6 +16,8 @@ export interface JudgedCheck {
   readonly expectation: Expectation;
   readonly verdict: Verdict;
   readonly problems: readonly Problem[];
+  /** The tick of each event that the verdict cites. For a message, it may be a little later. */
+  readonly evidenceTicks: readonly number[];
 }
 
 /** Unanswered operations can be explained even if the scenario sets no limit on them. */
@@ -40,7 +44,12 @@ export function* judgeCheck(scenario: Scenario, name: string): Task<JudgedCheck[
     expect: expect.filter(isNamed),
     expectFailure: [],
   });
-  const run = yield* replay({ sinks: checks.sinks, isEnough: () => false });
+  const lastEvents = new Map<number, number>();
+  const on = ({ id, time }: EventView) => lastEvents.set(time, id);
+  const sinks = [...checks.sinks, { kinds: EVENT_LEVELS.protocol, on }];
+  const run = yield* replay({ sinks, isEnough: () => false });
+  const ticks = [...lastEvents];
+  const tickOf = (event: number) => ticks.find(([, last]) => last >= event)?.[0] ?? [];
   const all = checks.evaluate(run).map(([{ expectation, verdict }, problems]): JudgedCheck => {
     // A check that nobody has asked for passes if it has nothing to examine.
     const isEmpty = isDefault && problems[0]?.code === NOTHING_TO_CHECK;
@@ -48,6 +57,7 @@ export function* judgeCheck(scenario: Scenario, name: string): Task<JudgedCheck[
       run,
       expectation,
       problems,
+      evidenceTicks: verdict.evidence.flatMap(tickOf),
       verdict: isEmpty ? { ...verdict, verdict: 'pass' } : verdict,
     };
   });

@@ -8,7 +8,7 @@ import type { Reproducer } from './reproducer';
 export const SHOWN_MAX = 60;
 
 export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}): string[] {
-  const { file, scenario, isMinimal, changes, cause, view, notes, faults } = reproducer;
+  const { file, scenario, isMinimal, cause, view, notes, faults } = reproducer;
   const yaml = scenario.trimEnd().split('\n');
   const isShown = yaml.length <= SHOWN_MAX || file === undefined;
   const title = isMinimal ? 'Minimal' : isShrunk ? 'Partly shrunk' : 'Original';
@@ -23,11 +23,9 @@ export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}
       ...end,
     ].map(escapeControlCharacters);
   return [
-    ...(changes.length === 0 ? [] : [...changes, '']),
+    ...(cause.length === 0 ? [] : [...(isShrunk ? ['After shrinking:'] : []), ...cause, '']),
     `${title} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
     ...(isShown ? yaml : [`(${yaml.length} lines)`]).map((line) => `  ${line}`),
-    '',
-    ...cause,
     '',
     ...end,
   ].map(escapeControlCharacters);

@@ -27,8 +27,6 @@ export interface Reproducer extends Partial<NeededFaults> {
   /** The scenario as YAML. */
   readonly scenario: string;
   readonly isMinimal: boolean;
-  /** What the search and shrinking changed in the user's scenario. */
-  readonly changes: readonly string[];
   readonly cause: readonly string[];
   /** The command that opens the viewer, if it can show the run. */
   readonly view: string | undefined;
@@ -56,7 +54,7 @@ export function createReproducer(
   commandFor: (name: string, file: string) => string,
   saved: SavedScenario = save(shrunk, shrunk.check),
 ): Reproducer {
-  const { scenario, isMinimal, changes, cause, check } = shrunk;
+  const { scenario, isMinimal, cause, check } = shrunk;
   const { file, text, problem } = saved;
   const notes = pluginSourcesOf(scenario)
     .filter(({ path }) => path === undefined)
@@ -70,7 +68,7 @@ export function createReproducer(
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
   const needed = hasStory(scenario, check) ? neededFaults(shrunk) : undefined;
-  return { file, scenario: text, isMinimal, changes, cause, view, notes, ...needed };
+  return { file, scenario: text, isMinimal, cause, view, notes, ...needed };
 }
 
 export function describeTimeouts({ timeouts = 0 }: ShrunkFailure): string[] {

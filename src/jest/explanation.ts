@@ -4,10 +4,11 @@
  */
 
 import { CauseFinder } from '../explain/cause/cause-finder';
-import { causeFinderOf } from '../explain/cause/check-failure';
-import { explainCause } from '../explain/explain-check';
+import { failureOfCheck } from '../explain/cause/check-failure';
+import type { Failure } from '../explain/cause/reruns';
+import { explainCause } from '../explain/explain-failure';
 import { formatExplanation } from '../explain/format-explanation';
-import { judgeCheck } from '../explain/judge-check';
+import { judgeCheck, type JudgedCheck } from '../explain/judge-check';
 import { hasStory } from '../explain/story/story';
 import { MESSAGE_LINES_MAX } from '../api/search/seeds';
 import type { RunningTest } from '../api/search/test-command';
@@ -89,13 +90,12 @@ function causeLines(run: ObservedRun, failed: FailedMatcher): string[] {
   if (asRecorded(run) || run.now === 0) return [];
   try {
     return withoutConsole(() => {
-      const finder = finderOf(run, failed);
-      if (finder === undefined) return [];
-      const { scenario } = finder.failure.run;
-      return formatExplanation(
-        runPasses({ scenario, seed: run.seed }, explainCause(finder)),
-        scenario,
-      );
+      const [failure, judged] = failureOf(run, failed);
+      if (failure === undefined) return [];
+      const sites = CallSites.of(run);
+      const finder = new CauseFinder({ ...failure, siteOf: sites?.find.bind(sites) });
+      const explanation = runPasses(failure.run, explainCause(finder, judged));
+      return formatExplanation(explanation, failure.run.scenario);
     });
   } catch (error) {
     if (error instanceof CannotJudgeError) return [];
@@ -103,18 +103,17 @@ function causeLines(run: ObservedRun, failed: FailedMatcher): string[] {
   }
 }
 
-function finderOf(run: ObservedRun, failed: FailedMatcher): CauseFinder | undefined {
-  const { what, isCheck, judgment, rejudge } = failed;
-  const sites = CallSites.of(run);
-  const siteOf = sites?.find.bind(sites);
+function failureOf(
+  run: ObservedRun,
+  { what, isCheck, judgment, rejudge }: FailedMatcher,
+): [failure?: Failure | undefined, judged?: JudgedCheck | undefined] {
   if (isCheck && typeof what === 'object') {
     const seeded = replayOf(run, what.expectation);
     const [judged] = runPasses(seeded, judgeCheck(seeded.scenario, what.expectation.check));
-    return judged && causeFinderOf(judged, siteOf);
+    return [judged && failureOfCheck(judged), judged];
   }
-  if (judgment.verdict !== 'fail' || rejudge === undefined) return undefined;
-  const failure = matcherFailure(run, replayOf(run).scenario, judgment, rejudge);
-  return new CauseFinder({ ...failure, siteOf });
+  if (judgment.verdict !== 'fail' || rejudge === undefined) return [];
+  return [matcherFailure(run, replayOf(run).scenario, judgment, rejudge)];
 }
 
 /** Returns the steps that led a plug-in to fail a check. */

@@ -1,6 +1,6 @@
 /** Looks for the failure of a matcher in reruns, by evaluating the matcher on each of them. */
 
-import { type Failure, type Rerun, THROWN } from '../explain/cause/cause-finder';
+import { type Failure, type Rerun, THROWN } from '../explain/cause/reruns';
 import { replay } from '../run/replay';
 import type { Task } from '../run/task';
 import { nodesIn } from '../analysis/state/fault-steps';
@@ -23,11 +23,12 @@ export function matcherFailure(
   scenario: SeededScenario['scenario'],
   original: Judgment,
   rejudge: Rejudge,
-): Omit<Failure, 'siteOf'> {
+): Failure {
   const levels = Object.keys(EVENT_LEVELS) as EventLevel[];
   const level = levels.find((each) => EVENT_LEVELS[each].length === run.events.kinds.length)!;
 
-  function* judge(variant: SeededScenario): Task<Rerun> {
+  function* judge({ scenario, seed }: SeededScenario): Task<Rerun> {
+    const variant = { scenario, seed };
     const history = new History(level, undefined, variant.scenario);
     const record = yield* replay({ sinks: [history], isEnough: () => false, variant });
     if (record.hasThrown === true) return THROWN;
@@ -40,7 +41,8 @@ export function matcherFailure(
       record: () => record,
     });
     if (subject !== original.subject) throw new CannotJudgeError();
-    return { verdict, reason: '', failures: verdict === 'fail' ? [code] : [] };
+    const failures = verdict === 'fail' ? [code] : [];
+    return { verdict, reason: '', failures, isOriginal: true, executed: record.plan.faults };
   }
 
   const isPremise = (step: FaultStep) =>
@@ -51,6 +53,7 @@ export function matcherFailure(
     kind: original.code,
     subject: 'assertion',
     hasFigure: false,
+    ticks: [],
     judge,
     isPremise,
   };

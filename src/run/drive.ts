@@ -13,8 +13,18 @@ const NO_BAR: ProgressBar = { update: () => undefined, stop: () => undefined };
 
 /** @param bar shows the progress that the task reports */
 export function drive<T>(task: Task<T>, bar = NO_BAR): T {
+  const turns = driveInTurns(task, bar);
+  for (;;) {
+    const turn = turns.next();
+    if (turn.done === true) return turn.value;
+  }
+}
+
+/** Like `drive`, but yields the task's progress whenever it pauses. */
+export function* driveInTurns<T>(task: Task<T>, bar = NO_BAR): Generator<number, T, void> {
   let next = task.next();
   while (next.done !== true) {
+    if (next.value.kind === 'pause') yield next.value.done;
     let result: unknown;
     try {
       result = perform(next.value, bar);
@@ -35,6 +45,8 @@ function perform(step: Step, bar: ProgressBar): unknown {
       return step.application.advance(step.maxEvents, step.endTick);
     case 'repeat':
       repeatUserCode(step.slice);
+      return undefined;
+    case 'offer':
       return undefined;
     case 'showProgress':
       return bar;

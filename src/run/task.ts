@@ -7,6 +7,7 @@
 import type { Application, ApplicationOptions } from '../application/application';
 import type { RunRecord } from '../history/run';
 import type { EventSink } from '../host/base/events';
+import type { Expectation } from '../scenario/model/expectation';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { consoleOutput } from '../simulation/leak-guard';
 
@@ -22,6 +23,7 @@ export type Step =
     }>
   | Readonly<{ kind: 'advance'; application: Application; maxEvents: number; endTick: number }>
   | Readonly<{ kind: 'replay'; pass: Pass }>
+  | Readonly<{ kind: 'offer'; request: TrialRequest; upcoming: () => Iterable<TrialRequest> }>
   | Readonly<{ kind: 'repeat'; slice: () => boolean }>
   | Readonly<{ kind: 'showProgress'; total: number; unit: string }>
   | Readonly<{ kind: 'pause'; bar: ProgressBar; done: number }>
@@ -33,6 +35,16 @@ export interface Pass {
   readonly isEnough: () => boolean;
   /** A similar run to replay instead, for comparison. An error in it only ends it early. */
   readonly variant?: SeededScenario;
+}
+
+/** A run that the user does not see, and of which only the failure matters. */
+export interface TrialRequest extends SeededScenario {
+  /** The checks to evaluate, in place of the scenario's own. */
+  readonly checks?: readonly Expectation[];
+  /** The first tick that is not run. Default: the scenario's duration. */
+  readonly until?: number | undefined;
+  /** Limits for user code that are tighter than those of other runs. */
+  readonly limits?: { readonly handlerMs: number; readonly events: number };
 }
 
 /** The record of a replay, with what its caller knows and wants of the explanation. */

@@ -1,6 +1,6 @@
 /** Summarizes why a scenario fails. */
 
-import { explainVerdict } from '../explain/explain-check';
+import { explainJudged } from '../explain/explain-failure';
 import { judgeCheck, type JudgedCheck } from '../explain/judge-check';
 import { formatExplanation } from '../explain/format-explanation';
 import { formatStory, formatStoryInFull } from '../explain/story/format-story';
@@ -10,6 +10,7 @@ import { wrapLine } from '../analysis/wrap-line';
 import type { Application } from '../application/application';
 import { runPasses } from '../explain/explain-run';
 import { escapeControlCharacters } from '../common/input-error';
+import { FEW_STEPS } from '../run/reduce';
 import { drive } from '../run/drive';
 import { simulated } from '../run/sources/simulated';
 import { wholeRun } from '../run/sources/source';
@@ -49,7 +50,9 @@ function failedCheckOf({ scenario }: SeededScenario): string {
 
 function explanationOf(seeded: SeededScenario, judged: JudgedCheck): string[] {
   const { scenario } = seeded;
-  const { explanation } = runPasses(seeded, explainVerdict(judged));
+  // The shrinker has already spent its effort on a scenario that still has many steps.
+  const reruns = scenario.faults.length <= FEW_STEPS;
+  const { explanation } = runPasses(seeded, explainJudged(judged, { reruns }));
   // The viewer shows these better.
   const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
   const steps: string[] = [];
@@ -61,10 +64,10 @@ function explanationOf(seeded: SeededScenario, judged: JudgedCheck): string[] {
         : formatExplanation([section], scenario);
     if (lines.length === 0 || omitted.some((role) => role === section.role)) continue;
     if (section.role === 'steps' && section.code !== 'apps') steps.push('', ...lines);
-    else if (cause.length < ENOUGH_LINES || section.role === 'cause') cause.push('', ...lines);
+    else if (cause.length < ENOUGH_LINES || section.role === 'cause' || section.role === 'cure')
+      cause.push('', ...lines);
   }
-  // The steps can fill a screen, so the short cause comes last.
-  return [...steps, ...cause].slice(1);
+  return [...cause, ...steps].slice(1);
 }
 
 function exceptionOf(seeded: SeededScenario, linesMax: number): readonly string[] {

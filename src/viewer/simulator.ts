@@ -96,6 +96,7 @@ let narrating: NarrationRequest | undefined;
 let states: NodeInspector | undefined;
 /** Simulates the run again. Undefined for a recording. */
 let live: Source | undefined;
+let limitTicks: number | undefined;
 let checks: readonly ListedCheck[] = [];
 /** The latest request for the explanation of a check. */
 let explaining = { skipsReruns: false };
@@ -168,7 +169,8 @@ function runOnce(given: ViewerRun): void {
   forgetRun();
   const { seed } = given;
   const scenario = withCode(given);
-  const durationTicks = given.limitTicks ?? scenario.durationTicks;
+  limitTicks = given.limitTicks;
+  const durationTicks = limitTicks ?? scenario.durationTicks;
   states = new NodeInspector((sinks) => createApplication(scenario, seed, sinks));
   const options = { sliceEvents: PASS_SLICE_EVENTS, survives: isNodeError };
   const rerun = simulated({ scenario, seed }, options);
@@ -350,7 +352,7 @@ function narrate(request: NarrationRequest): void {
 /** Takes messages between reruns, so that the page can skip them or choose another check. */
 function explainCheck(check: number): void {
   const request = (explaining = { skipsReruns: false });
-  const work = explainFailure(checks[check]!, history, run!, live);
+  const work = explainFailure(checks[check]!, history, run!, live, limitTicks);
   const proceed = () => {
     if (request !== explaining) return;
     const step = work.next(request.skipsReruns);

@@ -1,7 +1,7 @@
 /** Compares the explanation of a failed check with the history of its run. */
 
 import type { ExplainedVerdict } from '../../src/explain/explain-check';
-import { explainCheck } from '../../src/explain/explain-check';
+import { explainCheck } from '../../src/explain/explain-failure';
 import { timeOf } from '../../src/explain/times';
 import { runPasses } from '../../src/explain/explain-run';
 import { runToEnd } from '../../src/run/run-to-end';

@@ -1,5 +1,8 @@
-import { explainCheck, type ExplainedVerdict } from '../../src/explain/explain-check';
+import type { ExplainedVerdict } from '../../src/explain/explain-check';
 import { explainEvent } from '../../src/explain/explain-event';
+import { explainCheck } from '../../src/explain/explain-failure';
+import { drive } from '../../src/run/drive';
+import { replaying } from '../../src/run/replay';
 import type { Pass, PassResult, Task } from '../../src/run/task';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
@@ -28,12 +31,12 @@ function runPasses<T>(scenario: Scenario, seed: string, passes: Task<T>): T {
   );
 }
 
-/** Performs a task whose only steps are replays. */
 export function withReplays<T>(task: Task<T>, play: (pass: Pass) => PassResult): T {
-  let next = task.next();
-  while (next.done !== true)
-    next = task.next(next.value.kind === 'replay' && play(next.value.pass));
-  return next.value;
+  // eslint-disable-next-line require-yield -- `play` needs no driver
+  const source = function* (pass: Pass): Task<PassResult> {
+    return play(pass);
+  };
+  return drive(replaying(task, source));
 }
 
 /** Explains a failed check of a YAML scenario with seed 1, and undoes the line wrapping. */

@@ -45,7 +45,7 @@ export function failureError(
   reproducer: TestReproducer | undefined,
   site: CallSite,
 ): unknown {
-  // A reproducer lists the changes itself.
+  // A reproducer shows the whole scenario.
   const isGenerated = mode !== 'none' && run.result.failure?.isAsWritten !== true;
   const changes = isGenerated && !reproducer ? describeGenerated(written, run.scenario) : [];
   const shrunk = reproducer ? ['', ...reproducerLines(reproducer, reproducer)] : changes;

@@ -25,7 +25,6 @@ import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { AssertionFailure } from '../../search/assertion';
 import { causeOf } from '../../search/cause';
-import { changeLines } from '../../search/changes';
 import type { FailedRun } from '../../search/search-report';
 import { SEARCH_EFFORT } from '../../search/shrink/effort';
 import { type ExplainedFailure, shrinkAndExplain } from '../../search/shrink/explain-shrunk';
@@ -60,7 +59,7 @@ export function* reproduceAssertion(
   testPath: string | undefined,
   callStack: string,
 ): Task<TestReproducer> {
-  const { written, scenario: whole, seed } = asserted;
+  const { scenario: whole, seed } = asserted;
   const result = yield* shrinkAssertion(asserted, original);
   const isShrunk = typeof result !== 'string';
   const { run, failure, ...progress } = isShrunk
@@ -84,14 +83,14 @@ export function* reproduceAssertion(
     before !== message && !isDump && `Before shrinking: ${before}`,
   ];
   const remarks = notes.flatMap((note) => (note === false ? [] : wrapLine(note)));
-  const changes = [...remarks, ...changeLines(written, whole, scenario)];
   const selection = failure.expectation || events.length === 0 ? [] : eventLines(run, events);
   const linesTaken = RUNNER_LINES + MESSAGE_LINES_MAX + remarks.length;
   const cause = [
-    ...(hasStory(scenario, check) ? remarks : selection),
+    ...remarks,
+    ...(hasStory(scenario, check) ? [] : selection),
     ...causeOf({ scenario, seed }, { linesTaken }),
   ];
-  const found = { scenario, seed, ...progress, check, changes, cause };
+  const found = { scenario, seed, ...progress, check, cause };
   return { ...save(found, testPath), isShrunk, assertionFailure: failure };
 }
 

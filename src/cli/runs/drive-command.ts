@@ -13,8 +13,9 @@ import { hasPlugins } from '../../scenario/model/under-test';
 import { ReactorError } from '../../simulation/execution-context';
 import { printWarnings } from '../terminal/plugin-warnings';
 import { Progress, SLICE_EVENTS } from '../terminal/terminal';
+import type { TrialPool } from './trial-pool';
 
-const TERMINAL: CommandServices = {
+const TERMINAL: Omit<CommandServices, 'offer'> = {
   reload: async (scenario) => {
     if (!hasPlugins(scenario.cluster)) return scenario;
     const { reimportPlugins } = await import('../files/plugin-modules.js');
@@ -24,9 +25,27 @@ const TERMINAL: CommandServices = {
   warn: printWarnings,
 };
 
-/** @param bar shows the progress of every run of the task, instead of one bar for each */
-export function driveCommand<T>(task: Task<T>, bar?: ProgressBar): Promise<T> {
-  return driveAsync(task, bar === undefined ? TERMINAL : { ...TERMINAL, showProgress: () => bar });
+interface DriveOptions {
+  /** Shows the progress of every run of the task, instead of one bar for each. */
+  readonly bar?: ProgressBar;
+  /** The number of threads for trials. Default: one per CPU. */
+  readonly threads?: number | undefined;
+}
+
+export async function driveCommand<T>(
+  task: Task<T>,
+  { bar, threads }: DriveOptions = {},
+): Promise<T> {
+  let pool = undefined as TrialPool | undefined;
+  const offer: CommandServices['offer'] = async ({ request, upcoming }) => {
+    pool ??= new (await import('./trial-pool.js')).TrialPool(threads);
+    return pool.offer(request, upcoming);
+  };
+  try {
+    return await driveAsync(task, { ...TERMINAL, offer, ...(bar && { showProgress: () => bar }) });
+  } finally {
+    await pool?.stop();
+  }
 }
 
 /** Receives the error of a handler that threw or hung, which then only ends the run. */

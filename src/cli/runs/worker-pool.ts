@@ -16,11 +16,11 @@ const MANY_TASKS = 100;
 /** The time for which the main thread tries the first task, if that keeps other tasks waiting. */
 const TRIAL_MS = 1500;
 
-/** Runs one task. The result must depend only on the task number, not on the thread. */
-export type TaskRunner<Result> = (task: number) => Promise<Result>;
+/** Runs one task. The result must depend only on the task, not on the thread. */
+export type TaskRunner<Result, Task = number> = (task: Task) => Promise<Result>;
 
-/** A kind of work that can be split into numbered tasks. */
-export interface WorkerJob<Data, Result> {
+/** A kind of work that can be split into tasks. */
+export interface WorkerJob<Data, Result, Task = number> {
   /** Identifies this kind of work to a worker thread. */
   readonly name: string;
   /** Whether the job must be able to stop even inside a handler, which only a worker thread can. */
@@ -29,7 +29,7 @@ export interface WorkerJob<Data, Result> {
    * Prepares a thread for this job and returns the function that runs its tasks.
    * @param data must be plain data, because each thread receives a copy
    */
-  readonly begin: (data: Data) => Promise<TaskRunner<Result>>;
+  readonly begin: (data: Data) => Promise<TaskRunner<Result, Task>>;
 }
 
 interface WorkerData {
@@ -79,14 +79,19 @@ export async function* runTasks<Data, Result>(
 /**
  * Starts a worker thread with a large V8 young generation and pretenuring disabled. A simulation's
  * objects then usually die before they are collected, which makes garbage collection cheap.
+ * @param isSilent whether to discard the thread's output
  */
-function startThread(workerData: WorkerData): Worker {
+export function startThread(workerData: WorkerData, isSilent = false): Worker {
   keepMessagesYoung();
-  return new Worker(__filename, {
+  const worker = new Worker(__filename, {
     workerData,
+    stdout: isSilent,
+    stderr: isSilent,
     argv: process.argv.slice(2),
     resourceLimits: { maxYoungGenerationSizeMb: 192 },
   });
+  if (isSilent) for (const stream of [worker.stdout, worker.stderr]) stream.resume();
+  return worker;
 }
 
 /** A pool of worker threads. Each worker gets the next task as soon as it finishes one. */
@@ -155,16 +160,19 @@ class WorkerPool<Result> {
 }
 
 /** The main loop of a worker thread: runs the tasks it receives until it is terminated. */
-export function serveTasks(kinds: readonly WorkerJob<never, unknown>[]): void {
+export function serveTasks(kinds: readonly WorkerJob<never, unknown, never>[]): void {
   const { name, data } = workerData as WorkerData;
   const runner = kinds.find((kind) => kind.name === name)!.begin(data as never);
-  const answer = async (task: number) => (await runner)(task);
-  parentPort?.on('message', (task: number) => {
-    void answer(task).then(async (answered) => {
-      // The last result ends this thread, which would lose a plug-in's buffered output.
-      for (const stream of [process.stdout, process.stderr])
-        if (stream.writableLength > 0) await new Promise((done) => stream.write('', done));
-      parentPort?.postMessage(answered);
-    });
+  const answer = async (task: never) => {
+    const answered = await (await runner)(task);
+    // The last result ends this thread, which would lose a plug-in's buffered output.
+    for (const stream of [process.stdout, process.stderr])
+      if (stream.writableLength > 0) await new Promise((done) => stream.write('', done));
+    parentPort?.postMessage(answered);
+  };
+  // The answers must have the order of the tasks.
+  let last = Promise.resolve();
+  parentPort?.on('message', (task: unknown) => {
+    last = last.then(() => answer(task as never));
   });
 }

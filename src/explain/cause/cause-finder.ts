@@ -1,213 +1,260 @@
 /** Finds the fault steps that a failure needs, by rerunning its seed with subsets of them. */
 
-import { minimize, minimizeSingly } from '../../common/delta-debugging';
-import type { RunRecord } from '../../history/run';
+import { mapLazily } from '../../common/map-lazily';
 import type { Verdict } from '../../history/verdict';
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { SeededScenario } from '../../scenario/model/seeding';
-import type { Task } from '../../run/task';
+import { FEW_STEPS, follow, reduceSteps } from '../../run/reduce';
+import { pause, type ProgressBar, showProgress, type Task } from '../../run/task';
+import type { FaultStep, ResolvedFault } from '../../scenario/model/fault-plan';
 import { RemovableSteps } from './removable-steps';
+import { ExhaustedError, type Failure, type Ids, type Rerun, Reruns } from './reruns';
 
-/** The reruns may simulate this many events. Unlike a time limit, that gives a repeatable result. */
-const EVENTS_MAX = 10_000_000;
-/** The number of reruns that even the longest run gets, and that even the shortest stays within. */
-const RERUNS = { min: 12, max: 100 };
-/** Up to this many steps, trying each in turn takes about as many reruns as halving does. */
-const FEW_STEPS = 8;
+/** Without some of many steps, the same failure tends to come a little earlier or later. */
+const SLACK = 1.1;
 
-/** What the check finds in a rerun. A run that throws counts as one that fails in another way. */
+/** What the check finds without one step. A run that throws counts as one that fails in another way. */
 export interface Outcome extends Pick<Verdict, 'verdict' | 'reason'> {
+  readonly step: string;
   readonly isSameFailure: boolean;
 }
 
-/** The IDs in these lists are those of the scenario's fault steps. */
 export interface Cause {
   /** A minimal set of steps that gives the same failure, apart from those in `untested`. */
-  readonly steps: readonly string[];
+  readonly steps: Ids;
   /** Other minimal sets that give the same failure. */
-  readonly others: readonly (readonly string[])[];
-  readonly notNeeded: readonly string[];
+  readonly others: readonly Ids[];
+  readonly notNeeded: Ids;
   /** The steps that the reruns did not reach. */
-  readonly untested: readonly string[];
-  /** The check's next failure, once every cause is gone, with a minimal set of steps that gives it. */
-  readonly next?: { readonly reason: string; readonly steps: readonly string[] } | undefined;
+  readonly untested: Ids;
+  /** A later or different failure once every cause is gone, with a minimal set of steps that gives it. */
+  readonly next?: { readonly reason: string; readonly steps: Ids } | undefined;
   /** The result of each rerun that lacked exactly one step. */
-  readonly without: readonly (Outcome & { readonly step: string })[];
+  readonly without: readonly Outcome[];
+  /** The run with only `steps` and `untested`, if that is the better one to explain. */
+  readonly reduced?:
+    (Pick<Rerun, 'reason' | 'isOriginal'> & { readonly without: readonly Outcome[] }) | undefined;
 }
-
-export const THROWN: Rerun = {
-  verdict: 'fail',
-  reason: 'the run throws an exception',
-  failures: [],
-};
-
-export interface Rerun extends Pick<Verdict, 'verdict' | 'reason'> {
-  /** The kinds of problem that count as a failure in this rerun. */
-  readonly failures: readonly string[];
-}
-
-/** Something that went wrong in a run, and a way to look for it in a rerun. */
-export interface Failure {
-  readonly run: RunRecord;
-  /** Its kind, as `Rerun.failures` names it. */
-  readonly kind: string;
-  /** What failed, as in "the check passes". */
-  readonly subject: 'check' | 'assertion';
-  /** Whether the reason of a verdict states a figure, which is worth giving without each step. */
-  readonly hasFigure: boolean;
-  readonly judge: (variant: SeededScenario) => Task<Rerun>;
-  /** Whether the assertion is about the effect of a step, which every rerun must then keep. */
-  readonly isPremise?: ((step: FaultStep) => boolean) | undefined;
-  /** Returns the line of a test that injected a step. */
-  readonly siteOf?: ((id: string) => string | undefined) | undefined;
-}
-
-/** Unwinds the search when the reruns have used up their budget. */
-class ExhaustedError extends Error {}
 
 export class CauseFinder {
-  readonly steps: RemovableSteps;
+  private readonly reruns: Reruns;
+  /** Among many steps, one cause is enough, and it must give the first problem of its run. */
+  private readonly isFew: boolean;
   /** The minimal sets that have been found. */
-  private causes: (readonly string[])[] = [];
-  /** The smallest set that is known to fail, until a minimal one has been found. */
-  private smallest: readonly string[];
+  private causes: Ids[] = [];
+  /** The smallest set that is known to fail. It ends as the first cause. */
+  private smallest: Ids;
+  /** The steps that began before the failure. */
+  private early: Ids;
+  /** The tick by which the failure has shown, if reruns can end there. */
+  private until: number | undefined;
   private areCausesKnown = false;
   private next: Cause['next'];
-  /** The result of each rerun, by the steps that it kept. */
-  private readonly reruns = new Map<string, Rerun>();
-  private readonly budget: number;
+  private bar: ProgressBar | undefined;
 
-  constructor(readonly failure: Failure) {
-    this.steps = new RemovableSteps(failure.run, failure.isPremise);
-    this.smallest = this.steps.ids;
-    const affordable = Math.floor(EVENTS_MAX / failure.run.counts.events);
-    this.budget = Math.min(RERUNS.max, Math.max(RERUNS.min, affordable));
-  }
-
-  /** The number of steps that the reruns have cleared or shown to be needed. */
-  get tested(): number {
-    return this.steps.ids.length - this.cause.untested.length;
+  /** @param all the steps that the failed run had, if it is itself a rerun of another */
+  constructor(
+    readonly failure: Failure,
+    readonly steps = new RemovableSteps(failure.run, failure.isPremise),
+    readonly all = steps.ids,
+  ) {
+    this.reruns = new Reruns(failure, steps);
+    this.smallest = this.early = all;
+    this.isFew = all.length <= FEW_STEPS;
   }
 
   /** What the reruns have shown so far. A caller may stop them at any time. */
   get cause(): Cause {
-    const { smallest, causes } = this;
-    const all = this.steps.ids;
-    const without = all.flatMap((step) => {
-      const outcome = this.outcomeOf(except(all, [step]));
-      return outcome === undefined ? [] : { step, ...outcome };
-    });
+    const { all, smallest, causes, next } = this;
+    const shown = { without: this.outcomesIn(all), reduced: this.reduced() };
     const [first, ...others] = causes;
     if (first !== undefined) {
       // Until the search has ended, any of the remaining steps may be a second cause.
       const rest = except(all, causes.flat());
       const [notNeeded, untested] = this.areCausesKnown ? [rest, []] : [[], rest];
-      return { steps: first, others, notNeeded, untested, without, next: this.next };
+      return { steps: first, others, notNeeded, untested, ...shown, next };
     }
-    const steps = smallest.filter(
-      (step) => this.outcomeOf(except(smallest, [step]))?.isSameFailure === false,
+    const steps = this.outcomesIn(smallest).flatMap((each) =>
+      each.isSameFailure ? [] : each.step,
     );
     const [notNeeded, untested] = [except(all, smallest), except(smallest, steps)];
-    return { steps, others, notNeeded, untested, without };
+    return { steps, others, notNeeded, untested, ...shown };
   }
 
-  /** The IDs of the executed steps that belong to no cause. Undefined until all causes are known. */
+  /** The steps of the run that `Cause.reduced` describes. */
+  get kept(): Ids {
+    return this.smallest;
+  }
+
+  /** The IDs of the executed steps that are known to have no part in the original problem. */
   get innocent(): ReadonlySet<string> | undefined {
-    if (!this.areCausesKnown) return undefined;
+    if (!this.areCausesKnown || this.reduced()?.isOriginal === false) return undefined;
     return new Set(this.steps.executed(this.cause.notNeeded).map(({ id }) => id));
   }
 
+  /** Returns what a step did, in the reduced run if there is one and the step belongs to it. */
+  executed(id: string): ResolvedFault[] {
+    const isReduced = this.reduced() !== undefined && this.smallest.includes(id);
+    const rerun = isReduced ? this.knownOfSmallest() : undefined;
+    return this.steps.executed([id], rerun?.executed ?? this.failure.run.plan.faults);
+  }
+
   *rerun(): Task<void> {
-    const all = this.steps.ids;
+    if (this.all.length === 0) {
+      [this.causes, this.areCausesKnown] = [[[]], true];
+      return;
+    }
+    this.bar = yield* showProgress(this.all.length, 'fault steps ruled out');
     try {
-      for (let failing: readonly string[] | undefined = all; failing !== undefined;) {
-        this.causes.push(yield* this.minimalSubset(failing));
-        failing = yield* this.findUnexplainedSet();
-      }
-      yield* this.dropLatentCauses();
+      yield* this.dropLaterSteps();
+      this.smallest = yield* this.minimalSubset(this.early);
+      this.causes = [this.smallest];
+      if (this.isFew) yield* this.findOtherCauses();
       this.areCausesKnown = true;
+      if (!this.isFew) return;
+      yield* this.leaveOutEach(this.failure.hasFigure ? this.all : this.smallest);
       yield* this.findNextFailure();
-      if (this.failure.hasFigure) for (const step of all) yield* this.fails(except(all, [step]));
     } catch (error) {
       if (!(error instanceof ExhaustedError)) throw error;
+    } finally {
+      this.bar.stop();
     }
   }
 
-  /** Later steps go first, because an explanation is about the earliest problem of a check. */
-  private *minimalSubset(
-    failing: readonly string[],
-    failure = this.failure.kind,
-  ): Task<readonly string[]> {
-    const startOf = (id: string) => this.steps.executed([id])[0]?.at ?? Number.MAX_VALUE;
-    const latestFirst = failing.toSorted((a, b) => startOf(a) - startOf(b)).reverse();
-    const inOrder = (ids: readonly string[]) => failing.filter((id) => ids.includes(id));
-    // Where a fault can mask another, the result of halving depends on the innocent steps too.
-    const isFew = failing.length <= Math.min(FEW_STEPS, this.budget / 3);
-    const search = (isFew ? minimizeSingly : minimize)(latestFirst);
-    let asked = search.next();
-    while (asked.done !== true) {
-      const kept = inOrder(asked.value);
-      const fails = yield* this.fails(kept, failure);
-      if (fails) this.smallest = kept;
-      asked = search.next(fails);
+  /** A check cites events, but only a rerun shows that it has failed by then. */
+  private *dropLaterSteps(): Task<void> {
+    const { run, ticks } = this.failure;
+    for (const tick of ticks) {
+      const early = this.all.filter((id) => (this.startOf(id) ?? 0) <= tick);
+      const end = Math.floor(this.isFew ? tick : SLACK * tick) + 1;
+      const until = Math.min(end, run.scenario.durationTicks);
+      if (!(yield* this.fails(early, until))) continue;
+      [this.smallest, this.early, this.until] = [early, early, until];
+      return;
     }
-    return inOrder(asked.value);
+  }
+
+  /**
+   * Short reruns are cheap, and lead to the cause of this failure and not of a later one. But a step
+   * that only delays the failure would seem needed, so whole reruns have the last word.
+   */
+  private *minimalSubset(failing: Ids): Task<Ids> {
+    const short = this.until === undefined ? failing : yield* this.reduce(failing, this.until);
+    for (const ids of [short, failing])
+      if (ids.length === this.all.length || (yield* this.fails(ids)))
+        return yield* this.reduce(ids);
+    return yield* this.reduce(this.all);
+  }
+
+  private *reduce(failing: Ids, until?: number, kind = this.failure.kind): Task<Ids> {
+    const idsOf = (steps: readonly FaultStep[]) => steps.map(({ id }) => id);
+    const startOf = ({ id }: FaultStep) => this.startOf(id) ?? Number.MAX_VALUE;
+    const begin = () => reduceSteps(this.steps.written(failing), startOf);
+    const ask = (steps: readonly FaultStep[], later: () => Iterable<readonly FaultStep[]>) =>
+      this.fails(idsOf(steps), until, kind, () => mapLazily(later(), idsOf));
+    return idsOf(yield* follow(begin, ask));
+  }
+
+  private *findOtherCauses(): Task<void> {
+    for (let failing; (failing = yield* this.findUnexplainedSet());)
+      this.causes.push(yield* this.minimalSubset(failing));
+    if (this.causes.length === 1) return;
+    // Leaving out a step can give another one an effect that it did not have in this run. A set that
+    // fails only for that reason lacks a step that the whole scenario needs in order to fail.
+    const needed: string[] = [];
+    for (const step of new Set(this.causes.flat()))
+      if (!(yield* this.fails(except(this.early, [step]), this.until))) needed.push(step);
+    const actual = this.causes.filter((cause) => except(needed, cause).length === 0);
+    if (actual[0] !== undefined) [this.causes, this.smallest] = [actual, actual[0]];
   }
 
   /** Returns a set of steps that gives the failure, although it contains none of the known causes. */
-  private *findUnexplainedSet(): Task<readonly string[] | undefined> {
+  private *findUnexplainedSet(): Task<Ids | undefined> {
     const blamed = [...new Set(this.causes.flat())];
     for (const removed of [...blamed.map((step) => [step]), blamed]) {
-      const kept = except(this.steps.ids, removed);
-      const hasCause = this.causes.some((cause) => except(cause, kept).length === 0);
-      if (!hasCause && (yield* this.fails(kept))) return kept;
+      const kept = except(this.early, removed);
+      if (this.causes.some((cause) => except(cause, kept).length === 0)) continue;
+      if ((yield* this.fails(kept, this.until)) && (yield* this.fails(kept))) return kept;
     }
     return undefined;
   }
 
-  /**
-   * Leaving out a step can give another one an effect that it did not have in this run. A set that
-   * fails only for that reason lacks a step that the whole scenario needs in order to fail.
-   */
-  private *dropLatentCauses(): Task<void> {
-    if (this.causes.length === 1) return;
-    const needed: string[] = [];
-    for (const step of new Set(this.causes.flat()))
-      if (!(yield* this.fails(except(this.steps.ids, [step])))) needed.push(step);
-    const actual = this.causes.filter((cause) => except(needed, cause).length === 0);
-    if (actual.length > 0) this.causes = actual;
+  private *leaveOutEach(steps: Ids): Task<void> {
+    const sets = steps.map((step) => except(this.all, [step]));
+    for (const [i, kept] of sets.entries())
+      yield* this.fails(kept, undefined, undefined, () => sets.slice(i + 1));
   }
 
-  /** A step that is not needed would seem harmless, although a cause only hides what it does. */
+  /** A step that is not needed would seem harmless, although it breaks the check too. */
   private *findNextFailure(): Task<void> {
-    const rest = except(this.steps.ids, this.causes.flat());
-    const { reason = '', failures: [failure] = [] } = this.reruns.get(JSON.stringify(rest)) ?? {};
-    if (failure === undefined || failure === this.failure.kind) return;
-    this.next = { reason, steps: yield* this.minimalSubset(rest, failure) };
+    const rest = except(this.all, this.causes.flat());
+    if (rest.length === this.all.length) return;
+    const isSame = (yield* this.fails(rest)) && this.isInTime(rest);
+    const [kind] = this.reruns.known(rest)!.failures;
+    if (kind === undefined || isSame) return;
+    const steps = yield* this.reduce(rest, undefined, kind);
+    this.next = { reason: this.reruns.known(steps)!.reason, steps };
   }
 
-  private outcomeOf(kept: readonly string[]): Outcome | undefined {
-    const rerun = this.reruns.get(JSON.stringify(kept));
-    if (rerun === undefined) return undefined;
-    const { verdict, reason, failures } = rerun;
-    return { verdict, reason, isSameFailure: failures.includes(this.failure.kind) };
+  private reduced(): Cause['reduced'] {
+    const rerun = this.knownOfSmallest();
+    if (this.smallest.length === this.all.length || rerun?.failures[0] !== this.failure.kind)
+      return undefined;
+    const { reason, isOriginal } = rerun;
+    // With few steps, the user's own run is the clearer one, if the cause is that of its problem.
+    const isAnother = this.areCausesKnown && this.until !== undefined && !isOriginal;
+    if (this.isFew && this.causes.length > 0 && !isAnother) return undefined;
+    return { reason, isOriginal, without: this.outcomesIn(this.smallest, false) };
   }
 
-  /** Whether the run with only these steps has this failure. */
-  private *fails(kept: readonly string[], failure = this.failure.kind): Task<boolean> {
-    const name = JSON.stringify(kept);
-    const rerun = this.reruns.get(name) ?? (yield* this.runWith(kept));
-    this.reruns.set(name, rerun);
-    return rerun.failures.includes(failure);
+  private knownOfSmallest(): Rerun | undefined {
+    return this.reruns.known(this.smallest) ?? this.reruns.known(this.smallest, this.until);
   }
 
-  private *runWith(kept: readonly string[]): Task<Rerun> {
-    if (this.reruns.size === this.budget) throw new ExhaustedError();
-    const scenario = this.steps.without(except(this.steps.ids, kept));
-    return yield* this.failure.judge({ scenario, seed: this.failure.run.seed });
+  /** @param isTimed whether a later failure of the same kind counts as another one */
+  private outcomesIn(ids: Ids, isTimed = ids === this.all): Outcome[] {
+    return ids.flatMap((step) => {
+      const kept = except(ids, [step]);
+      const rerun = this.reruns.known(kept);
+      if (rerun === undefined) return [];
+      const isSameFailure = this.shows(rerun) && (!isTimed || this.isInTime(kept));
+      return { step, verdict: rerun.verdict, reason: rerun.reason, isSameFailure };
+    });
+  }
+
+  /** False if a short rerun has shown that these steps do not fail as early as the original run. */
+  private isInTime(kept: Ids): boolean {
+    const early = kept.filter((id) => this.early.includes(id));
+    const short = this.reruns.known(early, this.until);
+    return short === undefined || this.shows(short);
+  }
+
+  private shows({ failures }: Rerun, kind = this.failure.kind): boolean {
+    return this.isFew ? failures.includes(kind) : failures[0] === kind;
+  }
+
+  /** Whether the run with only these steps has a failure of this kind. */
+  private *fails(
+    kept: Ids,
+    until?: number,
+    kind = this.failure.kind,
+    upcoming: () => Iterable<Ids> = () => [],
+  ): Task<boolean> {
+    let rerun = this.reruns.known(kept, until);
+    if (rerun === undefined) {
+      yield* pause(this.bar!, this.all.length - this.smallest.length);
+      rerun = yield* this.reruns.run(kept, until, upcoming);
+    }
+    const fails = this.shows(rerun, kind);
+    if (fails && this.causes.length === 0) this.smallest = kept;
+    return fails;
+  }
+
+  /** Undefined if the plan does not show when the step took effect. */
+  private startOf(id: string): number | undefined {
+    return this.steps.executed([id])[0]?.at;
   }
 }
 
-function except(ids: readonly string[], removed: readonly string[]): string[] {
-  return ids.filter((id) => !removed.includes(id));
+function except(ids: Ids, removed: Ids): string[] {
+  const gone = new Set(removed);
+  return ids.filter((id) => !gone.has(id));
 }

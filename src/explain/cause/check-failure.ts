@@ -1,12 +1,16 @@
-/** Looks for the problem of a check in reruns. */
+/** Looks for the problem of a check, or for an exception, in reruns. */
 
-import { isExplainable, type Problem } from '../../history/verdict';
-import type { SeededScenario } from '../../scenario/model/seeding';
-import { Expectations } from '../../analysis/checks/expectations';
+import { mapLazily } from '../../common/map-lazily';
+import type { RunRecord } from '../../history/run';
+import { isExplainable } from '../../history/verdict';
+import { CRASH, crashOf, identityKey } from '../../run/failure-identity';
+import type { Task, TrialRequest } from '../../run/task';
+import { offerTrial, runTrial, type Trial } from '../../run/trial';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
+import type { Expectation } from '../../scenario/model/expectation';
+import { UnsupportedError } from '../../simulation/execution-context';
 import type { JudgedCheck } from '../judge-check';
-import { replay } from '../../run/replay';
-import type { Task } from '../../run/task';
-import { CauseFinder, type Failure, type Rerun, THROWN } from './cause-finder';
+import { type Failure, type Rerun, THROWN } from './reruns';
 
 /** These checks compare a figure with a limit, and their reason states that figure. */
 const WITH_FIGURE = [
@@ -16,39 +20,70 @@ const WITH_FIGURE = [
   'detectionTime',
   'disseminationTime',
 ];
+/** Like a safety check, these fail at one moment, whatever happens afterward. */
+const MOMENTARY = ['outcome', 'noFalseRemovals'];
+/** Leaving out any step shifts the events, and often the times. */
+const POSITIONS = /\b(event|tick) \d+|\b[\d.]+ ([mu]?s|min)\b/g;
 
 /** Returns undefined unless the check has found a problem, and a changed run can be checked. */
-export function causeFinderOf(
-  judged: JudgedCheck,
-  siteOf?: Failure['siteOf'],
-): CauseFinder | undefined {
-  const { verdict, run, problems } = judged;
-  const canRerun = run.scenario.cluster.recorded === undefined && verdict.check !== 'assertion';
+export function failureOfCheck(judged: JudgedCheck): Failure | undefined {
+  const { verdict, run, problems, expectation, evidenceTicks } = judged;
+  const { check } = verdict;
+  const canRerun = run.scenario.cluster.recorded === undefined && check !== 'assertion';
   if (!(isExplainable(verdict) && canRerun)) return undefined;
-  return new CauseFinder({
+  const kind = identityKey({ check, ...problems[0]! });
+  const original = problems[0]!.description.replace(POSITIONS, '');
+  const isMomentary = traitsOfCheck(check)?.property === 'safety' || MOMENTARY.includes(check);
+  const ticks = isMomentary && verdict.verdict === 'fail' ? evidenceTicks : [];
+
+  function rerunOf(trial: Trial): Rerun {
+    if (trial.verdict === undefined) return THROWN;
+    const { verdict: result, reason } = trial.verdict;
+    // A problem that is still pending counts only if it was pending in the original run too.
+    const pending = result === verdict.verdict ? trial.pending!.map(identityKey) : [];
+    return {
+      verdict: result,
+      reason,
+      failures: [...trial.failures.map(identityKey), ...pending.filter((each) => each === kind)],
+      isOriginal: reason.replace(POSITIONS, '').startsWith(original),
+      executed: trial.run?.plan.faults,
+    };
+  }
+
+  return {
     run,
-    kind: kindOf(problems[0]!),
+    kind,
     subject: 'check',
-    hasFigure: WITH_FIGURE.includes(verdict.check),
-    judge: judge.bind(undefined, judged),
-    siteOf,
-  });
+    hasFigure: WITH_FIGURE.includes(check),
+    ticks: ticks.length === 0 ? [] : [...new Set([ticks[0]!, Math.max(...ticks)])],
+    judge: judgeWith([expectation], rerunOf),
+  };
 }
 
-function* judge(original: JudgedCheck, variant: SeededScenario): Task<Rerun> {
-  const expect = [original.expectation];
-  const checks = new Expectations({ ...variant.scenario, expect, expectFailure: [] });
-  const rerun = yield* replay({ sinks: checks.sinks, isEnough: () => false, variant });
-  if (rerun.hasThrown === true) return THROWN;
-  const [result, problems] = checks.evaluate(rerun)[0]!;
-  const { verdict, reason } = result.verdict;
-  const kinds = problems.map(kindOf);
-  // A problem that is still pending counts only if it was pending in the original run too.
-  const own = kindOf(original.problems[0]!);
-  const pending = verdict === original.verdict.verdict ? kinds.filter((each) => each === own) : [];
-  return { verdict, reason, failures: verdict === 'fail' ? kinds : pending };
+/** @param tick when the run threw the error */
+export function failureOfCrash(run: RunRecord, error: unknown, tick: number): Failure {
+  const kind = identityKey(crashOf(error));
+  const rerunOf = ({ failures: [first] }: Trial): Rerun =>
+    first?.check === CRASH
+      ? { ...THROWN, failures: [identityKey(first)], isOriginal: true }
+      : { verdict: 'pass', reason: 'the run ends normally', failures: [], isOriginal: false };
+  const judge = judgeWith([], rerunOf);
+  return { run, kind, subject: 'run', hasFigure: false, ticks: [tick], judge };
 }
 
-function kindOf({ code, site }: Problem): string {
-  return JSON.stringify([code, site]);
+function judgeWith(
+  checks: readonly Expectation[],
+  rerunOf: (trial: Trial) => Rerun,
+): Failure['judge'] {
+  const withChecks = (variant: TrialRequest) => ({ ...variant, checks });
+  return function* (variant, upcoming): Task<Rerun> {
+    const request = withChecks(variant);
+    const offered = yield* offerTrial(request, () => mapLazily(upcoming(), withChecks));
+    try {
+      return rerunOf(offered ?? (yield* runTrial(request)));
+    } catch (error) {
+      if (error instanceof UnsupportedError) return THROWN;
+      throw error;
+    }
+  };
 }

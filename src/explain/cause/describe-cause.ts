@@ -1,12 +1,13 @@
 /** Says which fault steps a failure needs. */
 
 import { groupBy } from '../../common/group-by';
-import type { Scenario } from '../../scenario/model/scenario';
+import { pluralize } from '../../common/pluralize';
 import { wrapLine } from '../../analysis/wrap-line';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { Section } from '../types';
 import type { Cause, CauseFinder, Outcome } from './cause-finder';
 import { describeStep } from './describe-step';
+import type { Ids } from './reruns';
 
 /** The rest of the first screen says what happened, and how. */
 const LINES_MAX = 6;
@@ -15,21 +16,26 @@ const CAUSES_NAMED_MAX = 2;
 const LISTED_MAX = 10;
 
 const RESULTS: Readonly<Record<Outcome['verdict'], (subject: string) => string>> = {
-  pass: (subject) => `the ${subject} passes`,
+  pass: (subject) => (subject === 'run' ? 'nothing throws' : `the ${subject} passes`),
   unknown: (subject) => `the ${subject} is undecided and does not find this problem`,
-  fail: () => 'the run fails in another way',
+  fail: () => 'the run fails only later or in another way',
 };
 
-/** The section for the first screen, which describes the steps if there is room. */
-export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
-  const { cause, steps } = finder;
-  if (steps.ids.length === 0) {
-    const source = scenario.schedule === undefined ? 'the settings, the workload' : 'the schedule';
+/**
+ * The section for the first screen, which describes the steps if there is room.
+ * @param isReduced whether the rest of the explanation is about the reduced run
+ */
+export function causeSection(finder: CauseFinder, isReduced = false): Section {
+  const { cause, steps, all } = finder;
+  if (all.length === 0) {
+    const { schedule } = finder.failure.run.scenario;
+    const source = schedule === undefined ? 'the settings, the workload' : 'the schedule';
     const line = `Cause: ${source} or the code, because the scenario has no ${steps.hasPremise ? 'other ' : ''}fault steps.`;
     return { role: 'needs', lines: [line] };
   }
   const lines =
-    describedLines(finder, scenario) ?? linesOf(finder, (ids) => [formatSteps(ids, finder)]);
+    describedLines(finder, isReduced) ??
+    linesOf(finder, isReduced, (ids) => [formatSteps(ids, finder)]);
   const title =
     cause.untested.length === 0
       ? 'Cause, confirmed by reruns of this seed'
@@ -38,19 +44,20 @@ export function causeSection(finder: CauseFinder, scenario: Scenario): Section {
 }
 
 /** The sections that follow the first screen. */
-export function stepSections(finder: CauseFinder, scenario: Scenario): Section[] {
+export function stepSections(finder: CauseFinder, isReduced = false): Section[] {
   const { steps, others } = finder.cause;
-  const isDescribed = finder.steps.ids.length === 0 || describedLines(finder, scenario);
+  const isDescribed = finder.all.length === 0 || describedLines(finder, isReduced);
   const blamed = isDescribed ? [] : [...new Set([...steps, ...others.flat()])];
-  const lines = limited(blamed.map((id) => `${nameStep(id, finder, scenario)}.`));
+  const lines = limited(blamed.map((id) => `${nameStep(id, finder)}.`));
   return [{ role: 'costs', title: 'What the steps of the cause did', lines }, costSection(finder)];
 }
 
 /** For a check that compares a figure with a limit, gives that figure without each step. */
 export function costSection(finder: CauseFinder): Section {
-  const { cause, steps } = finder;
+  const { cause } = finder;
+  const ids = cause.reduced ? finder.kept : finder.all;
   const isBlamed = (step: string) => Number(!cause.notNeeded.includes(step));
-  const ranked = (finder.failure.hasFigure ? cause.without : []).toSorted(
+  const ranked = (finder.failure.hasFigure ? (cause.reduced ?? cause).without : []).toSorted(
     (a, b) => isBlamed(b.step) - isBlamed(a.step),
   );
   const lines = Array.from(
@@ -63,7 +70,7 @@ export function costSection(finder: CauseFinder): Section {
       return `Without ${alike.length > 1 ? 'any one of ' : ''}${names}: ${reason}.`;
     },
   );
-  const untested = steps.ids.filter((id) => !ranked.some(({ step }) => step === id));
+  const untested = ids.filter((id) => !ranked.some(({ step }) => step === id));
   const rest =
     lines.length > 0 && untested.length > 0
       ? [`Not tested: ${formatSteps(untested, finder)}.`]
@@ -77,60 +84,75 @@ function limited(lines: readonly string[]): string[] {
   return [...lines.slice(0, LISTED_MAX), ...more];
 }
 
-function nameStep(id: string, finder: CauseFinder, scenario: Scenario): string {
-  return formatSteps([id], finder) + describeStep(finder.steps.executed([id]), scenario);
+function nameStep(id: string, finder: CauseFinder): string {
+  return formatSteps([id], finder) + describeStep(finder.executed(id), finder.failure.run.scenario);
 }
 
 /** Returns undefined if the descriptions of the steps do not fit the first screen. */
-function describedLines(finder: CauseFinder, scenario: Scenario): string[] | undefined {
-  const lines = linesOf(finder, (ids) => ids.map((id) => nameStep(id, finder, scenario)));
+function describedLines(finder: CauseFinder, isReduced: boolean): string[] | undefined {
+  const lines = linesOf(finder, isReduced, (ids) => ids.map((id) => nameStep(id, finder)));
   return lines.flatMap((line) => wrapLine(`  ${line}`)).length <= LINES_MAX ? lines : undefined;
 }
 
 /** @param name returns one or more phrases for a set of steps */
-function linesOf(finder: CauseFinder, name: (ids: readonly string[]) => string[]): string[] {
+function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => string[]): string[] {
   const { cause } = finder;
   const { steps, others, untested, next } = cause;
-  const hidden = next?.steps ?? [];
-  const notNeeded = cause.notNeeded.filter((id) => !hidden.includes(id));
-  const rest = [
-    ...(hidden.length > 0 ? [`The next failure needs ${name(hidden).join(', with ')}.`] : []),
-    ...(next && hidden.length === 0 ? ['The next failure needs no fault step.'] : []),
-    ...(notNeeded.length > 0 ? [`Not needed: ${formatSteps(notNeeded, finder)}.`] : []),
-    ...(untested.length > 0 ? [`Not tested: ${formatSteps(untested, finder)}.`] : []),
-  ];
-  if (steps.length === 0) {
-    if (untested.length > 0) return rest;
-    return [
-      `No fault step: the run has the same problem without ${formatSteps(notNeeded, finder)}.`,
-    ];
+  const notNeeded = cause.notNeeded.filter((id) => next?.steps.includes(id) !== true);
+  const switched = describeReduced(cause, isReduced);
+  if (steps.length + untested.length === 0) {
+    const none = `No fault step: the run has the same kind of problem without ${formatSteps(notNeeded, finder)}.`;
+    return [isReduced ? `${none} The rest explains that run.` : none];
   }
-  const named = name(steps).map((phrase) => `${phrase}.`);
-  const first = named.with(
-    -1,
-    `${named.at(-1)!} ${describeNeed(cause, finder.failure.subject)}`.trimEnd(),
-  );
+  const named = steps.length === 0 ? [] : name(steps).map((phrase) => `${phrase}.`);
+  const need = describeNeed(cause, finder.failure.subject);
   const further = others
     .slice(0, CAUSES_NAMED_MAX)
     .map((ids) => `Also enough: ${name(ids).join(', with ')}.`);
   const unnamed = others.length - further.length;
-  const more = unnamed > 0 ? [`Other sets that are enough: ${unnamed}.`] : [];
-  return [...first, ...further, ...more, ...rest];
+  const enough = `Enough: ${formatSteps(finder.kept, finder)}, but some of them may not be needed.`;
+  const unneeded = cause.reduced
+    ? `the other ${pluralize(cause.notNeeded.length, 'step')}. ${switched}`.trimEnd()
+    : `${formatSteps(notNeeded, finder)}.`;
+  const later = next?.steps.length
+    ? `with only ${name(next.steps).join(' and ')}`
+    : 'without faults';
+  return [
+    ...(cause.reduced && untested.length > 0 ? [enough] : []),
+    ...named.map((line, i) => (i === named.length - 1 ? `${line} ${need}`.trimEnd() : line)),
+    ...further,
+    ...(unnamed > 0 ? [`Other sets that are enough: ${unnamed}.`] : []),
+    ...(notNeeded.length > 0 || cause.reduced ? [`Not needed: ${unneeded}`] : []),
+    ...(untested.length > 0 && !cause.reduced
+      ? [`Not tested: ${formatSteps(untested, finder)}.`]
+      : []),
+    ...(next ? [`The run also fails ${later}, later or in another way.`] : []),
+  ];
 }
 
-/** Claims only what a rerun of the whole scenario without that step has shown. */
-function describeNeed({ steps, others, without }: Cause, subject: string): string {
+function describeReduced({ reduced }: Cause, isReduced: boolean): string {
+  const other = 'another problem of the same kind';
+  if (!isReduced) return reduced?.isOriginal === false ? `Without them, the run has ${other}.` : '';
+  return `The rest explains the run without them${reduced!.isOriginal ? '' : `, which has ${other}`}.`;
+}
+
+/** Claims only what a rerun without that step has shown. */
+function describeNeed({ steps, others, reduced, ...whole }: Cause, subject: string): string {
+  const { without } = reduced ?? whole;
   const isOne = steps.length === 1;
   if (others.length > 0 || without.some((each) => steps.includes(each.step) && each.isSameFailure))
     return `${isOne ? 'It is' : 'Together, they are'} enough, but there is another cause.`;
   const verdicts = steps.map((id) => without.find(({ step }) => step === id)?.verdict);
   if (verdicts.includes(undefined)) return '';
   const results = [...new Set(verdicts)].map((verdict) => RESULTS[verdict!](subject)).join(' or ');
-  return `Without ${isOne ? 'it' : 'any one of them'}, ${results}.`;
+  if (reduced === undefined) return `Without ${isOne ? 'it' : 'any one of them'}, ${results}.`;
+  return isOne
+    ? `It is enough by itself, and with no fault step, ${results}.`
+    : `They are enough by themselves, but with any one of them left out, ${results}.`;
 }
 
 /** Names a step that a test injected by its line, and any other by its ID. */
-function formatSteps(ids: readonly string[], { failure }: CauseFinder): string {
+function formatSteps(ids: Ids, { failure }: CauseFinder): string {
   const sites = [...new Set(ids.flatMap((id) => failure.siteOf?.(id) ?? []))];
   const listed = ids
     .filter((id) => failure.siteOf?.(id) === undefined)

@@ -35,7 +35,10 @@ export function describeStep(executed: readonly ResolvedFault[], scenario: Scena
   if (what === '') return '';
   const count = series ? 1 : all.filter((step) => kindOf(step) === kindOf(first)).length;
   const [from, to] = [timeOf(first.at, scenario), timeOf(all.at(-1)!.at, scenario)];
-  const when = from === to ? `at ${from}` : `from ${from} to ${to}`;
+  const isEnd = (step: ResolvedFault) => hasEffect(step, 'up', 'resume', 'heal');
+  const isMeantToEnd = all.some(isEnd) || (series !== undefined && !hasEffect(first, 'ring'));
+  const span = from === to ? `at ${from}` : `from ${from} to ${to}`;
+  const when = isMeantToEnd && !isEnd(all.at(-1)!) ? `from ${from} on` : span;
   return ` (${count > 1 ? `${count} times ${when}, first` : when}: ${renamerOf(scenario)(what)})`;
 }
 

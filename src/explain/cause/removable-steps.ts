@@ -21,7 +21,7 @@ export class RemovableSteps {
   /** Whether the scenario also has a step that the failed assertion is about. */
   readonly hasPremise: boolean;
   private readonly scenario: Scenario;
-  private readonly written: ReadonlySet<string>;
+  private readonly names: ReadonlySet<string>;
 
   constructor(
     private readonly run: RunRecord,
@@ -30,10 +30,19 @@ export class RemovableSteps {
     // The faults of a course scenario become steps only in a replay.
     this.scenario = 'course' in run.scenario.workload ? replayScenario(run) : run.scenario;
     const { faults } = this.scenario;
-    this.written = new Set(faults.map(({ id }) => id));
+    this.names = new Set(faults.map(({ id }) => id));
     const own = faults.filter((step) => !isRecovery(step) && this.ownerOf(step) === step.id);
     this.ids = own.filter((step) => !isPremise(step)).map(({ id }) => id);
     this.hasPremise = this.ids.length < own.length;
+  }
+
+  /** Returns the steps with these IDs, as the scenario has them. */
+  written(ids: readonly string[]): FaultStep[] {
+    return this.scenario.faults.filter(({ id }) => ids.includes(id));
+  }
+
+  only(ids: readonly string[]): Scenario {
+    return this.without(this.ids.filter((id) => !ids.includes(id)));
   }
 
   without(ids: readonly string[]): Scenario {
@@ -51,9 +60,12 @@ export class RemovableSteps {
     return { ...scenario, faults };
   }
 
-  /** Returns what the run executed for some steps, with their repetitions and their ends. */
-  executed(ids: readonly string[]): ResolvedFault[] {
-    return this.run.plan.faults.filter((step) => ids.includes(this.ownerOf(step)));
+  /**
+   * Returns what the run executed for some steps, with their repetitions and their ends.
+   * @param plan all that it executed, or that a rerun did
+   */
+  executed(ids: readonly string[], plan = this.run.plan.faults): ResolvedFault[] {
+    return plan.filter((step) => ids.includes(this.ownerOf(step)));
   }
 
   /** Returns the steps that executed something other than the given steps of the plan. */
@@ -75,8 +87,8 @@ export class RemovableSteps {
   private ownerOf(step: FaultStep): string {
     const isEnd = 'start' in step || isRecovery(step);
     let id = isEnd ? step.id.replace(ENDING, '') : step.id;
-    while (!this.written.has(id) && withoutRepetition(id) !== id) id = withoutRepetition(id);
-    return this.written.has(id) ? id : step.id;
+    while (!this.names.has(id) && withoutRepetition(id) !== id) id = withoutRepetition(id);
+    return this.names.has(id) ? id : step.id;
   }
 }
 

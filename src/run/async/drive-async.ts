@@ -3,6 +3,7 @@
 import { createApplication } from '../../application/create-application';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ProgressBar, Step, Task } from '../task';
+import type { Trial } from '../trial';
 import { guardedAdvance, type Warn } from './guarded-advance';
 import { performSteps } from './perform-steps';
 import { AbandonedError, handleSignals, takeTurn } from './turns';
@@ -13,6 +14,8 @@ export interface CommandServices {
   readonly reload: (scenario: Scenario) => Promise<Scenario>;
   readonly showProgress: (total: number, unit: string) => ProgressBar;
   readonly warn: Warn;
+  /** Returns the result of a trial, if another thread has run it. */
+  readonly offer: (step: Extract<Step, { kind: 'offer' }>) => Promise<Trial | undefined>;
 }
 
 export function driveAsync<T>(task: Task<T>, command: CommandServices): Promise<T> {
@@ -33,6 +36,9 @@ async function perform(step: Step, command: CommandServices): Promise<unknown> {
       do await handleSignals();
       while (!takeTurn(step.slice));
       return undefined;
+    case 'offer':
+      await handleSignals();
+      return command.offer(step);
     case 'showProgress':
       return command.showProgress(step.total, step.unit);
     case 'pause':

@@ -21,6 +21,7 @@ async function perform(step: Step, bar: ProgressBar): Promise<unknown> {
       await step.bar.update(step.done);
       return yieldToEventLoop();
     case 'replay':
+    case 'offer':
     case 'repeat':
     case 'wait':
       throw new Error(`a course run has no step of the kind ${step.kind}`);

@@ -1,16 +1,13 @@
-/** Shrinks the failed run of a search, and says what changed and why the result fails. */
+/** Shrinks the failed run of a search, and says why the result fails. */
 
 import type { Task } from '../../run/task';
 import { causeOf } from '../cause';
-import { changeLines } from '../changes';
 import type { ShrunkFailure } from '../needed-faults';
 import type { FailedRun } from '../search-report';
 import { shrink, type ShrinkOptions } from './shrink';
 
 export interface ExplainedFailure extends ShrunkFailure {
   readonly check: string;
-  /** What the search and shrinking changed in the user's scenario. */
-  readonly changes: readonly string[];
   readonly cause: readonly string[];
 }
 
@@ -25,7 +22,6 @@ export function* shrinkAndExplain(
 ): Task<ExplainedFailure | undefined> {
   const shrunk = yield* shrink(seeded, failure, { ...options, written });
   if (shrunk === undefined) return undefined;
-  const changes = changeLines(written, seeded.scenario, shrunk.scenario);
   const cause = shrunk.isUrgent === true ? [] : causeOf(shrunk, { linesTaken });
-  return { ...shrunk, check: failure.check, changes, cause };
+  return { ...shrunk, check: failure.check, cause };
 }

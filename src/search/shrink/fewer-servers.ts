@@ -9,10 +9,12 @@ import { minimize } from '../../common/delta-debugging';
 import { InputError } from '../../common/input-error';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
+import { drive } from '../../run/drive';
 import type { Task } from '../../run/task';
+import { runTrial } from '../../run/trial';
 import { type FaultStep, type Target, targetsOf } from '../../scenario/model/fault-plan';
 import { hasPrograms } from '../../scenario/model/under-test';
-import { runTrial, type Trials } from './trials';
+import type { Trials } from './trials';
 
 export function* fewerServers(trials: Trials): Task<void> {
   if (!hasPrograms(trials.smallest)) return;
@@ -23,11 +25,14 @@ export function* fewerServers(trials: Trials): Task<void> {
     if ('start' in step || 'resume' in step) continue;
     for (const target of targetsOf(step)) {
       const { smallest } = trials;
-      yield* trials.search(minimize('nodes' in target ? target.nodes : []), (nodes) => {
-        if (nodes.length === 0) throw new InputError('nodes', 'a step needs at least one');
-        const smaller = withTarget(smallest.faults[index]!, target, { nodes });
-        return { ...smallest, faults: smallest.faults.with(index, smaller) };
-      });
+      yield* trials.search(
+        () => minimize('nodes' in target ? target.nodes : []),
+        (nodes) => {
+          if (nodes.length === 0) throw new InputError('nodes', 'a step needs at least one');
+          const smaller = withTarget(smallest.faults[index]!, target, { nodes });
+          return { ...smallest, faults: smallest.faults.with(index, smaller) };
+        },
+      );
     }
   }
 }
@@ -42,7 +47,7 @@ function* struckServers(trials: Trials, index: number): Task<void> {
   const on = ({ node, time, data }: EventView<'appInterrupted'>) => {
     if (data.step === step.id && !hits.has(node)) hits.set(node, time);
   };
-  runTrial(smallest, trials.seed, [{ kinds: ['appInterrupted'], on }]);
+  drive(runTrial({ scenario: smallest, seed: trials.seed }, [{ kinds: ['appInterrupted'], on }]));
   for (const [server, time] of hits) {
     // `skip` also counted the calls of the other servers, so a time may have to replace it.
     for (const aim of [{}, { at: step.at + Math.max(0, time - 1 - armedAt), skip: 0 }]) {

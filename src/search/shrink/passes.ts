@@ -7,12 +7,15 @@ import { mustFinish } from '../../scenario/parts/apps';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
 import { padsValues, workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
-import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
+import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
 import { minimize, bisect } from '../../common/delta-debugging';
+import { drive } from '../../run/drive';
+import { reduceSteps } from '../../run/reduce';
 import type { Task } from '../../run/task';
+import { runTrial } from '../../run/trial';
 import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
 import {
   endingAt,
@@ -22,7 +25,7 @@ import {
   withoutLateEnds,
   withRoundTimes,
 } from '../times';
-import { runTrial, Trials } from './trials';
+import type { Trials } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import {
   earlierEnd,
@@ -135,7 +138,7 @@ function* oneEpisode(trials: Trials): Task<void> {
   };
   const named = keys.filter((key) => trials.result.keys?.includes(key));
   const isEnough = yield* trials.attempt(() => withKeys(named));
-  if (isEnough) yield* trials.search(minimize(named), withKeys);
+  if (isEnough) yield* trials.search(() => minimize(named), withKeys);
   yield* shorter(trials);
   const { clients: _clients, ...script } = trials.smallest.workload as Script;
   yield* trials.attempt(() => ({ ...trials.smallest, workload: script }));
@@ -172,33 +175,28 @@ function* shorter(trials: Trials, parts = Infinity): Task<void> {
     else tooShort = grains;
   }
   const stride = Math.max(1, Math.ceil((enough - tooShort) / parts));
-  const strides = bisect(0, Math.ceil((enough - tooShort) / stride));
+  const strides = () => bisect(0, Math.ceil((enough - tooShort) / stride));
   yield* trials.search(strides, (count) => cutAt(tooShort + count * stride));
   yield* trials.attempt(() => withoutLateEnds(trials.smallest));
 }
 
-/** Runs with the preset are slow, so whole groups go before single steps are tried. */
+/** Runs with the preset are slow, so the user's slower membership returns as early as it can. */
 function* cheaperRuns(trials: Trials): Task<void> {
   const { smallest } = trials;
   if (smallest.cluster.preset === undefined || workloadClientsOf(smallest) === undefined) return;
-  for (const pass of [fewerActions, fewerClients, shorter]) {
+  for (const pass of [fewerSteps, fewerClients, shorter]) {
     yield* ownMembership(trials);
     yield* pass(trials);
   }
 }
 
-/** Tries to drop all steps of one kind at a time, because a bug usually needs few kinds. */
-function* fewerActions(trials: Trials): Task<void> {
-  const kindOf = (step: FaultStep) => Object.keys(actionOf(step))[0];
-  for (const kind of new Set(trials.smallest.faults.map(kindOf))) {
-    const faults = trials.smallest.faults.filter((step) => kindOf(step) !== kind);
-    yield* trials.attempt(() => ({ ...trials.smallest, faults }));
-  }
-}
-
 export function* fewerSteps(trials: Trials): Task<void> {
   const whole = trials.smallest;
-  yield* trials.search(minimize(whole.faults), (faults) => ({ ...whole, faults }));
+  const startOf = (step: FaultStep) => ('at' in step ? step.at : (step.first ?? 0));
+  yield* trials.search(
+    () => reduceSteps(whole.faults, startOf),
+    (faults) => ({ ...whole, faults }),
+  );
 }
 
 /**
@@ -212,7 +210,7 @@ function* asOperations(trials: Trials): Task<void> {
   // A list would spell out every padded value.
   if ('course' in workload || workload.clients === undefined || padsValues(whole)) return;
   const asked = new ClientRequestRecorder();
-  runTrial(whole, trials.seed, [asked]);
+  drive(runTrial({ scenario: whole, seed: trials.seed }, [asked]));
   const all = [...workload.operations, ...asked.operations];
   const { announcements } = workload;
   const hasOtherClients = whole.apps !== undefined || whole.cluster.coordinator === 'client';
@@ -252,20 +250,24 @@ function* fewerClients(trials: Trials): Task<void> {
   const whole = trials.smallest;
   const { workload } = whole;
   if ('course' in workload || workload.clients === undefined) return;
+  const { count: clientCount, keys: keySet } = workload.clients;
   const withClients = (change: (clients: ClientsOptions) => Partial<ClientsOptions>) => {
     const { smallest } = trials;
     const { clients, ...others } = smallest.workload as Script;
     return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
   };
-  yield* trials.search(bisect(0, workload.clients.count), (count) =>
-    withClients(({ libraryCount = 0, grpcCount = 0 }) => ({
-      count,
-      ...(libraryCount > count && { libraryCount: count }),
-      ...(grpcCount > 0 && { grpcCount: Math.min(grpcCount, Math.max(0, count - libraryCount)) }),
-    })),
+  yield* trials.search(
+    () => bisect(0, clientCount),
+    (count) =>
+      withClients(({ libraryCount = 0, grpcCount = 0 }) => ({
+        count,
+        ...(libraryCount > count && { libraryCount: count }),
+        ...(grpcCount > 0 && { grpcCount: Math.min(grpcCount, Math.max(0, count - libraryCount)) }),
+      })),
   );
-  yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
-    withClients(({ keys }) => ({ keys: { ...keys, count } })),
+  yield* trials.search(
+    () => bisect(0, keySet.count),
+    (count) => withClients(({ keys }) => ({ keys: { ...keys, count } })),
   );
   const slower = () =>
     withClients(({ intervalTicks }) => {
@@ -287,10 +289,15 @@ function* smallerBursts(trials: Trials): Task<void> {
         faults: faults.with(i, { ...(faults[i] as typeof step), ...change }),
       };
     };
-    if (step.keys !== undefined)
-      yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
-    if (step.count !== undefined)
-      yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
+    const { keys: allKeys = [], count: most = 0 } = step;
+    yield* trials.search(
+      () => minimize(allKeys),
+      (keys) => changed({ keys }),
+    );
+    yield* trials.search(
+      () => bisect(0, most),
+      (count) => changed({ count }),
+    );
   }
 }
 
@@ -298,9 +305,13 @@ function* fewerMessageKinds(trials: Trials): Task<void> {
   for (const [i, step] of trials.smallest.faults.entries()) {
     if (!('link' in step) || step.messages === undefined) continue;
     const whole = trials.smallest;
-    yield* trials.search(minimize(step.messages), (messages) => {
-      return { ...whole, faults: whole.faults.with(i, { ...step, messages }) };
-    });
+    const kinds = step.messages;
+    yield* trials.search(
+      () => minimize(kinds),
+      (messages) => {
+        return { ...whole, faults: whole.faults.with(i, { ...step, messages }) };
+      },
+    );
   }
 }
 
@@ -309,15 +320,21 @@ export function* fewerOperations(trials: Trials): Task<void> {
   const { workload } = whole;
   if (!('operations' in workload)) return;
   const keys = [...new Set(workload.operations.map(({ key }) => key))];
-  yield* trials.search(minimize(keys), (kept) => {
-    const operations = workload.operations.filter(({ key }) => kept.includes(key));
-    return { ...whole, workload: { ...workload, operations } };
-  });
+  yield* trials.search(
+    () => minimize(keys),
+    (kept) => {
+      const operations = workload.operations.filter(({ key }) => kept.includes(key));
+      return { ...whole, workload: { ...workload, operations } };
+    },
+  );
   const { smallest } = trials;
   const left = (smallest.workload as typeof workload).operations;
-  yield* trials.search(minimize(left), (operations) => {
-    return { ...smallest, workload: { ...workload, announcements: [], operations } };
-  });
+  yield* trials.search(
+    () => minimize(left),
+    (operations) => {
+      return { ...smallest, workload: { ...workload, announcements: [], operations } };
+    },
+  );
 }
 
 export function* rounderTimes(
@@ -327,9 +344,12 @@ export function* rounderTimes(
   for (const grain of roundingUnitsOf(trials.smallest)) {
     const whole = trials.smallest;
     const uneven = unevenTimes(whole, grain).filter(mayRound);
-    yield* trials.search(minimize(uneven), (kept) => {
-      const rounded = uneven.filter((place) => !kept.includes(place));
-      return withRoundTimes(whole, rounded, grain);
-    });
+    yield* trials.search(
+      () => minimize(uneven),
+      (kept) => {
+        const rounded = uneven.filter((place) => !kept.includes(place));
+        return withRoundTimes(whole, rounded, grain);
+      },
+    );
   }
 }

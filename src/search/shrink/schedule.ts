@@ -64,7 +64,7 @@ export function* shorterSchedule(trials: Trials): Task<void> {
   const isCut = tick !== undefined && (yield* trials.attempt(() => cutAt(tick + 1)));
   // Untimed steps would run even after the shortest duration.
   if (!isCut && !isUntimed(whole.schedule!))
-    yield* trials.search(bisect(whole.schedule!.from, whole.durationTicks), cutAt);
+    yield* trials.search(() => bisect(whole.schedule!.from, whole.durationTicks), cutAt);
 }
 
 /**
@@ -80,7 +80,7 @@ export function* earlierEnd(trials: Trials): Task<void> {
   };
   if (until === undefined || until <= from || !(yield* trials.attempt(() => endAt(until - 1))))
     return;
-  yield* trials.search(bisect(from - 1, until - 1), endAt);
+  yield* trials.search(() => bisect(from - 1, until - 1), endAt);
   yield* withoutIdleSteps(trials);
 }
 

@@ -6,6 +6,7 @@
 import { minimize } from '../../common/delta-debugging';
 import type { Run } from '../../application/run';
 import type { Task } from '../../run/task';
+import type { Trial } from '../../run/trial';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import {
@@ -18,7 +19,7 @@ import { crashOf, identityKey } from '../../run/failure-identity';
 import { SEARCH_EFFORT } from './effort';
 import { watchSelection } from './selection';
 import { fewerOperations, fewerSteps, rounderTimes } from './passes';
-import { type Trial, Trials } from './trials';
+import { Trials } from './trials';
 
 export interface AssertedRun {
   readonly written: Scenario;
@@ -116,9 +117,12 @@ function* reduce(
     effortMax: SEARCH_EFFORT,
     evaluate: evaluateWithControl,
   });
-  yield* trials.search(minimize(whole.faults.filter((step) => !isOwn(step))), (kept) => {
-    return { ...whole, faults: [...written.faults, ...kept] };
-  });
+  yield* trials.search(
+    () => minimize(whole.faults.filter((step) => !isOwn(step))),
+    (kept) => {
+      return { ...whole, faults: [...written.faults, ...kept] };
+    },
+  );
   for (let before: Scenario | undefined; before !== trials.smallest;) {
     before = trials.smallest;
     yield* fewerSteps(trials);

@@ -18,7 +18,7 @@ export function* fewerNodes(trials: Trials): Task<void> {
   const { smallest: whole, written } = trials;
   let cause: Cause | undefined;
   yield* trials.search(
-    minimize(allNodes(whole.cluster.nodes)),
+    () => minimize(allNodes(whole.cluster.nodes)),
     (nodes) => withNodes(whole, nodes),
     function* (nodes, candidate) {
       if (nodes.length >= written.cluster.nodes) return true;
@@ -35,10 +35,14 @@ export function* fewerSettings(trials: Trials): Task<void> {
   const settings = settingsOf(trials.smallest);
   const { explicit, without } = settings;
   const cause = new Cause(trials, trials.smallest, settings);
-  yield* trials.search(minimize(explicit), without, function* (kept, candidate) {
-    const isWeaker = explicit.some((path) => !kept.includes(path) && cause.isOwn(path));
-    return !isWeaker || (yield* cause.isNeededIn(candidate, kept, without));
-  });
+  yield* trials.search(
+    () => minimize(explicit),
+    without,
+    function* (kept, candidate) {
+      const isWeaker = explicit.some((path) => !kept.includes(path) && cause.isOwn(path));
+      return !isWeaker || (yield* cause.isNeededIn(candidate, kept, without));
+    },
+  );
 }
 
 interface Parts {

@@ -1,27 +1,19 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
-import type { Application } from '../../application/application';
-import { runLimits, withRunLimits } from '../../application/run-limits';
+import { runLimits } from '../../application/run-limits';
+import type { Search } from '../../common/delta-debugging';
+import { mapLazily } from '../../common/map-lazily';
 import { digestOf } from '../../history/canonical-json';
-import type { EventSink } from '../../host/base/events';
-import type { RunRecord } from '../../history/run';
-import { PROBLEMS_MAX } from '../../history/verdict';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';
 import { drive } from '../../run/drive';
-import { runAndCheck } from '../../run/run-and-check';
-import { simulated } from '../../run/sources/simulated';
-import type { Task } from '../../run/task';
+import { type Failure, type FailureIdentity, identityKey } from '../../run/failure-identity';
+import { follow } from '../../run/reduce';
+import type { Task, TrialRequest } from '../../run/task';
+import { offerTrial, runTrial, type Trial, withLimitsOf } from '../../run/trial';
 import { requireStepReferences } from '../../scenario/validate/faults';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
-import {
-  crashOf,
-  type Failure,
-  type FailureIdentity,
-  failureOf,
-  identityKey,
-} from '../../run/failure-identity';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { timeLimit } from '../../simulation/time-limit';
 import { Effort } from './effort';
@@ -38,22 +30,10 @@ const eventsMax = (ofOriginal: number) => 100_000 + 10 * ofOriginal;
 /** Shrinking ends once this many candidates have exceeded a limit. */
 const HANGS_MAX = 10;
 
-export interface Trial {
-  /** Undefined if the run threw an exception. */
-  readonly run?: RunRecord;
-  readonly events: number;
-  /** When the run threw, or the time of the last result or violation that its check cites. */
-  readonly tick?: number | undefined;
-  /** The problems of the first failed check, or the exception. */
-  readonly failures: readonly Failure[];
-  /** The keys that the first problems affect. */
-  readonly keys?: readonly (string | undefined)[];
-  /** The IDs of the fault steps that had no effect. */
-  readonly idle?: ReadonlySet<string>;
-}
-
 /** A run has passed if it does not reproduce the failure. A timeout shows nothing. */
 type Outcome = 'failed' | 'passed' | 'timed out';
+
+type Upcoming = () => Iterable<() => Scenario>;
 
 export interface TrialOptions {
   /** The scenario before a search changed it. Default: the scenario to shrink. */
@@ -91,7 +71,8 @@ export class Trials {
     readonly failure: FailureIdentity,
     private readonly options: TrialOptions = {},
   ) {
-    this.evaluate = options.evaluate ?? ((candidate) => runTrial(candidate, seed));
+    this.evaluate =
+      options.evaluate ?? ((candidate) => drive(runTrial({ scenario: candidate, seed })));
     this.effort = new Effort(scenario, options.effortMax ?? Infinity);
     this.written = options.written ?? scenario;
     this.smallest = scenario;
@@ -123,10 +104,12 @@ export class Trials {
    * Runs the candidate scenario that `make` builds. If it is valid and reproduces the failure for the
    * same cause, it becomes the new smallest scenario and the result is true.
    * @param keepsCause a further test for a candidate that reproduces the failure
+   * @param upcoming builds the candidates that follow if this one is rejected
    */
   *attempt(
     make: () => Scenario,
     keepsCause?: (candidate: Scenario) => Task<boolean>,
+    upcoming?: Upcoming,
   ): Task<boolean> {
     const scenario = this.candidate(make);
     if (scenario === undefined) return false;
@@ -135,7 +118,7 @@ export class Trials {
     const known = this.outcomes.get(digest);
     if (known === 'passed') this.noteRejected(scenario);
     if (known === 'passed' || known === 'timed out') return false;
-    const { trial, outcome } = this.run(scenario, digest);
+    const { trial, outcome } = yield* this.run(scenario, digest, upcoming);
     if (outcome === 'passed') this.noteRejected(scenario);
     const isKept =
       outcome === 'failed' &&
@@ -161,7 +144,7 @@ export class Trials {
     const digest = digestOf(scenario);
     let outcome = this.outcomes.get(digest);
     if (outcome === undefined) {
-      ({ outcome } = this.run(scenario, digest));
+      ({ outcome } = yield* this.run(scenario, digest));
       yield* this.checkpoint();
     }
     return outcome === 'timed out' ? undefined : outcome === 'failed';
@@ -177,17 +160,15 @@ export class Trials {
    * and passes back whether that scenario reproduces the failure.
    */
   *search<T>(
-    search: Generator<T, T, boolean>,
+    begin: () => Search<T>,
     make: (found: T) => Scenario,
     keepsCause?: (found: T, candidate: Scenario) => Task<boolean>,
   ): Task<void> {
-    let asked = search.next();
-    while (asked.done !== true && !this.isExhausted) {
-      const { value } = asked;
-      asked = search.next(
-        yield* this.attempt(() => make(value), keepsCause?.bind(undefined, value)),
-      );
-    }
+    const ask = (value: T, later: () => Iterable<T>) => {
+      const upcoming = () => mapLazily(later(), (each) => () => make(each));
+      return this.attempt(() => make(value), keepsCause?.bind(undefined, value), upcoming);
+    };
+    yield* follow(begin, ask, () => this.isExhausted);
   }
 
   private candidate(make: () => Scenario): Scenario | undefined {
@@ -195,13 +176,19 @@ export class Trials {
     return scenario === undefined || guaranteesLess(scenario, this.smallest) ? undefined : scenario;
   }
 
-  private run(scenario: Scenario, digest: string): { trial: Trial; outcome: Outcome } {
+  private *run(
+    scenario: Scenario,
+    digest: string,
+    upcoming: Upcoming = () => [],
+  ): Task<{ trial: Trial; outcome: Outcome }> {
     this.runs++;
-    const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
+    const request = this.requestFor(scenario);
     const [{ exceeded }, { timeouts }] = [runLimits, timeLimit];
-    const trial = withRunLimits(handlerMs, this.eventsMax, () =>
-      runCandidate(scenario, this.evaluate),
-    );
+    // A test's assertion cannot be sent to another thread.
+    const offered = this.options.evaluate
+      ? undefined
+      : yield* offerTrial(request, () => this.newRequests(upcoming()));
+    const trial = offered ?? withLimitsOf(request, () => runCandidate(scenario, this.evaluate));
     if (runLimits.exceeded > exceeded) this.hangs++;
     this.effort.addRun(scenario, trial.events);
     const index = this.indexIn(trial);
@@ -212,6 +199,18 @@ export class Trials {
     const outcome = reproduces ? 'failed' : otherwise;
     this.outcomes.set(digest, outcome);
     return { trial, outcome };
+  }
+
+  private requestFor(scenario: Scenario): TrialRequest {
+    const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
+    return { scenario, seed: this.seed, limits: { handlerMs, events: this.eventsMax } };
+  }
+
+  private *newRequests(makers: Iterable<() => Scenario>): Iterable<TrialRequest> {
+    for (const make of makers) {
+      const scenario = this.candidate(make);
+      if (scenario && !this.outcomes.has(digestOf(scenario))) yield this.requestFor(scenario);
+    }
   }
 
   /** Another workload or length may fail by itself, for example before the nodes have joined. */
@@ -245,49 +244,13 @@ function differsOnlyInFaults({ faults: _faults, ...others }: Scenario, from: Sce
 }
 
 /**
- * Runs and checks a scenario. An exception counts as a failure. Even a command runs a candidate
- * synchronously, because the limits that `attempt` sets are global.
- */
-export function runTrial(
-  scenario: Scenario,
-  seed: string,
-  sinks: readonly EventSink[] = [],
-): Trial {
-  const times = new Map<number, number>();
-  const ends: EventSink = {
-    kinds: ['completed', 'answered', 'invariantViolated'],
-    on: ({ id, time }) => times.set(id, time),
-  };
-  let application = undefined as Application | undefined;
-  try {
-    const onStart = (started: Application) => (application = started);
-    const source = simulated({ scenario, seed }, { hasFingerprint: false, onStart });
-    const { run, evaluate } = drive(runAndCheck(scenario, source, [ends, ...sinks]));
-    const evaluation = evaluate();
-    const tick = times.get(Math.max(...(evaluation.expected?.[0]?.verdict.evidence ?? [])));
-    const idle = new Set(
-      application!.idleSteps().flatMap((step) => (step.isUnfinished ? [] : step.id)),
-    );
-    const failed = evaluation.unmet.find(({ isUndecided }) => !isUndecided);
-    const failures = failed?.problems.map((problem) => failureOf(failed, problem)) ?? [];
-    const keys = failed?.problems.slice(0, PROBLEMS_MAX).map(({ key }) => key) ?? [];
-    return { run, events: run.counts.events, tick, failures, keys, idle };
-  } catch (error) {
-    if (error instanceof UnsupportedError) throw error;
-    const events = application?.kernel.log.count ?? 0;
-    return { events, tick: application?.now, failures: [crashOf(error)] };
-  }
-}
-
-/**
  * Runs the scenario and returns the failure of the first check that fails, even if it is listed
  * under `expectFailure`. Ignores the course rubric.
  */
 export function failureIn(scenario: Scenario, seed: string): Failure | undefined {
-  const { expect, expectFailure } = scenario;
-  const all = [...expect, ...expectFailure];
-  return runTrial({ ...scenario, rubric: undefined, expect: all, expectFailure: [] }, seed)
-    .failures[0];
+  const checks = [...scenario.expect, ...scenario.expectFailure];
+  const whole = { ...scenario, rubric: undefined, expect: checks, expectFailure: [] };
+  return drive(runTrial({ scenario: whole, seed })).failures[0];
 }
 
 /** A candidate in which a program cannot be simulated does not reproduce the failure. */

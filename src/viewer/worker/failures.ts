@@ -1,7 +1,7 @@
 /** Lists the checks of a finished run, and explains the failed ones from its stored history. */
 
-import type { CauseFinder } from '../../explain/cause/cause-finder';
-import { causeFinderOf } from '../../explain/cause/check-failure';
+import { CauseFinder } from '../../explain/cause/cause-finder';
+import { failureOfCheck } from '../../explain/cause/check-failure';
 import { explainVerdict } from '../../explain/explain-check';
 import { judgeCheck } from '../../explain/judge-check';
 import { explainEvent } from '../../explain/explain-event';
@@ -28,7 +28,7 @@ import type {
 } from './protocol';
 import { sequenceOf } from './sequence';
 import { formatExplanation, formatLine } from '../../explain/format-explanation';
-import { drive } from '../../run/drive';
+import { drive, driveInTurns } from '../../run/drive';
 import { analyze, type Source } from '../../run/sources/source';
 import { stored } from '../../run/sources/stored';
 
@@ -89,12 +89,16 @@ export function* explainOneEvent(run: RunRecord, id: number): Task<Explanation> 
   return 'events' in found ? [] : found;
 }
 
-/** Yields before each rerun for the cause. If it is resumed with true, it does no more of them. */
+/**
+ * Yields before each rerun for the cause. If it is resumed with true, it does no more of them.
+ * @param limitTicks the duration of a rerun, which may exceed that of a run that its clients ended
+ */
 export function* explainFailure(
   { check, explain, expectation, failure: failed }: ListedCheck,
   history: History,
   run: RunRecord,
   live?: Source,
+  limitTicks = run.scenario.durationTicks,
 ): Generator<RerunProgress, ViewerExplanation, boolean> {
   if (history.leftOut > 0) {
     const reason = 'The run is too long to explain here. Use the explain command.';
@@ -108,9 +112,11 @@ export function* explainFailure(
   else {
     const alone = { ...scenario, expect: [expectation], expectFailure: [] };
     const judged = replay(judgeCheck(alone, expectation.check))[0]!;
-    const finder = causeFinderOf(judged);
-    if (finder !== undefined) yield* rerun(finder, source);
-    explanation = replay(explainVerdict(judged, finder)).explanation;
+    const whole = { ...judged.run, scenario: { ...scenario, durationTicks: limitTicks } };
+    const found = failureOfCheck({ ...judged, run: whole });
+    const finder = found && new CauseFinder(found);
+    if (finder !== undefined) yield* rerun(finder);
+    explanation = replay(explainVerdict(judged, { finder })).explanation;
   }
   const report = formatExplanation(explanation, scenario);
   const { text: reason = '' } = sectionOf(explanation, 'headline') ?? {};
@@ -145,13 +151,9 @@ export function* explainFailure(
   return { ...shown, reason, sections: all, cause, key: diagram.key };
 }
 
-function* rerun(finder: CauseFinder, source: Source): Generator<RerunProgress, void, boolean> {
-  const passes = finder.rerun();
-  let pass = passes.next();
-  while (pass.done !== true && !(yield { tested: finder.tested, of: finder.steps.ids.length }))
-    pass = passes.next(
-      pass.value.kind === 'replay' ? drive(source(pass.value.pass)).run : undefined,
-    );
+function* rerun(finder: CauseFinder): Generator<RerunProgress, void, boolean> {
+  for (const tested of driveInTurns(finder.rerun()))
+    if (yield { tested, of: finder.all.length }) return;
 }
 
 function toViewerSection({ title = '', lines }: Section, { scenario }: RunRecord): ViewerSection {

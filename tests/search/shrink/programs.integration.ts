@@ -135,7 +135,12 @@ test('a signal ends the shrinking of a search with the scenario so far, after on
   failureIn(scenario, '1');
   const ofRun = workMeter.bootBytes - before;
   const failed = { scenario, seed: '1', written: scenario, failure };
-  const result = await reproduceFailure(failed, AbortSignal.abort(), directory, 0);
+  const result = await reproduceFailure(failed, {
+    signal: AbortSignal.abort(),
+    jobs: 1,
+    out: directory,
+    linesTaken: 0,
+  });
   expect(workMeter.bootBytes - before).toBe(2 * ofRun);
   expect(result).toMatchObject({
     isMinimal: false,

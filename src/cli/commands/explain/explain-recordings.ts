@@ -11,7 +11,8 @@ import { describeHistory, loadHistory } from '../recordings/load-history';
 import { parseMoment } from '../recordings/moments';
 import { selectReply } from '../recordings/select-reply';
 import { printReport, writeDiagram } from './print-report';
-import { type ExplainRequest, parseEventId, reportCheck, reportEvent, runPasses } from './reports';
+import { parseEventId, reportCheck, reportEvent } from './reports';
+import { type ExplainRequest, runPasses } from './request';
 
 type Selection = Readonly<Record<'event' | 'check' | 'key' | 'at', string | undefined>>;
 

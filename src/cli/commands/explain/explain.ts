@@ -4,10 +4,12 @@ import { join, parse } from 'node:path';
 import type { Argv } from 'yargs';
 import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
+import { RemovableSteps } from '../../../explain/cause/removable-steps';
 import { InputError } from '../../../common/input-error';
+import { wholeRun } from '../../../run/sources/source';
 import { muted } from '../../../run/task';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { withProgress } from '../../runs/drive-command';
+import { driveCommand, withProgress } from '../../runs/drive-command';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { VERSION } from '../../../common/bundle';
 import { isReproducible, explainSavedCheck, describeSavedEvent } from './explain-saved';
@@ -36,14 +38,9 @@ import {
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
 import { printReport, writeDiagram } from './print-report';
-import {
-  type ExplainRequest,
-  parseEventId,
-  type Report,
-  reportCheck,
-  reportEvent,
-  reportFirstProblem,
-} from './reports';
+import { parseOnlySteps } from './only-steps';
+import type { ExplainRequest } from './request';
+import { parseEventId, type Report, reportCheck, reportEvent, reportFirstProblem } from './reports';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const explain = command({
@@ -72,6 +69,9 @@ export const explain = command({
         ),
         svg: textFlag('Also write a diagram of the explanation to this SVG file'),
         'no-reruns': switchFlag('Do not rerun the seed to find the faults that a failure needs'),
+        'only-steps': textFlag(
+          'Explain the run with only the fault steps at these positions, such as 2,5-7, or none',
+        ),
         json: switchFlag('Print the explanation as one JSON document'),
       })
       .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
@@ -91,11 +91,12 @@ export const explain = command({
     svg,
     json: isJson,
     noReruns,
+    onlySteps,
     ...paths
   }) => {
     const given = collectPositionals(runs, rest, 'explain');
     if (areRecordings(given, { key, at })) {
-      rejectSimulationFlags({ ...paths, seed });
+      rejectSimulationFlags({ ...paths, seed, 'only-steps': onlySteps });
       await explainRecordings(given, { event, check, key, at }, { svg, isJson });
       return 0;
     }
@@ -118,19 +119,22 @@ export const explain = command({
       return { scenario: seeded.scenario, isJson, run: describeFile(file!, seeded), again };
     };
     if (kept !== undefined && !(await isReproducible(kept.saved))) {
-      if (svg !== undefined) {
+      if ((svg ?? onlySteps) !== undefined) {
         throw new InputError(
-          '--svg',
+          svg === undefined ? '--only-steps' : '--svg',
           'this flag cannot be used, because this version of ringsim cannot reproduce the saved run',
         );
       }
       printReport(reportSavedEvents(kept, event, check), styleOf(seededReplay(kept.saved)));
       return 0;
     }
-    const seeded =
+    const whole =
       kept === undefined
         ? await withGeneratedFaults(loadScenarioFile(file!, seed, plugins), faults)
         : seededReplay(kept.saved);
+    const only =
+      onlySteps === undefined ? undefined : parseOnlySteps(onlySteps, await stepsOf(whole));
+    const seeded = only ? { scenario: only.steps.only(only.ids), seed: whole.seed } : whole;
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     let passes = 0;
@@ -142,6 +146,7 @@ export const explain = command({
         return passes++ === 0 ? task : muted(task);
       },
       reruns: !noReruns,
+      only,
       picture: picture && { file: picture, about: describeRun(seeded) },
     };
     try {
@@ -155,13 +160,19 @@ export const explain = command({
           CLI_NAME,
           `nothing failed in this run, so the explain command requires --event or --check, for example: ${example}`,
         );
-      printReport(report, styleOf(seeded), await writeDiagram(request, report));
+      printReport(report, { ...styleOf(seeded), only }, await writeDiagram(request, report));
       return report.exitCode ?? 0;
     } finally {
       picture?.discard();
     }
   },
 });
+
+/** Runs the scenario once, because a step that draws its nodes must keep them. */
+async function stepsOf(seeded: SeededScenario): Promise<RemovableSteps> {
+  const source = withProgress(seeded, () => undefined);
+  return new RemovableSteps((await driveCommand(muted(source(wholeRun())))).run);
+}
 
 function loadScenarioFile(
   file: string,

@@ -9,7 +9,9 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
 import { formatJson } from '../../terminal/json';
 import { printLine, printProse } from '../../terminal/terminal';
-import { type ExplainRequest, type Report, runPasses } from './reports';
+import { formatOnlySteps } from './only-steps';
+import type { Report, ReportPart } from './reports';
+import { type ExplainRequest, runPasses, type StepSelection } from './request';
 
 const JSON_VERSION = 1;
 
@@ -18,8 +20,9 @@ export interface ReportStyle {
   readonly isJson: boolean;
   /** Completes the title "Explaining ... of". */
   readonly run: string;
-  /** The command line that repeats this invocation, without `--event` or `--check`. */
+  /** The command line that repeats this invocation, without `--event`, `--check` or `--only-steps`. */
   readonly again: string;
+  readonly only?: StepSelection | undefined;
 }
 
 /** @param diagram the path of the diagram that has been written, if any */
@@ -27,11 +30,16 @@ export function printReport(report: Report, style: ReportStyle, diagram?: string
   const { scenario, isJson, run } = style;
   const { what, parts } = report;
   const opening = [...(report.opening ?? []), ...describeKnobs(scenario)];
-  const again = style.again + report.flag;
+  const again = style.again + formatOnlySteps(style.only) + report.flag;
+  const reducedAgain = ({ reduced }: ReportPart) =>
+    reduced && style.again + formatOnlySteps(reduced.request.only) + reduced.flag;
   if (isJson) {
-    const [first, ...more] = parts.map(({ verdict, cause = null, explanation, result }) => ({
-      ...{ ...verdict, result, cause },
-      sections: sectionsAsData(explanation, scenario),
+    const [first, ...more] = parts.map((part) => ({
+      ...part.verdict,
+      result: part.result,
+      cause: part.cause ?? null,
+      sections: sectionsAsData(part.explanation, scenario),
+      reducedAgain: reducedAgain(part),
     }));
     const document = { event: report.event, notes: opening, ...first, more, diagram, again };
     printLine(formatJson({ version: JSON_VERSION, ...document }));
@@ -44,11 +52,17 @@ export function printReport(report: Report, style: ReportStyle, diagram?: string
   for (const part of parts) {
     const lines = formatExplanation(part.explanation, scenario);
     if (lines.length > 0) for (const line of ['', ...lines, '']) printLine(line);
-    if (part !== parts.at(-1)) say(`${part.result}.`);
+    const isLast = part === parts.at(-1);
+    if (isLast && diagram !== undefined)
+      printLine(`${escapeControlCharacters(`Wrote the diagram to ${diagram}.`)}\n`);
+    if (part.reduced === undefined)
+      say(`${part.result}.${isLast ? ' Rerun:' : ''}`, isLast ? again : '');
+    else {
+      const purpose =
+        part.cause!.untested.length > 0 ? ', to continue the search for the cause' : '';
+      say(`${part.result}. Rerun with only these steps${purpose}:`, reducedAgain(part));
+    }
   }
-  if (diagram !== undefined)
-    printLine(`${escapeControlCharacters(`Wrote the diagram to ${diagram}.`)}\n`);
-  say(`${parts.at(-1)!.result}. Rerun:`, again);
 }
 
 /** Writes the `--svg` file, if one was requested, and returns its path. */
@@ -56,16 +70,16 @@ export async function writeDiagram(
   request: ExplainRequest,
   { what, parts, failure, event }: Report,
 ): Promise<string | undefined> {
-  const { picture, scenario } = request;
-  if (picture === undefined) return undefined;
-  const { file, about } = picture;
-  const isTold = failure !== undefined && hasStory(scenario, failure.check);
-  // The run may end with an exception, which the report has.
-  const replay = <T>(passes: Task<T>) => runPasses(request, passes, () => undefined);
-  let svg = isTold
-    ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about)
-    : undefined;
+  if (request.picture === undefined) return undefined;
+  const { file, about } = request.picture;
+  let svg: string | undefined;
   for (const part of parts) {
+    const explained = part.reduced?.request ?? request;
+    const { scenario } = explained;
+    // The run may end with an exception, which the report has.
+    const replay = <T>(passes: Task<T>) => runPasses(explained, passes, () => undefined);
+    if (failure !== undefined && hasStory(scenario, failure.check))
+      svg ??= renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about);
     const caption = event === undefined ? part.result : what;
     svg ??= await replay(renderExplanationSvg(part.explanation, scenario, about, caption));
   }

@@ -1,13 +1,17 @@
 /** Builds the report on an event or on a check's result, for a simulated or a recorded run. */
 
-import { causeFinderOf } from '../../../explain/cause/check-failure';
+import type { CauseFinder } from '../../../explain/cause/cause-finder';
+import { failureOfCheck, failureOfCrash } from '../../../explain/cause/check-failure';
+import { causeSection, stepSections } from '../../../explain/cause/describe-cause';
 import {
   type ExplainedVerdict,
   explainSiblings,
   explainVerdict,
 } from '../../../explain/explain-check';
 import { explainEvent } from '../../../explain/explain-event';
-import { checkNamesOf, judgeCheck } from '../../../explain/judge-check';
+import { cureOf } from '../../../explain/explain-failure';
+import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/judge-check';
+import type { Moment } from '../../../explain/times';
 import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
 import { crashOf } from '../../../explain/story/story';
 import type { Failure } from '../../../explain/story/types';
@@ -19,26 +23,18 @@ import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';
 import { pickCheckToExplain, type RunEvaluation } from '../../../run/run-evaluator';
 import type { EventSink, EventView } from '../../../host/base/events';
-import type { Scenario } from '../../../scenario/model/scenario';
+import type { RunRecord } from '../../../history/run';
+import { isHang } from '../../../run/async/guarded-advance';
 import { formatFlag } from '../../files/scenario-file';
-import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
 import { runAndCheck } from '../../../run/run-and-check';
-import { analyze, type Source } from '../../../run/sources/source';
-import { muted, type Task } from '../../../run/task';
+import { analyze } from '../../../run/sources/source';
+import { muted } from '../../../run/task';
 import { driveCommand, type OnCrash } from '../../runs/drive-command';
-import { rerunUntilSignal } from './reruns';
-
-export interface ExplainRequest {
-  readonly scenario: Scenario;
-  readonly source: (onCrash?: OnCrash) => Source;
-  /** Whether to find the cause of a failed check by reruns. */
-  readonly reruns: boolean;
-  /** The `--svg` file, if requested, and the caption of its diagram. */
-  readonly picture: { readonly file: SingleOutputFile; readonly about: string } | undefined;
-}
+import { type ExplainRequest, runPasses } from './request';
+import { finderFor, reducedRequest, rerunUntilSignal } from './reruns';
 
 export interface Report {
   /** What is explained: an event, a check or a course test. */
@@ -60,15 +56,9 @@ export type ReportPart = Pick<ExplainedVerdict, 'explanation'> &
   Partial<ExplainedVerdict> & {
     /** The sentence that follows the explanation, without its period. */
     readonly result: string;
+    /** The run that the explanation is about, if reruns have reduced the requested one. */
+    readonly reduced?: { readonly request: ExplainRequest; readonly flag: string } | undefined;
   };
-
-export function runPasses<T>(
-  { source }: ExplainRequest,
-  passes: Task<T>,
-  onCrash?: OnCrash,
-): Promise<T> {
-  return driveCommand(analyze(source(onCrash), passes));
-}
 
 export function parseEventId(text: string): number {
   return parseIntegerFlag('--event', text, 1, EXPLAINED_MAX);
@@ -108,19 +98,83 @@ export async function reportCheck(request: ExplainRequest, name: string): Promis
     const hint = suggestName(name, [...checkNamesOf(scenario), ...rows.map(({ test }) => test)]);
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
-  const finders = all.map((judged) => (request.reruns ? causeFinderOf(judged) : undefined));
+  const finders = all.map((judged) => {
+    const failure = request.reruns ? failureOfCheck(judged) : undefined;
+    return failure && finderFor(request, failure);
+  });
   let exitCode: number | undefined;
-  for (const finder of finders)
-    if (finder !== undefined) exitCode ??= await rerunUntilSignal(finder, request.source());
-  const hasNoLimit = name === 'availability' && !checkNamesOf(scenario).includes(name);
+  for (const finder of finders) if (finder) exitCode ??= await rerunUntilSignal(finder);
   const parts: ReportPart[] = [];
-  for (const [i, judged] of all.entries()) {
-    const result = hasNoLimit
-      ? `${name} (the scenario sets no limit): ${judged.verdict.reason}`
-      : formatVerdictLine(judged.verdict, scenario);
-    parts.push({ ...(await runPasses(request, explainVerdict(judged, finders[i]))), result });
-  }
+  for (const [i, judged] of all.entries())
+    parts.push(await explainPart(request, judged, finders[i], exitCode === undefined));
   return { what: name, flag: ` ${formatFlag('check', name)}`, parts, exitCode };
+}
+
+async function explainPart(
+  whole: ExplainRequest,
+  original: JudgedCheck,
+  finder: CauseFinder | undefined,
+  mayRerun: boolean,
+): Promise<ReportPart> {
+  const { check } = original.verdict;
+  const reduced = finder && (await judgeReduced(whole, original, finder));
+  const { request, judged } = reduced ?? { request: whole, judged: original };
+  const cure = finder && mayRerun ? await driveCommand(muted(cureOf(judged))) : [];
+  const options = { finder, cure, isReduced: reduced !== undefined };
+  const hasNoLimit = check === 'availability' && !checkNamesOf(whole.scenario).includes(check);
+  return {
+    ...(await runPasses(request, explainVerdict(judged, options))),
+    // Its evidence must be valid for `--event`.
+    verdict: original.verdict,
+    result: hasNoLimit
+      ? `${check} (the scenario sets no limit): ${judged.verdict.reason}`
+      : formatVerdictLine(judged.verdict, request.scenario),
+    reduced: reduced && { request, flag: ` ${formatFlag('check', check)}` },
+  };
+}
+
+/** A short rerun may be all that has shown the reduced run to fail, so the whole one must agree. */
+async function judgeReduced(
+  whole: ExplainRequest,
+  { expectation }: JudgedCheck,
+  finder: CauseFinder,
+) {
+  const request = reducedRequest(whole, finder);
+  if (request === undefined) return undefined;
+  const alone = { ...request.scenario, expect: [expectation], expectFailure: [] };
+  let hasCrashed = false as boolean;
+  const passes = judgeCheck(alone, expectation.check);
+  const judged = (await runPasses(request, passes, () => (hasCrashed = true)))[0]!;
+  const isSame = !hasCrashed && failureOfCheck(judged)?.kind === finder.failure.kind;
+  return isSame ? { request, judged } : undefined;
+}
+
+/** @param last the event whose handler threw */
+async function reportCrash(
+  request: ExplainRequest,
+  run: RunRecord,
+  error: Error,
+  last: Moment,
+): Promise<Report> {
+  const mayRerun = request.reruns && !isHang(error);
+  const finder = mayRerun ? finderFor(request, failureOfCrash(run, error, last.time)) : undefined;
+  if (!finder?.all.length) return reportEvent(request, last.id, true);
+  const exitCode = await rerunUntilSignal(finder);
+  const smaller = reducedRequest(request, finder);
+  const found = await (smaller ? reportFirstProblem(smaller) : reportEvent(request, last.id, true));
+  const isReduced = smaller !== undefined;
+  const parts = found!.parts.map((part) => ({
+    ...part,
+    cause: finder.cause,
+    explanation: [
+      causeSection(finder, isReduced),
+      ...part.explanation,
+      ...stepSections(finder, isReduced),
+    ],
+    reduced: smaller && { request: smaller, flag: '' },
+  }));
+  const named = isReduced ? { what: 'the exception', flag: '', event: last.id } : {};
+  return { ...found!, ...named, parts, exitCode };
 }
 
 async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Report> {
@@ -147,15 +201,13 @@ async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Repo
  */
 export async function reportFirstProblem(request: ExplainRequest): Promise<Report | undefined> {
   const { scenario } = request;
-  const last = { handled: 0, hasCrashed: false };
-  const on = ({ id }: EventView) => (last.handled = id);
+  let last: Moment = { id: 0, time: 0 };
+  let crash = undefined as Error | undefined;
+  const on = ({ id, time }: EventView) => (last = { id, time });
   const sinks = [{ kinds: HANDLER_KINDS, on }];
-  const { hasUnanswered, ...evaluation } = await evaluate(
-    request,
-    sinks,
-    () => (last.hasCrashed = true),
-  );
-  if (last.hasCrashed) return reportEvent(request, last.handled, true);
+  const onCrash = (error: Error) => (crash = error);
+  const { hasUnanswered, run, ...evaluation } = await evaluate(request, sinks, onCrash);
+  if (crash !== undefined) return reportCrash(request, run, crash, last);
   // A shrunk scenario lists its failure under `expectFailure`.
   const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
   const failure = pickCheckToExplain(evaluation)?.name ?? expected?.verdict.check;
@@ -175,11 +227,11 @@ async function evaluate(
   { scenario, source }: ExplainRequest,
   sinks: readonly EventSink[] = [],
   onCrash?: OnCrash,
-): Promise<RunEvaluation & { readonly hasUnanswered: boolean }> {
+): Promise<RunEvaluation & { readonly hasUnanswered: boolean; readonly run: RunRecord }> {
   const operations = new OperationCounter();
   const checked = await driveCommand(
     runAndCheck(scenario, source(onCrash), [...sinks, operations]),
   );
   const { answered, ended } = operations.finish(checked.run).availability;
-  return { ...checked.evaluate(), hasUnanswered: answered < ended };
+  return { ...checked.evaluate(), hasUnanswered: answered < ended, run: checked.run };
 }

@@ -1,32 +1,40 @@
-/** Runs the reruns that find a cause, with one progress bar for all of them. */
+/** Runs the reruns that find a cause, until they end or a signal stops them. */
 
-import type { CauseFinder } from '../../../explain/cause/cause-finder';
+import { CauseFinder } from '../../../explain/cause/cause-finder';
+import type { Failure } from '../../../explain/cause/reruns';
 import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
 import { unlessAborted } from '../../../run/async/turns';
-import { analyze, type Source } from '../../../run/sources/source';
-import { muted, wait } from '../../../run/task';
-import { driveCommand } from '../../runs/drive-command';
-import { Progress } from '../../terminal/terminal';
+import { muted } from '../../../run/task';
+import { driveCommand, withProgress } from '../../runs/drive-command';
+import type { ExplainRequest } from './request';
+
+export function finderFor({ only }: ExplainRequest, failure: Failure): CauseFinder {
+  return new CauseFinder(failure, only?.steps, only?.ids);
+}
 
 /** Returns the exit code of the signal that has stopped the reruns, if one has. */
-export async function rerunUntilSignal(
-  finder: CauseFinder,
-  source: Source,
-): Promise<number | undefined> {
-  const progress = new Progress(finder.steps.ids.length, 'fault steps tested', true);
-  const update = () => progress.update(finder.tested);
-  // A short run reports no progress of its own.
-  const reporting: Source = function* (pass) {
-    yield* wait(update);
-    return yield* source(pass);
-  };
-  const task = muted(analyze(reporting, finder.rerun()));
+export async function rerunUntilSignal(finder: CauseFinder): Promise<number | undefined> {
   const signal = interceptNextSignal();
   try {
-    await unlessAborted([signal], () => driveCommand(task, { update, stop: () => undefined }));
+    await unlessAborted([signal], () => driveCommand(muted(finder.rerun())));
   } finally {
     stopIntercepting();
-    progress.stop();
   }
   return signal.reason as number | undefined;
+}
+
+/** Returns the request for the finder's reduced run, if that is the better one to explain. */
+export function reducedRequest(
+  request: ExplainRequest,
+  { cause, steps, kept, failure }: CauseFinder,
+): ExplainRequest | undefined {
+  if (cause.reduced === undefined) return undefined;
+  const seeded = { scenario: steps.only(kept), seed: failure.run.seed };
+  return {
+    ...request,
+    scenario: seeded.scenario,
+    source: (onCrash) => (pass) => muted(withProgress(seeded, onCrash)(pass)),
+    reruns: false,
+    only: { steps, ids: kept },
+  };
 }

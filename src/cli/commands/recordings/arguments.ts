@@ -43,6 +43,6 @@ export function rejectFlags(flags: Flags, why = 'cannot be used with recordings'
 }
 
 export function rejectSimulationFlags(flags: Flags): void {
-  const names = ['seed', 'faults', 'beyond', ...PLUGIN_KINDS];
+  const names = ['seed', 'faults', 'beyond', 'only-steps', ...PLUGIN_KINDS];
   rejectFlags(Object.fromEntries(names.map((name) => [name, flags[name]])));
 }

@@ -170,7 +170,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
       const { causeOf } = await import('../../../search/cause.js');
       return causeOf(seeded, { check, linesTaken });
     },
-    drive: driveCommand,
+    drive: (task, bar) => driveCommand(task, { bar }),
     watch: (application) => {
       if (isWarned || !isHeapFull()) return;
       isWarned = true;

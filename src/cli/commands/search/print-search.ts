@@ -100,23 +100,21 @@ export class SearchPrinter {
     if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
     if (hasOtherGenerator(search))
       printProse('These seeds came from a different fault generator, so they cannot be replayed.');
-    const bounds = boundsLines(found.bounds, tickMicros);
-    // After a failure of user code, what the search did not test is noise.
-    const needed = answer?.faults && describeNeeded(answer);
-    for (const line of needed
+    // After a failure, what the search did not test is noise.
+    const hasFailed = failures.length > 0;
+    for (const line of hasFailed
       ? exploredLines(coverage.explored)
       : [
           ...notes,
           ...coverageLines(coverage),
           ...programLines(found, search.seeds.first),
-          ...bounds,
+          ...boundsLines(found.bounds, tickMicros),
         ])
       printProse(escapeControlCharacters(line));
-    for (const line of needed ? [] : goalLines) printLine(escapeControlCharacters(line));
+    for (const line of hasFailed ? [] : goalLines) printLine(escapeControlCharacters(line));
     for (const line of knownLines) printProse(escapeControlCharacters(line));
     for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
-    if (answer !== undefined) print(`\n${reproducerLines(answer).join('\n')}\n`);
-    await printVerdict(report, needed, next);
+    await printVerdict(report, answer?.faults && describeNeeded(answer), next);
   }
 
   private beginFailure({ found }: Report, index: number): void {
@@ -138,6 +136,8 @@ export class SearchPrinter {
       const isBrief = reproducer !== undefined || answer?.faults !== undefined;
       if (!isBrief || context.directory !== undefined)
         printCommands(commands, reproducer?.file !== undefined);
+      if (answer !== undefined && reproducer === answer)
+        print(`\n${reproducerLines(answer).join('\n')}\n`);
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import { InputError } from '../../../common/input-error';
 import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
+import { changeLines } from '../../../search/changes';
 import { UNCLASSIFIED } from '../../../search/saved-search';
 import type { FailedRun } from '../../../search/search-report';
 import { SEARCH_EFFORT } from '../../../search/shrink/effort';
@@ -12,17 +13,25 @@ import { driveCommand } from '../../runs/drive-command';
 import { findFailure } from '../shrink/shrink';
 import { ShrinkDirectory } from '../shrink/shrink-directory';
 
-/**
- * Returns undefined if the failure cannot be shrunk.
- * @param out a directory for all the files of `shrink`, which also lifts the limit on the effort
- * @param linesTaken the lines of the report that other failures need
- */
+interface SearchReproducer extends Reproducer {
+  /** What the search and shrinking changed in the user's scenario. Only `--json` shows it. */
+  readonly changes: readonly string[];
+}
+
+interface ReproduceOptions {
+  readonly signal: AbortSignal;
+  readonly jobs: number | undefined;
+  /** A directory for all the files of `shrink`, which also lifts the limit on the effort. */
+  readonly out: string | undefined;
+  /** The lines of the report that other failures need. */
+  readonly linesTaken: number;
+}
+
+/** Returns undefined if the failure cannot be shrunk. */
 export async function reproduceFailure(
   failed: FailedRun,
-  signal: AbortSignal,
-  out: string | undefined,
-  linesTaken: number,
-): Promise<Reproducer | undefined> {
+  { signal, jobs, out, linesTaken }: ReproduceOptions,
+): Promise<SearchReproducer | undefined> {
   try {
     const failure =
       failed.failure.code === UNCLASSIFIED ? await findFailure(failed) : failed.failure;
@@ -30,12 +39,14 @@ export async function reproduceFailure(
     const options = { effortMax: out === undefined ? SEARCH_EFFORT : Infinity, signal };
     const shrunk = await driveCommand(
       shrinkAndExplain({ ...failed, failure }, linesTaken, options),
+      { threads: jobs },
     );
     if (shrunk === undefined) return undefined;
-    if (out === undefined) return createReproducer(shrunk, formatCommand);
+    const changes = changeLines(failed.written, failed.scenario, shrunk.scenario);
+    if (out === undefined) return { ...createReproducer(shrunk, formatCommand), changes };
     const text = reproducerYaml(shrunk, out);
     const { file } = await new ShrinkDirectory(out, []).write(shrunk, failure, text);
-    return createReproducer(shrunk, formatCommand, { file, text });
+    return { ...createReproducer(shrunk, formatCommand, { file, text }), changes };
   } catch (error) {
     if (!(error instanceof InputError) || out !== undefined) throw error;
     // An error in user code during a rerun must not change the verdict of the search.

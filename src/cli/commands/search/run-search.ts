@@ -114,7 +114,7 @@ export async function searchSeeds(
     unfinishedSeed,
     seedsLeft,
   };
-  return shrinkAndPrint(context, findings, { isJson, shrinks, signal, next });
+  return shrinkAndPrint(context, findings, { isJson, shrinks, signal, jobs, next });
 }
 
 /** Waits for the next answer of a worker. */

@@ -26,6 +26,8 @@ interface OutputOptions {
   readonly isJson: boolean;
   readonly shrinks: boolean;
   readonly signal: AbortSignal;
+  /** The number of threads for shrinking. Default: one per CPU. */
+  readonly jobs?: number;
   /** The next step to suggest after the verdict. By default, it is to run the search again. */
   readonly next?: string | undefined;
 }
@@ -34,7 +36,7 @@ interface OutputOptions {
 export async function shrinkAndPrint(
   context: SearchContext,
   findings: Findings,
-  { isJson, shrinks, signal, next }: OutputOptions,
+  { isJson, shrinks, signal, jobs, next }: OutputOptions,
 ): Promise<number> {
   const { search, scenarioFor, directory } = context;
   const { found } = findings;
@@ -52,7 +54,12 @@ export async function shrinkAndPrint(
         const { reproduceFailure } = await import('./reproduce-failure.js');
         const name = `${index + 1}-${failed.failure.check}`;
         const out = directory === undefined ? undefined : join(directory, name);
-        return reproduceFailure(failed, signal, out, linesOfOtherGroups(found));
+        return reproduceFailure(failed, {
+          signal,
+          jobs,
+          out,
+          linesTaken: linesOfOtherGroups(found),
+        });
       }),
   };
   const report = await driveCommand(

@@ -3,7 +3,7 @@
  */
 
 import { join } from 'node:path';
-import { explainCheck } from '../../../explain/explain-check';
+import { explainCheck } from '../../../explain/explain-failure';
 import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';

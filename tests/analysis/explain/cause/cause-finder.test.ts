@@ -1,4 +1,5 @@
-import { causeFinderOf } from '../../../../src/explain/cause/check-failure';
+import { CauseFinder } from '../../../../src/explain/cause/cause-finder';
+import { failureOfCheck } from '../../../../src/explain/cause/check-failure';
 import {
   causeSection,
   costSection,
@@ -10,7 +11,7 @@ import { runPasses } from '../../../../src/explain/explain-run';
 import { runToEnd } from '../../../../src/run/run-to-end';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../../support/yaml-files';
-import type { Pass } from '../../../../src/run/task';
+import { drive, driveInTurns } from '../../../../src/run/drive';
 
 /** A put through n1 at 3 s needs n2 or n3, and a read through n1 at 6 s looks for its value. */
 function store(faults: readonly string[], check = 'availability: { atLeast: 100% }'): Scenario {
@@ -35,9 +36,9 @@ function find(scenario: Scenario, events?: number) {
   const seeded = { scenario, seed: '1' };
   const judged = runPasses(seeded, judgeCheck(scenario, scenario.expect[0]!.check))[0]!;
   const counts = { ...judged.run.counts, ...(events !== undefined && { events }) };
-  const finder = causeFinderOf({ ...judged, run: { ...judged.run, counts } })!;
-  runPasses(seeded, finder.rerun());
-  return { finder, cause: finder.cause, ...causeSection(finder, scenario) };
+  const finder = new CauseFinder(failureOfCheck({ ...judged, run: { ...judged.run, counts } })!);
+  drive(finder.rerun());
+  return { finder, cause: finder.cause, ...causeSection(finder) };
 }
 
 test('one step, with what each step costs', () => {
@@ -73,13 +74,11 @@ test('several steps that each suffice', () => {
 test('reruns that stop before they have found the second cause do not deny it', () => {
   const scenario = store([crash('a', '[n2, n3]'), cut('b', '[n2, n3]'), CLOCK]);
   const seeded = { scenario, seed: '1' };
-  const finder = causeFinderOf(runPasses(seeded, judgeCheck(scenario, 'availability'))[0]!)!;
-  const passes = finder.rerun();
-  for (let pass = passes.next(); !pass.done && finder.cause.without.length === 0;) {
-    const { variant, sinks } = (pass.value as { pass: Pass }).pass;
-    pass = passes.next(runToEnd(variant!.scenario, '1', sinks));
-  }
-  const [first, last] = causeSection(finder, scenario).lines;
+  const judged = runPasses(seeded, judgeCheck(scenario, 'availability'))[0]!;
+  const finder = new CauseFinder(failureOfCheck(judged)!);
+  const turns = driveInTurns(finder.rerun());
+  while (finder.cause.without.length === 0) turns.next();
+  const [first, last] = causeSection(finder).lines;
   expect(first).toMatch(/^step "a" .* It is enough, but there is another cause\.$/);
   expect(last).toBe('Not tested: steps "b" and "clock".');
 });
@@ -116,7 +115,7 @@ test('steps that do not fit the first screen are described below it', () => {
   const scenario = store([...wipes, CLOCK], 'acknowledgedWritesSurvive');
   const { finder, lines } = find(scenario);
   expect(lines[0]).toMatch(/^steps "stop n1", "wipe n1", "stop n2" and 3 more\./);
-  expect(stepSections(finder, scenario)[0]!.lines.slice(4)).toEqual([
+  expect(stepSections(finder)[0]!.lines.slice(4)).toEqual([
     'step "stop n3" (at 4 s: n3 crashed).',
     'step "wipe n3" (at 4 s: n3 lost its disk).',
   ]);
@@ -128,8 +127,8 @@ test('a step whose failure the cause hides is not called harmless', () => {
   const { cause, lines } = find(store([cut('cut', '[n2, n3]'), full, CLOCK], check));
   expect(cause).toMatchObject({ steps: ['cut'], next: { steps: ['full'] } });
   expect(lines.slice(-2)).toEqual([
-    'The next failure needs step "full" (at 2 s: disk on n1, n2 and n3 is full).',
     'Not needed: step "clock".',
+    'The run also fails with only step "full" (at 2 s: disk on n1, n2 and n3 is full), later or in another way.',
   ]);
 });
 
@@ -137,7 +136,9 @@ test('no step', () => {
   const check = 'messageLoad: { atMost: 1/s }';
   const { cause, lines } = find(store([CLOCK], check));
   expect(cause).toMatchObject({ steps: [], notNeeded: ['clock'], untested: [] });
-  expect(lines).toEqual(['No fault step: the run has the same problem without step "clock".']);
+  expect(lines).toEqual([
+    'No fault step: the run has the same kind of problem without step "clock".',
+  ]);
   expect(find(store([], check)).lines).toEqual([expect.stringContaining('has no fault steps')]);
 });
 
@@ -183,7 +184,7 @@ test('a long run gets few reruns, and claims nothing about the steps that they l
   const scenario = store([...clocks('a'), crash('x', 'n2'), ...clocks('b'), crash('y', 'n3')]);
   const { cause, title, lines, finder } = find(scenario, 1e9);
   expect(title).toContain('stopped early');
-  expect(lines.at(-1)).toMatch(/^Not tested: step/);
+  expect(lines[0]).toMatch(/^Enough: steps "x" and "y", but/);
   expect([...cause.steps, ...cause.untested]).toEqual(expect.arrayContaining(['x', 'y']));
   expect(cause.steps.length + cause.untested.length + cause.notNeeded.length).toBe(42);
   expect(finder.innocent).toBeUndefined();

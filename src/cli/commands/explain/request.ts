@@ -1,0 +1,33 @@
+/** The run that `explain` was asked about, and how to replay it. */
+
+import type { RemovableSteps } from '../../../explain/cause/removable-steps';
+import type { Ids } from '../../../explain/cause/reruns';
+import { analyze, type Source } from '../../../run/sources/source';
+import type { Task } from '../../../run/task';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { SingleOutputFile } from '../../files/single-output-file';
+import { driveCommand, type OnCrash } from '../../runs/drive-command';
+
+export interface ExplainRequest {
+  readonly scenario: Scenario;
+  readonly source: (onCrash?: OnCrash) => Source;
+  /** Whether to find the cause of a failure by reruns. */
+  readonly reruns: boolean;
+  /** Present if the run has only some of the fault steps of the one that the user named. */
+  readonly only?: StepSelection | undefined;
+  /** The `--svg` file, if requested, and the caption of its diagram. */
+  readonly picture: { readonly file: SingleOutputFile; readonly about: string } | undefined;
+}
+
+export interface StepSelection {
+  readonly steps: RemovableSteps;
+  readonly ids: Ids;
+}
+
+export function runPasses<T>(
+  { source }: ExplainRequest,
+  passes: Task<T>,
+  onCrash?: OnCrash,
+): Promise<T> {
+  return driveCommand(analyze(source(onCrash), passes));
+}
