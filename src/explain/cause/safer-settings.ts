@@ -68,7 +68,7 @@ function storeSettings(scenario: Scenario, check: Check): SaferSetting[] {
     policyRow(scenario),
     ['cluster.ring.pending', 'slot', ringChanges && ring.pending === 'none'],
     ['cluster.ring.streamFrom', 'replaced', ringChanges && ring.streamFrom === 'any'],
-    ['cluster.ring.epochCheck', true, ringChanges && !ring.epochCheck],
+    ['cluster.ring.epochCheck', 'on', ringChanges && !ring.epochCheck],
     [`${STORE}.atomic`, true, check === 'linearizable' && store.atomic !== true],
   ]);
   return [
@@ -129,7 +129,7 @@ function settingsOf(rows: readonly Row[]): SaferSetting[] {
   return rows.flatMap(([key, value, isWeak]) => {
     const path = key.replace(STORE, 'cluster.store').replace('workload', '$&.clients').split('.');
     const field = path.pop()!;
-    const apply = (each: Scenario) => merged(each, path, { [field]: value });
+    const apply = (each: Scenario) => merged(each, path, { [field]: value === 'on' || value });
     return isWeak === true ? { yaml: [`${key}: ${value}`], apply } : [];
   });
 }

@@ -424,14 +424,14 @@ test('an undecided availability check lists no unanswered operations', async () 
   expect(stdout).not.toContain('not answered');
 });
 
-test('the report says what the search and shrinking changed', () => {
+test('the report has the failure, its cause, its cure and then the minimal scenario', () => {
   const scenario = scenarioOf(`duration: 10s
 cluster: { nodes: 3, replication: { r: 1, w: 1 } }
 workload: { clients: 1, ratePerClient: 5/s, keys: 1 }
 expect: [acknowledgedWritesSurvive]`);
-  expect(reportOf(scenario, PARTITIONS)).toMatch(
-    /The search changed.*faults 0 → \d+.*Shrinking changed.*workload.clients 1 → unset/s,
-  );
+  const report = reportOf(scenario, PARTITIONS);
+  expect(report).toMatch(/: failed: .*\nCause.*is stale.*To avoid this.*Minimal scenario.*View: /s);
+  expect(report).not.toContain('The search changed');
 });
 
 test('the goals of format version 3 keep their meaning', () => {

@@ -79,6 +79,18 @@ describe('with a plug-in', () => {
     });
   });
 
+  test('an exception has a cause too', () => {
+    writeProtocol(a.here, "if (peers < 3) throw new Error('alone');");
+    const faults = [
+      '{ id: nap, at: 1s, pause: { nodes: n2, for: 10ms } }',
+      '{ id: early, at: 0s, partition: { groups: [[n1], [n4]] } }',
+    ];
+    a.here.write('x.yaml', `${a.here.read('x.yaml')}faults: [${faults.join(', ')}]\n`);
+    expect(a.here.run('explain', 'x.yaml').stdout.replace(/\s+/g, ' ')).toMatch(
+      /step "early" .* Without it, nothing throws\. Not needed: step "nap"\./,
+    );
+  });
+
   test('its console output appears once, as it does in a run', () => {
     writeWithCrash('');
     const ticksOf = (command: string) => {

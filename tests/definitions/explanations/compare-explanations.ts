@@ -20,7 +20,7 @@ function wrongClaims({ cause, claims: text }: Audit, subsets: Subsets): string[]
   const listed = [...new Set([steps, ...others].flat()), ...notNeeded, ...untested];
   const verdictWithout = (id: string) => subsets.resultWithout(id)?.verdict ?? 'fail';
   const results = /Without (?:it|any one of them), (.*?)\./.exec(text)?.[1];
-  const phrases = { pass: 'check passes', unknown: 'is undecided', fail: 'fails in another way' };
+  const phrases = { pass: 'check passes', unknown: 'is undecided', fail: 'in another way' };
   const isExcluded = (id: string) =>
     results!.includes(phrases[verdictWithout(id)]) &&
     !subsets.fails(subsets.ids.filter((other) => other !== id));

@@ -5,6 +5,7 @@ import {
   costSection,
   stepSections,
 } from '../../../../src/explain/cause/describe-cause';
+import { describeStep } from '../../../../src/explain/cause/describe-step';
 import { judgeCheck } from '../../../../src/explain/judge-check';
 import { replayScenario } from '../../../../src/history/replay-scenario';
 import { runPasses } from '../../../../src/explain/explain-run';
@@ -132,6 +133,34 @@ test('a step whose failure the cause hides is not called harmless', () => {
   ]);
 });
 
+test('a later failure of the same kind is not a cause of this one', () => {
+  const scenario = scenarioOf(`duration: 9s
+cluster: { nodes: 3, replication: { r: 1, w: 1 } }
+workload:
+  operations:
+    - { at: 3s, operation: put, key: j, value: v, coordinator: n1 }
+    - { at: 3500ms, operation: read, key: j, coordinator: n3 }
+    - { at: 6s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 6500ms, operation: read, key: k, coordinator: n2 }
+faults:
+  - { id: other, at: 2s, partition: { groups: [n2, [n1, n3]] } }
+  - { id: first, at: 2500ms, partition: { groups: [n3, [n1, n2]], for: 2s } }
+  - { id: late, at: 5s, partition: { groups: [n2, [n1, n3]] } }
+expect: [acknowledgedWritesSurvive]`);
+  const { cause, lines } = find(scenario);
+  expect(cause).toMatchObject({ steps: ['first'], others: [], notNeeded: ['other', 'late'] });
+  expect(lines[0]).toMatch(/Without it, the run fails only later or in another way\.$/);
+});
+
+test('a step that never finishes has no end', () => {
+  const roll =
+    'id: roll, at: 1s, rollingRestart: { nodes: [n3, n2], crash: true, downFor: 4s, gap: 0s }';
+  const { finder } = find(store([roll, crash('n2', 'n2')]));
+  expect(describeStep(finder.executed('roll'), finder.failure.run.scenario)).toContain(
+    'from 1 s on:',
+  );
+});
+
 test('no step', () => {
   const check = 'messageLoad: { atMost: 1/s }';
   const { cause, lines } = find(store([CLOCK], check));
@@ -178,15 +207,18 @@ test('a repeating step is one step, and the end of a fault belongs to it in a re
   expect(written.lines[0]).toContain('n1, n2 and n3 crashed and lost their disks');
 });
 
-test('a long run gets few reruns, and claims nothing about the steps that they left out', () => {
-  const clocks = (name: string) =>
-    Array.from({ length: 20 }, (_, i) => CLOCK.replace('clock,', `${name}${i},`));
-  const scenario = store([...clocks('a'), crash('x', 'n2'), ...clocks('b'), crash('y', 'n3')]);
+test('a long run gets few reruns, and gives the smallest failing set so far', () => {
+  const blips = Array.from(
+    { length: 40 },
+    (_, i) => `id: c${i}, at: ${1000 + 100 * i}ms, crash: { nodes: n3, restartAfter: 1ms }`,
+  ).filter((_, i) => i < 15 || i > 30);
+  const scenario = store([...blips, crash('c98', 'n2'), crash('c99', 'n3')]);
   const { cause, title, lines, finder } = find(scenario, 1e9);
   expect(title).toContain('stopped early');
-  expect(lines[0]).toMatch(/^Enough: steps "x" and "y", but/);
-  expect([...cause.steps, ...cause.untested]).toEqual(expect.arrayContaining(['x', 'y']));
-  expect(cause.steps.length + cause.untested.length + cause.notNeeded.length).toBe(42);
+  expect(lines[0]).toMatch(/^Enough: steps .*, but some of them may not be needed\.$/);
+  expect(finder.kept).toEqual(expect.arrayContaining(['c98', 'c99']));
+  expect([...cause.steps, ...cause.untested].toSorted()).toEqual(finder.kept.toSorted());
+  expect(finder.kept.length + cause.notNeeded.length).toBe(26);
   expect(finder.innocent).toBeUndefined();
-  expect(find(scenario).cause).toMatchObject({ steps: ['x', 'y'], untested: [] });
+  expect(find(scenario).cause).toMatchObject({ steps: ['c98', 'c99'], untested: [] });
 });

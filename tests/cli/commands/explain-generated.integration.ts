@@ -1,0 +1,116 @@
+/** Confirms what `explain` claims about generated faults, with reruns that share none of its code. */
+
+import { Expectations } from '../../../src/analysis/checks/expectations';
+import type { Cause } from '../../../src/explain/cause/cause-finder';
+import { History } from '../../../src/history/history';
+import type { Verdict } from '../../../src/history/verdict';
+import { drive } from '../../../src/run/drive';
+import { runToEnd } from '../../../src/run/run-to-end';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import { runSeed } from '../../../src/search/seed-run';
+import { materialize } from '../../../src/search/shrink/materialize';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+import { sweep } from '../../support/trials';
+import { scenarioOf } from '../../support/yaml-files';
+
+const a = tempDirectoryPerTest();
+
+const CHECK = 'acknowledgedWritesSurvive';
+const KINDS = ['partition', 'pause', 'restart'] as const;
+const WEAK = `duration: 10s
+cluster: { nodes: 5, membership: swim, replication: { n: 3, r: 1, w: 1 }, storage: { kind: log } }
+workload: { clients: 3, ratePerClient: 3/s, keys: 4, from: 3s, mix: { read: 50%, put: 40%, delete: 10% } }
+expect: [${CHECK}]
+`;
+
+interface Document extends Verdict {
+  readonly cause: Cause;
+  readonly sections: readonly { readonly role: string; readonly lines: readonly string[] }[];
+  readonly again: string;
+  readonly reducedAgain: string;
+}
+
+const argsFor = (seed: string) => [
+  'explain',
+  'x.yaml',
+  '--seed',
+  seed,
+  '--fault-kinds',
+  KINDS.join(),
+];
+
+async function explain(...args: string[]): Promise<Document> {
+  a.here.write('x.yaml', WEAK);
+  return (await runCli(a.here, ...args, '--json')).json() as Document;
+}
+
+function check(scenario: Scenario, seed: string) {
+  const checks = new Expectations({ ...scenario, expect: [{ check: CHECK }] });
+  const history = new History('messages');
+  const run = runToEnd(scenario, seed, [...checks.sinks, history]);
+  const [{ verdict }, problems] = checks.evaluate(run)[0]!;
+  const tick = history.at((verdict.evidence[0] ?? 1) - 1)!.time;
+  return { run, tick, code: verdict.verdict === 'fail' ? problems[0]!.code : undefined };
+}
+
+const headlineOf = ({ sections }: Document) => sections.find(({ role }) => role === 'headline')!;
+
+test.each(sweep(['3'], ['1', '2', '4', '5', '6', '7', '8', '9']))(
+  'the claims about seed %s',
+  async (seed) => {
+    const { scenario } = drive(runSeed({ scenario: scenarioOf(WEAK, seed), seed }, KINDS));
+    const original = check(scenario, seed);
+    const { cause, verdict } = await explain(...argsFor(seed), '--check', CHECK);
+    expect(verdict === 'fail').toBe(original.code !== undefined);
+    if (verdict !== 'fail') return;
+    const whole = materialize(original.run);
+    const codeWithout = (ids: readonly string[]) =>
+      check({ ...whole, faults: whole.faults.filter(({ id }) => !ids.includes(id)) }, seed).code;
+    expect(cause.untested).toEqual([]);
+    expect(codeWithout(cause.notNeeded)).toBe(original.code);
+    for (const step of cause.steps) {
+      expect(codeWithout([...cause.notNeeded, step])).not.toBe(original.code);
+      const { at } = original.run.plan.faults.find(({ id }) => id === step)!;
+      expect(at).toBeLessThanOrEqual(original.tick);
+    }
+  },
+);
+
+test('the text, its event IDs and its command belong to the reduced run', async () => {
+  const document = await explain(...argsFor('3'), '--check', CHECK, '--svg', 'x.svg');
+  expect(document.cause.notNeeded.length).toBeGreaterThan(20);
+  const args = document.reducedAgain.split(' ').slice(1);
+  const [text] = headlineOf(document).lines;
+  expect(headlineOf(await explain(...args)).lines).toEqual([text]);
+  const [start, id] = /^At .*? \(event (\d+)\), .*?\)/.exec(text!)!;
+  const ofEvent = await explain(...args.slice(0, -2), '--event', id!);
+  expect(headlineOf(ofEvent).lines[0]).toContain(start);
+  // The verdict is that of the run that the user named.
+  const named = await explain(...argsFor('3'), '--event', String(document.evidence[0]));
+  expect(headlineOf(named).lines[0]).toContain('The read is stale');
+  expect(document.again).not.toContain('--only-steps');
+});
+
+test.each(['0', '3-2', '1,,2', '9999', 'all'])('--only-steps %s is rejected', async (steps) => {
+  a.here.write('x.yaml', WEAK);
+  const { code, stderr } = await runCli(a.here, ...argsFor('3'), '--only-steps', steps);
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/--only-steps: must be positions from 1 to \d+, such as/);
+});
+
+test('one core and all cores give the same explanation, and the same minimal scenario', () => {
+  a.here.write('x.yaml', WEAK);
+  const flags = argsFor('3').slice(1).join(' ');
+  const outputWith = (prefix: string) =>
+    ['explain', 'shrink'].map(
+      (name) =>
+        a.here.shell(`${prefix} '${process.execPath}' ./Application ${name} ${flags}`).stdout,
+    );
+  const onAll = outputWith('');
+  expect(onAll).toEqual([
+    expect.stringContaining('Cause'),
+    expect.stringContaining('Done: reduced'),
+  ]);
+  expect(outputWith('taskset -c "$(taskset -cp $$ | grep -oE \'[0-9]+$\')"')).toEqual(onAll);
+});
