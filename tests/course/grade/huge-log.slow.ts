@@ -51,7 +51,7 @@ test(
     writeSync(file, 'x', GIGABYTE);
     closeSync(file);
     const { stdout, lastLine } = here.run('grade', '--log', 'dbg.log');
-    expect(stdout).toContain('skipped because they are too long: 1,');
+    expect(stdout).toContain('Overlong lines skipped: 1,');
     expect(lastLine).toContain('Earned all 40');
   },
   TIMEOUT_MS,

@@ -209,10 +209,11 @@ test('a repeating step is one step, and the end of a fault belongs to it in a re
 
 test('a long run gets few reruns, and gives the smallest failing set so far', () => {
   const blips = Array.from(
-    { length: 40 },
-    (_, i) => `id: c${i}, at: ${1000 + 100 * i}ms, crash: { nodes: n3, restartAfter: 1ms }`,
-  ).filter((_, i) => i < 15 || i > 30);
-  const scenario = store([...blips, crash('c98', 'n2'), crash('c99', 'n3')]);
+    { length: 24 },
+    (_, i) => `id: c${i}, at: ${1000 + 50 * i}ms, crash: { nodes: n3, restartAfter: 1ms }`,
+  );
+  const long = 'id: c98, at: 1320ms, crash: { nodes: n2, restartAfter: 3s }';
+  const scenario = store([...blips, long, crash('c99', 'n3')]);
   const { cause, title, lines, finder } = find(scenario, 1e9);
   expect(title).toContain('stopped early');
   expect(lines[0]).toMatch(/^Enough: steps .*, but some of them may not be needed\.$/);
