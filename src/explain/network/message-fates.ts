@@ -190,9 +190,10 @@ export function describeLongWait(
   const subject = `${nameOf(message)}, sent at ${timeOf(message.sentAt, style)},`;
   const [time, why] = [durationOf(wait.ticks, style), describeWait(wait, message, style)];
   const hasStep = wait.steps.length > 0;
+  const waited = wait.isOngoing ? `was still waiting after ${time}` : `waited ${time}`;
   if (wait.place === 'cpu')
-    return `${subject} waited ${time} in ${message.to}'s queue (${hasStep ? describeSlowdown(wait, style) : 'cluster.cpu'})`;
-  if (!wait.place.endsWith('latency')) return `${subject} had to wait ${time} (${why})`;
+    return `${subject} ${waited} in ${message.to}'s queue (${hasStep ? describeSlowdown(wait, style) : 'cluster.cpu'})`;
+  if (!wait.place.endsWith('latency')) return `${subject} ${waited} (${why})`;
   return `${subject} ${hasStep ? `needed ${time} to arrive (${why})` : `was delayed by ${why}`}`;
 }
 

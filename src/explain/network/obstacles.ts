@@ -11,6 +11,8 @@ export interface Obstacle {
   readonly steps: readonly string[];
   /** The length of the wait; Infinity if the message was lost or dropped. */
   readonly ticks: number;
+  /** Whether the message was still waiting, so that `ticks` is only the wait so far. */
+  readonly isOngoing?: boolean;
 }
 
 /** Returns what lost or dropped a message or, failing that, its longest wait so far. */
@@ -28,7 +30,9 @@ export function lossOf({ fate, fateAt, transit }: TrackedMessage): Obstacle | un
 
 /** Returns a message's total wait for each place and cause, longest first. A recording has none. */
 export function delaysOf({ fate, fateAt, transit }: TrackedMessage, now: number): Obstacle[] {
-  return totalsOf(transit?.waitsUntil(fate === 'under way' ? now : fateAt) ?? []);
+  const waits = transit?.waitsUntil(fate === 'under way' ? now : fateAt) ?? [];
+  const ongoing = waits.filter(({ until }) => fate === 'under way' && until === now).map(causeOf);
+  return totalsOf(waits).map((each) => ({ ...each, isOngoing: ongoing.includes(causeOf(each)) }));
 }
 
 export function totalsOf(waits: readonly Wait[]): Obstacle[] {

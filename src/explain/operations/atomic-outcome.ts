@@ -23,7 +23,6 @@ import { OperationBlockers } from './deciding-blockers';
 import { type References, requestOf } from '../trace/message-references';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
-import { CONNECTION_CLOSED } from '../../node/client/retry-loop';
 import { ValueHistory } from './value-history';
 import type { DiagramMark } from '../diagram/model';
 import { resultMark } from '../diagram/marks';
@@ -71,7 +70,6 @@ export class AtomicOutcomeExplainer implements Explainer {
   /** Whether a node has started to execute the operation. */
   private isInvoked = false;
   private isTimeout = false;
-  private isClosed = false;
   /** The value that a compare-and-set requires, quoted and preceded by a space. */
   private expected = '';
 
@@ -91,7 +89,6 @@ export class AtomicOutcomeExplainer implements Explainer {
     if (id > this.event.id) return;
     this.blockers.on(view);
     if (id === this.event.cause) this.isTimeout = kind === 'timer' && isClient(view.node);
-    if (id === this.event.cause) this.isClosed = view.data === CONNECTION_CLOSED;
     if (isOwn && (kind === 'asked' || kind === 'invoked')) this.start ??= toSimulationEvent(view);
     const isOnKey = data.key === this.event.key;
     if (isOnKey && !isOwn) this.values.on(view, this.start !== undefined);
@@ -170,7 +167,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     }
     if (event.outcome === 'fail' && !this.isTimeout)
       return "The store reported that the key's value or expiry time did not allow the change.";
-    if (this.isClosed) return `${CLOSED} ${this.progress()}`;
+    if (this.blockers.isClosed) return `${CLOSED} ${this.progress()}`;
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     const repliers = this.nodesHeardFrom();
     if (2 * repliers.size <= replicas)

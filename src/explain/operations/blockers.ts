@@ -8,6 +8,7 @@ import type { SimulationEvent } from '../../history/event';
 import { requestKey } from '../../history/request-key';
 import { type Address, isClient, parseAddress } from '../../host/base/address';
 import type { EventName, EventView } from '../../host/base/events';
+import { CONNECTION_CLOSED } from '../../node/client/retry-loop';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import { stateAfter } from '../../analysis/state/lifecycles';
 import { NodeConditions } from '../../analysis/state/node-conditions';
@@ -24,7 +25,7 @@ import {
 } from './operation-messages';
 
 export interface Blocker extends Omit<Obstacle, 'place'> {
-  readonly place: Obstacle['place'] | 'absent' | 'recovering';
+  readonly place: Obstacle['place'] | 'absent' | 'recovering' | 'stopping';
   /** The replica or coordinator whose reply was missing. */
   readonly node: Address;
   /** The message that met the obstacle, or whose handling did. */
@@ -44,7 +45,11 @@ export interface Blockage {
   readonly hasAsked: boolean;
   /** What kept the request from a coordinator, or its response from the client. */
   readonly route: readonly Blocker[];
+  /** Whether the client gave up because its connection closed, and so before its timeout. */
+  readonly isClosed: boolean;
 }
+
+type QuorumBlockage = Omit<Blockage, 'route' | 'isClosed'>;
 
 /** Nothing waits for these. */
 const NOTICE_TYPES = ['keyCancel', 'keyLearn', 'keyBusy'];
@@ -54,10 +59,13 @@ export class Blockers {
   readonly operations: OperationMessages;
   private readonly conditions: NodeConditions;
   /** Each attempt is judged when it ends, because its late replies may arrive before the next one does. */
-  private readonly attempts = new WeakMap<OpenOperation, Omit<Blockage, 'route'>>();
+  private readonly attempts = new WeakMap<OpenOperation, QuorumBlockage>();
   /** Undefined unless all coordinators use the same replicas for a key, whether or not they are up. */
   private readonly placement: ReplicaPlacement | undefined;
   private readonly longTicks: number;
+  private readonly sigterms: EventView<'changed'>[] = [];
+  private lastClose: number | undefined;
+  private isClosed = false;
   private now = 0;
 
   constructor(
@@ -77,6 +85,9 @@ export class Blockers {
   on(event: EventView): void {
     this.now = event.time;
     this.conditions.on(event);
+    if (event.data === CONNECTION_CLOSED) this.lastClose = event.id;
+    this.isClosed = event.kind === 'answered' && event.cause === this.lastClose;
+    if (event.kind === 'changed' && event.data.text === 'SIGTERM') this.sigterms.push(event.copy());
     if (event.kind === 'ringChanged') this.placement?.onRingChanged(event.data);
     if (event.kind === 'invoked' || (event.kind === 'completed' && event.data.outcome !== 'ok')) {
       const operation = this.operations.open.get(requestKey(event.data));
@@ -94,6 +105,7 @@ export class Blockers {
     );
     return {
       ...this.worstOf(operation),
+      isClosed: this.isClosed,
       route: isClient(origin)
         ? route
         : [...this.outageOf(origin, operation.event, start), ...route],
@@ -101,14 +113,14 @@ export class Blockers {
   }
 
   /** Returns the latest attempt that lacked a quorum, or else the one that came closest to that. */
-  private worstOf(operation: OpenOperation): Omit<Blockage, 'route'> {
+  private worstOf(operation: OpenOperation): QuorumBlockage {
     const [earlier, latest] = [this.attempts.get(operation), this.ofReplicas(operation)];
     return earlier === undefined || latest.missing >= Math.min(1, earlier.missing)
       ? latest
       : earlier;
   }
 
-  private ofReplicas(operation: OpenOperation): Omit<Blockage, 'route'> {
+  private ofReplicas(operation: OpenOperation): QuorumBlockage {
     const { key, quorum, event } = operation;
     const branches = this.branchesOf(operation, false);
     const placed = this.placement?.replicasOf(key) ?? [];
@@ -160,13 +172,15 @@ export class Blockers {
     const isRequest = ({ to, type }: TrackedMessage) => parseAddress(to) === node && !isReply(type);
     const received = messages.filter((each) => each.fate === 'arrived' && isRequest(each));
     const { customStore } = this.scenario.cluster;
-    // A plug-in may pass a request on instead of replying to it.
+    // A plug-in may pass a request on instead of replying. A node's own requests are no replies.
     const replyTo = (request: TrackedMessage) =>
       copies
         .flat()
         .find(
-          ({ id, from, to }) =>
-            id > request.fateId && from === request.to && (customStore ?? to === request.from),
+          ({ id, from, to, type }) =>
+            id > request.fateId &&
+            from === request.to &&
+            (customStore ?? (to === request.from && isReply(type))),
         );
     const unanswered = received.filter((request) => replyTo(request) === undefined);
     const undelivered = messages.filter(({ fate }) => fate !== 'arrived');
@@ -200,12 +214,34 @@ export class Blockers {
       ...(losses.some((loss) => loss.place !== 'nobody there' && isRequest(loss.message))
         ? this.outageOf(node, losses[0]!.message.id)
         : []),
-      ...unanswered.slice(-1).flatMap((request) => this.stateOf(node, request.fateId, request)),
+      ...unanswered
+        .slice(-1)
+        .flatMap((request) =>
+          isRoute ? this.ofCoordinator(node, request) : this.stateOf(node, request.fateId, request),
+        ),
       ...sumByCause(waits).filter(({ ticks }) => ticks >= this.longTicks),
     ];
   }
 
-  /** Returns what has kept a node from serving since an event. */
+  /** Returns what has kept a node from coordinating a request that it received. */
+  private ofCoordinator(node: Address, message: TrackedMessage): Blocker[] {
+    const { fateId, fateAt, from } = message;
+    const boot = this.conditions.lifecycles
+      .of(node)
+      .findLast((each) => each.kind === 'started' && each.id < fateId);
+    const sigterm = this.sigterms.find((each) => each.node === node && each.id > (boot?.id ?? 0));
+    const blocker = { node, message, steps: [], ticks: Infinity };
+    // A node that drains still serves its peers.
+    if (sigterm && sigterm.id < fateId && isClient(parseAddress(from)!))
+      return [{ ...blocker, place: 'stopping', steps: [sigterm.data.step] }];
+    // A node coordinates requests while it rebuilds its own data.
+    if (this.conditions.of(node, fateId).every(({ kind }) => kind === 'rebuilding'))
+      return this.outageOf(node, fateId, fateAt);
+    const state = this.stateOf(node, fateId, message);
+    return state.length > 0 ? state : [{ ...blocker, place: 'recovering' }];
+  }
+
+  /** Returns what has kept a replica from serving since an event. */
   private stateOf(node: Address, event: number, message?: TrackedMessage): Blocker[] {
     const { conditions } = this;
     const outage = this.outageOf(node, event, message?.fateAt);

@@ -20,7 +20,6 @@ import { describeConditions } from '../format/node-condition';
 import { eventTimeOf, timeOf } from '../times';
 import { describeOperation } from '../format/describe-event';
 import { resultMark } from '../diagram/marks';
-import { CONNECTION_CLOSED } from '../../node/client/retry-loop';
 import { pluralize } from '../../common/pluralize';
 
 /** If an operation had many attempts, the report shows the first one and this many of the last. */
@@ -29,7 +28,6 @@ const LAST_ATTEMPTS_SHOWN = 4;
 export class ClientOutcomeExplainer implements Explainer {
   private readonly operationTrace: OperationTrace;
   private readonly blockers: OperationBlockers;
-  private isClosed = false;
 
   constructor(
     scenario: Scenario,
@@ -43,7 +41,6 @@ export class ClientOutcomeExplainer implements Explainer {
   on(event: EventView): void {
     this.operationTrace.on(event);
     this.blockers.on(event);
-    if (event.id === this.event.cause) this.isClosed = event.data === CONNECTION_CLOSED;
   }
 
   analyze(context: ExplainContext): EventAnalysis {
@@ -74,7 +71,7 @@ export class ClientOutcomeExplainer implements Explainer {
     if (this.event.reason === 'wrong cluster') return RESULTS['wrong cluster']!;
     const { outcome } = this.event;
     const { operationTrace, blockers } = this;
-    if (this.isClosed) return [CLOSED, ...blockers.describe(context)].join(' ');
+    if (blockers.isClosed) return [CLOSED, ...blockers.describe(context)].join(' ');
     const [decider] = blockers.deciders(context);
     if (outcome === 'unknown' && decider !== undefined) {
       const isUnmet = last && decider.leg !== 'route' && (last.end?.outcome ?? outcome) === outcome;

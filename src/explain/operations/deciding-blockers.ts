@@ -1,6 +1,7 @@
 /** Selects and describes the obstacles without which an operation would have been answered in time. */
 
 import type { AnsweredEvent, OutcomeEvent } from '../../history/event';
+import { groupsOf } from '../../common/group-by';
 import { isAnswered } from '../../history/operation-span';
 import { requestKey } from '../../history/request-key';
 import { nodeName } from '../../host/base/address';
@@ -33,22 +34,18 @@ export interface Decider {
  * its obstacles are. A missing quorum precedes the route, because no other route would have helped.
  */
 export function decidersOf({ replicas, missing, route }: Blockage, plan: TimedPlan): Decider[] {
-  const groupsOf = (blockers: readonly Blocker[], leg: Decider['leg']) => {
-    const groups = new Map<string, [Blocker, ...Blocker[]]>();
-    for (const blocker of blockers.map((each) => withSteps(each, plan))) {
-      const group = groups.get(causeOf(blocker));
-      if (group === undefined) groups.set(causeOf(blocker), [blocker]);
-      else group.push(blocker);
-    }
-    return [...groups.values()].map((all) => ({
-      blockers: all,
+  const decidersIn = (blockers: readonly Blocker[], leg: Decider['leg']) =>
+    groupsOf(
+      blockers.map((each) => withSteps(each, plan)),
+      causeOf,
+    ).map((all) => ({
+      blockers: all as [Blocker, ...Blocker[]],
       leg,
       isInnocent: isInnocent(all[0], plan),
     }));
-  };
   const all = [
-    ...groupsOf(replicas, missing > 0 ? 'quorum' : 'spare'),
-    ...groupsOf(route, 'route'),
+    ...decidersIn(replicas, missing > 0 ? 'quorum' : 'spare'),
+    ...decidersIn(route, 'route'),
   ];
   // An innocent step may be all that blocked the route, and a spare replica is then beside the point.
   const relevant = all.filter(({ leg }) => leg !== 'spare' || route.length === 0);
@@ -101,6 +98,10 @@ export class OperationBlockers {
     this.blockage = { ...blockers.of(operation), ...(end.kind === 'completed' && { route: [] }) };
   }
 
+  get isClosed(): boolean {
+    return this.blockage?.isClosed === true;
+  }
+
   deciders(context: ExplainContext): Decider[] {
     return this.blockage === undefined ? [] : decidersOf(this.blockage, context);
   }
@@ -145,8 +146,10 @@ function describeBlocker(blocker: Blocker, end: number, context: ExplainContext)
     );
     return condition.slice(0, -1);
   }
+  const id = blamedStep(blocker, context);
+  if (place === 'stopping')
+    return `${nameOf(message!)} arrived at ${timeOf(message!.fateAt, context)}, but ${message!.to} was shutting down (${formatStepName({ id: id! })}) and accepted no new requests`;
   if (place === 'disk') {
-    const id = blamedStep(blocker, context);
     const { to, from, type, fateAt } = message!;
     return `${to} received ${from === to ? 'its own' : `${from}'s`} ${type} at ${timeOf(fateAt, context)} and then waited for its disk, where an operation took ${durationOf(singleTicks!, context)} (${id === undefined ? 'disk.latency' : formatStepName({ id })})`;
   }

@@ -46,6 +46,7 @@ const LOSS = ['loss', 'the network lost or dropped its messages'] as const;
 const HOLD = ['hold', 'its messages were held'] as const;
 /** The name and text of each cause, and the setting behind it if no step is. */
 const CAUSES: Partial<Record<Blocker['place'], readonly [string, string, string?]>> = {
+  stopping: ['shutdown', 'the request went to a node that was shutting down'],
   cut: ['partition', 'a cut link blocked its messages'],
   lost: [...LOSS, 'network.loss'],
   'link full': LOSS,
@@ -92,6 +93,9 @@ export function causeOf(operation: Unanswered, scenario: Scenario, plan: TimedPl
     const text = "the coordinator's ring had too few nodes for a quorum";
     return { name: 'small ring', text, nodes: coordinator ? [coordinator] : [], sources: [] };
   }
+  // Neither a spare replica nor a timeout ends an operation by closing its connection.
+  if (blockage.isClosed && deciders[0]?.leg !== 'route' && blockage.missing <= 0)
+    return { name: 'closed', text: "the client's connection was closed or refused", ...none };
   if (deciders.length > 0) return causeOfDeciders(deciders, scenario, plan);
   const text = scenario.cluster.recorded
     ? 'it timed out, and a recording does not show where messages wait'

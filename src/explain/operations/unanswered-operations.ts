@@ -59,7 +59,7 @@ export class UnansweredOperations implements EventSink {
 
   constructor(
     private readonly scenario: Scenario,
-    options: CheckOptions['availability'],
+    private readonly options: CheckOptions['availability'],
   ) {
     this.blockers = new Blockers(scenario);
     this.check = new AvailabilityCheck(options, undefined, (id, event, isAnswered) => {
@@ -123,7 +123,11 @@ export class UnansweredOperations implements EventSink {
       hosts.map(([host, each]) => `${each} at ${nodeName(host)}`),
       'the rest at other hosts',
     );
-    const title = `${pluralize(count, 'operation')} ${count === 1 ? 'was' : 'were'} not answered (${where})`;
+    const { firstTick, lastTick } = this.options;
+    const [from, to] = [firstTick ?? 0, lastTick ?? 0].map((tick) => timeOf(tick, this.scenario));
+    const period = lastTick === undefined ? `at ${from!} or later` : `between ${from!} and ${to!}`;
+    const scope = (firstTick ?? lastTick) === undefined ? '' : ` that began ${period}`;
+    const title = `${pluralize(count, 'operation')}${scope} ${count === 1 ? 'was' : 'were'} not answered (${where})`;
     const lineOf = ({ name, worst: { text }, nodes, sources, event, starts }: Tally) => {
       const names = [...nodes].sort((a, b) => a - b).map(nodeName);
       const lists = [names, [...sources]].filter(({ length }) => length > 0);

@@ -82,7 +82,12 @@ test('availability: a window includes only the operations that began in it', () 
   const late = { check: 'availability', atLeast: 0.9, firstTick: 52 } as const;
   const [text] = textOf(scenarioOf(alone, [late]), 'availability');
   expect(text).toMatch(/^At .*, n1's create of "k" \(request 2\) ended with outcome unknown/m);
-  expect(text).toContain('1 operation was not answered (1 at n1)');
+  expect(text).toContain('1 operation that began at tick 52 or later was not answered (1 at n1)');
+  const [early] = textOf(
+    scenarioOf(alone, [{ ...late, firstTick: 1, lastTick: 52 }]),
+    'availability',
+  );
+  expect(early).toContain('1 operation that began between tick 1 and tick 52 was not answered');
 });
 
 test("availability: counts an operation that its coordinator's crash abandoned", () => {

@@ -4,7 +4,7 @@ import { explainEvidence } from '../../../../src/explain/check-explainers';
 import { formatLine } from '../../../../src/explain/format-explanation';
 import { UnansweredOperations } from '../../../../src/explain/operations/unanswered-operations';
 import { listsOf, sectionOf } from '../../../../src/explain/types';
-import { explanationOf, withReplays } from '../../../support/explained-runs';
+import { explained, explanationOf, unwrap, withReplays } from '../../../support/explained-runs';
 import { runWith } from '../../../support/random-plans';
 import { scenarioOf } from '../../../support/yaml-files';
 
@@ -123,3 +123,55 @@ test('a replica that crashed before it replied is named, although no message was
   expect(causes).toMatch(/^no quorum: .*step "real/m);
   expect(causes).not.toMatch(/timeout: |"slow"/);
 });
+
+describe('an operation is counted under its own fate', () => {
+  const causesOf = (duration: string, workload: string, faults: string) => {
+    const scenario = scenarioOf(`duration: ${duration}
+realistic: true
+cluster: { nodes: 3, preset: production }
+workload: { clients: 3, retries: 0, ${workload} }
+faults: [${faults}]`);
+    const operations = new UnansweredOperations(scenario, { atLeast: 1 });
+    operations.finish(runWith(scenario, '1', [operations]));
+    const lines = listsOf(operations.sections(), 'cause').flatMap((section) => section.lines);
+    return { scenario, text: lines.map((line) => formatLine(line, scenario)).join('\n') };
+  };
+
+  test('a node that drains has refused it', () => {
+    const { scenario, text } = causesOf(
+      '7500ms',
+      'ratePerClient: 10/s, keys: 10, mix: { read: 100% }, from: 3s',
+      `{ at: 6s, crash: [n1, n2] }, { id: term, at: 7s, stop: n3 }, { at: 7100ms, start: [n1, n2] }`,
+    );
+    expect(text).not.toContain('timed out');
+    const [, id] = /^shutdown: .*\(n3; step "term"\)\. The first: --event (\d+)/m.exec(text)!;
+    expect(unwrap(explained(scenario, '1', Number(id)))).toMatch(
+      /arrived at 7\.\d+ s, but n3 was shutting down \(step "term"\)/,
+    );
+  });
+
+  test('a coordinator that rebuilds its data is not a dead node', () => {
+    const { text } = causesOf(
+      '8s',
+      'ratePerClient: 10/s, keys: 20, from: 4500ms',
+      '{ at: 3s, crash: { nodes: n1, wipe: true, restartAfter: 1s } }, { at: 4s, link: { messages: [streamKeys], cut: true } }, { id: real, at: 6s, stop: n3 }',
+    );
+    expect(text).toMatch(/^no quorum: .*\(n1 and n3; .*step "real"/);
+    expect(text).not.toMatch(/^(dead node|failover|timeout)/m);
+  });
+});
+
+test.each([
+  ['link: { to: [n1, n2, n3], from: [c1, c2], hold: true }', PLAIN, '\\(held by step "real"'],
+  [
+    'slow: { nodes: [n1, n2, n3], by: 5000 }',
+    `${PLAIN}, cpu: { perMessage: 1ms }`,
+    "in n\\d's queue",
+  ],
+])(
+  'a wait that outlasts its operation is not given as complete, after %s',
+  (real, cluster, where) => {
+    const { why } = explain(cluster, `{ id: real, at: 3s, ${real} }`);
+    expect(why).toMatch(new RegExp(`was still waiting after [\\d.]+ m?s ${where}`));
+  },
+);
