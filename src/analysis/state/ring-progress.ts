@@ -92,9 +92,9 @@ export class RingProgress implements EventSink {
     return newest === undefined ? [] : [...forcedLeavers(newest), ...newest.moving];
   }
 
-  /** Returns the ring version of an epoch that some node has adopted. */
+  /** Returns the ring version of the initial epoch, or of one that some node has adopted. */
   versionAt(epoch: number): RingVersion {
-    const state = this.states.get(epoch)!;
+    const state = this.states.get(epoch) ?? firstState(this.initial);
     const next = ringOfOwners(this.initial, stateAfterMovement(state));
     return new RingVersion(epoch, ringOfOwners(this.initial, state), next);
   }

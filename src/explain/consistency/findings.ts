@@ -3,6 +3,7 @@
 import { type Address, nodeName } from '../../host/base/address';
 import { formatOrigin } from '../format/describe-event';
 import { formatStepName } from '../../analysis/state/fault-steps';
+import { groupsOf } from '../../common/group-by';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { ExplainContext } from '../types';
 
@@ -37,41 +38,35 @@ export function withoutInnocent(
 /** Describes the findings that cite no innocent step, with one sentence for those that are alike. */
 export function describeFindings(findings: readonly Finding[], context: ExplainContext): string[] {
   const relevant = findings.filter(({ predicate }) => !citesInnocent(predicate, context));
-  const groups = groupBy(relevant, ({ earlier, predicate }) => {
+  const groups = groupsOf(relevant, ({ earlier, predicate }) => {
     const text = predicate({ ...context, omitsIds: false });
     return `${earlier === undefined} ${text.replace(/event \d+/g, '')}`;
   });
   return groups.slice(0, SENTENCES_MAX).map((group) => {
     const { earlier, predicate } = group[0]!;
     if (earlier === undefined) return `${namesOf(group)} ${predicate(context)}.`;
-    const clauses = groupBy(group, (each) => each.earlier).map(
+    const clauses = groupsOf(group, (each) => each.earlier).map(
       (alike) => `${namesOf(alike)} ${alike[0]!.earlier!}`,
     );
     return `${joinWithAnd(clauses)}, but ${clauses.length > 1 ? 'they ' : ''}${predicate(context)}.`;
   });
 }
 
-/** Says since when each of some nodes that was down or paused at the end of the replay had been so. */
-export function describeOutages(nodes: readonly Address[], context: ExplainContext): string[] {
-  const findings = nodes.flatMap((node): Finding[] => {
-    const start = context.trace.lifecycles.outageAt(node, Infinity)?.start;
+/** Says since when each of some nodes that was down or paused at an event had been so. */
+export function findOutages(
+  nodes: readonly Address[],
+  event: number,
+  context: ExplainContext,
+): Finding[] {
+  return nodes.flatMap((node) => {
+    const start = context.trace.lifecycles.outageAt(node, event)?.start;
     if (start === undefined) return [];
     const state = start.kind === 'paused' ? 'paused' : 'down';
     const predicate: Phrase = (style) => `had been ${state} since ${formatOrigin(start, style)}`;
-    return [{ node: nodeName(node), predicate }];
+    return { node: nodeName(node), predicate };
   });
-  return describeFindings(findings, context);
 }
 
 function namesOf(findings: readonly Finding[]): string {
   return joinWithAnd([...new Set(findings.map(({ node }) => node))]);
-}
-
-function groupBy<T>(all: readonly T[], keyOf: (each: T) => unknown): T[][] {
-  const groups = new Map<unknown, T[]>();
-  for (const each of all) {
-    const key = keyOf(each);
-    groups.set(key, [...(groups.get(key) ?? []), each]);
-  }
-  return [...groups.values()];
 }

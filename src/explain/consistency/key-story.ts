@@ -15,7 +15,7 @@ import { describeLoss } from '../format/record-loss';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { describeOutdatedRings, describeStuckRingChange } from '../operations/cluster-state';
 import type { KeyHistory, RecordChange } from '../../analysis/state/key-history';
-import { describeFindings, describeOutages, withoutInnocent } from './findings';
+import { describeFindings, findOutages, withoutInnocent } from './findings';
 
 const LINES_MAX = 14;
 /** Maximum number of changes kept. Later ones replace the newer half. */
@@ -93,7 +93,7 @@ function explainRing(context: ExplainContext): string[] {
   const blockers = change.blockers.flatMap(({ nodes }) => nodes);
   return [
     ...withoutInnocent(describeStuckRingChange, context),
-    ...describeOutages(blockers, context),
+    ...describeFindings(findOutages(blockers, Infinity, context), context),
   ];
 }
 

@@ -12,7 +12,7 @@ import { describeStuckRingChange } from '../operations/cluster-state';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import { joinWithAnd } from '../../common/join-with-and';
-import { describeFindings, describeOutages, withoutInnocent } from './findings';
+import { describeFindings, findOutages, withoutInnocent } from './findings';
 import type { MissedWrite } from './missed-write';
 import { describeValue } from '../format/record-loss';
 import { eventTimeOf, type Moment, timeOf } from '../times';
@@ -93,7 +93,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
     const down = replicas.filter((node) => !copies.up.has(node));
     const candidates = [
       this.explainLacks(repaired, context),
-      describeOutages(down, context),
+      describeFindings(findOutages(down, Infinity, context), context),
       this.explainLacks(late, context),
     ];
     return candidates.find((sentences) => sentences.length > 0) ?? [];

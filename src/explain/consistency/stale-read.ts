@@ -4,13 +4,14 @@
  */
 
 import type { AnsweredEvent, OutcomeEvent } from '../../history/event';
+import { nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { marksOfOperation, describeSupersedingWrite } from '../operations/describe-attempt';
-import { type NamedAttempt, RingMismatch } from './ring-mismatch';
+import { type NamedAttempt, replicasOf, RingMismatch } from './ring-mismatch';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
-import { describeFindings, type Finding } from './findings';
+import { describeFindings, type Finding, findOutages } from './findings';
 import { explainTimestamps } from './wrong-clock';
 import { describeFate, describeFateCause } from '../network/message-fates';
 import { covers, isSameVersion } from '../../hash-table/data/record';
@@ -152,10 +153,7 @@ export class StaleReadExplainer implements Explainer {
     const repairs = answered.flatMap(({ request }) =>
       write.explainFailedRepairs(request.to, request.fateId, context),
     );
-    const holders = used.exchanges.filter(({ request }) => {
-      const tenure = write.tenureOf(request.to, used.id);
-      return tenure !== undefined && tenure.lost === undefined;
-    });
+    const holders = used.exchanges.filter(({ request }) => this.had(request.to, used));
     const unheard = used.exchanges.flatMap((part): Finding[] => {
       const { request, reply } = part;
       const message = reply ?? request;
@@ -169,12 +167,33 @@ export class StaleReadExplainer implements Explainer {
         `the read's ${reply ? 'reply' : 'request'} ${describeFate(message, style)}`;
       return [{ node: request.to, earlier: isHolder ? 'had it' : 'was asked too', predicate }];
     });
+    const written = isPreload(this.newer) ? undefined : write.finalAttempt;
+    const neverHad = answered
+      .filter((part) => !part.isFallback)
+      .filter((part) => !write.tenureOf(part.request.to, read.resultOf(part)?.id))
+      .map(({ request }) => request.to);
     const heard = joinWithAnd(repliesUsedBy(used));
     return [
+      ...describeFindings(this.findAbsentHolders(used, context), context),
+      ...this.rings.describeSettings(this.event.key, written, used, neverHad, context),
       ...describeFindings([...lacks, ...repairs, ...unheard], context),
       ...this.rings.summary(this.finalAttempts(used), context),
       ...(holders.length > 0 ? [`The read waited only for ${heard}.`] : []),
     ];
+  }
+
+  /** Finds the nodes that had the write, but were down or paused, and that the read did not ask. */
+  private findAbsentHolders(used: Attempt, context: ExplainContext): Finding[] {
+    const holders = this.write.history.nodes.filter((node) => this.had(nodeName(node), used));
+    const unasked = holders.filter((node) => !replicasOf(used).includes(nodeName(node)));
+    const earlier = holders.length === 1 ? 'had the only copy' : 'had it';
+    return findOutages(unasked, used.id, context).map((each) => ({ ...each, earlier }));
+  }
+
+  /** Whether a node had the write when an attempt of the read began. */
+  private had(node: string, { id }: Attempt): boolean {
+    const tenure = this.write.tenureOf(node, id);
+    return tenure !== undefined && tenure.lost === undefined;
   }
 
   private endMarks(): DiagramMark[] {
@@ -182,8 +201,4 @@ export class StaleReadExplainer implements Explainer {
     const ends = [event, newer].filter(({ kind, id }) => kind !== 'served' && id <= event.id);
     return ends.map(resultMark);
   }
-}
-
-function replicasOf({ exchanges }: Attempt): string[] {
-  return exchanges.map(({ request }) => request.to);
 }

@@ -2,6 +2,10 @@
  * Explanations of stale reads whose coordinator used a different ring than the missed write did.
  */
 
+import { runScenario } from '../../../../src';
+import { explainCheck } from '../../../../src/explain/explain-check';
+import { runPasses } from '../../../../src/explain/explain-run';
+import { sectionOf } from '../../../../src/explain/types';
 import { ANOMALIES } from '../../../support/anomalies';
 import { explainedCheck } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';
@@ -80,4 +84,60 @@ test.each<[string, Check]>([
   expect(explainAnomaly(name, check).text).not.toMatch(
     /contacted different replicas|using (the initial |the )?ring/,
   );
+});
+
+describe('the first screen of a read that went to other replicas', () => {
+  const headlineOf = (file: string, check: Check) => {
+    const scenario = scenarioOf(file);
+    const passes = explainCheck(scenario, check, { reruns: false });
+    const [{ explanation } = { explanation: [] }] = runPasses({ scenario, seed: '1' }, passes);
+    return sectionOf(explanation, 'headline')!.text;
+  };
+  const lonePut = (policy: string, faults: string) => `duration: 16s
+cluster:
+  nodes: 5
+  membership: { fail: 3s, remove: 6s }
+  ring: { policy: ${policy}, hash: murmur3, tokens: 1 }
+  replication: { n: 1, r: 1, w: 1 }
+workload:
+  operations:
+    - { at: 4s, operation: put, key: pear, value: brown }
+    - { at: 15s, operation: read, key: pear, coordinator: n2 }
+faults: [${faults}]
+expect: [acknowledgedWritesSurvive]`;
+
+  test.each([
+    ['auto', '{ at: 5s, crash: n1 }', 'down'],
+    ['auto', '{ at: 5s, pause: n1 }', 'paused'],
+    ['operator', '{ at: 5s, crash: n1 }, { at: 6s, removeOwner: n1 }', 'down'],
+  ])('names the outage of the only copy under `%s`, after %s', (policy, faults, state) => {
+    const text = headlineOf(lonePut(policy, faults), 'acknowledgedWritesSurvive');
+    expect(text).toContain(`n1 had the only copy, but had been ${state} since 5 s`);
+    expect(text).not.toContain('own membership view');
+  });
+
+  test('names the removal of a holder that was running', () => {
+    const file = lonePut('auto', '{ at: 5s, partition: { groups: [[n1], [n2, n3, n4, n5]] } }');
+    const { events } = runScenario(scenarioOf(file), { seed: '1' });
+    const [removal] = events.where({ kind: 'removed', node: 'n2', member: 'n1' });
+    const text = headlineOf(file, 'acknowledgedWritesSurvive');
+    expect(text).toContain(
+      `The read skipped n1, which n2 had removed from its view at ${removal!.time / 1000} s (event ${removal!.id}).`,
+    );
+    expect(text).not.toContain('only copy');
+  });
+
+  // The catalog's second scenario of each anomaly shows that its setting is the one to blame.
+  test.each<[string, Check, string]>([
+    ['S12-ring-changes-at-once', 'quorumsMeet', 'ring.pending: none'],
+    ['S12-old-ring', 'quorumsMeet', 'ring.epochCheck: off'],
+    ['S13', 'acknowledgedWritesSurvive', 'ring.streamFrom: any'],
+    ['S23', 'outcome', 'replication.rebalance: false'],
+  ])('of %s names the setting that allows it', (name, check, setting) => {
+    expect(headlineOf(faultOf(name), check).match(/`.*?`/g)).toEqual([`\`${setting}\``]);
+  });
+
+  test('names no setting if the replicas of the key have not changed', () => {
+    expect(headlineOf(faultOf('S01'), 'acknowledgedWritesSurvive')).not.toContain('`');
+  });
 });
