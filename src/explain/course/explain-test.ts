@@ -6,7 +6,7 @@ import { judgeCheck } from '../judge-check';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { explainWholeRun } from '../explanation';
-import type { Explanation } from '../types';
+import { type Explanation, headline } from '../types';
 import type { Scenario } from '../../scenario/model/scenario';
 import { StoreMistakes } from './store-mistakes';
 
@@ -27,6 +27,14 @@ export function* explainTest(scenario: Scenario, test: string): Task<Explanation
   const results = new StoreMistakes(scenario);
   const run = yield* replay({ sinks: [results], isEnough: () => false });
   const operation = results.operationOf(test, run);
-  const found = yield* explainEvidence(scenario, (operation?.end ?? operation?.start)?.id);
-  return found ?? (yield* explainWholeRun(scenario, run.counts.events));
+  const late = results.latenessOf(test, run);
+  const event = late?.event ?? (operation?.end ?? operation?.start)?.id;
+  const found = yield* explainEvidence(scenario, event);
+  if (found === undefined) return yield* explainWholeRun(scenario, run.counts.events);
+  // The crashes that delayed a response are part of the test, so they are not the cause.
+  return found.map((section) =>
+    late && section.role === 'headline'
+      ? headline(section.text.replace(section.why, '').trimEnd(), late.text)
+      : section,
+  );
 }

@@ -87,7 +87,37 @@ export class StoreMistakes implements EventSink {
     // A key that was created in the wrong place spoils every later operation on it.
     const { key } = operation.start.data;
     const first = [...this.operations.values()].find(({ start }) => start.data.key === key)!;
-    return misplacement(first) ?? misplacement(operation) ?? describeEnding(operation);
+    return (
+      misplacement(first) ??
+      misplacement(operation) ??
+      this.latenessOf(test, run) ??
+      describeEnding(operation)
+    );
+  }
+
+  /**
+   * A test of reads or updates counts the log lines until the next test begins. A late response
+   * therefore fails its own test, and a late success is one line too many for a later one.
+   */
+  latenessOf(test: string, { plan }: RunRecord): Mistake | undefined {
+    const steps = plan.operations.filter(({ id }) => id.startsWith('T'));
+    const own = steps.find(({ id }) => id === test);
+    const deadlineOf = (tick: number) => steps.find(({ at }) => at > tick)?.at ?? Infinity;
+    const isLikeOwn = (end: OutcomeEvent) =>
+      isOk(end) && this.operations.get(own!.request)?.end?.outcome === 'ok';
+    for (const step of own ? [own, ...steps.filter(({ at }) => at < own.at)] : []) {
+      const { end } = this.operations.get(step.request) ?? {};
+      const deadline = deadlineOf(step.at);
+      if (end === undefined || end.time < deadline) continue;
+      if (step !== own && !(isLikeOwn(end) && deadlineOf(end.time) === deadlineOf(own!.at)))
+        continue;
+      const text = `${end.node} responded too late to the ${step.operation} of "${end.key}" from tick ${step.at}: at tick ${end.time}. The response to ${step.id} must come before tick ${deadline}, when the next test begins.`;
+      return {
+        text: step === own ? text : `${text} It counted toward ${test} instead.`,
+        event: end.id,
+      };
+    }
+    return undefined;
   }
 
   private viewOf(node: Address): Set<Address> {

@@ -84,6 +84,13 @@ const PINNED: Mistake[] = [
 
 const OTHERS: Mistake[] = [
   [
+    'a success that comes during the next test',
+    'update',
+    QUORUM,
+    [['else respond(reply.result);', 'else this.host.setTimer(9, () => respond(reply.result));']],
+    /The response to T3 part 2 must come before tick 285, .* It counted toward T4 instead\./,
+  ],
+  [
     'a quorum of one',
     'read',
     QUORUM,
@@ -159,6 +166,16 @@ test('the replay and the explanation name the mistake too', async () => {
   const { stdout, replay } = await runCli(a.here, 'grade', 'x.conf', '--seeds', '1', ...flags);
   for (const command of [replay, /^ {2}explain +(.*)$/m.exec(stdout)![1]!])
     expect((await runCliCommand(a.here, command)).stdout).toContain('never called respond');
+});
+
+test('a late response is blamed on its deadline, and not on the crashes of the test', async () => {
+  const flags = plant(QUORUM, [['this.options.timeoutTicks,', 'this.options.timeoutTicks * 6,']]);
+  const args = ['explain', 'testcases/read.conf', '--check', 'T3 part 1', ...flags];
+  const [opening, headline] = (await runCli(a.here, ...args)).stdout.split('\n\n').map(unwrapped);
+  for (const text of [opening, headline]) {
+    expect(text).toMatch(/too late .* from tick 225: at tick 285\. .* before tick 275/);
+    expect(text).not.toContain('crashed');
+  }
 });
 
 test('explain points out a repeated reply in any scenario', async () => {
