@@ -3,6 +3,7 @@
 import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { isPreload } from '../../src/hash-table/messages/request-numbers';
 import { isClient } from '../../src/host/base/address';
+import { eventKey } from '../../src/host/base/events';
 
 import type { Document } from '../support/random-scenarios';
 import { scaledTrials } from '../support/trials';
@@ -12,7 +13,7 @@ import { requireSeen, seedsUpTo } from './compare';
 import { eventsOf, type Log } from './definition';
 import { faultImpactOf } from './fault-impact';
 import { logOf } from './logs';
-import { holds, stateAt } from './model/cluster';
+import { holds, replicasOf, stateAt, stateBefore, wipesOf } from './model/cluster';
 import { ticksFrom } from './model/deadlines';
 import { operationsOf, readsOf } from './model/operations';
 import { acknowledgedOf, requiredAt } from './model/writes';
@@ -60,6 +61,32 @@ function keysWithValues(log: Log, tick: number): string[] {
   return [...keys].filter((key) => requiredAt(log, key, tick).length > 0);
 }
 
+/** The copies that gave a node a key for which it had not been responsible, or which it had lost. */
+function streamedIn(log: Log) {
+  const stores = eventsOf(log, 'served', 'copied', 'recalled').filter(
+    (each) =>
+      each.kind !== 'served' || (each.data.operation !== 'read' && each.data.outcome === 'ok'),
+  );
+  const losses = [...wipesOf(log), ...eventsOf(log, 'storageDamaged', 'handedOff')];
+  return eventsOf(log, 'copied').filter(({ id, node, data: { key, from } }) => {
+    const ofKey = stores.filter((each) => each.id <= id && each.data.key === key);
+    const first = ofKey[0]!;
+    const isFirstReplica = replicasOf(log, stateBefore(log, first).ring, key).includes(node);
+    const since =
+      ofKey.findLast((each) => each.id < id && each.node === node) ?? (isFirstReplica && first);
+    const isKept =
+      since &&
+      !losses.some(
+        (loss) =>
+          loss.node === node &&
+          (eventKey(loss) ?? key) === key &&
+          loss.id > since.id &&
+          loss.id < id,
+      );
+    return from !== node && !isKept;
+  });
+}
+
 function replicationOf(log: Log) {
   const { store, nodes } = log.scenario.cluster;
   const shortAt = (tick: number) =>
@@ -93,6 +120,7 @@ function replicationOf(log: Log) {
     peakKeys: Math.max(...new Set(counts)),
     keysAtEnd: counts.at(-1)!,
     ringChangeTicks: [...counts.keys()].filter(isChanging).length,
+    keysStreamed: streamedIn(log).length,
     keysMoved: copies.length,
     bytesMoved: copies.reduce((sum, { bytes }) => sum + bytes, 0),
   };
@@ -164,6 +192,7 @@ requireSeen(seen, [
   'stale siblings',
   'keysAtEnd',
   'ringChangeTicks',
+  'keysStreamed',
   'keysMoved',
   'before',
   'during',

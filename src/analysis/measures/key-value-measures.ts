@@ -35,6 +35,11 @@ export interface KeyValueMeasures {
     readonly keysAtEnd: number;
     /** The time during which a change of the operator-managed ring was in progress. */
     readonly ringChangeTicks: number;
+    /**
+     * The keys that nodes received because the ring gave them those keys, or because they had lost
+     * their data. Hints and other repairs do not count, and neither do repeated transmissions.
+     */
+    readonly keysStreamed: number;
     /** The records sent for stabilization, streaming or repair. Each transmission counts. */
     readonly keysMoved: number;
     /** The size of those messages. */
@@ -97,6 +102,7 @@ export class KeyValueCollector {
         replication: {
           ...this.replication.finish(now),
           ringChangeTicks: this.ringChanges.ticksUntil(now),
+          keysStreamed: this.replication.streamed.count,
           keysMoved: copies?.sent ?? 0,
           bytesMoved: copies?.bytes ?? 0,
         },

@@ -112,6 +112,7 @@ export const RUN_METRICS = [
   replicationMetric('under-replicated time', 'ticks', 'underReplicatedTicks'),
   replicationMetric('under-replicated keys', 'keys', 'peakKeys'),
   replicationMetric('ring change time', 'ticks', 'ringChangeTicks'),
+  replicationMetric('keys streamed', 'keys', 'keysStreamed'),
   replicationMetric('keys moved', 'keys', 'keysMoved'),
   replicationMetric('bytes moved', 'bytes', 'bytesMoved'),
   shareMetric('key'),

@@ -8,6 +8,7 @@
 import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import { type KeyReplication, ReplicaTracker } from '../state/replica-tracker';
+import { StreamedKeys } from './streamed-keys';
 
 interface Shortage {
   readonly since: number;
@@ -27,8 +28,10 @@ interface Disturbance {
 const DISTURBANCES = ['started', 'crashed', 'stopped', 'recovered', 'ringChanged'] as const;
 
 export class UnderReplication implements EventSink {
-  readonly kinds: ReplicaTracker['kinds'];
+  readonly kinds: readonly [...ReplicaTracker['kinds'], 'storageDamaged'];
   readonly tracker: ReplicaTracker;
+  /** It shares the tracker, which is expensive. */
+  readonly streamed: StreamedKeys;
   private readonly copies: number;
   private readonly timeoutTicks: number;
   private readonly shortages = new Map<KeyReplication, Shortage>();
@@ -50,12 +53,13 @@ export class UnderReplication implements EventSink {
     const { replicas, operationTimeoutTicks } = cluster.store!;
     this.tracker = new ReplicaTracker(replicas, ringPlan(cluster));
     this.tracker.onUpdate = (key) => this.touched.push(key);
-    this.kinds = this.tracker.kinds;
+    this.streamed = new StreamedKeys(this.tracker);
+    this.kinds = [...this.tracker.kinds, 'storageDamaged'];
     this.copies = Math.min(replicas, cluster.nodes);
     this.timeoutTicks = operationTimeoutTicks;
   }
 
-  on(event: ViewFor<ReplicaTracker>): void {
+  on(event: ViewFor<UnderReplication>): void {
     if (event.time > this.tick) {
       this.endTick();
       this.tick = event.time;
@@ -64,7 +68,8 @@ export class UnderReplication implements EventSink {
       if (horizon > this.total.until + this.timeoutTicks && this.steps.size > this.shortages.size)
         this.sumUntil(horizon);
     }
-    this.tracker.on(event);
+    if (event.kind !== 'storageDamaged') this.tracker.on(event);
+    this.streamed.on(event);
     this.isDisturbed ||= hasKind(event, DISTURBANCES);
   }
 

@@ -53,10 +53,14 @@ function replicationRows({ replication }: KeyValueMeasures, time: FormatTicks): 
   const left = keysAtEnd === 0 ? ', then safe again' : `, ${keysAtEnd} at the end`;
   const short = `up to ${pluralize(peakKeys, 'key')} under-replicated for ${time(underReplicatedTicks)}${left}`;
   const rows: Row[] = peakKeys === 0 ? [] : [['replication', short]];
-  const moved = `${pluralize(replication.keysMoved, 'key')}, ${replication.bytesMoved} bytes`;
-  if (ringChangeTicks > 0)
-    rows.push(['data moved', `${moved}; the ring was changing for ${time(ringChangeTicks)}`]);
-  else if (peakKeys > 0 && replication.keysMoved > 0) rows.push(['data moved', moved]);
+  const { keysStreamed, keysMoved, bytesMoved } = replication;
+  const isMoved = keysStreamed > 0 || ringChangeTicks > 0;
+  const changing =
+    ringChangeTicks > 0 ? `; the ring was changing for ${time(ringChangeTicks)}` : '';
+  if (isMoved) rows.push(['data moved', `${pluralize(keysStreamed, 'key')} streamed${changing}`]);
+  const purpose = isMoved ? 'streams and repairs' : 'repairs only';
+  if (keysMoved > 0 && (isMoved || peakKeys > 0))
+    rows.push(['copies sent', `${keysMoved} for ${purpose}, ${bytesMoved} bytes`]);
   return rows;
 }
 

@@ -1,4 +1,6 @@
+import { runScenario } from '../../../src';
 import { MeasureCollector } from '../../../src/analysis/measures/measures';
+import { keyValueRows } from '../../../src/analysis/summary/key-value-rows';
 import { measureRows } from '../../../src/analysis/summary/measure-rows';
 import { runToEnd } from '../../../src/run/run-to-end';
 import { scenarioOf } from '../../support/yaml-files';
@@ -93,4 +95,32 @@ test('owners that are removed by force do not block their own removal', () => {
 test('does not blame a cut that affects only client requests', () => {
   const cut = '{ at: 1s, link: { messages: [replicaRequest], cut: true } }';
   expect(rows(`${cut}, { at: 2s, crash: n5 }, ${REMOVE}`).at(-1)).toMatch(/^because n5 is down/);
+});
+
+test.each([
+  [
+    'a restart',
+    'crash: { nodes: n3, restartAfter: 1s }',
+    /^copies sent \d+ for repairs only, \d+ bytes$/,
+  ],
+  [
+    'a rebuild',
+    'crash: { nodes: n3, restartAfter: 1s, wipe: true }',
+    /^data moved 20 keys streamed\ncopies/,
+  ],
+  [
+    'a join',
+    'addOwner: n4',
+    /^data moved \d+ keys streamed; the ring was changing .*\ncopies sent \d+ for streams/,
+  ],
+])('streams and repairs are told apart after %s', (_, fault, expected) => {
+  const scenario = scenarioOf(`duration: 6s
+cluster: { nodes: 4, later: [n4], membership: swim, ring: { hash: murmur3, pending: slot }, replication: { readRepair: async } }
+workload: { clients: 1, ratePerClient: 20/s, from: 1s, to: 4s, keys: { count: 20, preload: true }, mix: { put: 50%, read: 50% } }
+faults: [{ at: 500ms, start: n4 }, { at: 2s, ${fault} }]`);
+  const text = keyValueRows(runScenario(scenario, { seed: '1' }).measures, scenario.tickMicros)
+    .filter(([name]) => ['data moved', 'copies sent'].includes(name))
+    .map((row) => row.join(' '))
+    .join('\n');
+  expect(text).toMatch(expected);
 });
