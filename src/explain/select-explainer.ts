@@ -1,5 +1,6 @@
 /** Selects the explainer for each kind of event. */
 
+import { MECHANISMS } from '../application/production/audit/mechanisms';
 import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../history/event';
 import { asHeartbeat } from '../membership/protocols';
 import { hasBuiltInInvariants } from '../scenario/model/under-test';
@@ -11,6 +12,7 @@ import { MessageLossExplainer } from './network/message-loss';
 import { HeartbeatTimeoutExplainer } from './membership/heartbeat-timeout';
 import { CoordinatorOutcomeExplainer } from './operations/coordinator-outcome';
 import { StoreEventExplainer } from './operations/store-events';
+import { NodeInvariantExplainer } from './node-invariant';
 import { RumorExplainer } from './membership/rumor';
 import { SwimSuspicionExplainer } from './membership/swim-suspicion';
 import type { EventAnalysis, Explainer } from './types';
@@ -22,9 +24,6 @@ const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };
 
 /** A no-op explainer, for events that need no explanation beyond their causal chain. */
 export const NO_EXPLAINER: Explainer = { on: () => undefined, analyze: () => NOTHING };
-
-const AUDITED =
-  'Some invariants of the built-in node are checked only periodically, so the bug may have acted seconds earlier. All are defined in docs/internals/invariants.md.';
 
 /**
  * Returns how many gossip rounds without a new heartbeat it takes to suspect a member, and to
@@ -77,8 +76,12 @@ export function explainerFor(
         ? NO_EXPLAINER
         : new HintExplainer(event, hint, hintTracker!.writeOf(hint));
     }
-    case 'invariantViolated':
-      return new StoreEventExplainer(event, hasBuiltInInvariants(scenario.cluster) ? AUDITED : '');
+    case 'invariantViolated': {
+      const mechanism = MECHANISMS.find(({ statements }) => event.name in statements);
+      return mechanism && hasBuiltInInvariants(scenario.cluster)
+        ? new NodeInvariantExplainer(event, mechanism)
+        : new StoreEventExplainer(event);
+    }
     case 'storeEvent':
     case 'propertyChanged':
       return new StoreEventExplainer(event);

@@ -48,26 +48,25 @@ export class StoreEventLog {
 export class StoreEventExplainer implements Explainer {
   private readonly log = new StoreEventLog();
 
-  /** @param uncaused what to say if no message or timer led to the event */
-  constructor(
-    private readonly event: SimulationEvent,
-    private readonly uncaused = '',
-  ) {}
+  constructor(private readonly event: SimulationEvent) {}
 
   on(view: EventView): void {
     if (view.id < this.event.id) this.log.on(view);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const { causes } = context.trace;
-    let cause = causes.get(this.event.cause);
-    const sent = cause && causes.get(cause.cause);
-    if (cause?.kind === 'delivered' && sent?.kind === 'sent')
-      cause = { ...cause, type: nameOfMessage(sent.type, sent.message) };
-    const why =
-      cause === undefined || cause.kind === 'stored'
-        ? this.uncaused
-        : `This happened when ${describeEvent(cause, context)}.`;
+    const why = describeTrigger(this.event, context);
     return { why, parts: this.log.report(0, context).parts, marks: [], nodes: [] };
   }
+}
+
+/** Names the message or timer that led to an event. Returns an empty string if there is none. */
+export function describeTrigger(event: SimulationEvent, context: ExplainContext): string {
+  const { causes } = context.trace;
+  let cause = causes.get(event.cause);
+  const sent = cause && causes.get(cause.cause);
+  if (cause === undefined || cause.kind === 'stored') return '';
+  if (cause.kind === 'delivered' && sent?.kind === 'sent')
+    cause = { ...cause, type: nameOfMessage(sent.type, sent.message) };
+  return `This happened when ${describeEvent(cause, context)}.`;
 }

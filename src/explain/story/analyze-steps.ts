@@ -1,5 +1,6 @@
 /** Finds what an explanation says beside a list of steps, and which messages its diagram shows. */
 
+import { joinWithAnd } from '../../common/join-with-and';
 import type { SimulationEvent } from '../../history/event';
 import { nodeName } from '../../host/base/address';
 import { nodeOfStep, stepId, stepsOf } from '../../scenario/parts/schedule';
@@ -8,6 +9,7 @@ import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates'
 import { timeOf } from '../times';
 import type { EventAnalysis, ExplainContext } from '../types';
 import type { CallGraph } from './call-graph';
+import { formatSource } from './format-source';
 import { repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
 import { isFault } from './select-calls';
 import type { Telling } from './story';
@@ -49,9 +51,14 @@ export function analyzeSteps(
   const fates = isTimeout ? [`Messages involved: ${summarizeFates(messages, context)}.`] : [];
   // A single step of the built-in node would only repeat the headline.
   const isTrivial = section.code === 'built-in' && section.story.steps.length <= 1;
+  const { source, reads } = section.story;
+  const fields =
+    reads.length === 0 ? '' : `, and read ${joinWithAnd(reads.map(({ path }) => path))}`;
+  const isBroken = event.kind === 'invariantViolated' && source !== undefined;
+  const promise = isBroken ? [`The invariant is at ${formatSource(source)}${fields}.`] : [];
   const title = 'Steps of the schedule that ran no handler';
   return {
-    why: [...hazards.map(({ text }) => text), ...fates].join(' '),
+    why: [...promise, ...hazards.map(({ text }) => text), ...fates].join(' '),
     parts: [],
     marks: [...marks, ...faultMarksOf(messages, context)],
     nodes,

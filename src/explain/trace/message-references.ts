@@ -6,6 +6,9 @@ import type { Version } from '../../host/stored-record';
 export interface References {
   readonly kind?: string;
   readonly key?: string;
+  readonly keys?: readonly string[];
+  readonly entries?: readonly References[];
+  readonly lists?: readonly References[];
   readonly client?: number;
   readonly request?: number;
   readonly stamp?: Version;
@@ -19,6 +22,14 @@ export function isReply(type: string): boolean {
   return /Reply$|^(answer|streamKeys|clientRing|key(Response|Promise|Accepted|Refusal))$/.test(
     type,
   );
+}
+
+/** Returns every key that a message or event names. */
+export function keysOf({ key, keys, entries, lists }: References): string[] {
+  const parts = [entries, lists].flatMap((each) =>
+    Array.isArray(each) ? (each as References[]) : [],
+  );
+  return [key ?? [], Array.isArray(keys) ? (keys as string[]) : [], ...parts.map(keysOf)].flat();
 }
 
 /** Returns what a request and its replies have in common. */

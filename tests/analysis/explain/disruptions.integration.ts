@@ -62,7 +62,7 @@ faults: [{ at: 2s, crash: { nodeOf: elected, restartAfter: 50ms } }]`;
   const plugins = createPlugins({ store });
   const scenario = readYaml('x.yaml', Buffer.from(yaml), [], plugins).scenarioFor('1');
   expect(unwrap(explainedCheck(scenario, '1', 'invariants')[0]!.lines)).toMatch(
-    /violated the invariant firstTermOnly.*recorded elected \(term 1\).*n\d crashed at 2 s .* restarted at 2.05 s/s,
+    /violated the invariant firstTermOnly.*The invariant is at \S*disruptions\.integration\.ts:\d+, and read term and isLeader\..*recorded elected \(term 1\).*n\d crashed at 2 s .* restarted at 2.05 s/s,
   );
   expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
 });

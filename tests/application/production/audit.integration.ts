@@ -5,6 +5,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runScenario } from '../../../src';
+import { MECHANISMS } from '../../../src/application/production/audit/mechanisms';
+import { explainEvent } from '../../../src/explain/explain-event';
+import { runPasses } from '../../../src/explain/explain-run';
+import { type EventLine, type Explanation, listsOf, sectionOf } from '../../../src/explain/types';
 import { RangeDigests } from '../../../src/hash-table/index/range-digests';
 import { AntiEntropy } from '../../../src/hash-table/repair/anti-entropy';
 import { HintedHandoff } from '../../../src/hash-table/repair/hinted-handoff';
@@ -42,8 +46,8 @@ import { Ownership } from '../../../src/node/cluster/ownership';
 import { Reachability } from '../../../src/node/cluster/reachability';
 import { auditCheck } from '../../support/audit-explanation';
 import { ROOT } from '../../support/cli-program';
-import { explainedCheck, unwrap } from '../../support/explained-runs';
 import { patchMethod } from '../../support/patch-method';
+import { sweep } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
 
 const CLIENT = 'clients: 1, from: 1s, to: 2s, thinkTime: 100ms';
@@ -490,12 +494,40 @@ test('a violation names its node and key, and can be explained', () => {
   expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
 });
 
-test('the explanation of a violation says that it may have been noticed late', () => {
-  skip(HintedHandoff, 'onMissed')();
-  const scenario = scenarioFor('hints');
-  expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
-  const text = unwrap(explainedCheck(scenario, '1', 'invariants')[0]!.lines);
-  expect(text).toContain('are checked only periodically');
+const TOLD = ['missedWriteGetsHint', 'probesContinue', 'suspicionEndsByDeadline'];
+const isTold = ([invariant]: (typeof BUGS)[number]) => TOLD.includes(invariant);
+
+test.each(
+  sweep(
+    BUGS.filter(isTold),
+    BUGS.filter((bug) => !isTold(bug)),
+  ),
+)('the explanation of %s tells what the node last did, if %s', (invariant, _, name, plant) => {
+  plant();
+  const scenario = scenarioFor(name);
+  const { events } = runScenario(scenario, { seed: '1', events: 'messages' });
+  const { id, node, detail } = events
+    .where({ kind: 'invariantViolated' })
+    .find((each) => each.name === invariant)!;
+  const found = runPasses({ scenario, seed: '1' }, explainEvent(scenario, id)) as Explanation;
+  expect(sectionOf(found, 'headline')!.why).toMatch(/^The invariant requires that [a-z]/);
+  const story = listsOf(found, undefined).find(({ title }) =>
+    title?.startsWith(`What ${node!} last`),
+  )!;
+  const cited = (story.lines as EventLine[]).map((line) => events.at(line.id - 1)!);
+  for (const event of cited) {
+    expect(event.id).toBeLessThan(id);
+    expect([event.node, 'to' in event && event.to]).toContain(node);
+  }
+  // The last event of the node about the key or member must be among them.
+  const [subject] = detail.split(' ');
+  const last = events
+    .where({ node })
+    .findLast(
+      (each) =>
+        each.id < id && ('key' in each ? each.key : 'member' in each && each.member) === subject,
+    );
+  expect(cited.map((each) => each.id)).toEqual(expect.arrayContaining(last ? [last.id] : []));
 });
 
 test('without the preset, the verdict says what the check needs', () => {
@@ -505,7 +537,7 @@ test('without the preset, the verdict says what the check needs', () => {
   );
 });
 
-test('every invariant has a planted bug, and a row in the manual', () => {
+test('every invariant has a planted bug, and the statement of the manual', () => {
   const sources = ['application/production/audit', 'membership', 'hash-table', 'node'].flatMap(
     (directory) =>
       readdirSync(join(ROOT, 'src', directory), { recursive: true, encoding: 'utf8' })
@@ -518,6 +550,10 @@ test('every invariant has a planted bug, and a row in the manual', () => {
   const planted = new Set(BUGS.map(([invariant]) => invariant));
   expect(namesIn(sources.join(), /audit\.require\w*\([^;]*?'([a-z]+[A-Z]\w+)'/g)).toEqual(planted);
   expect(namesIn(manual, /^\| `(\w+)` \|/gm)).toEqual(planted);
+  const rows = Array.from(manual.matchAll(/^\| `(\w+)` \| (.*?)(?:\. .*)? \|$/gm));
+  expect(Object.assign({}, ...MECHANISMS.map(({ statements }) => statements))).toEqual(
+    Object.fromEntries(rows.map(([, name, statement]) => [name, statement])),
+  );
 });
 
 test('a search adds the check to a production cluster with safe settings', () => {
