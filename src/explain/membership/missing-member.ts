@@ -26,6 +26,8 @@ export class MissingMemberExplainer implements Explainer {
   private readonly messages = new MessageTracker();
   /** The introducers that the member has asked since it last started or added a peer. */
   private readonly introducers = new Set<Address>();
+  /** For each of the two that has not added the other since it last started, when that was. */
+  private readonly strangerSince = new Map<Address, number>();
   private readonly restart: StaleRestart | undefined;
   private readonly observerAddress: number;
   private readonly memberAddress: number;
@@ -51,6 +53,11 @@ export class MissingMemberExplainer implements Explainer {
   on(event: EventView): void {
     const { kind, id, node } = event;
     for (const tracker of [this.restart, this.ofMember, this.ofObserver]) tracker?.on(event);
+    if (node === this.memberAddress || node === this.observerAddress) {
+      const other = node === this.memberAddress ? this.observerAddress : this.memberAddress;
+      if (kind === 'started') this.strangerSince.set(node, event.time);
+      else if (kind === 'joined' && event.data.member === other) this.strangerSince.delete(node);
+    }
     if (kind === 'sent') {
       const isRelevant =
         node === this.memberAddress ||
@@ -96,6 +103,7 @@ export class MissingMemberExplainer implements Explainer {
           setbacks,
           context,
         ),
+        ...(heard.length + asked.length === 0 ? this.describeStrangers(context) : []),
         ...this.describeObstacles(isHeard! && !isBlocked, context),
       ]
         .filter(Boolean)
@@ -146,6 +154,16 @@ export class MissingMemberExplainer implements Explainer {
     const setbacks = notableSetbacks(sent, context, Infinity);
     const found = describeSetbacks(`It asked ${whom}, but`, setbacks, context);
     return ['It never joined the cluster.', ...found];
+  }
+
+  private describeStrangers(context: ExplainContext): string[] {
+    const facts = Array.from(this.strangerSince, ([node, time]) => {
+      const other = node === this.memberAddress ? this.observer : this.member;
+      return `${nodeName(node)} has not had ${other} in its view since it started at ${timeOf(time, context)}.`;
+    });
+    const isBuiltIn = PROTOCOLS.has(context.scenario.cluster.membership.protocol);
+    const rule = 'A node contacts only its introducers and the members that it has heard of.';
+    return facts.length === 2 && isBuiltIn ? [...facts, rule] : facts;
   }
 
   private removalMarks(): DiagramMark[] {

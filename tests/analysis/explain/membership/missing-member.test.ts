@@ -59,7 +59,7 @@ test("the member's only introducer is down", () => {
     '{ at: 30s, crash: n1 }, { at: 60s, start: n4 }',
   );
   expect(text).toMatch(
-    /^At 60 s .*, n4 started\. .* n2 and n4 did not try to contact each other\./,
+    /^At 60 s .*, n4 started\. .* n2 and n4 did not try to contact each other\. n2 has not had n4 in its view since it started at .* n4 has not had n2 in its view since it started at 60 s\. A node contacts only/,
   );
   expect(text).toMatch(/n4 to any node: \d+ sent, all dropped \(n1 crashed, step "crash/);
 });
