@@ -1,6 +1,7 @@
 /** Maps each check to its explainer. Most explain the first event that the check cites. */
 
 import { type Address, allNodes, nodeName } from '../host/base/address';
+import type { EventView } from '../host/base/events';
 import type { CheckOptions } from '../scenario/generated/validators';
 import type { Expectation } from '../scenario/model/expectation';
 import { traitsOfCheck } from '../scenario/model/check-traits';
@@ -80,7 +81,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
   versionsNeverFall: byEvidence,
   quorumsMeet: byEvidence,
   quorumsKeepAcknowledged: byEvidence,
-  oneVersionPerRequest: byEvidence,
+  oneVersionPerRequest: explainRetry,
   storageKeepsAcknowledged: byEvidence,
   damageIsNotHidden: byEvidence,
 
@@ -97,12 +98,20 @@ export function* explainByCheck(subject: Subject): Task<Explanation> {
 }
 
 /** Explains the first event that a check cites. If it cites none, lists the run's disruptions. */
-function* byEvidence({ scenario, run, verdict, told }: Subject): Task<Explanation> {
+function* byEvidence(subject: Subject): Task<Explanation> {
+  const { scenario, run, verdict, told, problemEvent } = subject;
   const { events } = run.counts;
   const [first, ...cited] = new Set(verdict.evidence);
-  const last = traitsOfCheck(verdict.check)?.cites === 'cause' ? events : undefined;
+  const last =
+    traitsOfCheck(verdict.check)?.cites === 'cause' ? (problemEvent ?? events) : undefined;
   const isMissed = verdict.check === 'quorumsMeet';
-  const found = yield* explainEvidence(scenario, first, { cited, isMissed, last, told });
+  const found = yield* explainEvidence(scenario, first, {
+    cited,
+    isMissed,
+    last,
+    told,
+    problem: subject.problems[0],
+  });
   if (found === undefined)
     return verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : [];
   // An event before the failure, such as a successful write, does not say what went wrong.
@@ -118,9 +127,37 @@ function withReason(found: Explanation, { reason }: Subject['verdict']): Explana
   );
 }
 
-/** That a node adds a member is harmless, unless the reader learns its incarnation. */
+/** That a node adds a member is harmless, unless the reader learns how it had lost it. */
 function* explainReadmission(subject: Subject): Task<Explanation> {
-  return withReason(yield* byEvidence(subject), subject.verdict);
+  const { scenario, verdict, problems, told } = subject;
+  const [id] = verdict.evidence;
+  if (id === undefined) return [];
+  const removals = new Map<string, number>();
+  let cited: number[] = [];
+  const on = (event: EventView<'removed' | 'left' | 'joined' | 'returned'>) => {
+    const pair = `${event.node} ${event.data.member}`;
+    if (event.id === id) cited = [removals.get(pair) ?? []].flat();
+    else if (event.kind === 'removed' || event.kind === 'left') removals.set(pair, event.id);
+  };
+  const sinks = [{ kinds: ['removed', 'left', 'joined', 'returned'] as const, on }];
+  yield* replay({ sinks, isEnough: () => cited.length > 0 });
+  const found = yield* explainEvidence(scenario, id, { cited, told });
+  const rule = 'Only a higher incarnation may bring a member back.';
+  return withFinding(found!, `The check found that ${problems[0]!.description}. ${rule}`);
+}
+
+function* explainRetry(subject: Subject): Task<Explanation> {
+  const found = yield* byEvidence(subject);
+  if (subject.problems[0]?.code !== 'appliedTwice') return found;
+  return withFinding(found, 'Its attempts had different versions, so a retry became a new write.');
+}
+
+function withFinding(found: Explanation, finding: string): Explanation {
+  return found.map((section) =>
+    section.role === 'headline'
+      ? { ...section, text: `${section.text} ${finding}`, why: `${section.why} ${finding}`.trim() }
+      : section,
+  );
 }
 
 /** Explains an event, if there is one with this ID. */

@@ -11,6 +11,7 @@ import { StaleReadDetector } from '../analysis/trackers/stale-read-detector';
 import { type SimulationEvent, toSimulationEvent } from '../history/event';
 import type { Scenario } from '../scenario/model/scenario';
 import { mayReadStale } from '../scenario/parts/client-cache';
+import type { Problem } from '../history/verdict';
 import { EVENT_LEVELS } from '../history/history';
 import type { EventSink, EventView } from '../host/base/events';
 import { customProtocolOf } from '../membership/protocols';
@@ -52,6 +53,7 @@ export interface Evidence {
   readonly last?: number | undefined;
   /** The story of the failure, if it is one of a plug-in. */
   readonly told?: Telling | undefined;
+  readonly problem?: Problem | undefined;
 }
 
 /** What decides the steps of an explanation. */
@@ -68,7 +70,7 @@ export function* explainEvent(
   id: number,
   evidence?: Evidence,
 ): Task<Explanation | { readonly events: number }> {
-  const { cited = [], isMissed = false, last, told } = evidence ?? {};
+  const { cited = [], isMissed = false, last, told, problem } = evidence ?? {};
   const reads = new ReadFindings(scenario, id);
   const found: SimulationEvent[] = [];
   const on = (view: EventView) => {
@@ -88,7 +90,7 @@ export function* explainEvent(
   const missed = earlier.find((each) => isMissed && each.id === cited[0] && isOperationEnd(each));
   const specific =
     (yield* explainWrongRead(scenario, event, reads, missed?.id)) ??
-    (last === undefined ? undefined : yield* explainLaggingWrite(scenario, event));
+    (last === undefined ? undefined : yield* explainLaggingWrite(scenario, event, problem));
   const main = specific ?? (yield* explainOutcome(scenario, ancestry));
   const explainers = [main];
   if (isOperationEnd(event) && scenario.cluster.store?.clock === 'vector')
@@ -188,6 +190,7 @@ function* explainWrongRead(
 function* explainLaggingWrite(
   scenario: Scenario,
   event: SimulationEvent,
+  problem: Problem | undefined,
 ): Task<Explainer | undefined> {
   if (scenario.cluster.customStore !== undefined) return undefined;
   if (event.kind !== 'completed' && event.kind !== 'roundEnded') return undefined;
@@ -195,7 +198,7 @@ function* explainLaggingWrite(
     event.kind === 'roundEnded'
       ? yield* traceWrite(scenario, { ...NO_REQUEST, key: event.key }, event.ballot)
       : yield* traceWrite(scenario, event);
-  return new ReplicaDivergenceExplainer(missed, event);
+  return new ReplicaDivergenceExplainer(missed, event, undefined, problem);
 }
 
 /** A round of consensus belongs to no single request. */

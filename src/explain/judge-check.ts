@@ -18,6 +18,8 @@ export interface JudgedCheck {
   readonly problems: readonly Problem[];
   /** The tick of each event that the verdict cites. For a message, it may be a little later. */
   readonly evidenceTicks: readonly number[];
+  /** If the first problem has a tick, the ID of the last event by then. */
+  readonly problemEvent: number | undefined;
 }
 
 /** Unanswered operations can be explained even if the scenario sets no limit on them. */
@@ -57,6 +59,7 @@ export function* judgeCheck(scenario: Scenario, name: string): Task<JudgedCheck[
       run,
       expectation,
       problems,
+      problemEvent: ticks.findLast(([tick]) => tick <= (problems[0]?.tick ?? -1))?.[1],
       evidenceTicks: verdict.evidence.flatMap(tickOf),
       verdict: isEmpty ? { ...verdict, verdict: 'pass' } : verdict,
     };

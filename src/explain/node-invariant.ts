@@ -26,6 +26,8 @@ import type { EventAnalysis, ExplainContext, Explainer } from './types';
 const SHOWN_MAX = 5;
 /** A violation's detail is empty, `n1`, `key`, `key for n1, n2`, `key from n1`, or names a hint or promise. */
 const DETAIL = /^(?:hint \d+ |promise\/)?(.*?)(?:(?:^| for | from )(n\d+(?:, n\d+)*))?$/s;
+/** The fields in which an event names the other node that it is about. */
+const PEER_FIELDS = ['member', 'with', 'home'];
 const AUDITED = 'An audit found this, so the bug may have acted seconds earlier.';
 
 type Step = SimulationEvent | TrackedMessage;
@@ -67,7 +69,9 @@ export class NodeInvariantExplainer implements Explainer {
     } else if (view.node === this.node) {
       const event = toSimulationEvent(view);
       const name = event.kind === 'timer' ? event.timer : event.kind;
-      const peers = 'member' in event ? [event.member!] : 'with' in event ? [event.with] : [];
+      const peers = PEER_FIELDS.flatMap(
+        (field) => (Reflect.get(event, field) as string | undefined) ?? [],
+      );
       this.logOf(name, event, peers, 'member' in event)?.set(`${name} ${isRead(event)}`, event);
     }
   }

@@ -42,6 +42,8 @@ export interface Problem {
   readonly site?: string | undefined;
   /** The affected key, which shrinking tries first. */
   readonly key?: string | undefined;
+  /** When it happened, if the check cites only an earlier event. */
+  readonly tick?: number;
   readonly description: string;
 }
 

@@ -35,6 +35,7 @@ import { hasPlugins } from '../../scenario/model/under-test';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../runs/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
+import { ONLY_STEPS_FLAG, withOnlySteps } from '../runs/only-steps';
 import { withException } from '../runs/viewer-exception';
 import {
   areRecordings,
@@ -50,10 +51,10 @@ export const view = command({
   words: '[runs..]',
   describe: 'Open a run or the scenario editor in a browser',
   flags: viewFlags,
-  run: async ({ runs, _: rest, seed, out, noOpen, from, to, ...paths }) => {
+  run: async ({ runs, _: rest, seed, out, noOpen, from, to, onlySteps, ...paths }) => {
     const given = collectPositionals(runs, rest, 'view');
     if (areRecordings(given, { from, to })) {
-      rejectSimulationFlags({ ...paths, seed });
+      rejectSimulationFlags({ ...paths, seed, 'only-steps': onlySteps });
       const { run, notes, files } = await loadRecordedWindow(given, { from, to });
       const path = out ?? `${basename(resolve(given[0]!))}.run.html`;
       const text = renderViewerHtml(run);
@@ -64,8 +65,12 @@ export const view = command({
     if (given.length > 2)
       throw new InputError(CLI_NAME, 'the view command accepts at most two runs');
     const faults = parseFaultMode(paths, given);
-    if (given.length > 0)
-      return viewCommand(given, { seed, faults, plugins: await loadPlugins(paths) }, out, !noOpen);
+    if (onlySteps !== undefined && given.length !== 1)
+      throw new InputError('--only-steps', 'this flag needs exactly one run');
+    if (given.length > 0) {
+      const options = { seed, faults, onlySteps, plugins: await loadPlugins(paths) };
+      return viewCommand(given, options, out, !noOpen);
+    }
     const unused =
       seed === undefined ? PLUGIN_KINDS.find((kind) => paths[kind] !== undefined) : 'seed';
     if (unused !== undefined)
@@ -86,6 +91,7 @@ function viewFlags(flags: Argv) {
       seed: textFlag(
         `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
       ),
+      'only-steps': ONLY_STEPS_FLAG,
       from: textFlag(`For recordings, the start of the window to show: ${MOMENT_FORMS}`),
       to: textFlag('For recordings, the end of the window to show'),
       out: textFlag(
@@ -115,6 +121,7 @@ interface GivenRun {
 interface RunOptions {
   readonly seed: string | undefined;
   readonly faults: FaultMode;
+  readonly onlySteps: string | undefined;
   readonly plugins: Plugins;
 }
 
@@ -136,6 +143,10 @@ async function viewCommand(
     found.push(
       isSavedRunPath(each) ? loadSavedRun(each, plugins) : await loadScenarioRun(each, options),
     );
+  if (options.onlySteps !== undefined) {
+    const { seeded } = await withOnlySteps(found[0]!.run, options.onlySteps);
+    found[0] = { ...found[0]!, run: await withException(seeded) };
+  }
   const runs = found.map(({ run }, i) => {
     return found.length === 1 ? run : { ...run, given: given[i]! };
   });

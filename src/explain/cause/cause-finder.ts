@@ -10,6 +10,10 @@ import { ExhaustedError, type Failure, type Ids, type Rerun, Reruns } from './re
 
 /** Without some of many steps, the same failure tends to come a little earlier or later. */
 const SLACK = 1.1;
+/** The parts of the budget after which the optional stages end. */
+const SPENT_MAX = { keepingOriginal: 0.4, singleSteps: 0.8 };
+/** A cause with more steps is hard to follow, so a simpler one is worth more reruns. */
+const CLEAR_STEPS = 4;
 
 /** What the check finds without one step. A run that throws counts as one that fails in another way. */
 export interface Outcome extends Pick<Verdict, 'verdict' | 'reason'> {
@@ -32,6 +36,15 @@ export interface Cause {
   /** The run with only `steps` and `untested`, if that is the better one to explain. */
   readonly reduced?:
     (Pick<Rerun, 'reason' | 'isOriginal'> & { readonly without: readonly Outcome[] }) | undefined;
+}
+
+/** What a rerun must show, if not just a problem of the original kind. */
+interface Goal {
+  readonly kind?: string;
+  readonly needsOriginal?: boolean;
+  readonly isOver?: () => boolean;
+  /** The sets to try next if this one does not fail. */
+  readonly upcoming?: () => Iterable<Ids>;
 }
 
 export class CauseFinder {
@@ -105,7 +118,9 @@ export class CauseFinder {
     this.bar = yield* showProgress(this.all.length, 'fault steps ruled out');
     try {
       yield* this.dropLaterSteps();
-      this.smallest = yield* this.minimalSubset(this.early);
+      const found = yield* this.minimalSubset(yield* this.keepOriginal());
+      const isClear = this.isFew || found.length <= CLEAR_STEPS;
+      this.smallest = isClear ? found : ((yield* this.findSingleStep()) ?? found);
       this.causes = [this.smallest];
       if (this.isFew) yield* this.findOtherCauses();
       this.areCausesKnown = true;
@@ -119,17 +134,43 @@ export class CauseFinder {
     }
   }
 
-  /** A check cites events, but only a rerun shows that it has failed by then. */
+  /**
+   * Drops the steps that never began, or only after the failure. A check cites events, but only a
+   * rerun shows that it has failed by then.
+   */
   private *dropLaterSteps(): Task<void> {
     const { run, ticks } = this.failure;
+    const begunBy = (tick: number) =>
+      this.all.filter((id) => (this.steps.startOf(id) ?? Infinity) <= tick);
+    this.early = begunBy(run.scenario.durationTicks);
     for (const tick of ticks) {
-      const early = this.all.filter((id) => (this.startOf(id) ?? 0) <= tick);
+      const early = begunBy(tick);
       const end = Math.floor(this.isFew ? tick : SLACK * tick) + 1;
       const until = Math.min(end, run.scenario.durationTicks);
       if (!(yield* this.fails(early, until))) continue;
       [this.smallest, this.early, this.until] = [early, early, until];
       return;
     }
+  }
+
+  /** Many faults can cause many problems of one kind, and the user has asked about the first. */
+  private *keepOriginal(): Task<Ids> {
+    const { early, until, reruns } = this;
+    if (this.isFew || until === undefined || !reruns.known(early, until)!.isOriginal) return early;
+    const isOver = () => reruns.spent >= SPENT_MAX.keepingOriginal;
+    const found = yield* this.reduce(early, until, { isOver, needsOriginal: true });
+    return isOver() ? this.smallest : found;
+  }
+
+  private *findSingleStep(): Task<Ids | undefined> {
+    const sets = this.early.map((id) => [id]).reverse();
+    for (const [i, kept] of sets.entries()) {
+      if (this.reruns.spent >= SPENT_MAX.singleSteps) break;
+      const upcoming = () => sets.slice(i + 1);
+      if ((yield* this.fails(kept, this.until, { upcoming })) && (yield* this.fails(kept)))
+        return kept;
+    }
+    return undefined;
   }
 
   /**
@@ -144,13 +185,13 @@ export class CauseFinder {
     return yield* this.reduce(this.all);
   }
 
-  private *reduce(failing: Ids, until?: number, kind = this.failure.kind): Task<Ids> {
+  private *reduce(failing: Ids, until?: number, goal: Goal = {}): Task<Ids> {
     const idsOf = (steps: readonly FaultStep[]) => steps.map(({ id }) => id);
-    const startOf = ({ id }: FaultStep) => this.startOf(id) ?? Number.MAX_VALUE;
+    const startOf = ({ id }: FaultStep) => this.steps.startOf(id) ?? Number.MAX_VALUE;
     const begin = () => reduceSteps(this.steps.written(failing), startOf);
     const ask = (steps: readonly FaultStep[], later: () => Iterable<readonly FaultStep[]>) =>
-      this.fails(idsOf(steps), until, kind, () => mapLazily(later(), idsOf));
-    return idsOf(yield* follow(begin, ask));
+      this.fails(idsOf(steps), until, { ...goal, upcoming: () => mapLazily(later(), idsOf) });
+    return idsOf(yield* follow(begin, ask, goal.isOver));
   }
 
   private *findOtherCauses(): Task<void> {
@@ -180,7 +221,7 @@ export class CauseFinder {
   private *leaveOutEach(steps: Ids): Task<void> {
     const sets = steps.map((step) => except(this.all, [step]));
     for (const [i, kept] of sets.entries())
-      yield* this.fails(kept, undefined, undefined, () => sets.slice(i + 1));
+      yield* this.fails(kept, undefined, { upcoming: () => sets.slice(i + 1) });
   }
 
   /** A step that is not needed would seem harmless, although it breaks the check too. */
@@ -190,7 +231,7 @@ export class CauseFinder {
     const isSame = (yield* this.fails(rest)) && this.isInTime(rest);
     const [kind] = this.reruns.known(rest)!.failures;
     if (kind === undefined || isSame) return;
-    const steps = yield* this.reduce(rest, undefined, kind);
+    const steps = yield* this.reduce(rest, undefined, { kind });
     this.next = { reason: this.reruns.known(steps)!.reason, steps };
   }
 
@@ -231,26 +272,16 @@ export class CauseFinder {
     return this.isFew ? failures.includes(kind) : failures[0] === kind;
   }
 
-  /** Whether the run with only these steps has a failure of this kind. */
-  private *fails(
-    kept: Ids,
-    until?: number,
-    kind = this.failure.kind,
-    upcoming: () => Iterable<Ids> = () => [],
-  ): Task<boolean> {
+  /** Whether the run with only these steps fails. */
+  private *fails(kept: Ids, until?: number, goal: Goal = {}): Task<boolean> {
     let rerun = this.reruns.known(kept, until);
     if (rerun === undefined) {
       yield* pause(this.bar!, this.all.length - this.smallest.length);
-      rerun = yield* this.reruns.run(kept, until, upcoming);
+      rerun = yield* this.reruns.run(kept, until, goal.upcoming);
     }
-    const fails = this.shows(rerun, kind);
-    if (fails && this.causes.length === 0) this.smallest = kept;
-    return fails;
-  }
-
-  /** Undefined if the plan does not show when the step took effect. */
-  private startOf(id: string): number | undefined {
-    return this.steps.executed([id])[0]?.at;
+    if (!this.shows(rerun, goal.kind)) return false;
+    if (this.causes.length === 0 && kept.length < this.smallest.length) this.smallest = kept;
+    return rerun.isOriginal || goal.needsOriginal !== true;
   }
 }
 

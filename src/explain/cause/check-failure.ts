@@ -34,7 +34,9 @@ export function failureOfCheck(judged: JudgedCheck): Failure | undefined {
   const kind = identityKey({ check, ...problems[0]! });
   const original = problems[0]!.description.replace(POSITIONS, '');
   const isMomentary = traitsOfCheck(check)?.property === 'safety' || MOMENTARY.includes(check);
-  const ticks = isMomentary && verdict.verdict === 'fail' ? evidenceTicks : [];
+  const { tick } = problems[0]!;
+  const cited = tick === undefined ? evidenceTicks : [tick];
+  const ticks = isMomentary && verdict.verdict === 'fail' ? cited : [];
 
   function rerunOf(trial: Trial): Rerun {
     if (trial.verdict === undefined) return THROWN;

@@ -44,6 +44,6 @@ function* passesWith(
 
 function describeCure(settings: readonly SaferSetting[]): Section {
   const changes = joinWithAnd(settings.flatMap(({ yaml }) => yaml.map((text) => `\`${text}\``)));
-  const line = `To avoid this failure, set ${changes}. With that, a rerun passes the check.`;
+  const line = `To avoid this failure, set ${changes}. This run then passes the check, as a rerun has confirmed.`;
   return { role: 'cure', lines: [line] };
 }

@@ -31,7 +31,10 @@ export function causeSection(finder: CauseFinder, isReduced = false): Section {
     const { schedule } = finder.failure.run.scenario;
     const source = schedule === undefined ? 'the settings, the workload' : 'the schedule';
     const line = `Cause: ${source} or the code, because the scenario has no ${steps.hasPremise ? 'other ' : ''}fault steps.`;
-    return { role: 'needs', lines: [line] };
+    const advice = schedule?.steps.length
+      ? ' `shrink` removes the unneeded steps of a schedule.'
+      : '';
+    return { role: 'needs', lines: [line + advice] };
   }
   const lines =
     describedLines(finder, isReduced) ??
@@ -102,7 +105,7 @@ function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => st
   const switched = describeReduced(cause, isReduced);
   if (steps.length + untested.length === 0) {
     const none = `No fault step: the run has the same kind of problem without ${formatSteps(notNeeded, finder)}.`;
-    return [isReduced ? `${none} The rest explains that run.` : none];
+    return [isReduced ? `${none} The text below is about that run.` : none];
   }
   const named = steps.length === 0 ? [] : name(steps).map((phrase) => `${phrase}.`);
   const need = describeNeed(cause, finder.failure.subject);
@@ -112,7 +115,7 @@ function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => st
   const unnamed = others.length - further.length;
   const enough = `Enough: ${formatSteps(finder.kept, finder)}, but some of them may not be needed.`;
   const unneeded = cause.reduced
-    ? `the other ${pluralize(cause.notNeeded.length, 'step')}. ${switched}`.trimEnd()
+    ? `the other ${pluralize(cause.notNeeded.length, 'fault')}. ${switched}`.trimEnd()
     : `${formatSteps(notNeeded, finder)}.`;
   const later = next?.steps.length
     ? `with only ${name(next.steps).join(' and ')}`
@@ -133,7 +136,7 @@ function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => st
 function describeReduced({ reduced }: Cause, isReduced: boolean): string {
   const other = 'another problem of the same kind';
   if (!isReduced) return reduced?.isOriginal === false ? `Without them, the run has ${other}.` : '';
-  return `The rest explains the run without them${reduced!.isOriginal ? '' : `, which has ${other}`}.`;
+  return `The text below is about the run without them${reduced!.isOriginal ? '' : `, which has ${other}`}.`;
 }
 
 /** Claims only what a rerun without that step has shown. */
@@ -144,7 +147,11 @@ function describeNeed({ steps, others, reduced, ...whole }: Cause, subject: stri
     return `${isOne ? 'It is' : 'Together, they are'} enough, but there is another cause.`;
   const verdicts = steps.map((id) => without.find(({ step }) => step === id)?.verdict);
   if (verdicts.includes(undefined)) return '';
-  const results = [...new Set(verdicts)].map((verdict) => RESULTS[verdict!](subject)).join(' or ');
+  const phraseOf = (verdict: Outcome['verdict']) =>
+    reduced && verdict === 'fail'
+      ? 'another kind of problem comes first'
+      : RESULTS[verdict](subject);
+  const results = [...new Set(verdicts)].map((verdict) => phraseOf(verdict!)).join(', or ');
   if (reduced === undefined) return `Without ${isOne ? 'it' : 'any one of them'}, ${results}.`;
   return isOne
     ? `It is enough by itself, and with no fault step, ${results}.`

@@ -33,7 +33,9 @@ export function describeStep(executed: readonly ResolvedFault[], scenario: Scena
   );
   const what = series ? describeSeries(all) : describeAction(first, wipes, scenario);
   if (what === '') return '';
-  const count = series ? 1 : all.filter((step) => kindOf(step) === kindOf(first)).length;
+  const isRepeat = (step: ResolvedFault) =>
+    kindOf(step) === kindOf(first) && !/ ends?$/.test(step.id);
+  const count = series ? 1 : all.filter(isRepeat).length;
   const [from, to] = [timeOf(first.at, scenario), timeOf(all.at(-1)!.at, scenario)];
   const isEnd = (step: ResolvedFault) => hasEffect(step, 'up', 'resume', 'heal');
   const isMeantToEnd = all.some(isEnd) || (series !== undefined && !hasEffect(first, 'ring'));

@@ -1,14 +1,15 @@
 /** Decides which fault steps a rerun can leave out, and what it runs without them. */
 
+import { groupBy } from '../../common/group-by';
 import type { RunRecord } from '../../history/run';
 import { replayScenario } from '../../history/replay-scenario';
 import { targetsOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import { withoutRepetition } from '../../scenario/model/step-ids';
+import { isGenerated, withoutRepetition } from '../../scenario/model/step-ids';
 import { hasPrograms } from '../../scenario/model/under-test';
 
-const ENDING = / (heal|resume|restart|end)$/;
+const ENDING = / (heal|resume|restart|ends?)$/;
 const DRAWS = ['draw', 'random', 'replicas'];
 const DEVICE_SETTINGS = [
   ...['slowTicks', 'slowSyncTicks', 'stallTicks', 'fails', 'full', 'rot'],
@@ -22,6 +23,8 @@ export class RemovableSteps {
   readonly hasPremise: boolean;
   private readonly scenario: Scenario;
   private readonly names: ReadonlySet<string>;
+  /** What the run executed for each step. */
+  private readonly plan: ReadonlyMap<string, readonly ResolvedFault[]>;
 
   constructor(
     private readonly run: RunRecord,
@@ -31,6 +34,7 @@ export class RemovableSteps {
     this.scenario = 'course' in run.scenario.workload ? replayScenario(run) : run.scenario;
     const { faults } = this.scenario;
     this.names = new Set(faults.map(({ id }) => id));
+    this.plan = groupBy(run.plan.faults, (step) => this.ownerOf(step));
     const own = faults.filter((step) => !isRecovery(step) && this.ownerOf(step) === step.id);
     this.ids = own.filter((step) => !isPremise(step)).map(({ id }) => id);
     this.hasPremise = this.ids.length < own.length;
@@ -47,8 +51,7 @@ export class RemovableSteps {
 
   without(ids: readonly string[]): Scenario {
     const { scenario } = this;
-    const pinned = scenario.faults.flatMap((step) => this.withSameNodes(step));
-    const faults = pinned.flatMap((step): FaultStep[] => {
+    const faults = this.pinned().flatMap((step): FaultStep[] => {
       if (!ids.includes(this.ownerOf(step))) return [step];
       // A node that lost its disk as it started must still start.
       if ('start' in step && ids.includes(step.id)) return [{ ...step, wipe: false }];
@@ -68,24 +71,38 @@ export class RemovableSteps {
     return plan.filter((step) => ids.includes(this.ownerOf(step)));
   }
 
+  /** Returns the tick at which a step began, or undefined if it never did. */
+  startOf(id: string): number | undefined {
+    return this.plan.get(id)?.[0]?.at;
+  }
+
   /** Returns the steps that executed something other than the given steps of the plan. */
   except(executed: ReadonlySet<string>): string[] {
     return this.ids.filter((id) => this.executed([id]).some((step) => !executed.has(step.id)));
   }
 
   /**
-   * Replaces a step that draws its nodes with what it executed, because it would draw others once an
-   * earlier step is gone. The steps of programs stay as written, as they do in a replay.
+   * Replaces a step with what it executed if it would do something else once an earlier step is gone:
+   * if it draws its nodes, or if a search has aimed it at an event. The steps of programs stay as
+   * written, as they do in a replay.
    */
-  private withSameNodes(step: FaultStep): FaultStep[] {
-    const draws = targetsOf(step).some((target) => DRAWS.some((kind) => kind in target));
-    if (!draws || hasPrograms(this.scenario)) return [step];
-    return this.executed([step.id]).map(({ rule: _rule, ...executed }) => executed);
+  private pinned(): readonly FaultStep[] {
+    const { faults } = this.scenario;
+    if (hasPrograms(this.scenario)) return faults;
+    const varies = (step: FaultStep) =>
+      ('when' in step && isGenerated(step.id)) ||
+      targetsOf(step).some((target) => DRAWS.some((kind) => kind in target));
+    const owners = new Set(faults.filter(varies).map((step) => this.ownerOf(step)));
+    return faults.flatMap((step): FaultStep[] => {
+      if (!owners.has(this.ownerOf(step))) return [step];
+      return (this.plan.get(step.id) ?? []).map(({ rule: _rule, ...executed }) => executed);
+    });
   }
 
   /** Returns the ID of the step that this one repeats or ends, or else its own. */
   private ownerOf(step: FaultStep): string {
-    const isEnd = 'start' in step || isRecovery(step);
+    // A search ends the jump of a clock with the opposite jump.
+    const isEnd = 'start' in step || 'clock' in step || isRecovery(step);
     let id = isEnd ? step.id.replace(ENDING, '') : step.id;
     while (!this.names.has(id) && withoutRepetition(id) !== id) id = withoutRepetition(id);
     return this.names.has(id) ? id : step.id;

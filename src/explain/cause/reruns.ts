@@ -60,16 +60,20 @@ export class Reruns {
     private readonly steps: RemovableSteps,
   ) {}
 
+  /** The part of the budget that has been spent. */
+  get spent(): number {
+    const { size } = this.results;
+    return Math.max(size / RERUNS.max, Math.min(size / RERUNS.min, this.events / EVENTS_MAX));
+  }
+
   /** @param until the first tick that is not run; by default, the run has its full length */
   known(kept: Ids, until?: number): Rerun | undefined {
     return this.results.get(JSON.stringify([kept, until]));
   }
 
-  *run(kept: Ids, until: number | undefined, upcoming: () => Iterable<Ids>): Task<Rerun> {
+  *run(kept: Ids, until?: number, upcoming: () => Iterable<Ids> = () => []): Task<Rerun> {
     const { run, judge } = this.failure;
-    const { size } = this.results;
-    if (size === RERUNS.max || (size >= RERUNS.min && this.events >= EVENTS_MAX))
-      throw new ExhaustedError();
+    if (this.spent >= 1) throw new ExhaustedError();
     const ticks = run.counts.ticks ?? run.scenario.durationTicks;
     this.events += run.counts.events * Math.min(1, (until ?? ticks) / ticks);
     const requestFor = (ids: Ids) => ({ scenario: this.steps.only(ids), seed: run.seed, until });

@@ -97,9 +97,10 @@ function membershipSettings({ cluster, faults }: Scenario, check: Check): SaferS
     return membership['protocol'] === 'swim' ? [lifeguard(membership)] : [];
   if (check !== 'viewsAgree' && check !== 'newerIncarnations') return [];
   const [introducer, second] = cluster.membership.introducers;
-  const isLost = faults.some(
-    (step) => takesDown(step) && nodesIn(targetOf(step)).includes(introducer!),
+  const last = faults.findLast(
+    (step) => hasEffect(step, 'down', 'up') && nodesIn(targetOf(step)).includes(introducer!),
   );
+  const isLost = last !== undefined && takesDown(last) && !('restartAfter' in last);
   const introducers = [introducer!, introducer === 1 ? 2 : 1];
   const spare: SaferSetting = {
     yaml: [`cluster.membership.introducers: [${introducers.map(nodeName).join(', ')}]`],

@@ -6,6 +6,7 @@
 import { nodeName, parseAddress } from '../../host/base/address';
 import { compareTimes } from '../../hash-table/data/record';
 import type { Version } from '../../host/stored-record';
+import type { Problem } from '../../history/verdict';
 import type { EventView } from '../../host/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { describeStuckRingChange } from '../operations/cluster-state';
@@ -23,11 +24,13 @@ export class ReplicaDivergenceExplainer implements Explainer {
   /**
    * @param acknowledged the event that reported the write
    * @param keys total number of keys whose replicas diverge, if they must agree
+   * @param problem if it has a tick, the explanation ends there
    */
   constructor(
     private readonly missed: MissedWrite,
     private readonly acknowledged: Moment,
     private readonly keys?: number,
+    private readonly problem?: Problem,
   ) {}
 
   on(event: EventView): void {
@@ -43,11 +46,15 @@ export class ReplicaDivergenceExplainer implements Explainer {
     const behind = live.filter((node) => !this.heldSince(node));
     const nodes = [...live.filter((node) => !behind.includes(node)), ...strays, ...behind];
     const first = (keys ?? 1) === 1 ? '' : ` (the first of ${keys} divergent keys)`;
+    const tick = this.problem?.tick;
     return {
       why: this.reason(behind, keys === undefined ? [] : strays, context).join(' '),
       parts: [
         {
-          title: `Final state of ${quoteValue(key)}${first}`,
+          title:
+            tick === undefined
+              ? `Final state of ${quoteValue(key)}${first}`
+              : `State of ${quoteValue(key)} at ${timeOf(tick, context)}`,
           lines: nodes.map((node) => this.describeHolding(node, nodes, context)),
         },
         missed.writePathSection('Write path', context),
@@ -72,6 +79,8 @@ export class ReplicaDivergenceExplainer implements Explainer {
     if (older.length + kept.length === 0) return [...this.explainOthers(context), ...stuck];
     const end = timeOf(context.scenario.durationTicks, context);
     const reasons = this.explainLacks(behind, context);
+    if (this.problem?.tick !== undefined)
+      return [`The check found that ${this.problem.description}.`, ...reasons, ...stuck];
     const isOff = behind.length > 0 && context.scenario.cluster.store?.antiEntropy === undefined;
     return [
       `When the run ended at ${end}, ${[...older, ...kept].join(', and ')}.`,
@@ -151,6 +160,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
     const version = this.holdingOf(node)?.version;
     const write = version && this.missed.history.writes.of(version)?.result;
     const value = write?.operation === 'delete' ? 'deleted' : quoteValue(write?.value ?? '?');
-    return { time: scenario.durationTicks, node, text: version ? value : 'no value', weight: 4 };
+    const time = this.problem?.tick ?? scenario.durationTicks;
+    return { time, node, text: version ? value : 'no value', weight: 4 };
   }
 }

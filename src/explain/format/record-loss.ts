@@ -26,12 +26,21 @@ export function describeLoss(
     case 'recalled':
       return `did not recover it at ${when}${describeRecovery(change, context)}`;
     case 'purged':
-      return `purged the tombstone at ${when}, when the grace period expired`;
+      return isValue(change, history)
+        ? `purged that value at ${when}, which is meant only for tombstones and expired values`
+        : `purged the tombstone at ${when}, when the grace period expired`;
     case 'handedOff':
       return `dropped the key after a handoff at ${when}`;
     default:
       return `overwrote it with ${describeValue(change.version!, history)} at ${when}`;
   }
+}
+
+/** Whether the node held a value before a change, and not a tombstone. */
+function isValue({ node, id }: RecordChange, history: KeyHistory): boolean {
+  const { version } = history.of(node).findLast((each) => each.id < id) ?? {};
+  const write = version && history.writes.of(version);
+  return write !== undefined && write.result.operation !== 'delete';
 }
 
 /** Describes a version's value and origin: `"new" from the update of "k" (request 2)`. */

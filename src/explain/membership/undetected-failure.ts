@@ -125,6 +125,9 @@ export class UndetectedFailureExplainer implements Explainer {
       noticed === undefined
         ? `${observer} had not suspected ${event.node} since the failure.`
         : `${describeEventWithTime(noticed, context)}.`,
+      ...(noticed?.kind === 'suspected' && end - noticed.time > limitTicks
+        ? ['That suspicion never ended, neither in a removal nor in a refutation.']
+        : []),
     ];
   }
 

@@ -180,11 +180,13 @@ function describeReplicaResult(
   if (operationTrace.of.operation === 'read') {
     return `found ${outcome === 'ok' ? quoteValue(value) : 'no value'}${when}`;
   }
-  if (outcome !== 'ok') return `rejected it${when} (${describeRejection(served)})`;
+  // A replica answers a retry from memory.
+  const already = time < (request.fateAt ?? 0) ? 'had already ' : '';
+  if (outcome !== 'ok') return `${already}rejected it${when} (${describeRejection(served)})`;
   const instead = operationTrace.supersedingWrite(served);
   return instead === undefined
-    ? `applied it${when}`
-    : `ignored it${when} in favor of ${describeSupersedingWrite(instead)}`;
+    ? `${already}applied it${when}`
+    : `${already}ignored it${when} in favor of ${describeSupersedingWrite(instead)}`;
 }
 
 /**

@@ -90,6 +90,15 @@ test('the text, its event IDs and its command belong to the reduced run', async 
   const named = await explain(...argsFor('3'), '--event', String(document.evidence[0]));
   expect(headlineOf(named).lines[0]).toContain('The read is stale');
   expect(document.again).not.toContain('--only-steps');
+  const referrals = document.sections
+    .flatMap(({ lines }) => lines)
+    .join()
+    .match(/\S+ \S+ --event/g);
+  expect(new Set(referrals)).toEqual(new Set([`${args.slice(-4, -2).join(' ')} --event`]));
+  await runCli(a.here, 'view', ...args.slice(1, -2), '--no-open', '--out', 'x.html');
+  const page = a.here.read('x.html');
+  expect(page).toContain(document.cause.steps[0]);
+  expect(page).not.toContain(`"${document.cause.notNeeded[0]!}"`);
 });
 
 test.each(['0', '3-2', '1,,2', '9999', 'all'])('--only-steps %s is rejected', async (steps) => {

@@ -170,7 +170,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private report(key: string, { code, problem }: Finding, write: number, time: number): void {
     this.reported.add(key);
     const description = `${problem} at ${formatTime(time, this.tickMicros)}`;
-    this.violations.add({ code, key, description }, write);
+    this.violations.add({ code, key, tick: time, description }, write);
   }
 
   private checkChangedKeys(): void {

@@ -4,12 +4,10 @@ import { join, parse } from 'node:path';
 import type { Argv } from 'yargs';
 import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import { RemovableSteps } from '../../../explain/cause/removable-steps';
 import { InputError } from '../../../common/input-error';
-import { wholeRun } from '../../../run/sources/source';
 import { muted } from '../../../run/task';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { driveCommand, withProgress } from '../../runs/drive-command';
+import { withProgress } from '../../runs/drive-command';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { VERSION } from '../../../common/bundle';
 import { isReproducible, explainSavedCheck, describeSavedEvent } from './explain-saved';
@@ -38,7 +36,7 @@ import {
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
 import { printReport, writeDiagram } from './print-report';
-import { parseOnlySteps } from './only-steps';
+import { ONLY_STEPS_FLAG, withOnlySteps } from '../../runs/only-steps';
 import type { ExplainRequest } from './request';
 import { parseEventId, type Report, reportCheck, reportEvent, reportFirstProblem } from './reports';
 import { switchFlag, textFlag } from '../../flags/flag-types';
@@ -69,9 +67,7 @@ export const explain = command({
         ),
         svg: textFlag('Also write a diagram of the explanation to this SVG file'),
         'no-reruns': switchFlag('Do not rerun the seed to find the faults that a failure needs'),
-        'only-steps': textFlag(
-          'Explain the run with only the fault steps at these positions, such as 2,5-7, or none',
-        ),
+        'only-steps': ONLY_STEPS_FLAG,
         json: switchFlag('Print the explanation as one JSON document'),
       })
       .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
@@ -132,9 +128,7 @@ export const explain = command({
       kept === undefined
         ? await withGeneratedFaults(loadScenarioFile(file!, seed, plugins), faults)
         : seededReplay(kept.saved);
-    const only =
-      onlySteps === undefined ? undefined : parseOnlySteps(onlySteps, await stepsOf(whole));
-    const seeded = only ? { scenario: only.steps.only(only.ids), seed: whole.seed } : whole;
+    const { seeded, only } = await withOnlySteps(whole, onlySteps);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     let passes = 0;
@@ -167,12 +161,6 @@ export const explain = command({
     }
   },
 });
-
-/** Runs the scenario once, because a step that draws its nodes must keep them. */
-async function stepsOf(seeded: SeededScenario): Promise<RemovableSteps> {
-  const source = withProgress(seeded, () => undefined);
-  return new RemovableSteps((await driveCommand(muted(source(wholeRun())))).run);
-}
 
 function loadScenarioFile(
   file: string,

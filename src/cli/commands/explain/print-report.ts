@@ -9,9 +9,9 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
 import { formatJson } from '../../terminal/json';
 import { printLine, printProse } from '../../terminal/terminal';
-import { formatOnlySteps } from './only-steps';
+import { formatOnlySteps, type StepSelection } from '../../runs/only-steps';
 import type { Report, ReportPart } from './reports';
-import { type ExplainRequest, runPasses, type StepSelection } from './request';
+import { type ExplainRequest, runPasses } from './request';
 
 const JSON_VERSION = 1;
 

@@ -11,6 +11,8 @@ import {
 import { explainEvent } from '../../../explain/explain-event';
 import { cureOf } from '../../../explain/explain-failure';
 import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/judge-check';
+import type { Explanation, Line } from '../../../explain/types';
+import { formatOnlySteps } from '../../runs/only-steps';
 import type { Moment } from '../../../explain/times';
 import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
 import { crashOf } from '../../../explain/story/story';
@@ -83,7 +85,7 @@ export async function reportEvent(
   const lines = crash ? [`The run crashed: ${crash.message.split('\n')[0]!}`] : [];
   return {
     ...{ what: `event ${id}`, flag: ` --event ${id}`, event: id },
-    parts: [{ explanation: [...found, { lines }], result: `Explained event ${id}` }],
+    parts: [{ explanation: [{ lines }, ...found], result: `Explained event ${id}` }],
     failure: isLast && crash ? crashOf(crash, id) : undefined,
   };
 }
@@ -122,8 +124,10 @@ async function explainPart(
   const cure = finder && mayRerun ? await driveCommand(muted(cureOf(judged))) : [];
   const options = { finder, cure, isReduced: reduced !== undefined };
   const hasNoLimit = check === 'availability' && !checkNamesOf(whole.scenario).includes(check);
+  const { explanation, cause } = await runPasses(request, explainVerdict(judged, options));
   return {
-    ...(await runPasses(request, explainVerdict(judged, options))),
+    explanation: reduced ? withReferralsTo(request, explanation) : explanation,
+    cause,
     // Its evidence must be valid for `--event`.
     verdict: original.verdict,
     result: hasNoLimit
@@ -131,6 +135,16 @@ async function explainPart(
       : formatVerdictLine(judged.verdict, request.scenario),
     reduced: reduced && { request, flag: ` ${formatFlag('check', check)}` },
   };
+}
+
+/** `--event` alone would select an event of the whole run. */
+function withReferralsTo({ only }: ExplainRequest, explanation: Explanation): Explanation {
+  const flag = `${formatOnlySteps(only).trim()} `;
+  const refer = (line: Line) =>
+    typeof line === 'object' && 'before' in line ? { ...line, before: line.before + flag } : line;
+  return explanation.map((section) =>
+    'lines' in section ? { ...section, lines: section.lines.map(refer) } : section,
+  );
 }
 
 /** A short rerun may be all that has shown the reduced run to fail, so the whole one must agree. */
@@ -173,8 +187,8 @@ async function reportCrash(
     ],
     reduced: smaller && { request: smaller, flag: '' },
   }));
-  const named = isReduced ? { what: 'the exception', flag: '', event: last.id } : {};
-  return { ...found!, ...named, parts, exitCode };
+  // With `--event`, the command would not look for the cause.
+  return { ...found!, what: 'the exception', flag: '', event: last.id, parts, exitCode };
 }
 
 async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Report> {

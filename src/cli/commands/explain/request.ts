@@ -1,12 +1,11 @@
 /** The run that `explain` was asked about, and how to replay it. */
 
-import type { RemovableSteps } from '../../../explain/cause/removable-steps';
-import type { Ids } from '../../../explain/cause/reruns';
 import { analyze, type Source } from '../../../run/sources/source';
 import type { Task } from '../../../run/task';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { SingleOutputFile } from '../../files/single-output-file';
 import { driveCommand, type OnCrash } from '../../runs/drive-command';
+import type { StepSelection } from '../../runs/only-steps';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;
@@ -17,11 +16,6 @@ export interface ExplainRequest {
   readonly only?: StepSelection | undefined;
   /** The `--svg` file, if requested, and the caption of its diagram. */
   readonly picture: { readonly file: SingleOutputFile; readonly about: string } | undefined;
-}
-
-export interface StepSelection {
-  readonly steps: RemovableSteps;
-  readonly ids: Ids;
 }
 
 export function runPasses<T>(

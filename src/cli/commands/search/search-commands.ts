@@ -88,7 +88,7 @@ export function buildCommands(
     isHang && faults === 'none' ? undefined : viewCommand(file, scenario, seed, undefined);
   return {
     ...replayOnly(failure, search),
-    explain: subject && `${commandFor('explain')} ${subject}`,
+    explain: subject === undefined ? undefined : `${commandFor('explain')} ${subject}`.trimEnd(),
     view: view && view + formatFaultFlag(faults),
     shrink: isHang ? undefined : shrink,
   };
@@ -100,10 +100,10 @@ function formatExplainFlag(
   scenario: Scenario,
   search: Search,
 ): string | undefined {
-  if (crash !== undefined)
-    return crash.event === 0 || (crash.isHang && crash.event > EXPLAINED_MAX)
-      ? undefined
-      : `--event ${crash.event}`;
+  if (crash?.event === 0 || (crash?.isHang === true && crash.event > EXPLAINED_MAX))
+    return undefined;
+  // Without a flag, `explain` also looks for the cause of an exception.
+  if (crash !== undefined) return crash.isHang ? `--event ${crash.event}` : '';
   // A check that passed unexpectedly has no cause to explain.
   const mustPass = search.faults !== 'none' || scenario.expect.some((each) => each.check === check);
   return mustPass ? formatFlag('check', check) : undefined;

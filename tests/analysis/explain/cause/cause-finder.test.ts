@@ -152,6 +152,39 @@ expect: [acknowledgedWritesSurvive]`);
   expect(lines[0]).toMatch(/Without it, the run fails only later or in another way\.$/);
 });
 
+test('the jump of a clock and the jump that ends it are one step', () => {
+  const jump = (id: string, at: string, step: string) =>
+    `id: ${id}, at: ${at}, clock: { nodes: n1, step: ${step} }`;
+  const steps = [jump('jump', '1s', '5s'), jump('jump ends', '2s', '-5s'), cut('cut', '[n2, n3]')];
+  const { cause, finder } = find(store(steps));
+  expect(cause.notNeeded).toEqual(['jump']);
+  expect(finder.steps.only(['cut']).faults).toMatchObject([{ id: 'cut' }]);
+});
+
+test('among many steps, the cause is that of the first problem, and had taken effect', () => {
+  const naps = Array.from(
+    { length: 9 },
+    (_, i) => `id: nap ${i}, at: 1s, pause: { nodes: n2, for: 1ms }`,
+  );
+  const steps = [
+    'id: early, at: 2s, partition: { groups: [n3, [n1, n2]], for: 2s }',
+    'id: just before, at: 2900ms, partition: { groups: [n2, [n1, n3]], for: 1s }',
+    'id: never, when: removed, partition: { groups: [n1, [n2, n3]] }',
+  ];
+  const { cause } = find(
+    scenarioOf(`duration: 5s
+cluster: { nodes: 3, replication: { r: 1, w: 1 } }
+workload:
+  operations:
+    - { at: 3s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 3500ms, operation: read, key: k, coordinator: n3 }
+    - { at: 3600ms, operation: read, key: k, coordinator: n2 }
+faults: [${[...naps, ...steps].map((step) => `{ ${step} }`).join(', ')}]
+expect: [acknowledgedWritesSurvive]`),
+  );
+  expect(cause).toMatchObject({ steps: ['early'], reduced: { isOriginal: true } });
+});
+
 test('a step that never finishes has no end', () => {
   const roll =
     'id: roll, at: 1s, rollingRestart: { nodes: [n3, n2], crash: true, downFor: 4s, gap: 0s }';

@@ -3,7 +3,7 @@
  */
 
 import { runScenario } from '../../../../src';
-import { explainCheck } from '../../../../src/explain/explain-check';
+import { explainCheck } from '../../../../src/explain/explain-failure';
 import { runPasses } from '../../../../src/explain/explain-run';
 import { sectionOf } from '../../../../src/explain/types';
 import { ANOMALIES } from '../../../support/anomalies';

@@ -156,7 +156,7 @@ test('an exception in a node is reported as a failure', async () => {
   const { code, stdout } = await search('mine.yaml', '--seeds', '3', '--protocol', './mine.js');
   expect(code).toBe(1);
   expect(stdout).toMatch(/^crash, in 3 of 3 runs \(100%\) \(first seed: 1\): Error: seen 4 times/m);
-  const explained = await runCliCommand(here, /Explain: (.+ --event \d+)$/m.exec(stdout)![1]!);
+  const explained = await runCliCommand(here, /Explain: (.+)$/m.exec(stdout)![1]!);
   expect(explained).toMatchObject({ code: 0, stderr: '' });
   expect(explained.stdout).toMatch(/^The run crashed: .*seen 4 times/m);
 });
