@@ -18,6 +18,7 @@ export function mountComparison(container: HTMLElement, runs: readonly ViewerRun
   const status = element('p', 'parting', 'Running both scenarios…');
   const head = element('header', 'both', status, controls);
   const views = runs.map(() => cloneTemplate('run-view'));
+  document.documentElement.classList.add('comparing');
   container.replaceChildren(head, element('div', 'side-by-side', ...views));
   const { tickMicros } = runs[0]!.scenario;
   const player = new Player(controls, tickMicros, signal);

@@ -12,7 +12,7 @@ export interface MountHooks {
   readonly resume?: (outcome: ViewerOutcome) => OpeningState | undefined;
   /** Called when the simulation finishes or fails, before the first draw. */
   readonly onEnd?: () => void;
-  /** Called on the first draw, and when the selection, its state or the active faults change. */
+  /** Called on the first draw, and when the selection, its state, the faults or a paused time change. */
   readonly onSelect?: (state: ViewState) => void;
 }
 
@@ -21,6 +21,8 @@ export interface MountedRun {
   readonly actions: HTMLElement;
   /** Returns undefined until the simulation has finished. */
   readonly state: () => ViewState | undefined;
+  /** Goes to a time such as `35 s`, if the simulation has finished. */
+  readonly goToTime: (text: string) => void;
   /** Stops and removes the view. */
   readonly unmount: () => void;
 }
@@ -38,11 +40,11 @@ export function mountRun(
   findPart(view, 'time').prepend(controls);
   container.replaceChildren(view);
   let shown: RunView | undefined;
+  const player = new Player(controls, run.scenario.tickMicros, signal);
   void simulate(view, run, signal, {
     show: (outcome, ask) => {
       const resumed = resume?.(outcome);
       onEnd?.();
-      const player = new Player(controls, run.scenario.tickMicros, signal);
       shown = new RunView(view, run, outcome, ask, player, signal);
       shown.open(resumed, onSelect);
       return shown;
@@ -52,6 +54,7 @@ export function mountRun(
   return {
     actions: findPart(view, 'actions'),
     state: () => shown?.viewState,
+    goToTime: (text) => shown && player.goToTime(text),
     unmount: () => {
       controller.abort();
       view.remove();

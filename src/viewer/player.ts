@@ -3,8 +3,9 @@
  * shown side by side.
  */
 
+import { parseTime } from '../common/quantities';
 import { formatTime } from '../common/time-format';
-import { element, findPart } from './ui/dom';
+import { element, findPart, isEnter } from './ui/dom';
 import { type Milestone, MILESTONES } from './data/notable-events';
 import type { TimeRange } from './diagram/fit-range';
 
@@ -18,8 +19,11 @@ export interface PlayerListener {
    * @param isSelected whether to select the event at exactly this time
    */
   show(moment: number, range: TimeRange, isSelected: boolean): void;
-  /** Returns the time of the next or previous visible event, or undefined if there is none. */
-  next(by: 1 | -1): number | undefined;
+  /**
+   * Returns the time of the next or previous event that has a caption, or undefined if there is none.
+   * @param isFine whether every event of the diagram counts
+   */
+  next(by: 1 | -1, isFine: boolean): number | undefined;
   /** Returns the time of the next event of a kind, or undefined if there is none. */
   nextMilestone(milestone: Milestone): number | undefined;
 }
@@ -31,6 +35,8 @@ const TICKS_PER_SECOND = 10;
 /** A short run starts at the highest speed at which it plays for this many seconds. */
 const PLAY_SECONDS_MIN = 10;
 export const MIN_RANGE_TICKS = 4;
+/** The last fraction of a tick, at which all its events are shown. */
+export const END_OF_TICK = 1 - 2 ** -20;
 /** CSS selector for input fields, in which keyboard shortcuts are disabled. */
 const FIELDS = 'textarea, select, input:not([type=range], [type=checkbox]), [contenteditable=true]';
 
@@ -43,6 +49,7 @@ export class Player {
   /** Timestamp of the previous animation frame, or undefined while paused. */
   private lastFrameAt: number | undefined;
   private readonly slider: HTMLInputElement;
+  private readonly now: HTMLInputElement;
   private readonly speeds: HTMLSelectElement;
   private readonly jumps: ReadonlyMap<Milestone, HTMLButtonElement>;
 
@@ -60,6 +67,8 @@ export class Player {
     this.slider.addEventListener('input', () => {
       this.goTo(Number(this.slider.value));
     });
+    this.now = findPart(controls, 'now') as HTMLInputElement;
+    this.acceptTypedTimes();
     this.speeds = findPart(controls, 'speed') as HTMLSelectElement;
     const labelOf = (speed: number) =>
       tickMicros === undefined ? `${speed * TICKS_PER_SECOND} ticks/s` : `${speed}×`;
@@ -121,6 +130,13 @@ export class Player {
     this.show(moment, false);
   }
 
+  /** Goes to a time such as `35 s` or `tick 150`, and returns false if the text is no time. */
+  goToTime(text: string): boolean {
+    const tick = parseTick(text, this.tickMicros);
+    if (tick !== undefined) this.goTo(tick + END_OF_TICK);
+    return tick !== undefined;
+  }
+
   /** Moves to the time of an event and selects that event. */
   selectAt(moment: number, length = this.length, middle = moment): void {
     this.play(false);
@@ -155,7 +171,8 @@ export class Player {
     this.middle = middle;
     this.isSelected = isSelected;
     const label = formatTime(Math.floor(this.moment), this.tickMicros);
-    findPart(this.controls, 'now').textContent = label;
+    this.now.value = label;
+    this.now.setCustomValidity('');
     this.slider.value = String(this.moment);
     this.slider.setAttribute('aria-valuetext', label);
     const range = { middle, length: this.length };
@@ -165,6 +182,25 @@ export class Player {
       const isLast = String(this.timeOfNext(milestone) === Infinity);
       if (button.ariaDisabled !== isLast) button.ariaDisabled = isLast;
     }
+  }
+
+  private acceptTypedTimes(): void {
+    const { now } = this;
+    const example = this.tickMicros === undefined ? 'tick 150' : '35 s or 250 ms';
+    now.addEventListener('focus', () => {
+      // Playback would overwrite the text.
+      this.play(false);
+      now.select();
+    });
+    now.addEventListener('change', () => {
+      if (!this.goToTime(now.value)) now.setCustomValidity(`Type a time such as ${example}.`);
+    });
+    now.addEventListener('keydown', (event) => {
+      if (!isEnter(event)) return;
+      // Leaving the field applies its text, and gives Space and the arrow keys back to the player.
+      this.slider.focus({ preventScroll: true });
+      now.reportValidity();
+    });
   }
 
   private jumpButton(milestone: Milestone): HTMLButtonElement {
@@ -182,8 +218,8 @@ export class Player {
     return Math.min(...this.listeners.map((each) => each.nextMilestone(milestone) ?? Infinity));
   }
 
-  private step(by: 1 | -1): void {
-    const moments = this.listeners.flatMap((listener) => listener.next(by) ?? []);
+  private step(by: 1 | -1, isFine = false): void {
+    const moments = this.listeners.flatMap((listener) => listener.next(by, isFine) ?? []);
     if (moments.length > 0) this.selectAt(by * Math.min(...moments.map((moment) => by * moment)));
   }
 
@@ -194,11 +230,11 @@ export class Player {
   private onKey(event: KeyboardEvent): void {
     if (this.listeners.length === 0 || event.altKey || event.ctrlKey || event.metaKey) return;
     const target = event.target as HTMLElement;
-    if (target.closest(FIELDS) !== null) return;
+    if (target.closest(FIELDS) !== null || this.controls.closest('[inert]') !== null) return;
     if (event.key === ' ' && target.closest('button, summary, input[type=checkbox]') === null) {
       this.play(this.lastFrameAt === undefined);
-    } else if (event.key === 'ArrowRight') this.step(1);
-    else if (event.key === 'ArrowLeft') this.step(-1);
+    } else if (event.key === 'ArrowRight') this.step(1, event.shiftKey);
+    else if (event.key === 'ArrowLeft') this.step(-1, event.shiftKey);
     else return;
     event.preventDefault();
   }
@@ -238,4 +274,14 @@ export class Player {
       this.advanceFrame();
     });
   }
+}
+
+/** Reads a time as the viewer or a scenario writes it. A bare number is in seconds, or else in ticks. */
+function parseTick(text: string, tickMicros: number | undefined): number | undefined {
+  const literal = text.trim().replace(/^tick (.*)/, '$1 ticks');
+  const time = parseTime(literal) ?? parseTime(`${literal} ${tickMicros ? 's' : 'ticks'}`);
+  if (time === undefined) return undefined;
+  return 'ticks' in time
+    ? Math.floor(time.ticks)
+    : tickMicros && Math.floor(time.micros / tickMicros);
 }

@@ -10,8 +10,10 @@ import { element, link, findPart } from './ui/dom';
 import { fitRange, type TimeRange } from './diagram/fit-range';
 import { type CausalHighlight, findHighlight } from './data/causal-highlight';
 import { type Milestone, NotableEvents } from './data/notable-events';
+import { MemberTableView } from './panels/member-table';
 import { activeFaults, type NodeRow, nodeRows, showNodes } from './panels/node-table';
-import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
+import { type PlayerListener, END_OF_TICK, MIN_RANGE_TICKS, type Player } from './player';
+import type { MemberTable } from './worker/member-timers';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
 import { News } from './ring/news';
@@ -31,6 +33,7 @@ import type {
   FailureCause,
   StoreStatesRequest,
   KeysRequest,
+  NarrationRequest,
   PlacedNode,
   NodeStateResponse,
   NodeStateRequest,
@@ -97,11 +100,23 @@ export class RunView implements PlayerListener {
   private nodes: { readonly basis: string; readonly rows: readonly NodeRow[] } | undefined;
   /** The contents of the table of keys, as JSON. */
   private keyTable = '';
-  private isDiagramInView = true;
+  /** The parts that are scrolled out of view, which playback need not draw. */
+  private readonly unseen = new Set<Element>();
+  /** The rows that the table of nodes shows. */
+  private listed: readonly NodeRow[] | undefined;
   private readonly keys: RequestThrottle<KeysRequest>;
   private readonly states: RequestThrottle<NodeStateRequest>;
   private readonly storeStates: RequestThrottle<StoreStatesRequest>;
   private readonly stateView: StateView;
+  private readonly memberView: MemberTableView;
+  /** The table of the node that was inspected last. */
+  private members: MemberTable | undefined;
+  /** Whether the user has selected a node, and its table has not yet been scrolled into view. */
+  private revealsMembers = false;
+  /** The `sent` event of the message that the user has clicked at the current time. */
+  private message: number | undefined;
+  /** The time that a link names, until the explanation of the run's failure has arrived. */
+  private linkedMoment: number | undefined;
   /** The events that explain the failure being shown. */
   private cause: FailureCause | undefined;
   private failingKey = '';
@@ -135,11 +150,21 @@ export class RunView implements PlayerListener {
     const { cluster, durationTicks } = run.scenario;
     this.state = new ClusterState(columns, cluster.nodes, cluster.recorded?.all);
     this.notable = new NotableEvents(columns, cluster.later);
-    this.ring = new RingScreen(view, run.scenario, outcome, this.state, () => {
-      this.draw();
-    });
+    this.ring = new RingScreen(
+      view,
+      run.scenario,
+      outcome,
+      this.state,
+      () => {
+        this.draw();
+      },
+      (sent) => {
+        this.chooseMessage(sent);
+      },
+    );
     const { tickMicros } = run.scenario;
-    this.news = new News(findPart(view, 'news'), columns, this.state, tickMicros, request);
+    this.news = new News(findPart(view, 'news'), request);
+    this.memberView = new MemberTableView(findPart(view, 'member-card'), tickMicros);
     const canvas = (name: string) => findPart(view, name) as HTMLCanvasElement;
     this.timeLine = new Timeline(
       [canvas('time-line'), canvas('charts')],
@@ -209,6 +234,8 @@ export class RunView implements PlayerListener {
     }
     if (resumed === undefined) return;
     this.ring.change(resumed);
+    if (resumed.time !== undefined) this.player.goToTime(resumed.time);
+    if (resumed.time !== undefined && failed >= 0) this.linkedMoment = this.moment;
     this.player.speed = resumed.speed ?? this.player.speed;
     this.player.play(resumed.isPlaying === true);
   }
@@ -226,7 +253,8 @@ export class RunView implements PlayerListener {
   private reportSelection(): void {
     const { viewState } = this;
     const faults = activeFaults(this.outcome.faults, this.moment);
-    const selection = JSON.stringify([viewState.node, viewState.nodeState, viewState.key, faults]);
+    const { node, nodeState, key, isPlaying, moment } = viewState;
+    const selection = JSON.stringify([node, nodeState, key, faults, isPlaying || moment]);
     if (selection === this.reported) return;
     this.reported = selection;
     this.onSelect?.(viewState);
@@ -237,6 +265,9 @@ export class RunView implements PlayerListener {
     this.failingKey = response.explanation.key ?? '';
     this.highlight = undefined;
     if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
+    const { linkedMoment = this.moment } = this;
+    if (Math.floor(linkedMoment) !== Math.floor(this.moment)) this.player.goTo(linkedMoment);
+    this.linkedMoment = undefined;
     if (!this.hasFailurePanel) return;
     this.debugger = showFailure(this.view, this.outcome.checks, response, this.run, {
       explain: (check) => {
@@ -278,6 +309,7 @@ export class RunView implements PlayerListener {
   }
 
   show(moment: number, range: TimeRange, isSelected: boolean): void {
+    if (moment !== this.moment) this.message = undefined;
     this.moment = Math.min(moment, this.durationTicks);
     this.range = range;
     const { at } = this.outcome.columns;
@@ -287,9 +319,15 @@ export class RunView implements PlayerListener {
     this.draw();
   }
 
-  next(by: 1 | -1): number | undefined {
+  next(by: 1 | -1, isFine: boolean): number | undefined {
     const { at } = this.outcome.columns;
     const next = indexAfter(at, this.moment);
+    // Without a ring, there are no captions.
+    if (!isFine && this.outcome.nodes.length > 0) {
+      const earlier =
+        this.highlight?.event ?? indexAfter(at, Math.floor(this.moment) - 1 + END_OF_TICK);
+      return at[this.notable.step(by === 1 ? next : earlier, by) ?? -1];
+    }
     let event = by === 1 ? next : (this.highlight?.event ?? next) - 1;
     while (event >= 0 && event < at.length && !this.isShown(event)) event += by;
     return at[event];
@@ -338,12 +376,16 @@ export class RunView implements PlayerListener {
     // it, because selecting the same node again would not send a new request.
     if (this.inspectedNode !== undefined && inspectedNode.node !== this.inspectedNode) return;
     this.stateView.show(inspectedNode);
+    this.members = inspectedNode.table;
+    this.draw();
   }
 
   /** Requests the internal state of the selected node. */
   private inspect(node: Address | undefined, at: number): void {
     if (node !== this.inspectedNode) {
       this.inspectedNode = node;
+      // A view that opens with a node selected must not scroll.
+      this.revealsMembers = this.reported !== '';
       findPart(this.view, 'inside').hidden = node === undefined;
       if (node !== undefined) {
         const name = hostNamesOf(this.run.scenario)(node);
@@ -454,6 +496,9 @@ export class RunView implements PlayerListener {
       this.draw();
     };
     drawAll();
+    requestAnimationFrame(() => {
+      findPart(view, 'shown').classList.add('drawn');
+    });
     addEventListener('resize', drawAll, { signal });
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAll, { signal });
     // A scroll bar changes the width that is left for the grid of beliefs.
@@ -461,9 +506,10 @@ export class RunView implements PlayerListener {
     for (const name of ['ring', 'belief-legend', 'failure-panel'])
       sizes.observe(findPart(view, name));
     const visibility = new IntersectionObserver((entries) => {
-      this.isDiagramInView = entries.at(-1)!.isIntersecting;
+      for (const { target, isIntersecting } of entries)
+        this.unseen[isIntersecting ? 'delete' : 'add'](target);
     });
-    visibility.observe(findPart(view, 'diagram'));
+    for (const name of ['diagram', 'tables']) visibility.observe(findPart(view, name));
     signal.addEventListener('abort', () => {
       sizes.disconnect();
       visibility.disconnect();
@@ -490,6 +536,15 @@ export class RunView implements PlayerListener {
     if (this.hiddenHosts.has(node[event]!)) return false;
     const isMessage = ['sent', 'delivered', 'lost', 'dropped'].includes(kinds[kind[event]!]!);
     return !isMessage || !this.hiddenTypes.has(subtype[event]!);
+  }
+
+  /** Pauses on a message. If only its trail is left, goes back to when it was in flight. */
+  private chooseMessage(sent: number): void {
+    const { at, end, kind, kinds } = this.outcome.columns;
+    const last = end[sent]!;
+    const hasArrived = kinds[kind[last]!] === 'delivered' && at[last]! <= this.moment;
+    this.player.goTo(hasArrived ? (at[sent]! + at[last]!) / 2 : this.moment);
+    this.message = sent;
   }
 
   private selectEvent(event: number): void {
@@ -544,22 +599,39 @@ export class RunView implements PlayerListener {
 
   private drawNow(): void {
     if (this.signal.aborted) return;
-    const { outcome, moment, player } = this;
+    const { outcome, moment } = this;
     const { columns } = outcome;
     const index = indexAfter(columns.at, moment);
     this.state.goTo(index);
     // Draw the canvases before updating the DOM. Drawing reads their width, which would force a
     // reflow if the DOM had just changed.
-    if (this.isDiagramInView || !player.isPlaying) this.drawDiagram();
+    if (this.needsDrawing('diagram')) this.drawDiagram();
     if (outcome.nodes.length > 0) this.drawNodes(index);
     this.timeLine.mark(moment);
-    this.reportSelection();
     const { node, key: selected } = this.ring.settings;
     this.inspect(node, index);
+    this.drawMembers();
+    this.reportSelection();
     if (outcome.hasPluginState === true)
       this.storeStates.request({ storeStatesAt: index, key: this.keyText || this.failingKey });
     if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1)
       this.keys.request({ keysAt: index, text: this.keyText, selected });
+  }
+
+  private needsDrawing(part: string): boolean {
+    return !this.player.isPlaying || !this.unseen.has(findPart(this.view, part));
+  }
+
+  private get selectedMembers(): MemberTable | undefined {
+    return this.members?.node === this.ring.settings.node ? this.members : undefined;
+  }
+
+  private drawMembers(): void {
+    const table = this.selectedMembers;
+    this.memberView.draw(table, this.moment);
+    if (table === undefined || !this.revealsMembers) return;
+    this.revealsMembers = false;
+    findPart(this.view, 'member-card').scrollIntoView({ block: 'nearest' });
   }
 
   private drawDiagram(): void {
@@ -578,14 +650,31 @@ export class RunView implements PlayerListener {
     const isStale = basis !== this.nodes?.basis;
     const rows = isStale ? nodeRows(outcome, state, moment) : this.nodes!.rows;
     this.nodes = { basis, rows };
-    this.ring.draw(rows, moment, TRAIL_SECONDS * ticksPerSecond);
-    // The selected event is news even if it is minor.
-    const since = this.highlight === undefined ? moment - NEWS_SECONDS * ticksPerSecond : moment;
-    this.news.follow(this.notable.latest(index, since), isPlaying);
-    if (!isStale) return;
+    const subject = this.captionAt(index);
+    const traffic = {
+      moment,
+      trailTicks: TRAIL_SECONDS * ticksPerSecond,
+      chosen: subject?.narrate,
+    };
+    this.ring.draw(rows, traffic, this.selectedMembers?.rows);
+    this.news.follow(subject, isPlaying);
+    if (rows === this.listed || !this.needsDrawing('tables')) return;
+    this.listed = rows;
     showNodes(this.view, rows, outcome, moment, (node) => {
       this.ring.change({ node });
       findPart(this.view, 'node-choice').focus();
     });
+  }
+
+  private captionAt(index: number): NarrationRequest | undefined {
+    const { kind, kinds, end } = this.outcome.columns;
+    const selected = this.highlight?.event;
+    const message =
+      this.message ?? (kinds[kind[selected ?? -1]!] === 'sent' ? selected : undefined);
+    if (message !== undefined) return { narrate: message, until: end[message]! };
+    const since = this.moment - NEWS_SECONDS * this.player.ticksPerSecond;
+    const narrate = this.notable.latest(index, since, selected !== undefined);
+    if (narrate === undefined) return undefined;
+    return end[narrate]! < 0 ? { narrate } : { narrate, until: index - 1 };
   }
 }

@@ -39,11 +39,12 @@ import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { runsOnlyPlugin } from '../scenario/model/under-test';
 import { pluginStateOf } from '../explain/story/state-changes';
 import { classOfMessage } from './worker/message-classes';
+import { MemberTimers } from './worker/member-timers';
+import { plainWords } from './worker/plain-words';
 import { Narrator } from './worker/narrator';
 import { NodeInspector } from './worker/node-inspector';
 import { type StateTable, tabulate } from './worker/state-table';
 import type {
-  NarrationRequest,
   WorkerResponse,
   ViewerOutcome,
   ViewerConflict,
@@ -91,9 +92,8 @@ let history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
 let narrator: Narrator | undefined;
-/** The latest request for a sentence. */
-let narrating: NarrationRequest | undefined;
 let states: NodeInspector | undefined;
+let timers: MemberTimers | undefined;
 /** Simulates the run again. Undefined for a recording. */
 let live: Source | undefined;
 let limitTicks: number | undefined;
@@ -114,16 +114,16 @@ page.onmessage = ({ data }) => {
     else if ('explain' in data) explain(data.explain);
     else if ('explainCheck' in data) explainCheck(data.explainCheck);
     else if ('skipReruns' in data) explaining.skipsReruns = true;
-    else if ('narrate' in data) narrate(data);
-    else if ('storeStatesAt' in data) {
+    else if ('narrate' in data) {
+      narrator ??= new Narrator(history, run!, timers);
+      page.postMessage({ narration: narrator.tell(data) });
+    } else if ('storeStatesAt' in data) {
       const nodes = addressesOf(run!.scenario.cluster);
       const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
       const table = tabulate(statesAt(data.storeStatesAt, nodes), FIELDS_MAX.other, data.key);
       page.postMessage({ storeStates: table, ring });
-    } else if ('stateOf' in data) {
-      const state = states === undefined ? NO_RECORDED_STATE : states.at(data.at, data.stateOf);
-      page.postMessage({ nodeState: { node: data.stateOf, state } });
-    } else {
+    } else if ('stateOf' in data) sendNodeState(data.stateOf, data.at);
+    else {
       keys ??= new KeyHoldings(history, run!.scenario);
       page.postMessage({ keys: keys.at(data.keysAt, data.text, data.selected) });
     }
@@ -161,7 +161,7 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
 /** The playground reuses workers, so forget any earlier run and stop its explanations. */
 function forgetRun(): void {
   history = new History('messages', HISTORY_EVENTS_MAX);
-  keys = narrator = narrating = undefined;
+  keys = narrator = undefined;
   explaining = { skipsReruns: false };
 }
 
@@ -172,6 +172,7 @@ function runOnce(given: ViewerRun): void {
   limitTicks = given.limitTicks;
   const durationTicks = limitTicks ?? scenario.durationTicks;
   states = new NodeInspector((sinks) => createApplication(scenario, seed, sinks));
+  timers = new MemberTimers(history, scenario, states);
   const options = { sliceEvents: PASS_SLICE_EVENTS, survives: isNodeError };
   const rerun = simulated({ scenario, seed }, options);
   live = ({ variant, ...pass }) =>
@@ -313,7 +314,11 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
   const named = (each: typeof event) => withHostNames(each, run!.scenario);
   const rename = (each: typeof event, text: string) =>
     each.kind === 'changed' ? renamerOf(run!.scenario)(text) : text;
-  const describe = (each: typeof event) => rename(each, describeEvent(named(each), plan));
+  // An operation that timed out has the same verdict here as in its caption.
+  const describe = (each: typeof event) =>
+    'outcome' in each && each.outcome === 'unknown'
+      ? plainWords(each, run!)
+      : rename(each, describeEvent(named(each), plan));
   const details = {
     event: index,
     text: describe(event),
@@ -331,22 +336,11 @@ function explain(index: number): void {
   page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
 }
 
-/** Answers at once, and sends the cause later, unless the page has moved on to another event. */
-function narrate(request: NarrationRequest): void {
-  narrating = request;
-  narrator ??= new Narrator(history, run!, live);
-  const narration = narrator.tell(request.narrate);
-  page.postMessage({ narration });
-  if (!request.mayRerun) return;
-  const work = narrator.explain(request.narrate);
-  const proceed = () => {
-    if (request !== narrating) return;
-    const step = work.next();
-    if (step.done !== true) setTimeout(reportingErrors, 0, proceed);
-    else if (step.value !== '')
-      page.postMessage({ explainedNews: { ...narration, why: step.value } });
-  };
-  proceed();
+function sendNodeState(node: Address, events: number): void {
+  const whole = states === undefined ? NO_RECORDED_STATE : states.at(events, node);
+  const table = timers?.at(events, node);
+  const state = table && whole !== undefined ? { ...whole, members: undefined } : whole;
+  page.postMessage({ nodeState: { node, state, table } });
 }
 
 /** Takes messages between reruns, so that the page can skip them or choose another check. */

@@ -16,4 +16,6 @@ export interface ViewState extends RingSettings {
 export interface OpeningState extends Partial<ViewState> {
   /** Whether to open on the ring even if a check has failed. */
   readonly skipsFailure?: boolean;
+  /** A time such as `35 s`, which holds even if the explanation of a failure is about another. */
+  readonly time?: string;
 }

@@ -1,13 +1,18 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Each second, a node counts up its heartbeat and gossips the heartbeats that it knows. A node with
-# no new heartbeat for 4 s is suspected, and after 10 s removed. Silence is the only evidence, so a
-# live node that is cut off looks like a dead one.
+# Once a second, each node raises its heartbeat, a counter, and gossips the heartbeats that it
+# knows. It suspects a member after 4 s without a new heartbeat, and removes it after 10 s. Silence
+# is the only evidence, so a node that is cut off looks dead.
 #
-# 1. Press Play. n3 is cut off at 8 s. It is alive, yet the others suspect it, and it suspects them.
-#    Its heartbeats get through again at 15 s, and clear it.
-# 2. n4 crashes at 20 s. Gossip spreads its last heartbeat for a moment longer. Then it is suspected
-#    in the same way, stays silent, and is removed.
-# 3. Go to 35 s, click n2 and pause it. It is removed, although it never crashed. Then resume it.
+# 1. Click n1. Its table, and the wedge around each member, show how soon n1 will suspect and remove
+#    that member, unless a new heartbeat arrives. Click a gray dot, a gossip message, to see what it
+#    carries.
+# 2. Press Play. n3 is cut off at 8 s. It is alive, yet by 14 s the others suspect it, and it
+#    suspects them. The network heals at 15 s, and by 18 s new heartbeats have ended every
+#    suspicion.
+# 3. n4 crashes at 20 s. By 27 s, the others suspect it. It stays silent, so by 33 s they have
+#    removed it.
+# 4. Go to 35 s, click n2, and click Pause to freeze that node. Go to 47 s: the others have removed
+#    n2, although it never crashed. Click Resume, and by 50 s it has rejoined.
 name: Gossip and failure detection
 duration: 60s
 cluster:

@@ -1,12 +1,16 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A hash gives each node and each key a fixed token, its place on the ring. A key belongs to the
-# first node clockwise from it. A new node takes over only the arc that ends at its token, so most
-# keys stay where they are.
+# A hash gives each node and each key a fixed token, its place on the ring. A key, drawn as a
+# diamond, belongs to the first node clockwise from it. A new node takes over only the arc that ends
+# at its token, so most keys stay where they are.
 #
-# 1. Press Play. n5 joins at 8 s, between plum and its owner n2. It is now the first node after
-#    plum, so plum moves from n2 to n5. No other key moves.
-# 2. Go to 15 s and add a node. n6 lands between plum and n5, so plum moves again.
-# 3. Crash n1, and read pear 10 s later. It is lost, because it had only one replica.
+# 1. Press Play. n5 joins at 8 s, between the key plum and its owner, n2. n5 is now the first node
+#    after plum, so by 11 s plum has moved from n2 to n5. No other key moves.
+# 2. Go to 15 s, and click Add a node. n6 lands between plum and n5, so by 18 s plum has moved to
+#    n6.
+# 3. Go to 20 s, click n1, and click Crash. Go to 30 s, click pear, and click Read. The read finds
+#    no value, because n1 had the only copy.
+# 4. Click n1, and click Restart. The crash has not erased its data. Go to 38 s, and click Read:
+#    pear is back.
 name: Consistent hashing
 duration: 40s
 cluster:

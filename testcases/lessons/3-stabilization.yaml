@@ -1,11 +1,15 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Each key has three replicas: the first three nodes clockwise from it. When a node is removed, the
-# next one takes its place, and the others copy the key to it. This repair is called stabilization.
+# Each key is stored on three nodes, its replicas: the first three clockwise from it. When one of
+# them is removed, the next node takes its place, and gets a copy from the others. This repair is
+# called stabilization.
 #
-# 1. Press Play. mango is on n2, n3 and n1. n3 crashes at 8 s, which leaves two copies.
-# 2. Nothing is copied while n3 is only suspected. Once it is removed, n4 is the third node after
-#    mango, and gets a copy. lemon was never on n3, and stays put.
-# 3. Go to 20 s and restart n3. It is a replica of mango again, and n4 drops its copy.
+# 1. The key mango is on n2, n3 and n1, which the ring marks 1, 2 and 3. Press Play. n3 crashes at
+#    8 s, which leaves two live copies.
+# 2. At 13 s, n3 is only suspected, so nothing is copied. It is removed at 15 s, which makes n4 the
+#    third node after mango. By 16 s, n4 has a copy. Click lemon: it was never on n3, and stays
+#    where it is.
+# 3. Click mango. Go to 20 s, click n3, and click Restart. By 22 s, n3 is a replica of mango again,
+#    and n4 has dropped its copy.
 name: Stabilization
 duration: 40s
 cluster:

@@ -1,11 +1,15 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write waits for W = 2 of a key's N = 3 replicas, and a read for R = 2. Since R + W > N, every
-# read meets a replica that has the latest successful write.
+# Each key is stored on N = 3 nodes, its replicas. A write waits until W = 2 of them have answered,
+# and a read until R = 2 have; such a group is a quorum. Since R + W > N, every successful read
+# hears from a replica that has the latest successful write.
 #
-# 1. Press Play. n3 is cut off from 8 s to 11 s, and misses the write that turns mango from green to
-#    ripe. The read through n3 at 14 s still returns ripe, which it learns from a second replica.
-# 2. Change `r: 2` to `r: 1` below. That read now returns the stale value, green. Undo the change.
-# 3. Go to 20 s, crash n1 and n2, and read mango. One replica is no quorum, so the read fails.
+# 1. Press Play. n3 is cut off from 8 s to 11 s, and misses the write at 9 s that turns the key
+#    mango from green to ripe. At 14 s, n3 begins a read of mango. Its own copy is stale, but it
+#    waits for a second answer, and by 15 s it has returned ripe.
+# 2. Change `r: 2` to `r: 1`, and go to 14 s. One answer is now enough, so n3 returns its own stale
+#    value, green. Then change `r: 1` to `r: 2` again.
+# 3. Go to 20 s. Click n1 and Crash, then n2 and Crash, and then click Read. Only one replica
+#    answers, which is no quorum, so the read fails.
 name: Quorums
 duration: 40s
 cluster:

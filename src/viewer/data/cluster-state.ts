@@ -1,6 +1,6 @@
 /** Reconstructs node states and membership views at any point of a run by replaying its events. */
 
-import { bisectLeft, groups } from 'd3-array';
+import { groups } from 'd3-array';
 import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
 import { murmur3 } from '../../host/base/murmur3';
 import type { EventColumns } from './event-columns';
@@ -25,7 +25,7 @@ const SUSPECTED = 2;
 const REMOVED = 3;
 const VIEW_KINDS = BELIEFS.length;
 
-const STATES: Readonly<Record<string, NodeState>> = {
+export const STATES: Readonly<Record<string, NodeState>> = {
   started: 'up',
   resumed: 'up',
   crashed: 'down',
@@ -131,16 +131,6 @@ export class ClusterState {
 
   stateOf(node: number): NodeState {
     return this.states[this.slotOf(node)]!;
-  }
-
-  /** Returns a node's state just before any event, without moving there. */
-  stateBefore(index: number, node: number): NodeState {
-    const { changes, columns } = this;
-    for (let i = bisectLeft(changes, index) - 1; i >= 0; i--) {
-      const state = columns.node[changes[i]!] === node && STATES[this.kindOf(changes[i]!)];
-      if (state) return state;
-    }
-    return 'not started';
   }
 
   /** A paused node keeps its view and its data. */

@@ -126,7 +126,9 @@ export function buildColumns(
       const id = `${data.client} ${data.request}`;
       if (kind === startEventKind(data)) begun.set(id, i);
       else if (kind === endEventKind(data)) {
-        columns.subtype[i] = OUTCOMES.indexOf(classifyOutcome(data.outcome, data.reason)) + 1;
+        columns.subtype[i] =
+          OUTCOMES.indexOf(classifyOutcome(data.outcome, data.reason, data.operation === 'read')) +
+          1;
         end[begun.get(id) ?? i] = i;
         begun.delete(id);
       }

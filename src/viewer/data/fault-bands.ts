@@ -12,6 +12,7 @@ import { type Lifecycles, type Outage, stateAfter } from '../../analysis/state/l
 import { faultTimeline } from '../../analysis/state/fault-timeline';
 import { isExecutionOf, withoutRepetition } from '../../scenario/model/step-ids';
 import type { Scenario } from '../../scenario/model/scenario';
+import { describePartition } from './describe-partition';
 
 export interface FaultBand {
   readonly text: string;
@@ -42,8 +43,13 @@ export function faultBands(
       to: step.at,
     }));
   });
+  const nameOf = (step: ResolvedFault) => {
+    if (!('partition' in step)) return describeFault(step, tickMicros);
+    const [subject, , state] = describePartition(step.partition.map(nodesIn), step.oneWay);
+    return `${subject} ${state}`;
+  };
   const periods = faultTimeline(faults).map(({ step, endedBy }) => ({
-    text: describeFault(step, tickMicros),
+    text: nameOf(step),
     from: step.at,
     // Nothing ends a clock step or bit rot, so a bar for each would soon fill the chart.
     to: 'stepTicks' in step || 'rot' in step ? step.at : (endedBy?.at ?? durationTicks),

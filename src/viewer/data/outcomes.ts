@@ -20,7 +20,9 @@ export const OUTCOME_COLORS: Readonly<Record<OutcomeClass, string>> = {
   unknown: 'open',
 };
 
-export function classifyOutcome(outcome: Outcome, reason: Reason): OutcomeClass {
+/** A read changes nothing, so without a result it has simply failed. */
+export function classifyOutcome(outcome: Outcome, reason: Reason, isRead: boolean): OutcomeClass {
+  if (outcome === 'unknown' && isRead) return 'fail';
   if (outcome !== 'fail') return outcome;
   if (reason === 'no such key') return 'notFound';
   return reason === 'exists' || reason === 'mismatch' ? reason : 'fail';

@@ -12,12 +12,12 @@ import type { ViewerOutcome } from '../worker/protocol';
 
 export interface NodeRow extends RingNode {
   readonly seen: PeerStatusCounts;
+  /** Whether the node is up, and no peer doubts it. */
+  readonly isQuiet: boolean;
 }
 
 /** Maximum number of rows. For a larger cluster, the table lists only unhealthy nodes. */
 const ROWS_MAX = 24;
-/** The gravest comes first. */
-const DOUBTS = ['removed', 'suspected', 'unknown'] as const;
 
 /** Returns one row per node. */
 export function nodeRows(
@@ -33,27 +33,21 @@ export function nodeRows(
     const own = state.stateOf(node);
     const seen = state.peerStatus(node);
     const isCut = own === 'up' && countUnreachable(partitions, node) > (nodes.length - 1) / 2;
-    const doubt = own === 'not started' ? '' : describeDoubt(node, nodes, state, hasPartialViews);
-    return { node, zone: zoneOf(node), seen, state: isCut ? 'cut off' : own, doubt };
+    const doubt = own === 'not started' ? '' : commonDoubt(seen, own === 'up', hasPartialViews);
+    const doubters = seen.suspected + (hasPartialViews ? 0 : seen.removed + seen.unknown);
+    const isQuiet = own === 'up' && !isCut && doubters === 0;
+    return { node, zone: zoneOf(node), seen, state: isCut ? 'cut off' : own, doubt, isQuiet };
   });
 }
 
-/** Names the gravest belief that any peer holds about a node, and the peer if there is only one. */
-function describeDoubt(
-  node: number,
-  nodes: readonly number[],
-  state: ClusterState,
-  hasPartialViews: boolean,
-): string {
-  const seen = state.peerStatus(node);
-  const doubts = hasPartialViews ? (['suspected'] as const) : DOUBTS;
-  const belief = doubts.find((each) => seen[each] > 0);
-  if (belief === undefined) return '';
-  const holdsIt = (peer: number) =>
-    peer !== node && state.isRunning(peer) && state.beliefOf(peer, node) === belief;
-  const only = seen[belief] === 1 ? nodes.find(holdsIt) : undefined;
-  const who = only === undefined ? pluralize(seen[belief], 'peer') : nodeName(only);
-  return `${belief} ${belief === 'unknown' ? 'to' : 'by'} ${who}`;
+/** Names the gravest doubt that most nodes share. A node that is up counts as trusting itself. */
+function commonDoubt(seen: PeerStatusCounts, isUp: boolean, hasPartialViews: boolean): string {
+  const { known, suspected } = seen;
+  const { removed, unknown } = hasPartialViews ? { removed: 0, unknown: 0 } : seen;
+  const half = (Number(isUp) + known + suspected + removed + unknown) / 2;
+  if (removed > half) return 'removed';
+  if (removed + suspected > half) return 'suspected';
+  return removed + suspected + unknown > half ? 'unknown to most' : '';
 }
 
 /**
@@ -68,7 +62,7 @@ export function showNodes(
   choose: (node: number) => void,
 ): void {
   const sorted = [...rows].sort((a, b) => a.node - b.node);
-  const notable = sorted.length <= ROWS_MAX ? sorted : sorted.filter(isUnhealthy);
+  const notable = sorted.length <= ROWS_MAX ? sorted : sorted.filter((row) => !row.isQuiet);
   const some = notable.slice(0, ROWS_MAX);
   findPart(view, 'nodes-count').textContent = formatRowCount(
     sorted.length,
@@ -108,10 +102,6 @@ function formatRowCount(all: number, notable: number, hasPartialViews: boolean):
   if (all === notable) return '';
   const quiet = `${formatNumber(all - notable)} of ${formatNumber(all)} nodes are up${hasPartialViews ? '' : ' and seen as alive by all peers'}.`;
   return notable > ROWS_MAX ? `${quiet} Showing the first ${ROWS_MAX} of the rest.` : quiet;
-}
-
-function isUnhealthy({ state, doubt }: NodeRow): boolean {
-  return state !== 'up' || doubt !== '';
 }
 
 export function activeFaults(faults: readonly FaultBand[], moment: number): FaultBand[] {

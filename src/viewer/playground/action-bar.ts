@@ -3,7 +3,7 @@
 import { type Address, allNodes, nodeName } from '../../host/base/address';
 import { ClusterState } from '../data/cluster-state';
 import { indexAfter } from '../data/event-columns';
-import { byId } from '../ui/dom';
+import { byId, isEnter } from '../ui/dom';
 import { type Action, type Cut, cutsOf, type TimedAction, whyNoOperations } from './action';
 import type { FinishedRun } from './latest-run';
 
@@ -66,10 +66,11 @@ export class ActionBar {
     }
   }
 
-  /** Call this before the bar's run is removed, which takes the focus away. */
+  /** Call this before the bar's run is replaced, which takes the focus away. */
   rememberFocus(): void {
     const { activeElement } = document;
-    this.focused = this.bar.contains(activeElement) ? (activeElement as HTMLElement) : undefined;
+    if (this.bar.closest('[inert]') === null)
+      this.focused = this.bar.contains(activeElement) ? (activeElement as HTMLElement) : undefined;
   }
 
   say(text: string, isProblem = false): void {
@@ -84,7 +85,7 @@ export class ActionBar {
     const named = nodes.map((node) => new Option(`via ${nodeName(node)}`, String(node)));
     this.through.replaceChildren(options[0]!, ...named);
     this.through.value = Number(value) <= nodes.length ? value : '';
-    this.focused?.focus({ preventScroll: true });
+    if (document.activeElement === document.body) this.focused?.focus({ preventScroll: true });
   }
 
   private actOnNode(index: number): void {
@@ -106,7 +107,7 @@ export class ActionBar {
     };
     byId(`action-${kind}`).addEventListener('click', operate);
     field.addEventListener('keydown', (event) => {
-      if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+      if (!isEnter(event) || event.shiftKey) return;
       event.preventDefault();
       operate();
     });

@@ -2,6 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
+import { mainSide } from '../data/describe-partition';
 
 /** A partition that is in effect, or that begins later in the run. */
 export interface Cut {
@@ -35,11 +36,6 @@ export function cutsOf(node: Address, cuts: readonly Cut[], tick: number): Cut[]
     ({ sides, from }) =>
       from < tick && sides.flat().includes(node) && !mainSide(sides).includes(node),
   );
-}
-
-/** Returns the largest side. Of equal sides, the last counts. */
-export function mainSide(sides: Cut['sides']): readonly Address[] {
-  return sides.reduce((largest, side) => (side.length >= largest.length ? side : largest));
 }
 
 /** Returns why keys cannot be written or read in a scenario, or undefined if they can. */

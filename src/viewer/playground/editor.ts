@@ -82,6 +82,12 @@ export class Editor {
     });
   }
 
+  /** Replaces the text in one change that can be undone. */
+  replace(text: string): void {
+    const changes = changeBetween(this.text, text);
+    this.view.dispatch({ changes, annotations: isolateHistory.of('full') });
+  }
+
   get canUndo(): boolean {
     return undoDepth(this.view.state) > 0;
   }

@@ -40,14 +40,22 @@ export class LatestRun {
     void prepareWorker();
   }
 
+  /** Makes the visible run ignore input, because the next one will replace it even if it is the same. */
+  retire(): void {
+    this.key = '';
+    this.finished = undefined;
+    remove(this.next);
+    this.next = undefined;
+    if (this.shown !== undefined) this.shown.box.inert = true;
+  }
+
   show(run: ViewerRun, opening: Opening): void {
     const key = JSON.stringify([run.scenario, run.seed]);
     // Skip the rerun if the edit did not change the scenario, for example if it only changed a
     // comment.
     if (key === this.key) return;
+    this.retire();
     this.key = key;
-    this.finished = undefined;
-    remove(this.next);
     const box = element('div', this.shown === undefined ? '' : 'next');
     this.container.prepend(box);
     const mounted = mountRun(box, run, {

@@ -1,24 +1,24 @@
 /** Entry point of the playground: a scenario editor next to a viewer that reruns on every edit. */
 
+import { formatDurationLiteral } from '../../common/quantities';
 import { formatTime } from '../../common/time-format';
+import { END_OF_TICK } from '../player';
 import { byId } from '../ui/dom';
 import type { TimedAction } from './action';
 import { ActionBar } from './action-bar';
-import { openLesson, showLesson } from './lesson';
+import { LessonPanel, openLesson } from './lesson';
 import { callParser } from './parser-client';
 import { Editor } from './editor';
 import { LatestRun, type Opening } from './latest-run';
-import { decodeLink, encodeLink } from './share-link';
+import { decodeLink, encodeLink, timeIn, withTime } from './share-link';
 import { type Draft, isConfFile } from './draft';
 import { embeddedText } from '../worker/embedded-script';
 import { ExampleMenu, type ExampleTexts } from './example-menu';
 
-/** Debounce delay between the last edit and parsing. */
+/** Debounce delay between the last edit and parsing, and before the address follows the time. */
 const DEBOUNCE_MS = 300;
-const HINT = 'Click to add steps, or edit the text to rerun it.';
+const HINT = 'Edit this scenario, and it runs again.';
 const CONF_HINT = 'A .conf file has no steps. To act on this run, convert it to YAML.';
-/** The last fraction of a tick, at which all its events are shown. */
-const END_OF_TICK = 1 - 2 ** -20;
 
 const seed = byId('seed') as HTMLInputElement;
 const undo = byId('undo');
@@ -35,7 +35,17 @@ const actionBar = new ActionBar((action) => {
 });
 const latestRun = new LatestRun(byId('runs'), showControls);
 const editor = new Editor(byId('text'), readSoon);
+const lessonPanel = new LessonPanel(byId('lesson'), {
+  goTo: (time) => latestRun.finished!.goToTime(time),
+  edit: (text) => {
+    editor.replace(text);
+    readNow(asBefore);
+  },
+});
 let file = '';
+/** The fragment that was last written to the address bar, and its part that names the scenario. */
+let address = { hash: '', link: '' };
+let addressPause: ReturnType<typeof setTimeout> | undefined;
 let pause: ReturnType<typeof setTimeout> | undefined;
 /** Whether the latest run is that of the text as it is now. Only then can the user act on it. */
 let isCurrent = false;
@@ -55,16 +65,36 @@ function showStatus(line: string, isProblem = false): void {
 function showControls(): void {
   actionBar.show(isCurrent ? latestRun.finished : undefined);
   undo.ariaDisabled = String(!editor.canUndo);
+  lessonPanel.enable(isCurrent && latestRun.finished !== undefined ? editor.text : undefined);
+  // Browsers limit how often a page may change its address.
+  clearTimeout(addressPause);
+  addressPause = setTimeout(() => {
+    if (location.hash === address.hash) showAddress(address.link);
+  }, DEBOUNCE_MS);
 }
 
-function open(opened: Draft, menu: ExampleMenu): void {
+/** Writes a link to the address bar, with the current time once the run has finished. */
+function showAddress(link: string): void {
+  const run = isCurrent ? latestRun.finished : undefined;
+  const time =
+    run && formatDurationLiteral(Math.floor(run.state()!.moment), run.scenario.tickMicros);
+  history.replaceState(undefined, '', `#${time === undefined ? link : withTime(link, time)}`);
+  address = { hash: location.hash, link };
+}
+
+function open(opened: Draft, menu: ExampleMenu, time?: string): void {
+  actionBar.rememberFocus();
+  latestRun.retire();
   file = opened.file;
   const lesson = menu.lessonOf(file);
-  showLesson(byId('lesson'), lesson);
+  lessonPanel.show(lesson);
   byId('convert').hidden = !isConfFile(file);
   seed.value = opened.seed;
   editor.open(opened.text, !isConfFile(file));
-  readNow(lesson === undefined ? () => undefined : openLesson);
+  readNow((_, outcome) => ({
+    ...(lesson && openLesson(outcome)),
+    ...(time !== undefined && { time }),
+  }));
 }
 
 function openExample(chosen: string): void {
@@ -82,7 +112,7 @@ async function openLink(): Promise<void> {
   try {
     const opened = await decodeLink(hash.slice(1), menu);
     // Ignore the result if the user has navigated to another link in the meantime.
-    if (location.hash === hash) open(opened, menu);
+    if (location.hash === hash) open(opened, menu, timeIn(hash.slice(1)));
   } catch (error) {
     if (file === '') open(menu.first, menu);
     showStatus(`Cannot open this link: ${(error as Error).message}.`, true);
@@ -128,7 +158,7 @@ async function read(opening: Opening): Promise<void> {
   // Discard the result if the user has edited the text in the meantime.
   if (!isLatest(written)) return;
   editor.show(remarks);
-  if (link !== undefined) history.replaceState(undefined, '', `#${link}`);
+  if (link !== undefined) showAddress(link);
   if (scenario === undefined) {
     showStatus(`Fix the error on line ${remarks[0]!.line} to run the scenario.`, true);
     return;
@@ -136,10 +166,8 @@ async function read(opening: Opening): Promise<void> {
   seed.disabled = named !== undefined;
   if (named !== undefined) seed.value = named;
   document.title = `${scenario.name}, seed ${draft().seed}`;
-  latestRun.show({ scenario, seed: draft().seed }, (previous, outcome) => {
-    actionBar.rememberFocus();
-    return opening(previous, outcome);
-  });
+  actionBar.rememberFocus();
+  latestRun.show({ scenario, seed: draft().seed }, opening);
   isCurrent = true;
   showControls();
 }
@@ -164,8 +192,8 @@ async function act(action: TimedAction): Promise<void> {
   readNow((previous, { scripted }) => {
     const result = scripted!.find(({ id }) => 'key' in action && !known.has(id));
     const time = formatTime(action.at, scenario.tickMicros);
-    actionBar.say(result?.text ?? `Added a step at ${time}. Play from there to see its effect.`);
-    // The user may have chosen another time while the new run was being simulated.
+    actionBar.say(result?.text ?? `Done at ${time}. Press Play to see the effect.`);
+    // The user may have chosen another time before the old run stopped taking input.
     const hasMoved = !previous!.isPlaying && previous!.moment !== clickedAt;
     const moment = hasMoved ? previous!.moment : (result?.at ?? action.at) + END_OF_TICK;
     const node = action.kind === 'add' ? scenario.cluster.nodes + 1 : previous!.node;
@@ -191,7 +219,7 @@ async function copyLink(): Promise<void> {
     showStatus('The scenario is too long for a link. Share it as a file instead.');
     return;
   }
-  history.replaceState(undefined, '', `#${link}`);
+  showAddress(link);
   try {
     await navigator.clipboard.writeText(location.href);
     showStatus('Link copied.');
@@ -210,8 +238,8 @@ byId('convert').addEventListener('click', () => {
 });
 byId('copy').addEventListener('click', () => void copyLink());
 addEventListener('hashchange', () => void openLink());
-// Keep keys pressed in the editor pane from triggering the player's shortcuts.
-byId('writing').addEventListener('keydown', (event) => {
+// Keep keys pressed in the editor from triggering the player's shortcuts.
+byId('text').addEventListener('keydown', (event) => {
   event.stopPropagation();
 });
 void openLink();

@@ -41,6 +41,15 @@ export async function decodeLink(link: string, examples: ExampleMenu): Promise<D
   return { file, seed, text: known };
 }
 
+/** Returns a link that opens at a time such as `35s`. */
+export function withTime(link: string, time: string): string {
+  return `${link}&${String(new URLSearchParams({ at: time }))}`;
+}
+
+export function timeIn(link: string): string | undefined {
+  return new URLSearchParams(link).get('at') ?? undefined;
+}
+
 async function compress(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());

@@ -9,7 +9,8 @@ import { targetsOf } from '../../scenario/model/fault-plan';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { UniqueIds } from '../../scenario/schema/core/unique-ids';
-import { cutsOf, mainSide, type TimedAction, whyNoOperations } from './action';
+import { mainSide } from '../data/describe-partition';
+import { cutsOf, type TimedAction, whyNoOperations } from './action';
 import type { Draft } from './draft';
 import { readDraft } from './parse-draft';
 

@@ -2,9 +2,9 @@
 
 import { type Address, nodeName } from '../../host/base/address';
 import type { Belief, ClusterState } from '../data/cluster-state';
+import type { NodeRow } from '../panels/node-table';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { Point } from './layout';
-import type { RingNode } from './node-marks';
 
 export const GRID_NODES_MAX = 100;
 
@@ -39,10 +39,11 @@ export class BeliefGrid {
   }
 
   /** @param selected the observer whose row is outlined */
-  draw(all: readonly RingNode[], selected: Address | undefined): void {
+  draw(all: readonly NodeRow[], selected: Address | undefined): void {
     const { state } = this;
-    const isQuiet = (each: RingNode) => Number(each.state === 'up' && each.doubt === '');
-    const shown = all.toSorted((a, b) => isQuiet(a) - isQuiet(b)).slice(0, GRID_NODES_MAX);
+    const shown = all
+      .toSorted((a, b) => Number(a.isQuiet) - Number(b.isQuiet))
+      .slice(0, GRID_NODES_MAX);
     const nodes = (this.nodes = shown.map(({ node }) => node).sort((a, b) => a - b));
     const count = nodes.length;
     const side = (this.canvas.parentElement!.clientWidth - LEFT - 2) / nodes.length;
@@ -55,18 +56,23 @@ export class BeliefGrid {
     this.cell = { width, height };
     const pen = prepareCanvas(this.canvas, Math.ceil(TOP + height * nodes.length + 2));
     const { context, color } = pen;
-    const gap = Math.min(2, height / 8);
+    const gap = height < SIGNED ? 0 : Math.min(2, height / 8);
     context.textAlign = 'center';
     context.font = `bold ${Math.min(13, height)}px system-ui, sans-serif`;
     for (const [row, observer] of nodes.entries()) {
       if (!state.isRunning(observer)) continue;
-      for (const [column, member] of nodes.entries()) {
-        if (member === observer) continue;
-        const belief = state.beliefOf(observer, member);
+      const beliefs = nodes.map((member) =>
+        member === observer ? undefined : state.beliefOf(observer, member),
+      );
+      for (let column = 0, next = 1; column < count; column = next++) {
+        const belief = beliefs[column];
+        if (belief === undefined) continue;
+        // Without gaps, equal neighbors are one rectangle. A large grid then takes few.
+        while (gap === 0 && beliefs[next] === belief) next++;
         const { fill, ink, sign } = CELLS[belief];
         const [x, y] = [LEFT + column * width, TOP + row * height];
         context.fillStyle = color(fill);
-        context.fillRect(x + gap / 2, y + gap / 2, width - gap, height - gap);
+        context.fillRect(x + gap / 2, y + gap / 2, (next - column) * width - gap, height - gap);
         // Text is slow to draw, and most cells of a large grid are of live members.
         if (height < (belief === 'alive' ? 1.5 * SIGNED : SIGNED)) continue;
         context.fillStyle = color(ink);

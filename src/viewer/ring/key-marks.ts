@@ -18,6 +18,7 @@ export interface KeyScene {
 /** With more keys, they are dots, and only the selected one has its name. */
 const NAMES_MAX = 24;
 const CHARACTERS_MAX = 12;
+const SELECTED_RADIUS = 7;
 /** The distance of a key from the middle of the band, in pixels. */
 const OFFSET = BAND_WIDTH / 2 + 8;
 
@@ -31,18 +32,19 @@ export function shorten(key: string, length = CHARACTERS_MAX): string {
 
 export function drawKeys(layout: RingLayout, scene: KeyScene): SVGElement[] {
   const { keys, selected } = scene;
-  const labels = new Labels(layout);
   const isFew = keys.size <= NAMES_MAX;
+  const points = new Map(Array.from(keys, ([key, turn]) => [key, pointOfKey(layout, turn)]));
+  const labels = new Labels(layout, 1, [...points.values()], SELECTED_RADIUS - 1);
   const selectedFirst = [...keys].sort(
     ([a], [b]) => Number(b === selected) - Number(a === selected),
   );
   const marks = selectedFirst.map(([key, turn]) => {
     const style = key === selected ? 'accent strong' : 'muted';
-    const r = key === selected ? 7 : isFew ? 4.5 : 2;
-    const { x, y } = pointOfKey(layout, turn);
+    const r = key === selected ? SELECTED_RADIUS : isFew ? 4.5 : 2;
+    const { x, y } = points.get(key)!;
     const d = `M${x - r} ${y}l${r} ${-r}l${r} ${r}l${-r} ${r}z`;
     if (isFew || key === selected)
-      labels.place([[shorten(key), style]], turn, layout.radius + OFFSET + 2, 1);
+      labels.place([[shorten(key), style]], points.get(key)!, turn, true);
     return svg('path', { class: `key-mark ${style}`, d, 'data-key': key }, svg('title', {}, key));
   });
   return [...drawWalk(layout, scene), ...labels.elements, ...marks.reverse()];

@@ -1,19 +1,24 @@
-/** Places the ring's labels so that none covers another. A label that finds no room is left out. */
+/** Places each label beside its mark, where it covers nothing. One that finds no room is left out. */
 
-import { cross, range } from 'd3-array';
+import { cross } from 'd3-array';
 import { measureText } from '../ui/canvas';
 import { svg } from '../ui/dom';
-import type { Point, RingLayout } from './layout';
+import { BAND_WIDTH, type Point, type RingLayout } from './layout';
 
 export type LabelLine = readonly [text: string, style: string];
 
 const LINE_HEIGHT = 14;
-/** Where a label looks for room, nearest first: pixels away from the ring and along it. */
-const SHIFTS = cross(range(7, 100, 8), [0, 14, -14, 28, -28, 42, -42]).sort(
-  ([a, b], [c, d]) => Math.hypot(a, 1.5 * b) - Math.hypot(c, 1.5 * d),
+/** Where a label looks for room, best first: pixels from its mark, and turns from straight ahead. */
+const PLACES = cross(
+  [2, 9, 18, 32, 48, 64],
+  [0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5, 6, -6].map((step) => step / 20),
 );
+/** A label that is further from its mark needs a line that leads there. */
+const BESIDE = 9;
+/** The factor by which other marks must be further from a label that has no such line. */
+const NEARER = 1.15;
 /** Bold text is this much wider than the measured text. */
-const BOLD = 1.12;
+const BOLD = 1.14;
 
 interface Box extends Point {
   readonly halfWidth: number;
@@ -25,43 +30,73 @@ export class Labels {
   readonly elements: SVGElement[] = [];
   private readonly taken: Box[] = [];
 
-  constructor(private readonly layout: RingLayout) {}
-
-  /** Keeps labels away from a mark. */
-  avoid(center: Point, radius: number): void {
-    this.taken.push({ ...center, halfWidth: radius, halfHeight: radius });
-  }
+  /**
+   * @param side 1 for marks outside the band, and -1 for those inside
+   * @param marks the centers of all marks on that side
+   */
+  constructor(
+    private readonly layout: RingLayout,
+    private readonly side: 1 | -1,
+    private readonly marks: readonly Point[],
+    private readonly markRadius: number,
+  ) {}
 
   /**
-   * Adds the label of a mark whose edge is at a radius.
-   * @param side 1 for a label that extends outward, and -1 for inward
+   * Adds the label of the mark at an angle, and returns whether it has found room.
+   * @param mayLead whether the label may stand apart, at the end of a line
    */
-  place(lines: readonly LabelLine[], turn: number, radius: number, side: 1 | -1): void {
-    if (lines.length === 0) return;
-    const { layout, taken } = this;
+  place(lines: readonly LabelLine[], mark: Point, turn: number, mayLead: boolean): boolean {
+    const { markRadius } = this;
     const halfWidth = (BOLD * Math.max(...lines.map(([text]) => measureText(text)))) / 2;
-    const halfHeight = (lines.length * LINE_HEIGHT) / 2;
-    const [sine, cosine] = [Math.sin(2 * Math.PI * turn), Math.cos(2 * Math.PI * turn)];
-    const lean = (share: number) => side * Math.max(-1, Math.min(1, 1.6 * share));
-    for (const [away, along] of SHIFTS) {
-      const anchor = layout.at(turn + along / (2 * Math.PI * radius), radius + side * away);
-      const x = Math.max(
-        halfWidth,
-        Math.min(layout.width - halfWidth, anchor.x + lean(sine) * halfWidth),
+    const halfHeight = (lines.length * LINE_HEIGHT) / 2 + 1;
+    for (const [gap, swing] of PLACES) {
+      if (gap > BESIDE && !mayLead) break;
+      const angle = 2 * Math.PI * (turn + swing);
+      const [dx, dy] = [this.side * Math.sin(angle), -this.side * Math.cos(angle)];
+      const anchor = { x: mark.x + dx * (markRadius + gap), y: mark.y + dy * (markRadius + gap) };
+      // The box touches the anchor with a corner, or with an edge if it is straight beside it.
+      const lean = (share: number) => Math.max(-1, Math.min(1, 4 * share));
+      const [x, y] = [anchor.x + lean(dx) * halfWidth, anchor.y + lean(dy) * halfHeight];
+      const box = { x, y, halfWidth, halfHeight };
+      // Without a line, a label must be clearly nearer to its own mark than to any other.
+      const apart = (point: Point) => Math.hypot(point.x - x, point.y - y);
+      const isCrowded = (other: Point) =>
+        other !== mark &&
+        (distanceTo(box, other) < markRadius || (!mayLead && apart(other) < NEARER * apart(mark)));
+      if (!this.isFree(box) || this.marks.some(isCrowded)) continue;
+      this.taken.push(box);
+      const d = `M${mark.x + dx * markRadius} ${mark.y + dy * markRadius}L${anchor.x} ${anchor.y}`;
+      if (mayLead) this.elements.unshift(svg('path', { class: 'leader', d }));
+      const texts = lines.map(([text, style], i) =>
+        svg('text', { class: style, x, y: y + (i + 0.5 - lines.length / 2) * LINE_HEIGHT }, text),
       );
-      const y = anchor.y - lean(cosine) * halfHeight;
-      const overlaps = (box: Box) =>
-        Math.abs(box.x - x) < box.halfWidth + halfWidth &&
-        Math.abs(box.y - y) < box.halfHeight + halfHeight;
-      if (y < halfHeight || y > layout.height - halfHeight || taken.some(overlaps)) continue;
-      taken.push({ x, y, halfWidth, halfHeight });
-      const d = `M${layout.coordinates(turn, radius)}L${anchor.x} ${anchor.y}`;
-      this.elements.unshift(svg('path', { class: 'leader', d }));
-      for (const [i, [text, style]] of lines.entries()) {
-        const middle = y - halfHeight + (i + 0.5) * LINE_HEIGHT;
-        this.elements.push(svg('text', { class: `label ${style}`, x, y: middle }, text));
-      }
-      return;
+      this.elements.push(svg('g', { class: 'label' }, ...texts));
+      return true;
     }
+    return false;
   }
+
+  /** Whether a box is inside the picture, and clear of the band and of other labels. */
+  private isFree(box: Box): boolean {
+    const { width, height, radius } = this.layout;
+    const { x, y, halfWidth, halfHeight } = box;
+    const [right, bottom] = [
+      Math.abs(x - width / 2) + halfWidth,
+      Math.abs(y - height / 2) + halfHeight,
+    ];
+    const isOffBand =
+      this.side < 0
+        ? Math.hypot(right, bottom) <= radius - BAND_WIDTH / 2
+        : distanceTo(box, { x: width / 2, y: height / 2 }) >= radius + BAND_WIDTH / 2;
+    const overlaps = (other: Box) =>
+      Math.abs(other.x - x) < other.halfWidth + halfWidth &&
+      Math.abs(other.y - y) < other.halfHeight + halfHeight;
+    return right <= width / 2 && bottom <= height / 2 && isOffBand && !this.taken.some(overlaps);
+  }
+}
+
+function distanceTo({ x, y, halfWidth, halfHeight }: Box, point: Point): number {
+  const dx = Math.max(0, Math.abs(point.x - x) - halfWidth);
+  const dy = Math.max(0, Math.abs(point.y - y) - halfHeight);
+  return Math.sqrt(dx * dx + dy * dy);
 }

@@ -12,21 +12,21 @@ export interface Point {
 // Sizes in pixels.
 export const BAND_WIDTH = 18;
 /** The room around the band, for keys and their names. */
-const KEY_MARGIN = { x: 58, y: 42 };
-const MARGIN = { x: 12, y: 12 };
+const KEY_MARGIN = { x: 54, y: 40 };
+const MARGIN = { x: 12, y: 24 };
 const LEADER_LENGTH = 14;
 const NODE_RADIUS_MAX = 18;
 /** The share of their circle that the nodes may cover. With more, they would be far from their tokens. */
 const COVERAGE = 0.72;
 /** The room that a node has for its marks, relative to its diameter. */
 const ELBOW_ROOM = 1.45;
-/** How far from a mark a click still selects it. */
-const CLICK_RADIUS = 24;
 
 export class RingLayout {
   /** The radius of the middle of the band, which has the arcs. */
   readonly radius: number;
   readonly nodeRadius: number;
+  /** The radius of a node with the marks around it. */
+  readonly markRadius: number;
   /** The radius of the circle of nodes, inside the band. */
   readonly orbit: number;
   /** The angle at which each node is drawn. */
@@ -48,6 +48,7 @@ export class RingLayout {
     const room = this.radius - BAND_WIDTH / 2 - LEADER_LENGTH;
     const fitting = (COVERAGE * Math.PI * room) / (turns.size + COVERAGE * Math.PI);
     this.nodeRadius = Math.min(NODE_RADIUS_MAX, room / 7, fitting);
+    this.markRadius = 1.4 * this.nodeRadius;
     this.orbit = room - this.nodeRadius;
     const gap = (ELBOW_ROOM * this.nodeRadius) / (Math.PI * this.orbit);
     this.angles = spread(turns, Math.min(gap, 0.85 / turns.size));
@@ -111,9 +112,13 @@ export function spread<T>(turns: ReadonlyMap<T, number>, gap: number): Map<T, nu
   return new Map(line.map(([item], i) => [item, clamp(offsets[i]!) + i * gap]));
 }
 
-/** Returns the item nearest to a click, unless it is too far away. */
-export function nearest<T>(points: Iterable<readonly [T, Point]>, { x, y }: Point): T | undefined {
+/** Returns the item nearest to a click, unless it is out of reach. */
+export function nearest<T>(
+  points: Iterable<readonly [T, Point]>,
+  { x, y }: Point,
+  reach: number,
+): T | undefined {
   const distanceOf = (point: Point) => Math.hypot(point.x - x, point.y - y);
   const found = least(points, ([, point]) => distanceOf(point));
-  return found !== undefined && distanceOf(found[1]) < CLICK_RADIUS ? found[0] : undefined;
+  return found !== undefined && distanceOf(found[1]) < reach ? found[0] : undefined;
 }

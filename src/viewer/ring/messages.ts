@@ -23,6 +23,8 @@ const UNCROWDED = 40;
 const TAIL_PIXELS = 24;
 /** Where the cross of a message that was lost as it was sent is drawn, as a share of its way. */
 const LOST_AT = 0.3;
+/** Messages keep this many pixels to their right, so that those in opposite directions stay apart. */
+const LANE = 4;
 
 const SHAPES = new Map(
   Object.values(MESSAGE_STYLES).map(({ shape }) => [shape, new Path2D(shape)]),
@@ -36,9 +38,23 @@ export interface Traffic {
   readonly trailTicks: number;
   /** The class of each message type, or undefined if it is hidden. */
   readonly classes: readonly (MessageClass | undefined)[];
+  /** The `sent` event of the message that the caption is about. */
+  readonly chosen: number | undefined;
 }
 
-export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: Traffic): void {
+/** The line that a message has left behind it. */
+export interface Way {
+  readonly from: Point;
+  readonly here: Point;
+}
+
+/** Returns the way of each message that it has drawn, by its `sent` event. */
+export function drawMessages(
+  pen: DrawingContext,
+  layout: RingLayout,
+  traffic: Traffic,
+): Map<number, Way> {
+  const ways = new Map<number, Way>();
   const { context, color } = pen;
   const { columns, moment, trailTicks, classes } = traffic;
   const { at, end, node, peer, kind, kinds, subtype } = columns;
@@ -64,6 +80,7 @@ export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: T
       share,
       tail,
     );
+    ways.set(i, { from, here });
     const style = MESSAGE_STYLES[classes[subtype[i]!]!];
     context.strokeStyle = context.fillStyle = color(style.color);
     context.globalAlpha = 0.3 * fade;
@@ -88,6 +105,23 @@ export function drawMessages(pen: DrawingContext, layout: RingLayout, traffic: T
     context.setTransform(base);
   }
   context.globalAlpha = 1;
+  const chosen = ways.get(traffic.chosen ?? -1)?.here;
+  if (chosen !== undefined) {
+    context.strokeStyle = color('accent');
+    context.lineWidth = 2;
+    context.beginPath();
+    context.arc(chosen.x, chosen.y, 10, 0, 2 * Math.PI);
+    context.stroke();
+  }
+  return ways;
+}
+
+/** Returns the point of a way that is nearest to another point. */
+export function nearestOnWay({ from, here }: Way, { x, y }: Point): Point {
+  const [dx, dy] = [here.x - from.x, here.y - from.y];
+  const along = ((x - from.x) * dx + (y - from.y) * dy) / (dx * dx + dy * dy || 1);
+  const share = Math.max(0, Math.min(1, along));
+  return { x: from.x + share * dx, y: from.y + share * dy };
 }
 
 /** Returns the `sent` events of the messages to draw, with those in flight last. */
@@ -112,7 +146,10 @@ function wayOf(sender: Point, receiver: Point, clearance: number, share: number,
   const length = Math.hypot(dx, dy);
   const inset = Math.min(0.4, clearance / length);
   const done = inset + (1 - 2 * inset) * share;
-  const along = (part: number) => ({ x: sender.x + dx * part, y: sender.y + dy * part });
+  const along = (part: number) => ({
+    x: sender.x + dx * part - (LANE * dy) / length,
+    y: sender.y + dy * part + (LANE * dx) / length,
+  });
   const from = along(Math.max(inset, done - tail / length));
   return { from, here: along(done), angle: Math.atan2(dy, dx) };
 }

@@ -12,7 +12,7 @@ export interface RingNode {
   readonly node: Address;
   readonly zone?: string | undefined;
   readonly state: NodeState | 'cut off' | 'joining' | 'leaving';
-  /** What others hold against the node, such as `suspected by 2 peers`, or an empty string. */
+  /** What the viewpoint holds against the node, such as `suspected`, or an empty string. */
   readonly doubt: string;
   /** For a replica of the selected key: its index, and whether it has the latest value. */
   readonly replica?: { readonly rank: number; readonly holds: boolean } | undefined;
@@ -49,57 +49,44 @@ export function roleOf(rank: number): string {
   return ROLES[rank] ?? `replica ${rank + 1}`;
 }
 
-/**
- * The marks of fixed nodes on a fixed ring. In a large cluster, some belief changes in every frame,
- * so only the marks that look different are replaced.
- */
+/** The marks of fixed nodes on a fixed ring. Only those that look different are replaced. */
 export class NodeMarks {
-  readonly elements: readonly SVGElement[];
-  private readonly labels = svg('g', {});
-  private readonly members = svg('g', {});
-  private readonly drawn: { mark: SVGElement; look: string; doubt: string }[] = [];
+  /** The parts that never change. */
+  readonly fixed: readonly SVGElement[];
+  readonly members = svg('g', {});
+  private readonly drawn: { mark: SVGElement; look: string }[] = [];
 
   constructor(
     private readonly layout: RingLayout,
     scene: NodeScene,
   ) {
     const { nodes, tokens } = scene;
-    this.elements = [
+    this.fixed = [
       ...(tokens
         ? nodes.map((each) => drawToken(layout, each, tokens.get(each.node)!, scene))
         : []),
-      this.labels,
-      this.members,
       ...layout.clients.map((client) => drawClient(layout, client)),
     ];
   }
 
   update(scene: NodeScene): void {
-    this.labels.replaceChildren(...drawLabels(this.layout, scene));
     for (const [i, shown] of scene.nodes.entries()) {
       const { node, state, doubt, replica } = shown;
-      const look = [
-        state,
-        doubt === '',
-        node === scene.selected,
-        replica?.rank,
-        replica?.holds,
-      ].join();
+      const look = [state, doubt, node === scene.selected, replica?.rank, replica?.holds].join();
       const old = this.drawn[i];
-      const mark = old?.look === look ? old.mark : drawNode(this.layout, shown, scene);
+      if (old?.look === look) continue;
+      const mark = drawNode(this.layout, shown, scene);
       if (old === undefined) this.members.append(mark);
-      else if (mark !== old.mark) old.mark.replaceWith(mark);
-      else if (doubt !== old.doubt) mark.firstChild!.textContent = titleOf(shown, scene);
-      this.drawn[i] = { mark, look, doubt };
+      else old.mark.replaceWith(mark);
+      this.drawn[i] = { mark, look };
     }
   }
 }
 
-function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
+export function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
   const { nodes, selected } = scene;
-  const { nodeRadius, orbit } = layout;
-  const labels = new Labels(layout);
-  for (const point of layout.points.values()) labels.avoid(point, 0.8 * nodeRadius);
+  const { nodeRadius, markRadius, points, angles } = layout;
+  const labels = new Labels(layout, -1, [...points.values()], markRadius);
   const weightOf = ({ node, state, doubt, replica }: RingNode) =>
     4 * Number(state !== 'up' && state !== 'not started') +
     2 * Number(node === selected || replica !== undefined) +
@@ -108,13 +95,13 @@ function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
     .filter((each) => nodes.length <= LABELS_MAX || weightOf(each) > 0)
     .sort((a, b) => weightOf(b) - weightOf(a))
     .slice(0, LABELS_MAX);
-  for (const each of labeled)
-    labels.place(
-      linesOf(each, scene, nodeRadius),
-      layout.angles.get(each.node)!,
-      orbit - nodeRadius,
-      -1,
-    );
+  for (const each of labeled) {
+    const lines = linesOf(each, scene, nodeRadius);
+    const place = (count: number, mayLead: boolean) =>
+      labels.place(lines.slice(0, count), points.get(each.node)!, angles.get(each.node)!, mayLead);
+    if (lines.length === 0 || (nodeRadius >= NAMED_RADIUS && place(lines.length, false))) continue;
+    if (!place(lines.length, true)) place(1, true);
+  }
   return labels.elements;
 }
 
@@ -175,7 +162,8 @@ function drawNode(layout: RingLayout, shown: RingNode, scene: NodeScene): SVGEle
   const isNamed = r >= NAMED_RADIUS;
   const parts = [svg('title', {}, titleOf(shown, scene))];
   const halo = r + Math.min(4, r / 3);
-  if (node === scene.selected) parts.push(svg('circle', { class: 'chosen', r: r + 7 }));
+  if (node === scene.selected)
+    parts.push(svg('circle', { class: 'chosen', r: Math.max(layout.markRadius, r + 4) }));
   if (doubt !== '') parts.push(svg('circle', { class: 'doubt', r: halo }));
   parts.push(svg('circle', { class: 'disc', r, 'stroke-width': Math.min(2, r / 4) }));
   const d = signOf(state, isNamed ? r : Math.max(r, 5));
@@ -199,7 +187,12 @@ function drawNode(layout: RingLayout, shown: RingNode, scene: NodeScene): SVGEle
   const attributes = { transform: `translate(${x} ${y})`, style: hueStyle(node) };
   return svg(
     'g',
-    { class: 'member', 'data-node': nodeName(node), 'data-state': state, ...attributes },
+    {
+      class: d === undefined ? 'member' : 'member signed',
+      'data-node': nodeName(node),
+      'data-state': state,
+      ...attributes,
+    },
     ...parts,
   );
 }

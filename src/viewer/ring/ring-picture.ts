@@ -1,19 +1,21 @@
 /**
- * The picture of the ring. Arcs, keys and nodes are layers of an SVG image, each of which is redrawn
- * only if it has changed. Messages move in every frame, on a canvas below them.
+ * The picture of the ring. Arcs, nodes and labels are SVG images, each of which is redrawn only if it
+ * has changed. Messages and timers move in every frame, on a canvas below them.
  */
 
 import type { Address } from '../../host/base/address';
 import { prepareCanvas } from '../ui/canvas';
 import { element, svg } from '../ui/dom';
+import type { MemberRow } from '../worker/member-timers';
 import type { PlacedNode } from '../worker/protocol';
 import { drawArcs } from './arcs';
 import { drawKeys, type KeyScene, pointOfKey } from './key-marks';
 import { nearest, type Point, RingLayout } from './layout';
-import { drawMessages, type Traffic } from './messages';
-import { NodeMarks, type NodeScene, type RingNode } from './node-marks';
+import { drawMessages, nearestOnWay, type Traffic, type Way } from './messages';
+import { drawLabels, NodeMarks, type NodeScene, type RingNode } from './node-marks';
 import { drawPointers } from './pointer-arrows';
 import { pointersOf } from './ring-pointers';
+import { drawTimers } from './timer-arcs';
 
 export interface RingScene extends NodeScene {
   readonly clients: readonly Address[];
@@ -22,9 +24,22 @@ export interface RingScene extends NodeScene {
   readonly placed?: readonly PlacedNode[] | undefined;
 }
 
+/** What a click selects: a host, a key, or a message by its `sent` event. */
+export type Target = { node: Address | undefined } | { key: string } | { message: number };
+
+/** How many pixels from a mark, and from the line behind a message, a click still selects it. */
+const REACH = { mark: 24, line: 8 };
+
 export class RingPicture {
   private readonly canvas = element('canvas', '');
-  private readonly layers = { arcs: svg('g', {}), keys: svg('g', {}), nodes: svg('g', {}) };
+  private readonly layers = {
+    arcs: svg('g', {}),
+    fixed: svg('g', {}),
+    nodes: svg('g', {}),
+    keys: svg('g', {}),
+    labels: svg('g', {}),
+  };
+  private ways = new Map<number, Way>();
   /** What each layer was last drawn from, as JSON. */
   private readonly inputs = new Map<string, string>();
   private layout: RingLayout | undefined;
@@ -33,30 +48,47 @@ export class RingPicture {
 
   /** @param box an element whose size comes from the style sheet */
   constructor(private readonly box: HTMLElement) {
-    box.replaceChildren(this.canvas, svg('svg', {}, ...Object.values(this.layers)));
+    const { arcs, fixed, nodes, keys, labels } = this.layers;
+    // The browser repaints a whole image, and the first two have thousands of shapes in a large cluster.
+    const images = [[arcs, fixed], [nodes], [keys, labels]].map((each) => svg('svg', {}, ...each));
+    box.replaceChildren(this.canvas, ...images);
   }
 
   /** @param scene the same object as before, if only the messages have changed */
-  draw(scene: RingScene, traffic?: Traffic): void {
+  draw(scene: RingScene, traffic?: Traffic, timers: readonly MemberRow[] = []): void {
     const pen = prepareCanvas(this.canvas, this.box.clientHeight);
     const { width, height } = pen;
     if (scene !== this.scene || width !== this.layout?.width || height !== this.layout.height)
       this.drawLayers(scene, width, height);
     const layout = this.layout!;
-    if (traffic !== undefined) drawMessages(pen, layout, traffic);
+    if (traffic !== undefined) {
+      drawTimers(pen, layout, timers, traffic.moment);
+      this.ways = drawMessages(pen, layout, traffic);
+    }
     if (scene.placed !== undefined)
       drawPointers(pen, pointersOf(scene.placed), layout.points, layout.nodeRadius);
   }
 
-  /** Returns the address of the host or the name of the key at a point of the picture. */
-  find(point: Point): Address | string | undefined {
+  find(point: Point): Target {
     const { layout, scene } = this;
-    if (layout === undefined) return undefined;
+    if (layout === undefined) return { node: undefined };
+    const hosts = Array.from(layout.points, ([node, at]) => [{ node }, at] as const);
     const keys = Array.from(
       scene?.keys?.keys ?? [],
-      ([key, turn]) => [key, pointOfKey(layout, turn)] as const,
+      ([key, turn]) => [{ key }, pointOfKey(layout, turn)] as const,
     );
-    return nearest<Address | string>([...layout.points, ...keys], point);
+    const messages = (pointOf: (way: Way) => Point) =>
+      Array.from(this.ways, ([message, way]) => [{ message }, pointOf(way)] as const);
+    return (
+      nearest(hosts, point, layout.nodeRadius) ??
+      nearest<Target>([...hosts, ...keys, ...messages(({ here }) => here)], point, REACH.mark) ??
+      // A moving message is hard to hit, but its line stays in place.
+      nearest(
+        messages((way) => nearestOnWay(way, point)),
+        point,
+        REACH.line,
+      ) ?? { node: undefined }
+    );
   }
 
   private drawLayers(scene: RingScene, width: number, height: number): void {
@@ -74,10 +106,14 @@ export class RingPicture {
       this.layers.keys.replaceChildren(...(keys ? drawKeys(layout, keys) : []));
     if (this.hasChanged('nodes', [nodes.map(({ node, zone }) => [node, zone]), ring?.checksum])) {
       this.marks = new NodeMarks(layout, scene);
-      this.layers.nodes.replaceChildren(...this.marks.elements);
+      this.layers.fixed.replaceChildren(...this.marks.fixed);
+      this.layers.nodes.replaceChildren(this.marks.members);
       this.inputs.delete('states');
     }
-    if (this.hasChanged('states', [nodes, selected])) this.marks!.update(scene);
+    if (this.hasChanged('states', [nodes, selected])) {
+      this.marks!.update(scene);
+      this.layers.labels.replaceChildren(...drawLabels(layout, scene));
+    }
   }
 
   private hasChanged(name: string, input: unknown): boolean {

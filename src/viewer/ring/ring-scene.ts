@@ -91,10 +91,12 @@ export class SceneComposer {
       walkEnd: lastToken === undefined ? undefined : lastToken / space.size,
       connected: tokens === undefined ? (placement?.replicas ?? []) : [],
     };
+    const hasKeys = this.hasRing && columns.keys.length > 1;
     const clients = columns.hosts.filter(isClient);
-    const scene = { nodes, tokens, ring, selected, clients, keys: this.hasRing ? keys : undefined };
+    const scene = { nodes, tokens, ring, selected, clients, keys: hasKeys ? keys : undefined };
     const { agreeing, running } = common;
-    const agreement = `${agreeing} of ${running} running nodes use this ring`;
+    const agreement =
+      agreeing < running ? `${agreeing} of ${running} running nodes use this ring` : '';
     const ofViewpoint = isRunning ? '' : `${nodeName(viewpoint ?? 0)} is not running`;
     const note = viewpoint !== undefined ? ofViewpoint : ring ? agreement : '';
     return { scene, placement, note };

@@ -6,16 +6,18 @@ import { hostNamesOf } from '../../scenario/model/machines';
 import { addressesOf, type Scenario } from '../../scenario/model/scenario';
 import type { ClusterState } from '../data/cluster-state';
 import { indexAfter } from '../data/event-columns';
+import type { NodeRow } from '../panels/node-table';
 import { element, findPart, svg } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { KeyRow } from '../worker/key-holdings';
+import type { MemberRow } from '../worker/member-timers';
 import type { MessageClass } from '../worker/message-classes';
 import type { PlacedNode, ViewerOutcome } from '../worker/protocol';
 import { BeliefGrid, GRID_NODES_MAX } from './belief-grid';
 import { keyCardItems } from './key-card';
 import { shorten } from './key-marks';
 import { magnify } from './magnifier';
-import { LOST_SHAPE, MESSAGE_STYLES } from './messages';
+import { LOST_SHAPE, MESSAGE_STYLES, type Traffic } from './messages';
 import type { RingNode } from './node-marks';
 import { pluginScene, RingPicture, type RingScene } from './ring-picture';
 import { describePointers, pointersOf } from './ring-pointers';
@@ -40,13 +42,17 @@ export class RingScreen {
   /** The index of the first event of each key that the ring can show. */
   private readonly firstUses: number[] = [];
 
-  /** @param onChange called when the screen needs to be drawn again */
+  /**
+   * @param onChange called when the screen needs to be drawn again
+   * @param onMessage called with the `sent` event of a message that the user has clicked
+   */
   constructor(
     private readonly view: HTMLElement,
     scenario: Scenario,
     private readonly outcome: ViewerOutcome,
     private readonly state: ClusterState,
     private readonly onChange: () => void,
+    private readonly onMessage: (sent: number) => void,
   ) {
     const { columns } = outcome;
     const { cluster } = scenario;
@@ -126,10 +132,14 @@ export class RingScreen {
   }
 
   /** @param rows the same array as before, unless a node or a belief has changed */
-  draw(rows: readonly RingNode[], moment: number, trailTicks: number): void {
+  draw(
+    rows: readonly NodeRow[],
+    traffic: Omit<Traffic, 'columns' | 'classes'>,
+    timers: readonly MemberRow[] | undefined,
+  ): void {
     const { columns, messageClasses } = this.outcome;
     const { current, drawn } = this;
-    const keyCount = bisectLeft(this.firstUses, indexAfter(columns.at, moment));
+    const keyCount = bisectLeft(this.firstUses, indexAfter(columns.at, traffic.moment));
     const inputs = [rows, current, this.holdings, this.placed, keyCount];
     this.drawn = inputs;
     if (rows !== drawn[0] || current !== drawn[1])
@@ -139,7 +149,7 @@ export class RingScreen {
     const classes = messageClasses.map((name) =>
       current.hiddenMessages.includes(name) ? undefined : name,
     );
-    this.picture.draw(this.scene!, { columns, moment, trailTicks, classes });
+    this.picture.draw(this.scene!, { ...traffic, columns, classes }, timers);
   }
 
   private compose(rows: readonly RingNode[], keyCount: number): RingScene {
@@ -204,7 +214,8 @@ export class RingScreen {
     ring.addEventListener('click', ({ clientX, clientY }) => {
       const { left, top } = ring.getBoundingClientRect();
       const found = this.picture.find({ x: clientX - left, y: clientY - top });
-      this.change(typeof found === 'string' ? { key: found } : { node: found });
+      if ('message' in found) this.onMessage(found.message);
+      else this.change(found);
     });
     findPart(view, 'beliefs').addEventListener('click', ({ offsetY }) => {
       const observer = this.grid.observerAt(offsetY);

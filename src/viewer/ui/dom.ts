@@ -57,3 +57,10 @@ export function link(text: string, onClick: () => void): HTMLButtonElement {
   created.addEventListener('click', onClick);
   return created;
 }
+
+/** Whether a key press is Enter, and does not just confirm the text of an input method. */
+export function isEnter(event: KeyboardEvent): boolean {
+  // Safari ends the composition before it sends the key, which then has only this code to show for it.
+  // eslint-disable-next-line @typescript-eslint/no-deprecated
+  return event.key === 'Enter' && !event.isComposing && event.keyCode !== 229;
+}

@@ -104,8 +104,7 @@ export async function simulate(
       shown.showFailure(data.failure);
     } else if ('storeStates' in data) shown.showStoreStates(data.storeStates, data.ring);
     else if ('keys' in data) shown.showKeys(data.keys);
-    else if ('narration' in data) shown.news.show(data.narration);
-    else shown.news.render(data.explainedNews);
+    else shown.news.show(data.narration);
   };
   simulator.onerror = ({ message }) => {
     fail(message);
@@ -141,7 +140,8 @@ function showOutcome(
   const gone = checks.find(({ isExpectedToFail, hasFailed }) => isExpectedToFail && !hasFailed);
   const other = gone ? `does not reproduce the failure of ${gone.name}: ${gone.text}` : summary;
   const text = isReproduced ? `reproduces the failure of ${failed.join(', ')}` : other;
-  verdict.textContent = recorded?.notes.join(' ') ?? `The run ${text}.`;
+  const hasVerdict = checks.length > 0 || result !== 'pass';
+  verdict.textContent = recorded?.notes.join(' ') ?? (hasVerdict ? `The run ${text}.` : '');
   verdict.classList.add(recorded !== undefined ? 'muted' : isReproduced ? 'fail' : result);
   const steps = faults.length + (scenario.schedule?.steps.length ?? 0);
   if (shrinkCommand !== undefined && failed.length > 0 && steps > 1) {

@@ -1,16 +1,16 @@
 /** Explains why a node stored a copy of a key, or dropped the key. */
 
-import { describeEvent } from '../../explain/format/describe-event';
 import { joinWithAnd } from '../../common/join-with-and';
 import { storesKey } from '../../analysis/state/replica-effects';
 import { formatTime } from '../../common/time-format';
 import type { History } from '../../history/history';
+import type { RunRecord } from '../../history/run';
 import { type Address, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import type { Scenario } from '../../scenario/model/scenario';
 import { ClusterState } from '../data/cluster-state';
 import { buildColumns, type EventColumns } from '../data/event-columns';
 import { RingViews } from '../data/ring-views';
+import { plainWords } from './plain-words';
 
 const RING_CHANGES = ['joined', 'returned', 'removed', 'left', 'ringChanged'];
 /** How many of a node's ring changes are searched for the one that moved a key. */
@@ -23,9 +23,9 @@ export class KeyMoves {
 
   constructor(
     private readonly history: History,
-    private readonly scenario: Scenario,
+    private readonly run: RunRecord,
   ) {
-    const { cluster } = scenario;
+    const { cluster } = run.scenario;
     this.columns = buildColumns(history);
     this.state = new ClusterState(this.columns, cluster.nodes, cluster.recorded?.all);
     this.rings = new RingViews(cluster, this.state);
@@ -87,7 +87,9 @@ export class KeyMoves {
         const [was, is] = [old, now].map((nodes) => joinWithAnd(nodes.map(nodeName)));
         const role = isReplica ? 'is now' : 'is no longer';
         const rank = now.length === 1 ? 'the first node' : `among the first ${now.length} nodes`;
-        const rule = this.scenario.cluster.zones ? 'a replica' : `${rank} clockwise from the key`;
+        const rule = this.run.scenario.cluster.zones
+          ? 'a replica'
+          : `${rank} clockwise from the key`;
         return `${this.describe(i)}. In ${nodeName(observer)}'s ring, ${nodeName(subject)} ${role} ${rule}, so the key moves from ${was!} to ${is!}.`;
       }
       if (isReplica && kind === 'returned' && columns.peer[i] === subject)
@@ -98,16 +100,14 @@ export class KeyMoves {
 
   private replicasAt(index: number, observer: Address, key: number): Address[] {
     this.state.goTo(index);
-    const count = this.scenario.cluster.store!.replicas;
+    const count = this.run.scenario.cluster.store!.replicas;
     const owners = this.rings.ringOf(observer).preferenceList(this.columns.keys[key]!, count);
     return owners.map(({ address }) => address);
   }
 
   private describe(index: number): string {
-    const { scenario } = this;
     const event = this.history.at(index)!;
-    const what = describeEvent(event, { tickMicros: scenario.tickMicros, faults: [], scenario });
-    return `At ${formatTime(event.time, scenario.tickMicros)}, ${what}`;
+    return `At ${formatTime(event.time, this.run.scenario.tickMicros)}, ${plainWords(event, this.run)}`;
   }
 
   private isStore(index: number): boolean {

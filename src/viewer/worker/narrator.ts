@@ -1,96 +1,114 @@
-/** Says in one sentence what an event did, and why if the run's events show it. */
+/** Writes the caption of an event: what happened, and why if the run's events show it. */
 
-import { describeEvent } from '../../explain/format/describe-event';
-import { describeFault } from '../../explain/format/describe-fault';
-import { renamerOf, withHostNames } from '../../explain/format/host-names';
-import { timedPlanOf } from '../../explain/times';
-import { sectionOf } from '../../explain/types';
-import type { SimulationEvent } from '../../history/event';
+import { formatDuration, formatTime } from '../../common/time-format';
+import type { MemberEvent, SimulationEvent, SuspicionEvent } from '../../history/event';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
-import { drive } from '../../run/drive';
-import { analyze, type Source } from '../../run/sources/source';
-import { stored } from '../../run/sources/stored';
-import type { Step, Task } from '../../run/task';
-import { hasUserCode } from '../../scenario/model/under-test';
-import { explainOneEvent } from './failures';
+import type { BuiltInMembershipOptions } from '../../membership/protocols';
+import { listOf } from '../data/describe-partition';
+import { Conditions } from './conditions';
 import { KeyMoves } from './key-moves';
-import type { Narration } from './protocol';
-
-/** The kinds of event for which `explain` gives a reason. */
-const EXPLAINED = ['suspected', 'removed', 'completed', 'answered', 'hinted'];
-/** The kinds of event in which a node takes in news about a member. */
-const LEARNED = ['aliveAgain', 'joined', 'returned', 'left'];
-
-/** The number of steps of a rerun after which the worker looks for other requests. */
-const SLICE_STEPS = 10;
+import type { MemberTimers } from './member-timers';
+import { MessageCaptions } from './message-caption';
+import { OperationCaptions } from './operation-caption';
+import { plainWords } from './plain-words';
+import type { Narration, NarrationRequest } from './protocol';
 
 export class Narrator {
   private moves: KeyMoves | undefined;
+  private readonly conditions: Conditions;
+  private readonly operations: OperationCaptions;
+  private readonly messages: MessageCaptions;
 
-  /** @param live simulates the run again; undefined for a recording */
+  /** @param timers undefined for a recording */
   constructor(
     private readonly history: History,
     private readonly run: RunRecord,
-    private readonly live: Source | undefined,
-  ) {}
-
-  /** Returns the sentence, with the cause if finding it takes no rerun. */
-  tell(index: number): Narration {
-    const event = this.history.at(index)!;
-    return { event: index, what: this.describe(event), why: this.causeOf(event) };
+    timers: MemberTimers | undefined,
+  ) {
+    this.conditions = new Conditions(history, run);
+    this.operations = new OperationCaptions(history, run.scenario.cluster, this.conditions);
+    this.messages = new MessageCaptions(history, run.scenario, timers);
   }
 
-  /** Returns the reason that `explain` gives, if any. It yields between slices of the rerun. */
-  *explain(index: number): Generator<void, string> {
-    const { history, run, live } = this;
-    // The explanation of an event in the user's code is a list of steps, and takes several reruns.
-    if (live === undefined || hasUserCode(run.scenario)) return '';
-    if (!EXPLAINED.includes(history.at(index)!.kind)) return '';
-    const source = stored(history, { ...run, omitsIds: true }, live);
-    const task = analyze(source, explainOneEvent(run, index + 1));
-    let next = task.next();
-    while (next.done !== true) {
-      yield;
-      next = drive(sliceOf(task, next));
+  tell({ narrate, until = narrate }: NarrationRequest): Narration {
+    const { what, why } = this.captionOf(this.history.at(narrate)!, until);
+    return { event: narrate, what, why: why.join(' ') };
+  }
+
+  private captionOf(event: SimulationEvent, until: number): { what: string; why: string[] } {
+    if (event.kind === 'sent') return this.messages.describe(event, this.history.at(until));
+    if (event.kind === 'asked' || event.kind === 'invoked')
+      return this.operations.inFlight(event, until);
+    const members = this.membersOf(event);
+    const time = formatTime(event.time, this.run.scenario.tickMicros);
+    const what = `At ${time}, ${plainWords(event, this.run, listOf(members))}.`;
+    return { what, why: this.causeOf(event, members) };
+  }
+
+  /** Returns the members of an event, and of the like events that its handler has logged before. */
+  private membersOf({ id, kind, cause, node }: SimulationEvent): string[] {
+    const members = [];
+    for (let i = id - 1; cause > 0 && this.history.at(i)?.cause === cause; i--) {
+      const each = this.history.at(i)!;
+      if (each.kind === kind && 'member' in each && each.member !== node)
+        members.unshift(each.member);
     }
-    return sectionOf(next.value, 'headline')?.why ?? '';
+    return members;
   }
 
-  private describe(event: SimulationEvent): string {
-    const { scenario, plan } = this.run;
-    const step = plan.faults.find(({ id }) => event.kind === 'changed' && id === event.step);
-    if (step !== undefined) {
-      const fault = renamerOf(scenario)(describeFault(step, scenario.tickMicros));
-      // Only the description of a heal is a clause.
-      return 'heal' in step ? fault : `a step took effect: ${fault}`;
+  private causeOf(event: SimulationEvent, members: readonly string[]): string[] {
+    const trigger = this.history.at(event.cause - 1);
+    const informant = trigger?.kind === 'delivered' ? trigger.from : undefined;
+    switch (event.kind) {
+      case 'copied':
+      case 'handedOff':
+        return [(this.moves ??= new KeyMoves(this.history, this.run)).explain(event.id - 1)];
+      case 'answered':
+      case 'completed':
+        return this.operations.explain(event);
+      case 'suspected':
+      case 'removed':
+        return [
+          ...this.describeTimeout(event, listOf(members), informant),
+          ...this.conditions.describe(members, event),
+        ];
+      case 'aliveAgain':
+      case 'joined':
+      case 'returned':
+      case 'left':
+        return informant === undefined ? [] : [`The news came in a message from ${informant}.`];
+      default:
+        return [];
     }
-    const style = { ...timedPlanOf(this.run), omitsIds: true };
-    return describeEvent(withHostNames(event, scenario), style);
   }
 
-  private causeOf(event: SimulationEvent): string {
-    const { history, run } = this;
-    if (event.kind === 'copied' || event.kind === 'handedOff')
-      return (this.moves ??= new KeyMoves(history, run.scenario)).explain(event.id - 1);
-    const cause = history.at(event.cause - 1);
-    if (!LEARNED.includes(event.kind) || cause?.kind !== 'delivered') return '';
-    return `It learned this from ${cause.from}'s ${cause.type} message.`;
-  }
-}
-
-/** Continues a task for a few steps, and returns where it has stopped. */
-function* sliceOf<T>(task: Task<T>, from: IteratorResult<Step, T>): Task<IteratorResult<Step, T>> {
-  let next = from;
-  for (let steps = 0; steps < SLICE_STEPS && next.done !== true; steps++) {
-    let result: unknown;
-    try {
-      result = yield next.value;
-    } catch (error) {
-      next = task.throw(error);
-      continue;
+  private describeTimeout(
+    { kind, node }: MemberEvent | SuspicionEvent,
+    members: string,
+    informant: string | undefined,
+  ): string[] {
+    const { cluster, tickMicros } = this.run.scenario;
+    const options = cluster.membership as BuiltInMembershipOptions;
+    const isRemoval = kind === 'removed';
+    switch (options.protocol) {
+      case 'heartbeat': {
+        const limit = formatDuration(
+          isRemoval ? options.removeTicks : options.failTicks,
+          tickMicros,
+        );
+        return [`No new heartbeat of ${members} had reached ${node} within the limit of ${limit}.`];
+      }
+      case 'phi':
+        return [`No heartbeat of ${members} had reached ${node} for unusually long.`];
+      case 'swim':
+      case 'lifeguard':
+        if (informant !== undefined) return [`The news came in a message from ${informant}.`];
+        return isRemoval
+          ? [`${node} had not heard in time that ${members} denied the suspicion.`]
+          : [`${members} did not answer ${node}'s probe in time.`];
+      default:
+        return [];
     }
-    next = task.next(result);
   }
-  return next;
 }

@@ -15,6 +15,7 @@ import type { Shape } from '../diagram/story-diagram';
 import type { ScriptedResult } from './scripted-results';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
+import type { MemberTable } from './member-timers';
 import type { MessageClass } from './message-classes';
 import type { ByPlugin } from '../../scenario/builder/plugins';
 
@@ -206,17 +207,20 @@ export type WorkerRequest =
   | NarrationRequest
   | NodeStateRequest;
 
-/** Requests a sentence about the event at index `narrate`. */
+/** Requests the caption of the event at index `narrate`. */
 export interface NarrationRequest {
   readonly narrate: number;
-  /** Whether to rerun the simulation for the cause, which then follows as `explainedNews`. */
-  readonly mayRerun: boolean;
+  /**
+   * For the start of an operation, the index of the latest event. For a message, that of the event
+   * that ends its flight, or -1.
+   */
+  readonly until?: number;
 }
 
 export interface Narration {
   readonly event: number;
   readonly what: string;
-  /** Empty if the cause is not known, or not yet. */
+  /** Empty if the cause is not known. */
   readonly why: string;
 }
 
@@ -237,6 +241,8 @@ export interface NodeStateResponse {
   readonly node: Address;
   /** The node's internal state as plain data, or undefined if the node is down. */
   readonly state: unknown;
+  /** For a failure detector whose timers the viewer knows, what replaces `members` in `state`. */
+  readonly table?: MemberTable | undefined;
 }
 
 /** Requests the keys and their replicas' values just before the event at index `keysAt`. */
@@ -261,6 +267,5 @@ export type WorkerResponse =
     }
   | { readonly keys: KeysResponse }
   | { readonly narration: Narration }
-  | { readonly explainedNews: Narration }
   | { readonly nodeState: NodeStateResponse }
   | { readonly problem: string };

@@ -1,10 +1,9 @@
 /** Describes how each operation that a scenario lists has ended. */
 
-import { describeResult } from '../../explain/format/describe-event';
-import { quoteValue } from '../../common/quote-value';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import { nodeName } from '../../host/base/address';
+import { nameOperation, verdictOf } from './plain-words';
 
 export interface ScriptedResult {
   /** The id of the operation. */
@@ -21,17 +20,12 @@ export function scriptedResults(history: History, { plan }: RunRecord): Scripted
   const byRequest = new Map(ends.map((event) => [event.request, event]));
   return plan.operations.map(({ id, at, request, operation, key, coordinator }) => {
     const through = coordinator === undefined ? '' : ` through ${nodeName(coordinator)}`;
-    const name = `The ${operation === 'put' ? 'write' : operation} of ${quoteValue(key)}${through}`;
+    const name = `The ${nameOperation({ operation, key })}${through}`;
     const end = byRequest.get(request);
     if (end === undefined) {
       const why = coordinator === undefined ? 'its coordinator was down' : 'it got no answer';
       return { id, at, text: `${name} failed: ${why}.` };
     }
-    const { outcome, reason, siblings = [] } = end;
-    const values = siblings.length > 1 && `returned ${siblings.map(quoteValue).join(' and ')}`;
-    const why = outcome === 'ok' || ['', 'no such key'].includes(reason) ? '' : `: ${reason}`;
-    const unknown = operation === 'read' ? 'failed' : 'may or may not have taken effect';
-    const result = outcome === 'unknown' ? unknown : values || describeResult(end);
-    return { id, at: end.time, text: `${name} ${result}${why}.` };
+    return { id, at: end.time, text: `${name} ${verdictOf(end)}.` };
   });
 }
