@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Once a second, each node raises its heartbeat, a counter, and gossips the heartbeats that it
-# knows. It suspects a member after 4 s without a new heartbeat, and removes it after 10 s. Silence
-# is the only evidence, so a node that is cut off looks dead.
+# knows. It suspects a peer after 4 s without a new heartbeat, and removes it after 10 s. Silence is
+# the only evidence, so a node that is cut off looks dead.
 #
-# 1. Click n1. Its table, and the wedge around each member, show how soon n1 will suspect and remove
-#    that member, unless a new heartbeat arrives. Click a gray dot, a gossip message, to see what it
+# 1. Click n1. Its table, and the wedge around each peer, show how soon n1 will suspect and remove
+#    that peer, unless a new heartbeat arrives. Click a gray dot, a gossip message, to see what it
 #    carries.
-# 2. Press Play. n3 is cut off at 8 s. It is alive, yet by 14 s the others suspect it, and it
-#    suspects them. The network heals at 15 s, and by 18 s new heartbeats have ended every
+# 2. Press Play. n3 is cut off at 8 s. It is alive, yet by 14 s the others suspect it. Click n3: it
+#    suspects them too. The network heals at 15 s, and by 18 s new heartbeats have ended every
 #    suspicion.
 # 3. n4 crashes at 20 s. By 27 s, the others suspect it. It stays silent, so by 33 s they have
 #    removed it.

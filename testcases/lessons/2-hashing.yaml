@@ -3,8 +3,8 @@
 # diamond, belongs to the first node clockwise from it. A new node takes over only the arc that ends
 # at its token, so most keys stay where they are.
 #
-# 1. Press Play. n5 joins at 8 s, between the key plum and its owner, n2. n5 is now the first node
-#    after plum, so by 11 s plum has moved from n2 to n5. No other key moves.
+# 1. Press Play. n5 starts at 8 s, and joins between the key plum and its owner, n2. n5 is now the
+#    first node after plum, so by 11 s plum has moved from n2 to n5. No other key moves.
 # 2. Go to 15 s, and click Add a node. n6 lands between plum and n5, so by 18 s plum has moved to
 #    n6.
 # 3. Go to 20 s, click n1, and click Crash. Go to 30 s, click pear, and click Read. The read finds

@@ -6,8 +6,8 @@
 # 1. Press Play. n3 is cut off from 8 s to 11 s, and misses the write at 9 s that turns the key
 #    mango from green to ripe. At 14 s, n3 begins a read of mango. Its own copy is stale, but it
 #    waits for a second answer, and by 15 s it has returned ripe.
-# 2. Change `r: 2` to `r: 1`, and go to 14 s. One answer is now enough, so n3 returns its own stale
-#    value, green. Then change `r: 1` to `r: 2` again.
+# 2. To lower R, change `r: 2` to `r: 1`. Go to 14 s: one answer is now enough, so n3 returns its
+#    own stale value, green. Then change `r: 1` to `r: 2` again.
 # 3. Go to 20 s. Click n1 and Crash, then n2 and Crash, and then click Read. Only one replica
 #    answers, which is no quorum, so the read fails.
 name: Quorums

@@ -73,24 +73,25 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
       return tab.page.getByText(`tick 0, event ${id}`, { exact: true }).waitFor();
     };
     await tab.page.locator('.slider').press('Home');
-    await tab.page.keyboard.press('ArrowRight');
+    await tab.page.keyboard.press('Shift+ArrowRight');
     await chosen(2);
-    await tab.page.keyboard.press('ArrowRight');
+    await tab.page.keyboard.press('Shift+ArrowRight');
     await chosen(3);
-    await tab.page.keyboard.press('ArrowLeft');
+    await tab.page.keyboard.press('Shift+ArrowLeft');
     await chosen(2);
 
     const now = tab.page.locator('.now');
-    expect(await now.textContent()).toBe('tick 0');
+    expect(await now.inputValue()).toBe('tick 0');
     await tab.page.keyboard.press('Space');
-    await tab.page.locator('.now', { hasText: /^tick [1-9]/ }).waitFor();
+    await tab.page.locator('.slider[aria-valuetext]:not([aria-valuetext="tick 0"])').waitFor();
     await tab.page.getByLabel('Pause').click();
     await tab.page.getByLabel('Play').waitFor();
 
     await tab.page.locator('.slider').fill('300.5');
     await tab.page.locator('.event', { hasText: /^Click an event/ }).waitFor();
     await tab.page.locator('.nodes').getByText('n3', { exact: true }).click();
-    await tab.page.locator('.inside', { hasText: /State of n3.*incarnation.*n3alive0/s }).waitFor();
+    await tab.page.locator('.members', { hasText: /n2\d+\d ticks?\d+ ticksn3\d+itself/ }).waitFor();
+    await tab.page.locator('.inside', { hasText: /State of n3.*records/s }).waitFor();
     await tab.page.locator('.diagram').click({ position: { x: 300, y: 100 } });
     await tab.page.locator('.story', { hasText: 'Causes, latest first' }).waitFor();
   });
@@ -103,7 +104,7 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     await page.locator('.hint', { hasText: /^\d+ ms/ }).waitFor();
 
     for (let times = 0; times < 3; times++) await page.getByLabel('Zoom in').click();
-    const now = await page.locator('.now').textContent();
+    const now = await page.locator('.now').inputValue();
     const diagram = page.locator('.diagram');
     await diagram.scrollIntoViewIfNeeded();
     const picture = async () => (await diagram.screenshot()).toString('base64');
@@ -118,7 +119,7 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     const before = await picture();
     expect(await dragged(-120)).not.toBe(before);
     expect(await dragged(120)).toBe(before);
-    expect(await page.locator('.now').textContent()).toBe(now);
+    expect(await page.locator('.now').inputValue()).toBe(now);
   });
 
   test('opens two runs where they diverge and steps through them together', async () => {
@@ -133,7 +134,7 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     await told.nth(1).waitFor();
 
     await tab.page.locator('.slider').press('Home');
-    await tab.page.keyboard.press('ArrowRight');
+    await tab.page.keyboard.press('Shift+ArrowRight');
     await tab.page.getByText('0 s, event 2', { exact: true }).nth(1).waitFor();
   });
 
@@ -156,11 +157,11 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
       expect(await width()).toBe(390);
     }
     await tab.page.keyboard.press('Escape');
-    await tab.page.keyboard.press('ArrowLeft');
+    await tab.page.keyboard.press('Shift+ArrowLeft');
     await tab.page.getByText('Full explanation').click();
     await tab.page.locator('.story pre', { hasText: 'event' }).waitFor();
     await tab.page.locator('.nodes').getByText('n2', { exact: true }).click();
-    await tab.page.locator('.node-state', { hasText: 'members' }).waitFor();
+    await tab.page.locator('.members', { hasText: 'itself' }).waitFor();
     expect(await width()).toBe(390);
   });
 
@@ -169,7 +170,7 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     const cart = tab.page.locator('.keys').getByText('cart', { exact: true });
     await cart.press('Enter');
     expect(await tab.page.getByLabel('Filter keys').inputValue()).toBe('cart');
-    await tab.page.keyboard.press('ArrowLeft');
+    await tab.page.keyboard.press('Shift+ArrowLeft');
     await tab.page.locator('.event', { hasText: 'replicaReply' }).waitFor();
     await tab.page.locator('.keys .link:focus', { hasText: 'cart' }).waitFor();
   });

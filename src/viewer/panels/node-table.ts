@@ -47,7 +47,7 @@ function commonDoubt(seen: PeerStatusCounts, isUp: boolean, hasPartialViews: boo
   const half = (Number(isUp) + known + suspected + removed + unknown) / 2;
   if (removed > half) return 'removed';
   if (removed + suspected > half) return 'suspected';
-  return removed + suspected + unknown > half ? 'unknown to most' : '';
+  return removed + suspected + unknown > half ? 'unknown' : '';
 }
 
 /**

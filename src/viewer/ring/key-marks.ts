@@ -44,7 +44,9 @@ export function drawKeys(layout: RingLayout, scene: KeyScene): SVGElement[] {
     const { x, y } = points.get(key)!;
     const d = `M${x - r} ${y}l${r} ${-r}l${r} ${r}l${-r} ${r}z`;
     if (isFew || key === selected)
-      labels.place([[shorten(key), style]], points.get(key)!, turn, true);
+      labels
+        .place([[shorten(key), style]], points.get(key)!, turn, true)
+        ?.setAttribute('data-names', key);
     return svg('path', { class: `key-mark ${style}`, d, 'data-key': key }, svg('title', {}, key));
   });
   return [...drawWalk(layout, scene), ...labels.elements, ...marks.reverse()];

@@ -1,6 +1,6 @@
 /** Places each label beside its mark, where it covers nothing. One that finds no room is left out. */
 
-import { cross } from 'd3-array';
+import { cross, range } from 'd3-array';
 import { measureText } from '../ui/canvas';
 import { svg } from '../ui/dom';
 import { BAND_WIDTH, type Point, type RingLayout } from './layout';
@@ -11,7 +11,7 @@ const LINE_HEIGHT = 14;
 /** Where a label looks for room, best first: pixels from its mark, and turns from straight ahead. */
 const PLACES = cross(
   [2, 9, 18, 32, 48, 64],
-  [0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5, 6, -6].map((step) => step / 20),
+  range(33).map((i) => (Math.ceil(i / 2) * (-1) ** i) / 48),
 );
 /** A label that is further from its mark needs a line that leads there. */
 const BESIDE = 9;
@@ -41,13 +41,26 @@ export class Labels {
     private readonly markRadius: number,
   ) {}
 
+  /** Keeps labels off a small mark that has no label of its own. */
+  avoid(center: Point, radius: number): void {
+    this.taken.push({ ...center, halfWidth: radius, halfHeight: radius });
+  }
+
   /**
-   * Adds the label of the mark at an angle, and returns whether it has found room.
+   * Adds the label of the mark at an angle, and returns it if it has found room.
    * @param mayLead whether the label may stand apart, at the end of a line
    */
-  place(lines: readonly LabelLine[], mark: Point, turn: number, mayLead: boolean): boolean {
+  place(
+    lines: readonly LabelLine[],
+    mark: Point,
+    turn: number,
+    mayLead: boolean,
+  ): SVGElement | undefined {
     const { markRadius } = this;
-    const halfWidth = (BOLD * Math.max(...lines.map(([text]) => measureText(text)))) / 2;
+    const widths = lines.map(
+      ([text, style]) => measureText(text) * (style.includes('strong') ? BOLD : 1),
+    );
+    const halfWidth = Math.max(...widths) / 2;
     const halfHeight = (lines.length * LINE_HEIGHT) / 2 + 1;
     for (const [gap, swing] of PLACES) {
       if (gap > BESIDE && !mayLead) break;
@@ -71,9 +84,9 @@ export class Labels {
         svg('text', { class: style, x, y: y + (i + 0.5 - lines.length / 2) * LINE_HEIGHT }, text),
       );
       this.elements.push(svg('g', { class: 'label' }, ...texts));
-      return true;
+      return this.elements.at(-1);
     }
-    return false;
+    return undefined;
   }
 
   /** Whether a box is inside the picture, and clear of the band and of other labels. */

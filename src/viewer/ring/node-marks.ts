@@ -44,6 +44,7 @@ const ROOMY_RADIUS = 17;
 /** In a larger cluster, only the nodes that stand out get a label. */
 const LABELS_MAX = 12;
 const CLIENT_LABELS_MAX = 8;
+const BADGE_RADIUS = 7.5;
 
 export function roleOf(rank: number): string {
   return ROLES[rank] ?? `replica ${rank + 1}`;
@@ -87,6 +88,12 @@ export function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
   const { nodes, selected } = scene;
   const { nodeRadius, markRadius, points, angles } = layout;
   const labels = new Labels(layout, -1, [...points.values()], markRadius);
+  const offset = badgeOffset(nodeRadius);
+  for (const { node, replica } of nodes) {
+    const { x, y } = points.get(node)!;
+    if (replica !== undefined && nodeRadius >= NAMED_RADIUS)
+      labels.avoid({ x: x + offset, y: y - offset }, BADGE_RADIUS);
+  }
   const weightOf = ({ node, state, doubt, replica }: RingNode) =>
     4 * Number(state !== 'up' && state !== 'not started') +
     2 * Number(node === selected || replica !== undefined) +
@@ -97,10 +104,14 @@ export function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
     .slice(0, LABELS_MAX);
   for (const each of labeled) {
     const lines = linesOf(each, scene, nodeRadius);
-    const place = (count: number, mayLead: boolean) =>
-      labels.place(lines.slice(0, count), points.get(each.node)!, angles.get(each.node)!, mayLead);
-    if (lines.length === 0 || (nodeRadius >= NAMED_RADIUS && place(lines.length, false))) continue;
-    if (!place(lines.length, true)) place(1, true);
+    if (lines.length === 0) continue;
+    const place = (some: readonly LabelLine[], mayLead: boolean) =>
+      labels.place(some, points.get(each.node)!, angles.get(each.node)!, mayLead);
+    // A narrower label, with the name on a line of its own, may still fit beside the node.
+    const [[text, style], ...rest] = lines as [LabelLine, ...LabelLine[]];
+    const narrow = [...text.split(/(?<=^\S+) /).map((part): LabelLine => [part, style]), ...rest];
+    const isBeside = nodeRadius >= NAMED_RADIUS && (place(lines, false) ?? place(narrow, false));
+    if (!isBeside && !place(lines, true)) place(lines.slice(0, 1), true);
   }
   return labels.elements;
 }
@@ -175,13 +186,18 @@ function drawNode(layout: RingLayout, shown: RingNode, scene: NodeScene): SVGEle
   if (hasShare) parts.push(svg('text', { class: 'share', y: 6.5 }, formatShare(ring, node)));
   if (replica !== undefined && !isNamed) parts.push(svg('circle', { class: 'walk', r: r + 1 }));
   if (replica !== undefined && isNamed) {
-    const offset = 0.6 * r + 5;
+    const offset = badgeOffset(r);
     const badge = {
       class: `badge ${replica.holds ? 'holds' : ''}`,
       transform: `translate(${offset} ${-offset})`,
     };
     parts.push(
-      svg('g', badge, svg('circle', { r: 7.5 }), svg('text', {}, String(replica.rank + 1))),
+      svg(
+        'g',
+        badge,
+        svg('circle', { r: BADGE_RADIUS }),
+        svg('text', {}, String(replica.rank + 1)),
+      ),
     );
   }
   const attributes = { transform: `translate(${x} ${y})`, style: hueStyle(node) };
@@ -195,6 +211,11 @@ function drawNode(layout: RingLayout, shown: RingNode, scene: NodeScene): SVGEle
     },
     ...parts,
   );
+}
+
+/** Returns how far above and to the right of a node's center its number as a replica is. */
+function badgeOffset(nodeRadius: number): number {
+  return 0.6 * nodeRadius + 5;
 }
 
 /** Returns the path of a cross for a node that is down, bars for a pause, or a slash for a cut. */

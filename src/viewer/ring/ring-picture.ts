@@ -80,7 +80,7 @@ export class RingPicture {
     const messages = (pointOf: (way: Way) => Point) =>
       Array.from(this.ways, ([message, way]) => [{ message }, pointOf(way)] as const);
     return (
-      nearest(hosts, point, layout.nodeRadius) ??
+      nearest(hosts, point, layout.markRadius) ??
       nearest<Target>([...hosts, ...keys, ...messages(({ here }) => here)], point, REACH.mark) ??
       // A moving message is hard to hit, but its line stays in place.
       nearest(

@@ -211,9 +211,11 @@ export class RingScreen {
       this.change({ hiddenMessages: Array.from(boxes, ({ value }) => value as MessageClass) });
     });
     const ring = findPart(view, 'ring');
-    ring.addEventListener('click', ({ clientX, clientY }) => {
+    ring.addEventListener('click', ({ clientX, clientY, target }) => {
       const { left, top } = ring.getBoundingClientRect();
-      const found = this.picture.find({ x: clientX - left, y: clientY - top });
+      const key = (target as Element).closest<SVGElement>('[data-names]')?.dataset['names'];
+      const found =
+        key !== undefined ? { key } : this.picture.find({ x: clientX - left, y: clientY - top });
       if ('message' in found) this.onMessage(found.message);
       else this.change(found);
     });

@@ -14,7 +14,8 @@ import { describePartition } from '../data/describe-partition';
 
 /** @param members names the event's member, or all that its handler has treated alike */
 export function plainWords(event: SimulationEvent, run: RunRecord, members = ''): string {
-  const { node = '' } = event;
+  const named = withHostNames(event, run.scenario);
+  const { node = '' } = named;
   const whom = members || ('member' in event ? event.member : '');
   switch (event.kind) {
     case 'changed':
@@ -37,10 +38,7 @@ export function plainWords(event: SimulationEvent, run: RunRecord, members = '')
     case 'completed':
       return `the ${nameOperation(event)} through ${node} ${verdictOf(event)}`;
     default:
-      return describeEvent(withHostNames(event, run.scenario), {
-        ...timedPlanOf(run),
-        omitsIds: true,
-      });
+      return describeEvent(named, { ...timedPlanOf(run), omitsIds: true });
   }
 }
 

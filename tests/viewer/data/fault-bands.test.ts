@@ -7,7 +7,7 @@ test.each([
   [
     'a partition lasts until it heals',
     '{ at: 1s, partition: { groups: [[n1], [n2, n3]], for: 1s } }',
-    ['network partition n1 | n2 n3 1000-2000'],
+    ['n1 cut off from n2 and n3 1000-2000'],
   ],
   [
     'a crash lasts until the restart or the end of the run',

@@ -16,7 +16,10 @@ test('counts each operation and membership change once, in the bucket where it h
   const counted = [sum(ok), sum(notFound) + sum(fail), sum(unknown)];
   expect(counted).toEqual(
     ['ok', 'fail', 'unknown'].map((name) => {
-      return operations.filter(({ outcome }) => outcome === name).length;
+      return operations.filter(({ operation, outcome }) => {
+        // A read without a result has failed.
+        return (operation === 'read' && outcome === 'unknown' ? 'fail' : outcome) === name;
+      }).length;
     }),
   );
   expect(counted[0]).toBeGreaterThan(0);

@@ -45,7 +45,7 @@ describeInBrowser("the playground's menu, layout and controls in a browser", () 
     await rerun(() => action('Add a node').click());
     expect(await tab.page.locator('.verdict').textContent()).toContain('failed');
     expect(await tab.page.locator('.explaining, .failure-panel:visible').count()).toBe(0);
-    expect(await tab.page.locator('.now').textContent()).toBe('12 s');
+    expect(await tab.page.locator('.now').inputValue()).toBe('12 s');
   });
 
   test('a lesson, its text and the ring fit the first screen, and a narrow one', async () => {
@@ -73,7 +73,7 @@ describeInBrowser("the playground's menu, layout and controls in a browser", () 
       'Lesson 4: Quorums',
     ]);
     expect(await groups.last().getAttribute('label')).not.toBe('Other scenarios');
-    expect(await tab.page.locator('#lesson li').first().textContent()).toMatch(/^Press Play\. n3/);
+    expect(await tab.page.locator('#lesson li').first().textContent()).toMatch(/^Click n1\./);
     const { fingerprint: printed } = await runCli(
       a.here,
       ...['run', 'testcases/lessons/1-gossip.yaml', '--no-logs'],

@@ -14,9 +14,9 @@ export function playgroundPerTest() {
   const note = () => tab.page.locator('#action-note').textContent();
   const ready = () => tab.page.locator('#action-add[aria-disabled=false]').waitFor();
 
-  async function open(file?: string): Promise<void> {
+  async function open(file?: string, size = { width: 1280, height: 800 }): Promise<void> {
     await runCli(a.here, 'view', '--out', 'playground.html', '--no-open');
-    await tab.page.setViewportSize({ width: 1280, height: 800 });
+    await tab.page.setViewportSize(size);
     const { href } = pathToFileURL(a.here.at('playground.html'));
     await tab.page.goto(file === undefined ? href : `${href}#file=${file}`);
     await ready();

@@ -83,7 +83,7 @@ describeInBrowser('the playground in a browser', () => {
     await tab.page.goto(link);
     await tab.page.locator('h1', { hasText: '</script><img src=x>' }).waitFor();
     await tab.page.locator('.facts', { hasText: facts! }).waitFor();
-    await tab.page.goto(link.slice(0, -9));
+    await tab.page.goto(link.slice(0, -30));
     await tab.page.getByText('Cannot open this link: it is truncated').waitFor();
   });
 });

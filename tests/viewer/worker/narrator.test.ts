@@ -1,27 +1,34 @@
-import { type EventFilter, History } from '../../../src/history/history';
-import { drive } from '../../../src/run/drive';
-import { runAndCheck } from '../../../src/run/run-and-check';
-import { simulated } from '../../../src/run/sources/simulated';
+import type { EventFilter } from '../../../src/history/history';
+import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { Narrator } from '../../../src/viewer/worker/narrator';
-import { scenarioOf } from '../../support/yaml-files';
+import { viewedRun } from './viewed-run';
 
-/** With the course's hash, `apple` is on n6, n4 and n5, and n1 comes next. */
-function narrate(filter: EventFilter, cluster: string, faults: string, more = ''): string {
-  const scenario = scenarioOf(`duration: 20s
+/**
+ * Returns the caption of each event that matches. With the course's hash, `apple` is on n6, n4 and
+ * n5, and n1 comes next.
+ */
+function captions(filter: EventFilter, cluster: string, faults: string, more = '', most = 1) {
+  const { history, run, timers } = viewedRun(`duration: 20s
 cluster: { nodes: 6, ${cluster} }
 network: { latency: 20ms }
 workload: { operations: [{ at: 3s, operation: put, key: apple, value: red, coordinator: n4 }, ${more}] }
 faults: [${faults}]`);
-  const history = new History('messages');
-  const source = simulated({ scenario, seed: '1' });
-  const { run } = drive(runAndCheck(scenario, source, [history]));
-  const narrator = new Narrator(history, run, source);
-  const index = history.where(filter)[0]!.id - 1;
-  const { what, why } = narrator.tell(index);
-  const work = narrator.explain(index);
-  let step = work.next();
-  while (step.done !== true) step = work.next();
-  return `${what}. ${why}${step.value}`;
+  const narrator = new Narrator(history, run, timers);
+  const { end } = buildColumns(history);
+  return history
+    .where(filter)
+    .slice(0, most)
+    .map(({ id, kind }) => {
+      const { what, why } = narrator.tell({
+        narrate: id - 1,
+        until: kind === 'sent' ? end[id - 1]! : id - 1,
+      });
+      return `${what} ${why}`.trim();
+    });
+}
+
+function narrate(filter: EventFilter, cluster: string, faults: string, more = ''): string {
+  return captions(filter, cluster, faults, more)[0]!;
 }
 
 const AUTO = 'membership: { fail: 2s, remove: 4s }, replication: { n: 3 }, ring: auto';
@@ -31,10 +38,10 @@ const COPY = { kind: 'copied' } as const;
 test('names the change of the ring that moved a key, there and back', () => {
   const faults = '{ at: 4s, crash: n6 }, { at: 14s, start: n6 }';
   expect(narrate(COPY, AUTO, faults)).toMatch(
-    /^n1 stored a copy of "apple" from (n\d)\. At [\d.]+ s, \1 removed n6\. In \1's ring, n1 is now among the first 3 nodes clockwise from the key, so the key moves from n6, n4 and n5 to n4, n5 and n1\.$/,
+    /, n1 stored a copy of "apple" from (n\d)\. At [\d.]+ s, \1 removed n6\. In \1's ring, n1 is now among the first 3 nodes clockwise from the key, so the key moves from n6, n4 and n5 to n4, n5 and n1\.$/,
   );
   expect(narrate({ kind: 'handedOff' }, AUTO, faults)).toMatch(
-    /^n1 dropped "apple".* At 1[45].* n6.* n1 is no longer .* from n4, n5 and n1 to n6, n4 and n5\.$/,
+    /, n1 dropped its copy of "apple".* At 1[45].* n6.* n1 is no longer .* from n4, n5 and n1 to n6, n4 and n5\.$/,
   );
 });
 
@@ -58,14 +65,65 @@ test.each([
   expect(narrate({ ...COPY, node: 'n5' }, cluster, faults, more)).toContain(cause);
 });
 
-test('says which probe failed, and why', () => {
+test('says that a probe failed, and what was really the matter', () => {
   const faults = '{ at: 5s, pause: { nodes: n2, for: 4s } }';
   expect(narrate({ kind: 'suspected' }, 'membership: swim, replication: {}', faults)).toMatch(
-    /^n\d suspected n2\. n2 did not answer its probe in time\..*n2 was paused/,
+    /, (n\d) suspected n2\. n2 did not answer \1's probe in time\. n2 was only paused\.$/,
   );
 });
 
-test('says that a partition has healed', () => {
-  const faults = '{ at: 1s, id: p, partition: { groups: [n1, n2] } }, { at: 2s, id: h, heal: p }';
-  expect(narrate({ kind: 'changed', step: 'h' }, AUTO, faults)).toBe('step "p" healed. ');
+test('names the faults, and not their steps', () => {
+  const faults = `{ at: 1s, id: p, partition: { groups: [n1, [n2, n3]] } }, { at: 2s, heal: p },
+    { at: 4s, partition: { groups: [n1, n2, n3] } },
+    { at: 5s, partition: { groups: [[n1, n2], n4], oneWay: true } },
+    { at: 6s, link: { from: n5, to: n6, loss: 30%, for: 1s } }`;
+  expect(captions({ kind: 'changed' }, AUTO, faults, '', 9)).toEqual([
+    'At 1 s, n1 was cut off from n2 and n3.',
+    'At 2 s, n1 was no longer cut off from n2 and n3.',
+    'At 4 s, the network was split into 3 groups.',
+    'At 5 s, messages from n1 and n2 to n4 were blocked.',
+    'At 6 s, a fault began: 30% loss from n5 to n6.',
+    'At 7 s, a fault ended: 30% loss from n5 to n6.',
+  ]);
+});
+
+test.each([
+  ['read', 'for "apple"', 'read of "apple" through n4 failed'],
+  [
+    'put, value: x',
+    'to set "apple" to "x"',
+    'write of "apple" through n4 may or may not have taken effect',
+  ],
+])('follows a %s that lacks a quorum', (operation, request, verdict) => {
+  const faults = '{ at: 4s, crash: n6 }, { at: 4s, partition: { groups: [n5, n4] } }';
+  const more = `{ at: 5s, operation: ${operation}, key: apple, coordinator: n4 }`;
+  const filter = { kind: ['invoked', 'completed'], time: { from: 5000 } } as const;
+  expect(captions(filter, 'replication: { n: 3, timeout: 1s }', faults, more, 2)).toEqual([
+    `n4 asks n6 and n5 ${request}. It needs 2 answers.`,
+    `At 6 s, the ${verdict}: no quorum. It needed 2 answers, but only n4 answered. n6 was down. n5 was running, but cut off from n4.`,
+  ]);
+});
+
+test('says what the messages of SWIM carry, and what they will change', () => {
+  const filter = { kind: 'sent', time: { from: 5000 } } as const;
+  const faults = '{ at: 5s, pause: { nodes: n2, for: 3s } }, { at: 14s, crash: n3 }';
+  const all = captions(filter, 'membership: swim, replication: {}', faults, '', 130).join('\n');
+  for (const caption of [
+    /^(n\d) asks (n\d) whether it is alive\. It carries no news about members\. At .*, \2 will reply\.$/m,
+    /tells (n\d) that its probe was answered\..* \1 will stop its timers for n\d\.$/m,
+    /^n\d asks n\d to probe n2\./m,
+    /It carries the news that n2 is suspected \(incarnation 0\)\. At .* will suspect n2/,
+    /n2 will update its entry for n2 \(incarnation 0 → 1\)/,
+    /n2 is alive \(incarnation 1\)\. At .* stop suspecting n2/,
+  ])
+    expect(all).toMatch(caption);
+});
+
+test('says what becomes of a request', () => {
+  const filter = { kind: 'sent', type: 'replicaRequest' } as const;
+  const [dropped, , applied] = captions(filter, AUTO, '{ at: 2999ms, crash: n6 }', '', 3);
+  expect([dropped, applied]).toEqual([
+    'n4 asks n6 to set "apple" to "red". It is dropped: n6 is down.',
+    'n4 asks n5 to set "apple" to "red". At 3.02 s, n5 will apply the write of "apple" and reply.',
+  ]);
 });
