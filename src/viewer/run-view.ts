@@ -83,6 +83,8 @@ export class RunView implements PlayerListener {
   /** Only keys that contain this text are shown. An empty string disables the filter. */
   private keyText = '';
   private shownKeys: ReadonlySet<number> = new Set();
+  /** A run may open with a filter, which must not hide captions from the arrow keys. */
+  private isFilteredByUser = false;
   private drawFailureRing: (() => void) | undefined;
   /**
    * Whether a redraw is scheduled. It is initially true, to defer drawing until `ClusterState` has
@@ -196,10 +198,9 @@ export class RunView implements PlayerListener {
     // must stay responsive.
     setTimeout(() => {
       this.state.goTo(columns.at.length);
-      this.isDrawing = false;
-      this.draw();
     });
     setTimeout(() => {
+      this.isDrawing = false;
       this.watchLayout();
     });
   }
@@ -326,7 +327,10 @@ export class RunView implements PlayerListener {
     if (!isFine && this.outcome.nodes.length > 0) {
       const earlier =
         this.highlight?.event ?? indexAfter(at, Math.floor(this.moment) - 1 + END_OF_TICK);
-      return at[this.notable.step(by === 1 ? next : earlier, by) ?? -1];
+      let event = this.notable.step(by === 1 ? next : earlier, by);
+      while (event !== undefined && this.isFilteredByUser && !this.isShown(event))
+        event = this.notable.step(event + Number(by === 1), by);
+      return at[event ?? -1];
     }
     let event = by === 1 ? next : (this.highlight?.event ?? next) - 1;
     while (event >= 0 && event < at.length && !this.isShown(event)) event += by;
@@ -366,6 +370,7 @@ export class RunView implements PlayerListener {
     if (table === this.keyTable) return;
     this.keyTable = table;
     showKeys(this.view, keys, (key) => {
+      this.isFilteredByUser = true;
       this.selectKey(key);
     });
   }
@@ -451,6 +456,7 @@ export class RunView implements PlayerListener {
     const key = findPart(this.view, 'key') as HTMLInputElement;
     key.parentElement!.hidden = this.outcome.columns.keys.length === 1;
     key.addEventListener('input', () => {
+      this.isFilteredByUser = true;
       this.filterKeys(key.value);
     });
     findPart(this.view, 'diagram').addEventListener('click', ({ offsetX, offsetY }) => {
@@ -496,9 +502,6 @@ export class RunView implements PlayerListener {
       this.draw();
     };
     drawAll();
-    requestAnimationFrame(() => {
-      findPart(view, 'shown').classList.add('drawn');
-    });
     addEventListener('resize', drawAll, { signal });
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAll, { signal });
     // A scroll bar changes the width that is left for the grid of beliefs.
@@ -608,6 +611,7 @@ export class RunView implements PlayerListener {
     if (this.needsDrawing('diagram')) this.drawDiagram();
     if (outcome.nodes.length > 0) this.drawNodes(index);
     this.timeLine.mark(moment);
+    findPart(this.view, 'shown').classList.toggle('drawn', true);
     const { node, key: selected } = this.ring.settings;
     this.inspect(node, index);
     this.drawMembers();

@@ -42,8 +42,10 @@ export class MemberTableView {
 
   /** Returns the headings, and then the rows. */
   private cellsOf({ node, rows, isLowerBound }: MemberTable, moment: number): Cell[][] {
-    const rankOf = ({ state, timers }: MemberRow) =>
-      rows.length <= ROWS_IN_VIEW ? 0 : 2 * Number(state === 'alive') + Number(!timers);
+    const rankOf = ({ member, state, timers }: MemberRow) =>
+      rows.length <= ROWS_IN_VIEW
+        ? 0
+        : 2 * Number(state === 'alive') + Number(!timers && member !== node);
     const shown = rows.toSorted((a, b) => rankOf(a) - rankOf(b) || a.member - b.member);
     // Incarnations matter to the heartbeat protocol only once a member has rejoined.
     const counters = (['heartbeat', 'incarnation'] as const).filter((name) =>

@@ -45,7 +45,7 @@ export function drawKeys(layout: RingLayout, scene: KeyScene): SVGElement[] {
     const d = `M${x - r} ${y}l${r} ${-r}l${r} ${r}l${-r} ${r}z`;
     if (isFew || key === selected)
       labels
-        .place([[shorten(key), style]], points.get(key)!, turn, true)
+        .place([[shorten(key), style]], points.get(key)!, turn)
         ?.setAttribute('data-names', key);
     return svg('path', { class: `key-mark ${style}`, d, 'data-key': key }, svg('title', {}, key));
   });

@@ -13,10 +13,6 @@ const PLACES = cross(
   [2, 9, 18, 32, 48, 64],
   range(33).map((i) => (Math.ceil(i / 2) * (-1) ** i) / 48),
 );
-/** A label that is further from its mark needs a line that leads there. */
-const BESIDE = 9;
-/** The factor by which other marks must be further from a label that has no such line. */
-const NEARER = 1.15;
 /** Bold text is this much wider than the measured text. */
 const BOLD = 1.14;
 
@@ -48,13 +44,13 @@ export class Labels {
 
   /**
    * Adds the label of the mark at an angle, and returns it if it has found room.
-   * @param mayLead whether the label may stand apart, at the end of a line
+   * @param margin how many times further from the label all other marks must be than its own
    */
   place(
     lines: readonly LabelLine[],
     mark: Point,
     turn: number,
-    mayLead: boolean,
+    margin = 0,
   ): SVGElement | undefined {
     const { markRadius } = this;
     const widths = lines.map(
@@ -63,7 +59,6 @@ export class Labels {
     const halfWidth = Math.max(...widths) / 2;
     const halfHeight = (lines.length * LINE_HEIGHT) / 2 + 1;
     for (const [gap, swing] of PLACES) {
-      if (gap > BESIDE && !mayLead) break;
       const angle = 2 * Math.PI * (turn + swing);
       const [dx, dy] = [this.side * Math.sin(angle), -this.side * Math.cos(angle)];
       const anchor = { x: mark.x + dx * (markRadius + gap), y: mark.y + dy * (markRadius + gap) };
@@ -71,15 +66,14 @@ export class Labels {
       const lean = (share: number) => Math.max(-1, Math.min(1, 4 * share));
       const [x, y] = [anchor.x + lean(dx) * halfWidth, anchor.y + lean(dy) * halfHeight];
       const box = { x, y, halfWidth, halfHeight };
-      // Without a line, a label must be clearly nearer to its own mark than to any other.
       const apart = (point: Point) => Math.hypot(point.x - x, point.y - y);
       const isCrowded = (other: Point) =>
         other !== mark &&
-        (distanceTo(box, other) < markRadius || (!mayLead && apart(other) < NEARER * apart(mark)));
+        (distanceTo(box, other) < markRadius || apart(other) < margin * apart(mark));
       if (!this.isFree(box) || this.marks.some(isCrowded)) continue;
       this.taken.push(box);
       const d = `M${mark.x + dx * markRadius} ${mark.y + dy * markRadius}L${anchor.x} ${anchor.y}`;
-      if (mayLead) this.elements.unshift(svg('path', { class: 'leader', d }));
+      this.elements.unshift(svg('path', { class: 'leader', d }));
       const texts = lines.map(([text, style], i) =>
         svg('text', { class: style, x, y: y + (i + 0.5 - lines.length / 2) * LINE_HEIGHT }, text),
       );

@@ -44,6 +44,8 @@ const ROOMY_RADIUS = 17;
 /** In a larger cluster, only the nodes that stand out get a label. */
 const LABELS_MAX = 12;
 const CLIENT_LABELS_MAX = 8;
+/** A label should be this many times further from other nodes than from its own, best first. */
+const MARGINS = [1.15, 1.03];
 const BADGE_RADIUS = 7.5;
 
 export function roleOf(rank: number): string {
@@ -105,13 +107,15 @@ export function drawLabels(layout: RingLayout, scene: NodeScene): SVGElement[] {
   for (const each of labeled) {
     const lines = linesOf(each, scene, nodeRadius);
     if (lines.length === 0) continue;
-    const place = (some: readonly LabelLine[], mayLead: boolean) =>
-      labels.place(some, points.get(each.node)!, angles.get(each.node)!, mayLead);
+    const place = (some: readonly LabelLine[], margin: number) =>
+      labels.place(some, points.get(each.node)!, angles.get(each.node)!, margin);
     // A narrower label, with the name on a line of its own, may still fit beside the node.
     const [[text, style], ...rest] = lines as [LabelLine, ...LabelLine[]];
     const narrow = [...text.split(/(?<=^\S+) /).map((part): LabelLine => [part, style]), ...rest];
-    const isBeside = nodeRadius >= NAMED_RADIUS && (place(lines, false) ?? place(narrow, false));
-    if (!isBeside && !place(lines, true)) place(lines.slice(0, 1), true);
+    const isBeside =
+      nodeRadius >= NAMED_RADIUS &&
+      MARGINS.some((margin) => place(lines, margin) ?? place(narrow, margin));
+    if (!isBeside && !place(lines, 0)) place(lines.slice(0, 1), 0);
   }
   return labels.elements;
 }

@@ -57,6 +57,7 @@ describeInBrowser("the playground's menu, layout and controls in a browser", () 
     await tab.page.setViewportSize({ width: 360, height: 700 });
     await rerun(() => action('Read').click());
     expect(await tab.page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    await action('Undo').scrollIntoViewIfNeeded();
     const { y } = (await action('Read').boundingBox())!;
     expect([y > 0, y < 700]).toEqual([true, true]);
     await rerun(() => action('Undo').click());
