@@ -36,7 +36,9 @@ const actionBar = new ActionBar((action) => {
 const latestRun = new LatestRun(byId('runs'), showControls);
 const editor = new Editor(byId('text'), readSoon);
 const lessonPanel = new LessonPanel(byId('lesson'), {
-  goTo: (time) => latestRun.finished!.goToTime(time),
+  goTo: (time) => {
+    latestRun.finished!.goToTime(time);
+  },
   edit: (text) => {
     editor.replace(text);
     readNow(asBefore);

@@ -45,7 +45,7 @@ const ROOMY_RADIUS = 17;
 const LABELS_MAX = 12;
 const CLIENT_LABELS_MAX = 8;
 /** A label should be this many times further from other nodes than from its own, best first. */
-const MARGINS = [1.15, 1.03];
+const MARGINS = [1.4, 1.15, 1.03];
 const BADGE_RADIUS = 7.5;
 
 export function roleOf(rank: number): string {

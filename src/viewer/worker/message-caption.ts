@@ -12,7 +12,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { hasUserCode } from '../../scenario/model/under-test';
 import { listOf } from '../data/describe-partition';
 import type { MemberRow, MemberTimers } from './member-timers';
-import { classOfMessage } from './message-classes';
+import { classOfMessage, type MessageClass } from './message-classes';
 import { describeRequest } from './operation-caption';
 import { nameOperation } from './plain-words';
 
@@ -54,6 +54,12 @@ const PURPOSES: Readonly<Record<string, (to: string, fields: Fields) => string>>
   copy: (to, { key }) => `sends ${to} a copy of ${quoteValue(key)}`,
   held: (to) => `tells ${to} which keys it has stored`,
 };
+const NOUNS: Readonly<Record<MessageClass, string>> = {
+  membership: 'a message about the cluster',
+  requests: 'a message about a request',
+  repair: 'a message to repair copies',
+  other: 'a message',
+};
 /** The number of events after an arrival that are searched for its effects. */
 const EFFECT_EVENTS_MAX = 500;
 
@@ -68,18 +74,24 @@ export class MessageCaptions {
   /** @param end the event that delivers, loses or drops the message, if the run has one */
   describe(sent: SentEvent, end: SimulationEvent | undefined): { what: string; why: string[] } {
     const { node, to, type, message = {} } = sent;
-    // A plug-in's message may have the name of a built-in one.
-    const purpose =
-      hasUserCode(this.scenario) || !Object.hasOwn(PURPOSES, type) ? undefined : PURPOSES[type];
     const fields = message as unknown as Fields;
-    const contents = purpose ? describeContents(fields) : formatMessage(type, message);
+    const receiver = to === node ? 'itself' : to;
+    // A plug-in's message may have the name of a built-in one, and only its author knows its purpose.
+    const isBuiltIn = !hasUserCode(this.scenario);
+    const purpose = isBuiltIn ? PURPOSES[type] : undefined;
+    const noun = isBuiltIn ? NOUNS[classOfMessage(type, this.scenario)] : NOUNS.other;
+    const contents = isBuiltIn
+      ? purpose
+        ? describeContents(fields)
+        : ''
+      : formatMessage(type, message);
     return {
-      what: `${node} ${purpose?.(to, fields) ?? `sends ${to} a message`}.`,
+      what: `${node} ${purpose?.(receiver, fields) ?? `sends ${receiver} ${noun}`}.`,
       why: [...(contents === '' ? [] : [`It carries ${contents}.`]), this.describeFate(sent, end)],
     };
   }
 
-  private describeFate({ to, type }: SentEvent, end: SimulationEvent | undefined): string {
+  private describeFate({ to, type, message }: SentEvent, end: SimulationEvent | undefined): string {
     if (end?.kind === 'lost') return 'The network loses it.';
     if (end?.kind === 'dropped') {
       const reasons: Record<string, string> = {
@@ -90,9 +102,9 @@ export class MessageCaptions {
     }
     if (end?.kind !== 'delivered') return 'It does not arrive before the run ends.';
     const time = formatTime(end.time, this.scenario.tickMicros);
-    const isMembership = classOfMessage(type, this.scenario) === 'membership';
+    const isMembership = type in PURPOSES && classOfMessage(type, this.scenario) === 'membership';
     const changes = isMembership ? this.tableChanges(end) : undefined;
-    const effects = [...(changes ?? []), ...this.effectsOf(end)];
+    const effects = [...(changes ?? []), ...this.effectsOf(end, message?.['key'])];
     if (effects.length > 0) return `At ${time}, ${to} will ${joinWithAnd(effects)}.`;
     return `It will arrive at ${time}${changes ? `, and change nothing in ${to}'s table` : ''}.`;
   }
@@ -109,7 +121,7 @@ export class MessageCaptions {
     ) => {
       const items = after.flatMap((row) => {
         const old = known.get(row.member);
-        return (old && row.state !== 'removed' && describe(old, row)) || [];
+        return old === undefined || row.state === 'removed' ? [] : describe(old, row) || [];
       });
       return items.length === 0 ? [] : words.replace('#', listOf(items));
     };
@@ -125,12 +137,14 @@ export class MessageCaptions {
     ].flat();
   }
 
-  private effectsOf({ id, from }: EventOf<'delivered'>): string[] {
+  private effectsOf({ id, from }: EventOf<'delivered'>, key: unknown): string[] {
     const handlers = new Set([id]);
     const effects = new Map<string, Set<string>>();
     for (let i = id; i < Math.min(id + EFFECT_EVENTS_MAX, this.history.length); i++) {
       const event = this.history.at(i)!;
       if (!handlers.has(event.cause)) continue;
+      // One disk write may store the keys of several messages.
+      if (key !== undefined && 'key' in event && event.key !== key) continue;
       if (event.kind === 'stored') handlers.add(event.id);
       const [words, object = ''] = effectOf(event, from);
       if (words !== undefined) effects.set(words, (effects.get(words) ?? new Set()).add(object));

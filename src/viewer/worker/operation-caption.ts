@@ -48,7 +48,7 @@ export class OperationCaptions {
       return { what: `${start.node} waits for its ${nameOperation(start)}.`, why: [] };
     const { node, asked, answers } = attempt;
     const others = listOf([...asked].filter((each) => each !== node)) || 'itself';
-    const needs = `It needs ${pluralize(this.quorumOf(start), 'answer')}`;
+    const needs = `It needs ${pluralize(this.quorumOf(start, attempt), 'answer')}`;
     return {
       what: `${node} asks ${others} ${describeRequest(start)}.`,
       why: [answers.size === 0 ? `${needs}.` : `${needs}. So far, it has ${listAnswers(attempt)}.`],
@@ -59,7 +59,7 @@ export class OperationCaptions {
     const attempt = this.attemptAt(end, end.id - 1);
     if (attempt === undefined) return [];
     const { asked, answers } = attempt;
-    const quorum = this.quorumOf(end);
+    const quorum = this.quorumOf(end, attempt);
     const needed = `It needed ${pluralize(quorum, 'answer')}`;
     if (answers.size < quorum) {
       if (end.outcome === 'ok') return [];
@@ -87,15 +87,18 @@ export class OperationCaptions {
     return this.conditions.describe(absent, attempt);
   }
 
-  private quorumOf({ operation, options }: Start | End): number {
+  /** A ring with fewer nodes than the quorum needs only those. */
+  private quorumOf({ operation, options }: Start | End, { asked }: Attempt): number {
     const { readQuorum, writeQuorum } = this.cluster.store!;
-    return (options?.quorum ?? 0) || (operation === 'read' ? readQuorum : writeQuorum);
+    const quorum = (options?.quorum ?? 0) || (operation === 'read' ? readQuorum : writeQuorum);
+    return Math.min(quorum, asked.size);
   }
 
   /** Returns undefined unless a coordinator has asked replicas by the rules of quorums. */
   private attemptAt(operation: Start | End, until: number): Attempt | undefined {
-    if (this.cluster.customStore !== undefined || this.cluster.store?.atomic === true)
-      return undefined;
+    const { customStore, store } = this.cluster;
+    const isVectorWrite = store?.clock === 'vector' && operation.operation !== 'read';
+    if (customStore !== undefined || store?.atomic === true || isVectorWrite) return undefined;
     for (let window = WINDOW; ; window *= 2) {
       const from = Math.max(0, until - window);
       const attempt = this.trace(operation, from, until);
@@ -154,9 +157,10 @@ export class OperationCaptions {
 export function describeRequest(of: { operation: string; key: string; value: string }): string {
   const key = quoteValue(of.key);
   if (of.operation === 'read') return `for ${key}`;
-  return of.operation === 'delete'
-    ? `to delete ${key}`
-    : `to set ${key} to ${quoteValue(of.value)}`;
+  if (of.operation === 'delete') return `to delete ${key}`;
+  // The new value of an increment, for example, depends on the old one.
+  const isPlain = ['create', 'update', 'put'].includes(of.operation) && of.value !== '';
+  return isPlain ? `to set ${key} to ${quoteValue(of.value)}` : `to change ${key}`;
 }
 
 function listAnswers({ answers }: Attempt): string {

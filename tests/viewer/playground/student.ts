@@ -49,7 +49,7 @@ export function studentPerTest() {
     type,
 
     /** Runs the check of each sentence. The lesson must have exactly these sentences. */
-    async follow(file: string, checks: Readonly<Record<string, () => Promise<unknown>>>) {
+    follow: async (file: string, checks: Readonly<Record<string, () => Promise<unknown>>>) => {
       await open(`lessons/${file}.yaml`, PHONE);
       const start = await tab.page.locator('.now').inputValue();
       const texts = await tab.page.locator('#lesson .part').allTextContents();
@@ -67,7 +67,7 @@ export function studentPerTest() {
     },
 
     /** Clicks a time in the current step. */
-    async go(time: string) {
+    go: async (time: string) => {
       await tab.page
         .locator('.part.current')
         .getByRole('button', { name: time, exact: true })
@@ -76,7 +76,7 @@ export function studentPerTest() {
     },
 
     /** Presses Play. The page's clock advances by some seconds, and then stands still. */
-    async play(seconds: number, until: string) {
+    play: async (seconds: number, until: string) => {
       await tab.page.evaluate(`{
         performance.now = () => 0;
         document.querySelector('.play').addEventListener('click', () => (performance.now = () => ${seconds * 1000}));
@@ -85,18 +85,18 @@ export function studentPerTest() {
       await reach(until);
     },
 
-    async clickNode(node: string) {
+    clickNode: async (node: string) => {
       await tab.page.mouse.click(...(await centerOf(`[data-node=${node}] .disc`)));
       await find('.member-title', node);
     },
 
-    async clickKey(key: string) {
+    clickKey: async (key: string) => {
       await tab.page.mouse.click(...(await centerOf(`[data-names=${key}]`)));
       await find('.key-title', key);
     },
 
     /** Clicks a third of the way from one node to another, where a lesson's gossip is at first. */
-    async clickMessage(from: string, to: string) {
+    clickMessage: async (from: string, to: string) => {
       const [x, y] = await centerOf(`[data-node=${from}] .disc`);
       const [right, down] = await centerOf(`[data-node=${to}] .disc`);
       await tab.page.mouse.click((2 * x + right) / 3, (2 * y + down) / 3);
