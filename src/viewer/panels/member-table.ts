@@ -3,6 +3,7 @@
 import { pluralize } from '../../common/pluralize';
 import { nodeName } from '../../host/base/address';
 import { element, findPart } from '../ui/dom';
+import { shareOf } from '../ui/time-scale';
 import type { MemberRow, MemberTable } from '../worker/member-timers';
 
 /** A longer table scrolls, so the members in trouble come first. */
@@ -84,11 +85,6 @@ export class MemberTableView {
     if (this.tickMicros === undefined) return pluralize(Math.ceil(ticks), 'tick');
     return `${((ticks * this.tickMicros) / 1e6).toFixed(1)} s`;
   }
-}
-
-/** Returns how much of a span has passed, from 0 to 1. */
-export function shareOf(moment: number, from: number, to: number): number {
-  return moment >= to ? 1 : Math.max(0, (moment - from) / (to - from));
 }
 
 function drawCell(tag: 'th' | 'td', [text, style = '', percent]: Cell): HTMLElement {

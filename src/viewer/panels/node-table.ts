@@ -6,14 +6,13 @@ import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import type { ClusterState, PeerStatusCounts } from '../data/cluster-state';
 import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import type { FaultBand } from '../data/fault-bands';
+import type { GridNode } from '../ring/belief-grid';
 import { type RingNode, STATE_COLORS } from '../ring/node-marks';
 import { formatNumber } from '../ui/format';
 import type { ViewerOutcome } from '../worker/protocol';
 
-export interface NodeRow extends RingNode {
+export interface NodeRow extends RingNode, GridNode {
   readonly seen: PeerStatusCounts;
-  /** Whether the node is up, and no peer doubts it. */
-  readonly isQuiet: boolean;
 }
 
 /** Maximum number of rows. For a larger cluster, the table lists only unhealthy nodes. */

@@ -2,9 +2,14 @@
 
 import { type Address, nodeName } from '../../host/base/address';
 import type { Belief, ClusterState } from '../data/cluster-state';
-import type { NodeRow } from '../panels/node-table';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { Point } from './layout';
+
+export interface GridNode {
+  readonly node: Address;
+  /** Whether the node is up, and no peer doubts it. */
+  readonly isQuiet: boolean;
+}
 
 export const GRID_NODES_MAX = 100;
 
@@ -39,7 +44,7 @@ export class BeliefGrid {
   }
 
   /** @param selected the observer whose row is outlined */
-  draw(all: readonly NodeRow[], selected: Address | undefined): void {
+  draw(all: readonly GridNode[], selected: Address | undefined): void {
     const { state } = this;
     const shown = all
       .toSorted((a, b) => Number(a.isQuiet) - Number(b.isQuiet))

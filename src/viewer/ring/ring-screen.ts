@@ -6,14 +6,13 @@ import { hostNamesOf } from '../../scenario/model/machines';
 import { addressesOf, type Scenario } from '../../scenario/model/scenario';
 import type { ClusterState } from '../data/cluster-state';
 import { indexAfter } from '../data/event-columns';
-import type { NodeRow } from '../panels/node-table';
 import { element, findPart, svg } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { KeyRow } from '../worker/key-holdings';
 import type { MemberRow } from '../worker/member-timers';
 import type { MessageClass } from '../worker/message-classes';
 import type { PlacedNode, ViewerOutcome } from '../worker/protocol';
-import { BeliefGrid, GRID_NODES_MAX } from './belief-grid';
+import { BeliefGrid, GRID_NODES_MAX, type GridNode } from './belief-grid';
 import { keyCardItems } from './key-card';
 import { shorten } from './key-marks';
 import { magnify } from './magnifier';
@@ -133,7 +132,7 @@ export class RingScreen {
 
   /** @param rows the same array as before, unless a node or a belief has changed */
   draw(
-    rows: readonly NodeRow[],
+    rows: readonly (RingNode & GridNode)[],
     traffic: Omit<Traffic, 'columns' | 'classes'>,
     timers: readonly MemberRow[] | undefined,
   ): void {

@@ -1,7 +1,7 @@
 /** Draws the selected node's timers around its members. A full circle has run out. */
 
-import { shareOf } from '../panels/member-table';
 import type { DrawingContext } from '../ui/canvas';
+import { shareOf } from '../ui/time-scale';
 import type { MemberRow } from '../worker/member-timers';
 import type { RingLayout } from './layout';
 

@@ -14,3 +14,8 @@ export function axisTicks(x: TimeScale, spacing: number): number[] {
   const [left = 0, right = 0] = x.range();
   return x.ticks(Math.max(1, (right - left) / spacing)).filter(Number.isInteger);
 }
+
+/** Returns how much of a span has passed, from 0 to 1. */
+export function shareOf(moment: number, from: number, to: number): number {
+  return moment >= to ? 1 : Math.max(0, (moment - from) / (to - from));
+}
