@@ -1,4 +1,4 @@
-/** Jest's Node.js environment, changed only in speed. */
+/** Jest's Node.js environment, made faster and independent of Jest's own flags. */
 
 const { AsyncLocalStorage } = require('node:async_hooks');
 const vm = require('node:vm');
@@ -25,6 +25,8 @@ module.exports = class extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    // A failed test's commands repeat the runner's flags, which differ between the Makefile's targets.
+    this.global.process.argv = [process.execPath, 'jest'];
   }
 
   async teardown() {

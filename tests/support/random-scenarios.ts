@@ -131,7 +131,7 @@ export function randomFault(
     [name]: values.of(schema, name),
   }))
     .filter((step) => JSON.stringify(step).includes(`"${host}"`))
-    .slice(0, 6)
+    .slice(0, 16)
     .find((step) => isValid({ ...document, faults: [step] }));
 }
 

@@ -2,4 +2,4 @@
 
 import { APPLICATION } from './cli-program';
 
-process.argv[1] = APPLICATION;
+process.argv.splice(1, 0, APPLICATION);

@@ -171,6 +171,6 @@ function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
 function describeQuorums({ scenario: { cluster } }: RunRecord): ViewerSection[] {
   const { replicas, readQuorum, writeQuorum, atomic } = cluster.store!;
   if (cluster.customStore !== undefined || atomic === true) return [];
-  const line = `Each key has ${replicas} replicas. By default, a read waits for ${readQuorum} of them and a write for ${writeQuorum}.`;
+  const line = `Each key has ${replicas} replicas. In this scenario, a read waits for ${readQuorum} of them and a write for ${writeQuorum}.`;
   return [{ title: 'Quorums', lines: [line] }];
 }
