@@ -94,6 +94,8 @@ function causeLines(run: ObservedRun, failed: FailedMatcher): string[] {
       if (failure === undefined) return [];
       const sites = CallSites.of(run);
       const finder = new CauseFinder({ ...failure, siteOf: sites?.find.bind(sites) });
+      // It is no news that a test without faults does not fail because of one.
+      if (judged === undefined && finder.all.length === 0 && !finder.steps.hasPremise) return [];
       const explanation = runPasses(failure.run, explainCause(finder, judged));
       return formatExplanation(explanation, failure.run.scenario);
     });

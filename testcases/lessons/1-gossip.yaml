@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Once a second, each node raises its heartbeat, a counter, and gossips the heartbeats that it
-# knows. It suspects a peer after 4 s without a new heartbeat, and removes it after 10 s. Silence is
-# the only evidence, so a node that is cut off looks dead.
+# knows. It suspects a peer after 4 s without a new heartbeat, and removes it after 10 s. It checks
+# only once a second, which can add up to 1 s. Silence is the only evidence, so a node that is cut
+# off looks dead.
 #
-# 1. Click n1. Its table, and the wedge around each peer, show how soon n1 will suspect and remove
-#    that peer, unless a new heartbeat arrives. Click a gray dot, a gossip message, to see what it
-#    carries.
+# 1. Click n1. Its table shows how soon it will suspect and remove each peer, unless a new heartbeat
+#    arrives. The wedge around a peer counts down too: amber to suspicion, and then red to removal.
+#    Click a gray dot, a gossip message, to see what it carries.
 # 2. Press Play. n3 is cut off at 8 s. It is alive, yet by 14 s the others suspect it. Click n3: it
 #    suspects them too. The network heals at 15 s, and by 18 s new heartbeats have ended every
 #    suspicion.

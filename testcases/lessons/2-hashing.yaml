@@ -7,8 +7,9 @@
 #    first node after plum, so by 11 s plum has moved from n2 to n5. No other key moves.
 # 2. Go to 15 s, and click Add a node. n6 lands between plum and n5, so by 18 s plum has moved to
 #    n6.
-# 3. Go to 20 s, click n1, and click Crash. Go to 30 s, click pear, and click Read. The read finds
-#    no value, because n1 had the only copy.
+# 3. Go to 20 s, click n1, and click Crash. Go to 30 s, click pear, and click Read. Any node can take
+#    a request: n2 does, and asks pear's new owner, n4. The read finds no value, because n1 had the
+#    only copy.
 # 4. Click n1, and click Restart. The crash has not erased its data. Go to 38 s, and click Read:
 #    pear is back.
 name: Consistent hashing

@@ -9,7 +9,8 @@
 # 2. To lower R, change `r: 2` to `r: 1`. Go to 14 s: one answer is now enough, so n3 returns its
 #    own stale value, green. Then change `r: 1` to `r: 2` again.
 # 3. Go to 20 s. Click n1 and Crash, then n2 and Crash, and then click Read. Only one replica
-#    answers, which is no quorum, so the read fails.
+#    answers, which is fewer than R, so the read fails. In this lesson the ring is fixed, so n1 and
+#    n2 are still replicas at 39 s.
 name: Quorums
 duration: 40s
 cluster:

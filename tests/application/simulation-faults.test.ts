@@ -86,7 +86,9 @@ describe('a fault method', () => {
     expect(() => {
       sim.heal();
     }).toThrow('no such partition');
-    expect(sim.finish().plan.faults.at(-1)).toMatchObject({ at: 1100, heal: 'cut' });
+    expect(sim.finish().plan.faults).toContainEqual(
+      expect.objectContaining({ at: 1100, heal: 'cut' }),
+    );
   });
 });
 

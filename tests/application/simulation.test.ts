@@ -132,14 +132,20 @@ describe('runUntil', () => {
     expect(sim.now).toBe(20);
   });
 
-  test.each([-1, 19, 61, 20.5, NaN, Infinity, undefined])('rejects tick %j', (tick) => {
+  test.each([-1, 19, 61, 20.5, NaN, Infinity])('rejects tick %j', (tick) => {
     const sim = simulation(MEMBERSHIP).runUntil(20);
-    const back = () => sim.runUntil(tick!);
+    const back = () => sim.runUntil(tick);
     expect(back).toThrow(InputError);
     expect(back).toThrow(
       `runUntil: the tick must be an integer from 20 (now) to 60 (the end), not ${tick}`,
     );
     expect(sim.now).toBe(20);
+  });
+
+  test('rejects what is neither a time nor a condition', () => {
+    expect(() => simulation(MEMBERSHIP).runUntil(undefined as never)).toThrow(
+      'runUntil: pass a time, or a function',
+    );
   });
 });
 

@@ -194,7 +194,8 @@ async function act(action: TimedAction): Promise<void> {
   readNow((previous, { scripted }) => {
     const result = scripted!.find(({ id }) => 'key' in action && !known.has(id));
     const time = formatTime(action.at, scenario.tickMicros);
-    actionBar.say(result?.text ?? `Done at ${time}. Press Play to see the effect.`);
+    // The note stays while the time moves, so it must be true at any time.
+    actionBar.say(result ? `Sent at ${time}. ${result.text}` : `Done at ${time}.`);
     // The user may have chosen another time before the old run stopped taking input.
     const hasMoved = !previous!.isPlaying && previous!.moment !== clickedAt;
     const moment = hasMoved ? previous!.moment : (result?.at ?? action.at) + END_OF_TICK;

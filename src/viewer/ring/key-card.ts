@@ -99,7 +99,7 @@ export function keyCardItems(placement: KeyPlacement, state: ClusterState): HTML
       element('span', 'accent', '◆'),
       formatNumber(position),
       'key',
-      text('then, clockwise:'),
+      text('and next, clockwise:'),
     ),
     ...items,
     ...(omitted === 0 ? [] : [item('muted', '', '', '', text(`${omitted} more skipped`))]),

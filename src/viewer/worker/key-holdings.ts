@@ -12,7 +12,7 @@ import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 
 /** One version of a key and the nodes that hold it. */
 export interface Holding {
-  /** The quoted value, or `deleted`, `expired` or `missing`. */
+  /** The quoted value, `deleted`, `expired`, or words for a replica that lacks the key. */
   readonly text: string;
   readonly nodes: readonly Address[];
   /** False for the replicas that lack the key. */
@@ -126,7 +126,9 @@ export class KeyHoldings {
   }
 
   private textOf(version: Version): string {
-    if (version === NO_VERSION) return 'missing';
+    // Where nodes derive the ring from their views, a replica's turn comes only after a timeout.
+    if (version === NO_VERSION)
+      return this.scenario.cluster.ring.policy === 'auto' ? 'not yet on' : 'missing';
     const payload = this.writes.of(version)?.result;
     if (payload === undefined) return 'unknown value';
     return payload.operation === 'delete' ? 'deleted' : quoteValue(payload.value);

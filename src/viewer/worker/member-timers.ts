@@ -13,6 +13,9 @@ import type { SwimMessage } from '../../membership/swim/swim-messages';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { NodeInspector } from './node-inspector';
 
+const INCARNATION_NOTE =
+  'A node raises its incarnation when it rejoins, so that peers ignore older news of it. A restart raises it by many thousands.';
+
 /** The ticks at which a member's silence began, and at which it has each consequence. */
 export interface Timers {
   readonly since: number;
@@ -86,7 +89,7 @@ export class MemberTimers {
       return {
         ...table,
         rows,
-        note: hasRejoined ? 'An incarnation rises when its node rejoins.' : '',
+        note: hasRejoined ? INCARNATION_NOTE : '',
       };
     }
     if (options.protocol === 'phi') return undefined;

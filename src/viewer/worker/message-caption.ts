@@ -131,7 +131,7 @@ export class MessageCaptions {
     const isAnswered = (old: MemberRow, { member, timers }: MemberRow) =>
       old.state === 'alive' && old.timers !== undefined && timers === undefined && nodeName(member);
     return [
-      change('restart its timers for #', rise('heartbeat')),
+      change('reset its timers for #', rise('heartbeat')),
       change('update its entry for #', rise('incarnation')),
       change('stop its timers for #', isAnswered),
     ].flat();

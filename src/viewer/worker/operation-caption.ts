@@ -29,6 +29,7 @@ interface Attempt {
 }
 
 const OPERATION_KINDS = ['asked', 'invoked', 'completed'] as const;
+const SENDING = ['sent', 'dropped', 'lost'];
 /** The number of events that are searched first for the start of an attempt. */
 const WINDOW = 256;
 
@@ -41,8 +42,8 @@ export class OperationCaptions {
 
   /** @param until the index of the last event that has happened */
   inFlight(start: Start, until: number): { what: string; why: string[] } {
-    // A handler sends all its requests at once.
-    while (this.history.at(until + 1)?.kind === 'sent') until++;
+    // A handler sends all its requests at once, and the network may discard some of them at once.
+    while (SENDING.includes(this.history.at(until + 1)?.kind ?? '')) until++;
     const attempt = this.attemptAt(start, until);
     if (attempt === undefined)
       return { what: `${start.node} waits for its ${nameOperation(start)}.`, why: [] };

@@ -31,6 +31,10 @@ describeInBrowser('a student with a phone', () => {
         await type('31 s');
         await member(/^n420removed$/);
       },
+      async 'It checks only once a second, which can add up to 1 s.'() {
+        await type('20.4 s');
+        await member(/^n4204\.6 s10\.6 s$/);
+      },
       async 'Silence is the only evidence, so a node that is cut off looks dead.'() {
         await type('14 s');
         await caption(
@@ -39,20 +43,27 @@ describeInBrowser('a student with a phone', () => {
       },
 
       'Click n1.': () => clickNode('n1'),
-      async 'Its table, and the wedge around each peer, show how soon n1 will suspect and remove that peer, unless a new heartbeat arrives.'() {
+      async 'Its table shows how soon it will suspect and remove each peer, unless a new heartbeat arrives.'() {
         await member(/^n342\.9 s8\.9 s$/);
-        const before = await student.wedgePixels();
         await type('6.2 s');
         await member(/^n342\.8 s8\.8 s$/);
-        expect(await student.wedgePixels()).toBeGreaterThan(before);
         await type('6.4 s');
         await member(/^n3[56]4\.6 s10\.6 s$/);
+      },
+      async 'The wedge around a peer counts down too: amber to suspicion, and then red to removal.'() {
+        await type('6.1 s');
+        const before = await student.wedgePixels();
+        await type('6.2 s');
+        expect(await student.wedgePixels()).toBeGreaterThan(before);
+        expect(await student.wedgePixels('red')).toBe(0);
+        await type('29 s');
+        expect(await student.wedgePixels('red')).toBeGreaterThan(0);
         await type('6.1 s');
       },
       async 'Click a gray dot, a gossip message, to see what it carries.'() {
         await clickMessage('n1', 'n5');
         await caption(
-          'n1 gossips to n5.It carries the heartbeats of n1 (6), n4 (5), n3 (4), n2 (5) and n5 (4). At 6.3 s, n5 will restart its timers for n1 (heartbeat 5 → 6).',
+          'n1 gossips to n5.It carries the heartbeats of n1 (6), n4 (5), n3 (4), n2 (5) and n5 (4). At 6.3 s, n5 will reset its timers for n1 (heartbeat 5 → 6).',
         );
       },
 
@@ -136,7 +147,7 @@ describeInBrowser('a student with a phone', () => {
       async 'n5 starts at 8 s, and joins between the key plum and its owner, n2.'() {
         await go('8 s');
         await caption('At 8 s, n5 started.');
-        await stored('plum', '"purple" n2(missing n5)?');
+        await stored('plum', '"purple" n2(not yet on n5)?');
       },
       async 'n5 is now the first node after plum, so by 11 s plum has moved from n2 to n5.'() {
         await go('11 s');
@@ -167,6 +178,8 @@ describeInBrowser('a student with a phone', () => {
         await clickKey('pear');
         await press('Read');
       },
+      "Any node can take a request: n2 does, and asks pear's new owner, n4.": () =>
+        caption(/through n2 found no value\.It needed 1 answer: no value from n4\./),
       'The read finds no value, because n1 had the only copy.': () =>
         caption(/"pear" through n2 found no value\..* The key was stored on n1\. n1 was down\.$/),
 
@@ -206,14 +219,14 @@ describeInBrowser('a student with a phone', () => {
       async 'n3 crashes at 8 s, which leaves two live copies.'() {
         await go('8 s');
         await caption('At 8 s, n3 crashed.');
-        await stored('mango', '"orange" n1 n2(missing n4)?');
+        await stored('mango', '"orange" n1 n2(not yet on n4)?');
       },
 
       async 'At 13 s, n3 is only suspected, so nothing is copied.'() {
         await go('13 s');
         await node('n3', 'down', 'suspected by 4 peers');
         await caption('suspected n3');
-        await stored('mango', '"orange" n1 n2(missing n4)?');
+        await stored('mango', '"orange" n1 n2(not yet on n4)?');
       },
       async 'It is removed at 15 s, which makes n4 the third node after mango.'() {
         await go('15 s');
@@ -296,10 +309,14 @@ describeInBrowser('a student with a phone', () => {
         }
         await press('Read');
       },
-      async 'Only one replica answers, which is no quorum, so the read fails.'() {
+      async 'Only one replica answers, which is fewer than R, so the read fails.'() {
         const verdict = 'read of "mango" through n3 failed: no quorum.';
         await caption(`${verdict}It needed 2 answers, but only n3 answered. n2 and n1 were down.`);
-        expect(await texts('#action-note')).toEqual([`The ${verdict}`]);
+        expect(await texts('#action-note')).toEqual([`Sent at 20.003 s. The ${verdict}`]);
+      },
+      async 'In this lesson the ring is fixed, so n1 and n2 are still replicas at 39 s.'() {
+        await go('39 s');
+        await replicas('n2', 'n3', 'n1');
       },
     }));
 });

@@ -140,11 +140,11 @@ export function studentPerTest() {
       }`),
 
     /** Returns the number of pixels in the color of a timer that runs towards suspicion. */
-    wedgePixels: () =>
+    wedgePixels: (color: 'amber' | 'red' = 'amber') =>
       tab.page.evaluate<number>(`{
         const canvas = document.querySelector('.ring canvas');
         const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
-        new Uint32Array(data.buffer).filter((pixel) => pixel === 0xff3db5f2).length;
+        new Uint32Array(data.buffer).filter((pixel) => pixel === ${{ amber: 0xff3db5f2, red: 0xff2b31c0 }[color]}).length;
       }`),
   };
 }
