@@ -230,7 +230,7 @@ test-lsm: bundles ## Tests lsm storage with RocksDB
 	$(WITH_ROCKSDB) && $(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
-LINT := lint-eslint lint-types lint-format lint-imports lint-api
+LINT := lint-eslint lint-types lint-format lint-imports lint-api lint-suites
 .PHONY: $(LINT)
 lint: $(LINT) ## Checks types, style, imports and the tests' budgets
 $(LINT): $(GENERATED)

@@ -187,7 +187,7 @@ export default tseslint.config(
   },
   {
     files: ['examples/**/*.test.js'],
-    languageOptions: { globals: { expect: 'readonly', test: 'readonly' } },
+    languageOptions: { globals: { describe: 'readonly', expect: 'readonly', test: 'readonly' } },
   },
   {
     files: ['**/*.js', '**/*.cjs', 'Application'],

@@ -1,5 +1,6 @@
 /** Preloaded into each process and thread that a suite starts, to record it as part of the suite. */
 
+const { setInterval } = require('node:timers');
 const { parentPort } = require('node:worker_threads');
 const record = require('./recorder');
 

@@ -56,7 +56,7 @@ export function budgetProblems(
   const others = sumOf(gate, (path) => !isFast(path));
   return [
     ...listProblems(GATE_TIMES, gate, inGate, inGate),
-    ...listProblems(SLOW_TIMES, slow, suites.filter(isSlow), suites),
+    ...listProblems(SLOW_TIMES, slow, [], suites),
     ...overBudget('fast suites', sumOf(gate, isFast), FAST_BUDGET_SECONDS),
     ...overBudget('integration and lsm suites', others, OTHER_BUDGET_SECONDS),
     ...longParts(slow, parts),

@@ -51,7 +51,7 @@ export class NodeInvariantExplainer implements Explainer {
     private readonly mechanism: Mechanism,
   ) {
     const [, key, members] = DETAIL.exec(event.detail)!;
-    this.node = parseAddress(event.node!)!;
+    this.node = parseAddress(event.node)!;
     this.key = key!;
     this.members = members?.split(', ') ?? [];
     this.activity = mechanism.activity.split(' ');
@@ -95,7 +95,7 @@ export class NodeInvariantExplainer implements Explainer {
     ];
     return {
       why: why.join(' ').trimEnd(),
-      parts: [{ title: `What ${event.node!} last did about ${topic}, oldest first`, lines }],
+      parts: [{ title: `What ${event.node} last did about ${topic}, oldest first`, lines }],
       marks: steps.flatMap((step) =>
         'kind' in step ? markOf(step, 3) : marksOf([step], { arrived: 2, failed: 3 }),
       ),
@@ -114,7 +114,7 @@ export class NodeInvariantExplainer implements Explainer {
         'kind' in step ? describeEventWithTime(step, context) : describeMessage(step, context),
       );
     if (facts.length > 0) return `Before that, ${facts.join(', and ')}.`;
-    return `${this.event.node!} had no event or message about ${topic}.`;
+    return `${this.event.node} had no event or message about ${topic}.`;
   }
 
   /** @param isOfView whether the step changes what the node thinks of its peer */

@@ -42,7 +42,7 @@ test('the explanations of every built-in check are compared with reruns', () => 
 
 test('no definition imports the code of the checks', () => {
   const importers = readdirSync(__dirname, { recursive: true, encoding: 'utf8' })
-    .filter((file) => /(?<!\.test|\.integration)\.ts$/.test(file))
+    .filter((file) => /(?<!\.test|\.integration|\.slow)\.ts$/.test(file))
     .filter((file) => readFileSync(join(__dirname, file), 'utf8').includes('/src/analysis/'));
   expect(importers).toEqual(['logs.ts']);
 });

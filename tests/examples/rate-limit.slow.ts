@@ -1,4 +1,4 @@
-/** Shrinks the failure that `tests/search/app-examples.integration.ts` pins. */
+/** Shrinks the failure that `tests/search/app-examples.slow.ts` pins. */
 
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** How the warnings about keys reach users. `every-key.integration.ts` tests when they occur. */
+/** How the warnings about keys reach users. `every-key.slow.ts` tests when they occur. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -103,10 +103,11 @@ export class DataSteps {
 
   /** Returns the keys of a repair that its node and another live replica hold in different versions. */
   private differingKeys({ store, keys }: Repair): string[] {
-    const { host, options, ring } = store.context;
+    const { host, options } = store.context;
     if (this.readyStores([host.self])[0] !== store) return [];
     return keys.filter((key) => {
-      const replicas = ring()
+      const replicas = store.context
+        .ring()
         .preferenceList(key, options.replicas)
         .map(({ address }) => address);
       if (!replicas.includes(host.self)) return false;
@@ -143,9 +144,9 @@ export class DataSteps {
     work: (store: ReplicatedStore) => void,
   ): Address[] {
     return stores.map((store) => {
-      const { host, after } = store.context;
+      const { host } = store.context;
       this.kernel.changed(host.self, id, text);
-      after(0, work.bind(undefined, store));
+      store.context.after(0, work.bind(undefined, store));
       return host.self;
     });
   }

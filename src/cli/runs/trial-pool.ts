@@ -23,7 +23,9 @@ class TrialThread {
 
   constructor(paths: PluginPaths) {
     this.worker = startThread({ name: trialJob.name, data: paths }, true);
-    this.worker.on('message', (answer: TrialAnswer) => this.queue.shift()!(answer));
+    this.worker.on('message', (answer: TrialAnswer) => {
+      this.queue.shift()!(answer);
+    });
     // The main thread runs the trials of a thread that has died, and reports any error itself.
     this.worker.on('error', () => undefined);
     this.worker.on('exit', () => {

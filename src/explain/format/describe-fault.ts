@@ -36,7 +36,7 @@ export function describeFault(step: ResolvedFault, tickMicros?: number): string 
   if ('upgrade' in step) return `upgrade of ${describeTarget(step.upgrade)}`;
   if ('plant' in step) {
     const what = step.value === undefined ? 'tombstone' : `value ${quoteValue(step.value)}`;
-    return `${what} of ${quoteValue(step.key!)} planted on ${describeTarget(step.plant)}`;
+    return `${what} of ${quoteValue(step.key)} planted on ${describeTarget(step.plant)}`;
   }
   if ('repair' in step) return `anti-entropy started on ${describeTarget(step.repair)}`;
   if ('backup' in step) return `backup of ${describeTarget(step.backup)} taken`;

@@ -181,7 +181,7 @@ function describeReplicaResult(
     return `found ${outcome === 'ok' ? quoteValue(value) : 'no value'}${when}`;
   }
   // A replica answers a retry from memory.
-  const already = time < (request.fateAt ?? 0) ? 'had already ' : '';
+  const already = time < request.fateAt ? 'had already ' : '';
   if (outcome !== 'ok') return `${already}rejected it${when} (${describeRejection(served)})`;
   const instead = operationTrace.supersedingWrite(served);
   return instead === undefined

@@ -1,6 +1,6 @@
 /**
  * States when keys apply. The JSON Schema, the reference pages and the warnings about ignored keys
- * all come from these tables, and `every-key.integration.ts` compares them with runs.
+ * all come from these tables, and `every-key.slow.ts` compares them with runs.
  *
  * A key that only waits for a fault or an operation applies, because a search or a test may add one.
  */

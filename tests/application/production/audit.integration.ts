@@ -512,7 +512,7 @@ test.each(
   const found = runPasses({ scenario, seed: '1' }, explainEvent(scenario, id)) as Explanation;
   expect(sectionOf(found, 'headline')!.why).toMatch(/^The invariant requires that [a-z]/);
   const story = listsOf(found, undefined).find(({ title }) =>
-    title?.startsWith(`What ${node!} last`),
+    title?.startsWith(`What ${node} last`),
   )!;
   const cited = (story.lines as EventLine[]).map((line) => events.at(line.id - 1)!);
   for (const event of cited) {

@@ -31,11 +31,13 @@ test.each([
   expect(problemsOf({ ...FULL, [path]: 2 })).toEqual([expect.stringMatching(problem)]);
 });
 
-test('every suite needs a time, and every time needs a suite', () => {
-  expect(problemsOf({ ...FULL, 'e.slow.ts': 0 }, SLOW, 'f.test.ts', 'g.slow.ts')).toEqual([
+test('every suite of CI needs a time, and every time needs a suite', () => {
+  expect(
+    problemsOf({ ...FULL, 'e.slow.ts': 0 }, { 'h.slow.ts': 1 }, 'f.test.ts', 'g.slow.ts'),
+  ).toEqual([
     expect.stringContaining('suite-times.txt lacks f.test.ts'),
     expect.stringContaining('suite-times.txt lists e.slow.ts'),
-    expect.stringContaining('slow-times.txt lacks g.slow.ts'),
+    expect.stringContaining('slow-times.txt lists h.slow.ts'),
   ]);
 });
 

@@ -3,7 +3,7 @@ import { killIfStuck } from '../../../src/server/process/watchdog';
 
 afterEach(() => jest.restoreAllMocks());
 
-// `watchdog.integration.ts` tests the watchdog of a real server.
+// `watchdog.slow.ts` tests the watchdog of a real server.
 test("a command that runs in a test's process starts no watchdog there", () => {
   const created = jest.spyOn(threads, 'Worker').mockImplementation(() => {
     throw new Error('started a watchdog');

@@ -1,0 +1,184 @@
+import { inspect } from 'node:util';
+import {
+  cluster,
+  type InjectedStep,
+  loadScenario,
+  simulation,
+  WaitError,
+} from '../../../src/index';
+import '../../../src/jest/index';
+
+const THREE = cluster({ duration: '5min', nodes: 3, replication: {} });
+
+function messageOf(wait: () => unknown): string {
+  try {
+    wait();
+  } catch (error) {
+    if (error instanceof WaitError) return error.message;
+    throw error;
+  }
+  throw new Error('the wait did not fail');
+}
+
+describe('runUntil with a condition', () => {
+  test('stops right after the tick in which the condition became true', () => {
+    const sim = simulation(THREE).settle();
+    sim.crash('n3');
+    sim.runUntil(() => sim.node('n1').view()['n3']!.state === 'suspected');
+    const [suspicion] = sim.events.where({ kind: 'suspected', node: 'n1' });
+    expect(sim.now).toBe(suspicion!.time + 1);
+  });
+
+  test('runs one tick, and then evaluates it only after ticks with events', () => {
+    const sim = simulation(THREE, { events: 'messages' }).runUntil(5100);
+    const ticks: number[] = [];
+    sim.runUntil(() => ticks.push(sim.now - 1) === 20);
+    const busy = sim.events.where({ time: { from: 5101 } }).map(({ time }) => time);
+    expect(ticks).toEqual([5100, ...new Set(busy)]);
+  });
+
+  test('does not take an empty list, a missing member or a node that is down for true', () => {
+    const sim = simulation(cluster({ duration: '5min', nodes: 3, later: ['n3'] })).settle();
+    sim.crash('n2', { restartAfter: '1s' });
+    const [n1, n2] = [sim.node('n1'), sim.node('n2')];
+    expect(
+      sim.runUntil(() => n2.view()).events.where({ kind: 'started', node: 'n2' }),
+    ).toHaveLength(2);
+    const within = '1s';
+    expect(() => sim.runUntil(() => sim.events.where({ kind: 'left' }), { within })).toThrow(
+      'it returned an empty list',
+    );
+    expect(() => sim.runUntil(() => n1.view()['n3']!.state, { within })).toThrow(
+      'it threw TypeError',
+    );
+  });
+
+  test('rejects a condition that acts, is async or names no node', () => {
+    const sim = simulation(THREE).settle();
+    expect(() => sim.runUntil(() => sim.node('n1').read('k'))).toThrow('a condition may only look');
+    expect(() => sim.runUntil(() => Promise.resolve(false))).toThrow('must not be async');
+    expect(() => sim.runUntil(() => sim.node('n9'))).toThrow('unknown node');
+    const put = sim.node('n1').put('k', 'v');
+    expect(() => sim.runUntil(() => put)).toThrow('wait for it with sim.result');
+    expect(
+      sim
+        .runUntil(() => sim.node('n3').stored())
+        .node('n3')
+        .stored('k'),
+    ).toBeDefined();
+    expect(() => sim.runUntil(true as never)).toThrow('pass a time, or a function');
+  });
+
+  test('a failure gives the condition, the time, what is in the way, and the command for the viewer', () => {
+    const sim = simulation(THREE).runUntil('5s');
+    sim.inject({ partition: { groups: [['n1', 'n2'], ['n3']] }, id: 'cut' });
+    const n3 = sim.node('n3');
+    sim.result(sim.node('n1').put('k', 'v'));
+    const message = messageOf(() => sim.runUntil(() => n3.stored('k'), { within: '25s' }));
+    expect(message).toMatch(/^runUntil gave up after 25 s, at 30\.00\d s\n/);
+    expect(message).toContain(
+      "Waited for: () => n3.stored('k')\nLast result: it returned undefined",
+    );
+    expect(message).toContain('Still unsettled:\n  n1 has removed n3, which is up\n');
+    expect(message).toMatch(/network partition n1 n2 \| n3, since 5 s \(waits\.test\.ts:\d+\)/);
+    expect(message).toMatch(
+      /View: RINGSIM_EXPLAIN=run.html npx jest \S+waits.integration.ts.*-t '\^runUntil/s,
+    );
+  });
+});
+
+describe('result', () => {
+  test('returns what the run lists, and fills in the handle', () => {
+    const sim = simulation(THREE).settle();
+    const put = sim.node('n1').put('k', 'v');
+    expect(() => put.outcome).toThrow('outcome: the put of "k" via n1 has not ended');
+    expect(sim.result(put)).toStrictEqual(sim.operations[0]);
+    expect(sim.now).toBe(put.completedAt! + 1);
+    expect(put).toMatchObject(sim.operations[0]!);
+    expect(put).toStrictEqual({ id: put.id });
+    expect(sim.result(sim.node('n2').get('missing')).reason).toBe('no such key');
+  });
+
+  test('ends when the coordinator crashes', () => {
+    const sim = simulation(THREE).settle();
+    const put = sim.node('n1').put('k', 'v');
+    const crashedAt = sim.runFor(1).now;
+    sim.restart('n1');
+    expect(sim.result(put)).toMatchObject({ outcome: 'unknown', completedAt: undefined });
+    expect(sim.now).toBe(crashedAt + 1);
+  });
+
+  test('names a paused coordinator, and rejects the handle of another simulation', () => {
+    const sim = simulation(THREE).settle();
+    sim.pause('n1');
+    const put = sim.node('n1').put('k', 'v');
+    expect(messageOf(() => sim.result(put, { within: '1s' }))).toMatch(
+      /Waited for: the put of "k" via n1 to end.*n1 is paused, since/s,
+    );
+    expect(() => simulation(THREE).result(put)).toThrow('belongs to another simulation');
+  });
+
+  test('waits for an operation of a course test', () => {
+    const sim = simulation(loadScenario('testcases/read.conf'));
+    expect(sim.result('T1').outcome).toBe('ok');
+  });
+});
+
+test.each<InjectedStep>([
+  { partition: { groups: [['n1'], ['n2', 'n3']] } },
+  { link: { to: 'n3', cut: true } },
+  { link: { from: 'n3', hold: true } },
+])('settle does not end just after %j', (step) => {
+  const sim = simulation(THREE).settle();
+  sim.inject(step);
+  expect(messageOf(() => sim.settle({ within: 5 }))).toContain('no message can get from');
+});
+
+test('runFor stays within the run', () => {
+  const sim = simulation(THREE).runFor('2s').runFor(5);
+  expect(sim.now).toBe(2005);
+  expect(() => sim.runFor('5min')).toThrow(
+    'the run is at 2.005 s and ends at 300 s; raise its `duration`',
+  );
+});
+
+test('heal ends a fault of any lasting kind', () => {
+  const sim = simulation(THREE).settle();
+  const faults = [
+    sim.crash('n1'),
+    sim.pause('n2'),
+    sim.inject({ disk: { nodes: 'n3', slow: '1min' } }),
+  ];
+  sim.runFor('1s');
+  for (const fault of faults) sim.heal(fault);
+  expect(sim.result(sim.settle().node('n1').put('k', 'v', { quorum: 3 })).outcome).toBe('ok');
+  expect(() => {
+    sim.heal(faults[0]);
+  }).toThrow('heal: n1 is up');
+});
+
+test('inject rejects what a scenario file would', () => {
+  const sim = simulation(
+    cluster({ duration: '5min', nodes: 4, later: ['n4'], replication: {} }),
+  ).settle();
+  expect(() => sim.inject({ addOwner: 'n1' })).toThrow('n1 is already an owner');
+  expect(() => sim.inject({ removeOwner: 'n4' })).toThrow('n4 is not an owner');
+  expect(() => sim.inject({ crash: 'n9' })).toThrow('n9');
+  sim.inject({ addOwner: 'n4', id: 'grow' });
+  expect(() => sim.inject({ removeOwner: 'n4', id: 'grow' })).toThrow('another step has the id');
+  expect(sim.inject({ removeOwner: 'n4' })).toEqual({ id: 'step 2' });
+});
+
+test('a simulation and its nodes print briefly, and equal only the same run', () => {
+  const at = (time: number) => simulation(THREE).runUntil(time);
+  const sim = at(3000);
+  const { fingerprint } = sim.record();
+  const short = { scenario: 'cluster', seed: '1', now: 3000, fingerprint };
+  expect([inspect(sim), JSON.stringify(sim)]).toEqual([inspect(short), JSON.stringify(short)]);
+  expect(inspect(sim.node('n1'))).toBe("{ name: 'n1', isUp: true }");
+  expect(sim).toEqual(at(3000));
+  expect(sim).not.toEqual(at(4000));
+  expect(() => {
+    expect(sim).toEqual({});
+  }).toThrow(fingerprint);
+});

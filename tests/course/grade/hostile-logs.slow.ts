@@ -1,0 +1,2 @@
+import '../../support/all-trials';
+import './hostile-logs.test';
