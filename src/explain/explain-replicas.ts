@@ -2,6 +2,8 @@
 
 import { SinkRegistry } from '../analysis/checks/sink-registry';
 import { differingKeys } from '../analysis/checks/store/replicas-agree';
+import { KeyHistory } from '../analysis/state/key-history';
+import type { Version } from '../host/stored-record';
 import { laterVersion, NO_VERSION } from '../hash-table/data/record';
 import type { Scenario } from '../scenario/model/scenario';
 import type { Explanation } from './types';
@@ -27,13 +29,26 @@ export function* explainReplicas(
   const [key] = keys;
   if (key === undefined) return undefined;
   const { held } = copies.keys.get(key)!;
-  const version = copies
+  let version = copies
     .nodesStoring(key)
     .reduce((newest, node) => laterVersion(newest, held.get(node)), NO_VERSION);
-  const write = yield* findWrite(key, version);
+  let write = yield* findWrite(key, version);
+  if (write?.result.operation === 'update') {
+    version = (yield* findMissedCreation(key, scenario)) ?? version;
+    write = yield* findWrite(key, version);
+  }
   if (write === undefined) return undefined;
   const missed = yield* traceWrite(scenario, write.result, version);
   const ancestry = yield* firstPass(scenario, write.id, []);
   const explainer = new ReplicaDivergenceExplainer(missed, ancestry.event!, keys.length);
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { last: events });
+}
+
+/** A replica that has never had a key rejects every update, so the write that it missed is the first. */
+function* findMissedCreation(key: string, { cluster }: Scenario): Task<Version | undefined> {
+  const history = new KeyHistory(key, cluster);
+  yield* replay({ sinks: [history], isEnough: () => false });
+  const { nodes, copies } = history;
+  const isMissed = copies.liveReplicas(key).some((node) => !nodes.includes(node));
+  return isMissed ? history.of(nodes[0]!)[0]!.version : undefined;
 }

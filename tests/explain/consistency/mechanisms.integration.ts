@@ -1,7 +1,8 @@
 /** The headline gives the mechanism of a failure, and ignores a decoy on the same nodes. */
 
 import { sectionOf } from '../../../src/explain/types';
-import { explainedCheck } from '../../support/explained-runs';
+import { ANOMALIES } from '../../support/anomalies';
+import { explainedCheck, explanationOf } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 
 const OLD = '{ at: 8s, operation: put, key: k, value: a, coordinator: n2 }';
@@ -167,4 +168,33 @@ expect: [${check}]`;
   const headline = sectionOf(explained!.explanation, 'headline')!;
   expect(headline.why).toMatch(why);
   expect(headline.text).not.toContain('decoy');
+});
+
+test('a replica that rejects updates is traced to the create that it missed', () => {
+  const text = explanationOf(
+    `duration: 20s
+cluster: { nodes: 3, replication: {} }
+workload:
+  operations:
+    - { at: 3s, operation: create, key: k, value: a, coordinator: n1 }
+    - { at: 6s, operation: update, key: k, value: b, coordinator: n1 }
+faults: [{ id: cut, at: 2500ms, partition: { groups: [n3, [n1, n2]], for: 1s } }]
+expect: [replicasAgree]`,
+    'replicasAgree',
+  );
+  expect(text).toMatch(/n1's create of "k" .* n3 had not received the write: .*step "cut"/);
+});
+
+test.each([
+  [
+    'quorumsKeepAcknowledged',
+    'S16',
+    /The check found that a read quorum .* lacked the latest acknowledged write .* at [\d.]+ s\. .*fsync: never/,
+  ],
+  ['oneVersionPerRequest', 'S15', /Its attempts had different versions/],
+])('the headline of %s says what the check found', (check, anomaly, finding) => {
+  const { fault } = ANOMALIES.find(({ name }) => name.startsWith(anomaly))!;
+  const text = explanationOf(fault.replace(/^expect:[^]*/m, `expect: [${check}]`), check);
+  expect(text).toMatch(finding);
+  expect(text).not.toContain('When the run ended');
 });
