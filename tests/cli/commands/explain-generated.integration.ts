@@ -7,6 +7,7 @@ import type { Verdict } from '../../../src/history/verdict';
 import { drive } from '../../../src/run/drive';
 import { runToEnd } from '../../../src/run/run-to-end';
 import type { Scenario } from '../../../src/scenario/model/scenario';
+import { withoutRepetition } from '../../../src/scenario/model/step-ids';
 import { runSeed } from '../../../src/search/seed-run';
 import { materialize } from '../../../src/search/shrink/materialize';
 import { tempDirectoryPerTest } from '../../support/cli-program';
@@ -66,12 +67,15 @@ test.each(sweep(['3'], ['1', '2', '4', '5', '6', '7', '8', '9']))(
     if (verdict !== 'fail') return;
     const whole = materialize(original.run);
     const codeWithout = (ids: readonly string[]) =>
-      check({ ...whole, faults: whole.faults.filter(({ id }) => !ids.includes(id)) }, seed).code;
+      check(
+        { ...whole, faults: whole.faults.filter(({ id }) => !ids.includes(withoutRepetition(id))) },
+        seed,
+      ).code;
     expect(cause.untested).toEqual([]);
     expect(codeWithout(cause.notNeeded)).toBe(original.code);
     for (const step of cause.steps) {
       expect(codeWithout([...cause.notNeeded, step])).not.toBe(original.code);
-      const { at } = original.run.plan.faults.find(({ id }) => id === step)!;
+      const { at } = original.run.plan.faults.find(({ id }) => withoutRepetition(id) === step)!;
       expect(at).toBeLessThanOrEqual(original.tick);
     }
   },
