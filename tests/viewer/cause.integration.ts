@@ -38,7 +38,7 @@ describeInBrowser('the cause of a failure in the viewer', () => {
 
   test('precedes the account of what happened', async () => {
     expect(await panelText()).toMatch(
-      /Cause, confirmed by reruns of this seed\s+step "<b>wipe<\/b>" .*Not needed: steps "nap 0".*What happened/s,
+      /Cause, confirmed by reruns of this seed\s+step "<b>wipe<\/b>" .*Not needed: the other 20 faults.*What happened/s,
     );
   });
 

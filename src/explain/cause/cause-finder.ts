@@ -239,9 +239,9 @@ export class CauseFinder {
     const rerun = this.knownOfSmallest();
     if (this.smallest.length === this.all.length || rerun?.failures[0] !== this.failure.kind)
       return undefined;
-    const { reason, isOriginal } = rerun;
+    const { reason, isOriginal, hasOriginal = isOriginal } = rerun;
     // With few steps, the user's own run is the clearer one, if the cause is that of its problem.
-    const isAnother = this.areCausesKnown && this.until !== undefined && !isOriginal;
+    const isAnother = this.areCausesKnown && this.until !== undefined && !hasOriginal;
     if (this.isFew && this.causes.length > 0 && !isAnother) return undefined;
     return { reason, isOriginal, without: this.outcomesIn(this.smallest, false) };
   }

@@ -20,10 +20,24 @@ const WITH_FIGURE = [
   'detectionTime',
   'disseminationTime',
 ];
-/** Like a safety check, these fail at one moment, whatever happens afterward. */
-const MOMENTARY = ['outcome', 'noFalseRemovals'];
-/** Leaving out any step shifts the events, and often the times. */
-const POSITIONS = /\b(event|tick) \d+|\b[\d.]+ ([mu]?s|min)\b/g;
+const EVENT_IDS = /\bevent \d+/g;
+const TIMES = /\btick \d+|\b[\d.]+ ([mu]?s|min)\b/g;
+
+/** Leaving out any step shifts the IDs of events, and often shifts times a little. */
+function roughly(text: string): string {
+  const inTenths = (seconds: string) => String(Math.floor(10 * Number(seconds)));
+  return text.replace(EVENT_IDS, '').replace(/\b[\d.]+(?= s\b)/g, inTenths);
+}
+
+function withoutTimes(text: string): string {
+  return text.replace(EVENT_IDS, '').replace(TIMES, '');
+}
+
+/** Whether a check fails at one moment, whatever happens afterward. */
+function isMomentary(expectation: Expectation): boolean {
+  if (expectation.check === 'noFalseRemovals') return !expectation.atMost;
+  return expectation.check === 'outcome' || traitsOfCheck(expectation.check)!.property === 'safety';
+}
 
 /** Returns undefined unless the check has found a problem, and a changed run can be checked. */
 export function failureOfCheck(judged: JudgedCheck): Failure | undefined {
@@ -32,11 +46,9 @@ export function failureOfCheck(judged: JudgedCheck): Failure | undefined {
   const canRerun = run.scenario.cluster.recorded === undefined && check !== 'assertion';
   if (!(isExplainable(verdict) && canRerun)) return undefined;
   const kind = identityKey({ check, ...problems[0]! });
-  const original = problems[0]!.description.replace(POSITIONS, '');
-  const isMomentary = traitsOfCheck(check)?.property === 'safety' || MOMENTARY.includes(check);
-  const { tick } = problems[0]!;
+  const { tick, description } = problems[0]!;
   const cited = tick === undefined ? evidenceTicks : [tick];
-  const ticks = isMomentary && verdict.verdict === 'fail' ? cited : [];
+  const ticks = isMomentary(expectation) && verdict.verdict === 'fail' ? cited : [];
 
   function rerunOf(trial: Trial): Rerun {
     if (trial.verdict === undefined) return THROWN;
@@ -47,7 +59,8 @@ export function failureOfCheck(judged: JudgedCheck): Failure | undefined {
       verdict: result,
       reason,
       failures: [...trial.failures.map(identityKey), ...pending.filter((each) => each === kind)],
-      isOriginal: reason.replace(POSITIONS, '').startsWith(original),
+      isOriginal: roughly(reason).startsWith(roughly(description)),
+      hasOriginal: withoutTimes(reason).includes(withoutTimes(description)),
       executed: trial.run?.plan.faults,
     };
   }

@@ -1,7 +1,6 @@
 /** Says which fault steps a failure needs. */
 
 import { groupBy } from '../../common/group-by';
-import { pluralize } from '../../common/pluralize';
 import { wrapLine } from '../../analysis/wrap-line';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { Section } from '../types';
@@ -114,9 +113,10 @@ function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => st
     .map((ids) => `Also enough: ${name(ids).join(', with ')}.`);
   const unnamed = others.length - further.length;
   const enough = `Enough: ${formatSteps(finder.kept, finder)}, but some of them may not be needed.`;
-  const unneeded = cause.reduced
-    ? `the other ${pluralize(cause.notNeeded.length, 'fault')}. ${switched}`.trimEnd()
-    : `${formatSteps(notNeeded, finder)}.`;
+  const spare = cause.reduced ? cause.notNeeded : notNeeded;
+  const isCounted = cause.reduced !== undefined && spare.length > NAMED_MAX;
+  const names = isCounted ? `the other ${spare.length} faults` : formatSteps(spare, finder);
+  const unneeded = `${names}. ${switched}`.trimEnd();
   const later = next?.steps.length
     ? `with only ${name(next.steps).join(' and ')}`
     : 'without faults';
@@ -125,7 +125,7 @@ function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => st
     ...named.map((line, i) => (i === named.length - 1 ? `${line} ${need}`.trimEnd() : line)),
     ...further,
     ...(unnamed > 0 ? [`Other sets that are enough: ${unnamed}.`] : []),
-    ...(notNeeded.length > 0 || cause.reduced ? [`Not needed: ${unneeded}`] : []),
+    ...(spare.length > 0 ? [`Not needed: ${unneeded}`] : []),
     ...(untested.length > 0 && !cause.reduced
       ? [`Not tested: ${formatSteps(untested, finder)}.`]
       : []),

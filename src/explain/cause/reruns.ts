@@ -17,6 +17,8 @@ export interface Rerun extends Pick<Verdict, 'verdict' | 'reason'> {
   readonly failures: readonly string[];
   /** Whether its first problem is the one that the original run had, and not only one of its kind. */
   readonly isOriginal: boolean;
+  /** Whether it has that problem at all, at whatever time. */
+  readonly hasOriginal?: boolean;
   readonly executed?: readonly ResolvedFault[] | undefined;
 }
 

@@ -80,7 +80,9 @@ describe('runUntil with a condition', () => {
       "Waited for: () => n3.stored('k')\nLast result: it returned undefined",
     );
     expect(message).toContain('Still unsettled:\n  n1 has removed n3, which is up\n');
-    expect(message).toMatch(/network partition n1 n2 \| n3, since 5 s \(waits\.test\.ts:\d+\)/);
+    expect(message).toMatch(
+      /network partition n1 n2 \| n3, since 5 s \(waits\.integration\.ts:\d+\)/,
+    );
     expect(message).toMatch(
       /View: RINGSIM_EXPLAIN=run.html npx jest \S+waits.integration.ts.*-t '\^runUntil/s,
     );

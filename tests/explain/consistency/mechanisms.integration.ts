@@ -119,7 +119,7 @@ const CASES: readonly Case[] = [
       'id: decoy, at: 9s, link: { to: n2, latency: 20ms, for: 3s }',
     ],
     check: 'quorumsKeepAcknowledged',
-    why: /^n3 had not received the write: .* \(link cut by step "real"\)\. n3 caught up only at 12/,
+    why: /^The check found that a read quorum \(n3\) lacked .* at 10\.021 s\. n3 had not received the write: .* \(link cut by step "real"\)\.$/,
   },
   {
     name: 'a ring change without a majority',
