@@ -126,12 +126,12 @@ export function randomFault(
   const units = { ...BY_UNIT, node: [host, host, 'n1'], time: ticks(40) };
   const values = new RandomValues(new RandomRoot(name).stream(host), units);
   const schema = SCHEMA['faults']!.items!.properties![name]!;
-  return Array.from({ length: 40 }, () => ({
+  return Array.from({ length: 200 }, () => ({
     at: `${tick} ticks`,
     [name]: values.of(schema, name),
   }))
     .filter((step) => JSON.stringify(step).includes(`"${host}"`))
-    .slice(0, 16)
+    .slice(0, 60)
     .find((step) => isValid({ ...document, faults: [step] }));
 }
 

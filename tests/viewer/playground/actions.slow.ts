@@ -22,7 +22,7 @@ describeInBrowser("the playground's actions in a browser", () => {
     a.here.write('x.yaml', written);
     expect((await runCli(a.here, 'run', 'x.yaml', '--no-logs')).fingerprint).toBe(shown);
     links.push({ url: tab.page.url(), written, shown });
-    return said!;
+    return said!.replace(/^Sent at [\d.]+ s\. /, '');
   }
 
   let links: { url: string; written: string; shown: string }[] = [];

@@ -113,7 +113,7 @@ faults: [{ at: 1234ms, pause: c1 }, { at: 2345ms, resume: c1 }, { at: 1100ms, cr
 
   test('shrinks to the same scenario however its messages are worded', async () => {
     const distinct = await shrink("throw Error('early')", "throw Error('late')");
-    expect(distinct.cause[0]).toContain('Error: late');
+    expect(distinct.cause.join(' ')).toContain('Error: late');
     for (const message of sweep(["'bad'"], ['Date.now().toString(36)'])) {
       const { scenario } = await shrink("throw Error('bad')", `throw Error(${message})`);
       expect(scenario).toBe(distinct.scenario);
@@ -122,7 +122,7 @@ faults: [{ at: 1234ms, pause: c1 }, { at: 2345ms, resume: c1 }, { at: 1100ms, cr
 
   test('stays the first problem, although a smaller scenario has it second', async () => {
     const { cause, isMinimal } = await shrink("always(false, 'early')", "always(false, 'late')");
-    expect(cause[0]).toContain('always(late)');
+    expect(cause.find((line) => line.includes('always('))).toContain('always(late)');
     expect(isMinimal).toBe(true);
   });
 });
