@@ -2,21 +2,16 @@
 
 import { runLimits } from '../../application/run-limits';
 import type { RunRecord } from '../../history/run';
+import { programLoader } from '../../io/app-programs';
 import type { TrialRequest } from '../../run/task';
 import { type Trial, withLimitsOf } from '../../run/trial';
 import { workMeter } from '../../runtime/work-meter';
 import { attachPlugins, type PluginPaths } from '../../scenario/builder/plugins';
-import { attachPrograms, type programsOf } from '../../scenario/builder/programs';
+import { mapApps, withPrograms } from '../../scenario/builder/programs';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { timeLimit } from '../../simulation/time-limit';
 import { loadPlugins, reimportPlugins } from '../files/plugin-modules';
 import type { WorkerJob } from './worker-pool';
-
-/** JSON omits the code of a scenario, which the worker attaches again. */
-export interface SentTrial {
-  readonly json: string;
-  readonly programs: ReturnType<typeof programsOf>;
-}
 
 /** Undefined if the main thread must run the trial, because the result may depend on the thread. */
 export type TrialAnswer =
@@ -27,16 +22,23 @@ export type TrialAnswer =
     }
   | undefined;
 
-/** The first task is undefined, and only shows that the thread has started. */
-export const trialJob: WorkerJob<PluginPaths, TrialAnswer, SentTrial | undefined> = {
+/** A task is the JSON of a `TrialRequest`. That omits the user's code, which the worker loads itself. */
+export const trialJob: WorkerJob<PluginPaths, TrialAnswer, string> = {
   name: 'trial',
   begin: async (paths) => {
     const plugins = await loadPlugins(paths);
-    return async (sent) => {
-      if (sent === undefined) return undefined;
-      const request = JSON.parse(sent.json) as TrialRequest;
-      const withCode = attachPlugins(attachPrograms(request.scenario, sent.programs), plugins);
-      return answer({ ...request, scenario: await reimportPlugins(withCode) });
+    const load = programLoader('.');
+    return async (json) => {
+      const request = JSON.parse(json) as TrialRequest;
+      const compiled = mapApps(request.scenario, (app) => withPrograms(app, load));
+      const isEdited = compiled.apps?.some(
+        ({ digest }, i) => digest !== request.scenario.apps![i]!.digest,
+      );
+      if (isEdited === true) return undefined;
+      return answer({
+        ...request,
+        scenario: await reimportPlugins(attachPlugins(compiled, plugins)),
+      });
     };
   },
 };

@@ -4,10 +4,9 @@ import type { Worker } from 'node:worker_threads';
 import type { TrialRequest } from '../../run/task';
 import type { Trial } from '../../run/trial';
 import { workMeter } from '../../runtime/work-meter';
-import { type PluginPaths, pluginPathsOf } from '../../scenario/builder/plugins';
-import { programsOf } from '../../scenario/builder/programs';
+import { pluginPathsOf } from '../../scenario/builder/plugins';
 import { maxConcurrentRuns } from '../process/memory-check';
-import { type SentTrial, type TrialAnswer, trialJob } from './trial-job';
+import { type TrialAnswer, trialJob } from './trial-job';
 import { chooseThreadCount, startThread } from './worker-pool';
 
 /** A thread takes about this long to start, so shorter work does without. */
@@ -21,8 +20,9 @@ class TrialThread {
   readonly queue: ((answer: TrialAnswer) => void)[] = [];
   private readonly worker: Worker;
 
-  constructor(paths: PluginPaths) {
-    this.worker = startThread({ name: trialJob.name, data: paths }, true);
+  /** @param first a trial whose result is not used, with which the thread loads the user's code */
+  constructor(first: TrialRequest) {
+    this.worker = startThread({ name: trialJob.name, data: pluginPathsOf(first.scenario) }, true);
     this.worker.on('message', (answer: TrialAnswer) => {
       this.queue.shift()!(answer);
     });
@@ -32,11 +32,11 @@ class TrialThread {
       this.isReady = false;
       for (const resolve of this.queue.splice(0)) resolve(undefined);
     });
-    void this.run(undefined).then(() => (this.isReady = this.worker.threadId !== -1));
+    void this.run(JSON.stringify(first)).then(() => (this.isReady = this.worker.threadId !== -1));
   }
 
-  run(trial: SentTrial | undefined): Promise<TrialAnswer> {
-    this.worker.postMessage(trial);
+  run(json: string): Promise<TrialAnswer> {
+    this.worker.postMessage(json);
     return new Promise((resolve) => this.queue.push(resolve));
   }
 
@@ -76,9 +76,9 @@ export class TrialPool {
     await Promise.all((this.threads ?? []).map((thread) => thread.stop()));
   }
 
-  private startThreads({ scenario }: TrialRequest): TrialThread[] {
-    const count = chooseThreadCount(maxConcurrentRuns(scenario), this.threadsMax);
-    return Array.from({ length: count - 1 }, () => new TrialThread(pluginPathsOf(scenario)));
+  private startThreads(request: TrialRequest): TrialThread[] {
+    const count = chooseThreadCount(maxConcurrentRuns(request.scenario), this.threadsMax);
+    return Array.from({ length: count - 1 }, () => new TrialThread(request));
   }
 
   private handOut(requests: Iterable<TrialRequest>): void {
@@ -88,7 +88,7 @@ export class TrialPool {
     for (const request of requests) {
       const json = JSON.stringify(request);
       if (this.answers.has(json)) continue;
-      this.answers.set(json, free.pop()!.run({ json, programs: programsOf(request.scenario) }));
+      this.answers.set(json, free.pop()!.run(json));
       if (free.length === 0) return;
     }
   }

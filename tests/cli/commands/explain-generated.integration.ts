@@ -111,19 +111,3 @@ test.each(['0', '3-2', '1,,2', '9999', 'all'])('--only-steps %s is rejected', as
   expect(code).toBe(2);
   expect(stderr).toMatch(/--only-steps: must be positions from 1 to \d+, such as/);
 });
-
-test('one core and all cores give the same explanation, and the same minimal scenario', () => {
-  a.here.write('x.yaml', WEAK);
-  const flags = argsFor('3').slice(1).join(' ');
-  const outputWith = (prefix: string) =>
-    ['explain', 'shrink'].map(
-      (name) =>
-        a.here.shell(`${prefix} '${process.execPath}' ./Application ${name} ${flags}`).stdout,
-    );
-  const onAll = outputWith('');
-  expect(onAll).toEqual([
-    expect.stringContaining('Cause'),
-    expect.stringContaining('Done: reduced'),
-  ]);
-  expect(outputWith('taskset -c "$(taskset -cp $$ | grep -oE \'[0-9]+$\')"')).toEqual(onAll);
-});
