@@ -54,15 +54,15 @@ export interface Result extends Pick<Verdict, 'verdict' | 'reason'> {
 }
 
 /** Runs a file with one check, without keeping a log. Returns undefined if a node throws. */
-export function resultOf(file: Document, seed: string): Result | undefined {
+export function resultOf(file: Document, seed: string, until?: number): Result | undefined {
   const scenario = scenarioOf(JSON.stringify(file), seed);
   const checks = new Expectations(scenario);
   const application = createApplication(scenario, seed, checks.sinks);
   try {
-    application.advance();
+    application.advance(Infinity, until);
   } catch {
     return undefined;
   }
-  const [{ verdict }, problems] = checks.evaluate(application.run())[0]!;
+  const [{ verdict }, problems] = checks.evaluate(application.run(), until)[0]!;
   return { ...verdict, codes: problems.map(({ code }) => code) };
 }

@@ -97,9 +97,10 @@ export class CauseFinder {
     return this.smallest;
   }
 
-  /** The IDs of the executed steps that are known to have no part in the original problem. */
+  /** The IDs of the executed steps that belong to no cause. Undefined while any of them might. */
   get innocent(): ReadonlySet<string> | undefined {
-    if (!this.areCausesKnown || this.reduced()?.isOriginal === false) return undefined;
+    const isOfAnother = !this.isFew && this.reduced()?.isOriginal === false;
+    if (!this.areCausesKnown || isOfAnother) return undefined;
     return new Set(this.steps.executed(this.cause.notNeeded).map(({ id }) => id));
   }
 

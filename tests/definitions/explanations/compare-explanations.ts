@@ -15,15 +15,18 @@ const SLOW_SEEDS = 8;
 type Audit = ReturnType<typeof auditFailure>;
 
 /** Finds the claims about the cause that the subsets of the faults contradict. */
-function wrongClaims({ cause, claims: text }: Audit, subsets: Subsets): string[] {
+function wrongClaims({ cause, claims: text, history }: Audit, subsets: Subsets): string[] {
   const { steps, others, notNeeded, untested, without } = cause;
   const listed = [...new Set([steps, ...others].flat()), ...notNeeded, ...untested];
   const verdictWithout = (id: string) => subsets.resultWithout(id)?.verdict ?? 'fail';
   const results = /Without (?:it|any one of them), (.*?)\./.exec(text)?.[1];
   const phrases = { pass: 'check passes', unknown: 'is undecided', fail: 'in another way' };
+  const [cited = history.length] = subsets.resultWith(subsets.ids)!.evidence;
+  const failsAsEarly = (kept: readonly string[]) =>
+    subsets.fails(kept) && subsets.failsBy(kept, history.at(cited - 1)!.time);
   const isExcluded = (id: string) =>
     results!.includes(phrases[verdictWithout(id)]) &&
-    !subsets.fails(subsets.ids.filter((other) => other !== id));
+    !failsAsEarly(subsets.ids.filter((other) => other !== id));
   const claims: (readonly [string, boolean])[] = [
     ['each fault is listed once', listed.toSorted().join() === subsets.ids.toSorted().join()],
     ...[steps, ...others].map(

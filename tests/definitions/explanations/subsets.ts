@@ -43,6 +43,12 @@ export class Subsets {
     return result?.verdict === 'fail' && result.codes.includes(this.problem!);
   }
 
+  /** Whether the run with these faults has a problem of that kind by the end of a tick. */
+  failsBy(kept: readonly string[], tick: number): boolean {
+    const result = resultOf(keeping(kept, this.file), this.seed, tick + 1);
+    return result?.verdict === 'fail' && result.codes.includes(this.problem!);
+  }
+
   isMinimal(ids: readonly string[]): boolean {
     return subsetsOf(ids).every((kept) => this.fails(kept) === (kept.length === ids.length));
   }
