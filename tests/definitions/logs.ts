@@ -48,7 +48,7 @@ export function verdictsOf(log: Log, expect: readonly Expectation[]): Verdict[] 
   return checks.finish(log.run, log.end).map(({ verdict }) => verdict);
 }
 
-export interface Result extends Pick<Verdict, 'verdict' | 'reason'> {
+export interface Result extends Pick<Verdict, 'verdict' | 'reason' | 'evidence'> {
   /** The kind of each problem that the check found. */
   readonly codes: readonly string[];
 }

@@ -1,2 +1,0 @@
-import '../../support/all-trials';
-import './hostile-logs.test';
