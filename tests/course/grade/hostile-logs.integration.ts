@@ -87,7 +87,7 @@ const FLOODS: [CourseName, string, (i: number) => string][] = [
 /** Long lines exhaust the memory budget sooner. */
 const PADDING = ` ${'x'.repeat(900)}`;
 
-// The first two cover the membership and store graders; hostile-logs.slow.ts runs them all.
+// The first two cover the membership and store graders; `make test-slow` runs them all.
 test.each(FLOODS.slice(0, Math.max(2, scaledTrials(FLOODS.length))))(
   'a log of %s that exceeds the memory budget reports the discarded lines and fails %s',
   (name, flooded, lineOf) => {
