@@ -7,10 +7,10 @@ const a = tempDirectoryPerTest();
 
 const WEAK = `duration: 10s
 cluster: { nodes: 5, membership: swim, replication: { n: 3, r: 1, w: 1 }, storage: { kind: log } }
-workload: { clients: 3, ratePerClient: 3/s, keys: 4, from: 3s }
+workload: { clients: 3, ratePerClient: 3/s, keys: 4, from: 3s, mix: { read: 50%, put: 40%, delete: 10% } }
 expect: [acknowledgedWritesSurvive]
 `;
-const OF_STORE = 'x.yaml --seed 3 --fault-kinds partition,restart';
+const OF_STORE = 'x.yaml --seed 3 --fault-kinds partition,pause,restart';
 const ON_ONE_CORE = 'taskset -c "$(taskset -cp $$ | grep -oE \'[0-9]+$\')"';
 
 test.each([
