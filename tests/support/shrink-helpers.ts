@@ -13,10 +13,12 @@ import { withNodes } from '../../src/search/shrink/remove-nodes';
 /** Adds generated faults to a failing scenario, halving their number until it still fails. */
 export function withGeneratedFaults(scenario: Scenario, seed: string): Scenario {
   const { faults: own, durationTicks } = scenario;
-  const { faults: all } = generateScenario(scenario, seed, { beyond: true });
+  const { faults: all, cluster: generated } = generateScenario(scenario, seed, { beyond: true });
+  // The generator may add a spare node, which its steps then name.
+  const cluster = { ...scenario.cluster, nodes: generated.nodes, later: generated.later };
   const inTime = all.filter((step) => !('at' in step) || step.at < durationTicks);
   for (let count = inTime.length; count > own.length; count = Math.floor(count / 2)) {
-    const faulty = { ...scenario, faults: inTime.slice(0, count) };
+    const faulty = { ...scenario, cluster, faults: inTime.slice(0, count) };
     if (failureIn(faulty, seed) !== undefined) return faulty;
   }
   return scenario;
