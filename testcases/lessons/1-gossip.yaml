@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Once a second, each node raises its heartbeat, a counter, and gossips the heartbeats that it
 # knows. It suspects a peer after 4 s without a new heartbeat, and removes it after 10 s. It checks
-# only once a second, which can add up to 1 s. Silence is the only evidence, so a node that is cut
-# off looks dead.
+# only once a second, so each can happen up to a second late. Silence is the only evidence, so a
+# node that is cut off looks dead.
 #
 # 1. Click n1. Its table shows how soon it will suspect and remove each peer, unless a new heartbeat
 #    arrives. The wedge around a peer counts down too: amber to suspicion, and then red to removal.

@@ -9,10 +9,10 @@
 # 2. To lower R, change `r: 2` to `r: 1`. Go to 14 s: one answer is now enough, so n3 returns its
 #    own stale value, green. Then change `r: 1` to `r: 2` again.
 # 3. Go to 20 s. Click n1 and Crash, then n2 and Crash, and then click Read. Only one replica
-#    answers, which is fewer than R, so the read fails. In this lesson the ring is fixed, so n1 and
-#    n2 are still replicas at 39 s.
+#    answers, which is fewer than R, so the read fails. Unlike in lesson 3, a removal does not
+#    change this ring: at 45 s, n1 and n2 have been removed, yet they are still replicas.
 name: Quorums
-duration: 40s
+duration: 50s
 cluster:
   nodes: 5
   ring: { hash: murmur3, tokens: 1 }

@@ -31,7 +31,7 @@ describeInBrowser('a student with a phone', () => {
         await type('31 s');
         await member(/^n420removed$/);
       },
-      async 'It checks only once a second, which can add up to 1 s.'() {
+      async 'It checks only once a second, so each can happen up to a second late.'() {
         await type('20.4 s');
         await member(/^n4204\.6 s10\.6 s$/);
       },
@@ -314,8 +314,9 @@ describeInBrowser('a student with a phone', () => {
         await caption(`${verdict}It needed 2 answers, but only n3 answered. n2 and n1 were down.`);
         expect(await texts('#action-note')).toEqual([`Sent at 20.003 s. The ${verdict}`]);
       },
-      async 'In this lesson the ring is fixed, so n1 and n2 are still replicas at 39 s.'() {
-        await go('39 s');
+      async 'Unlike in lesson 3, a removal does not change this ring: at 45 s, n1 and n2 have been removed, yet they are still replicas.'() {
+        await go('45 s');
+        for (const name of ['n1', 'n2']) await node(name, 'down', 'removed by 3 peers');
         await replicas('n2', 'n3', 'n1');
       },
     }));
