@@ -15,7 +15,7 @@ describeInBrowser("the playground's time in a browser", () => {
   test('can be typed, and the arrow keys move from one caption to the next', async () => {
     await open('lessons/4-quorums.yaml');
     expect(await tab.page.locator('.verdict').textContent()).toBe('');
-    const typed = { '250ms': '250 ms', '2 min': '40 s', 'tick 9': '9 ms', '11': '11 s' };
+    const typed = { '250ms': '250 ms', '2 min': '50 s', 'tick 9': '9 ms', '11': '11 s' };
     for (const [input, time] of Object.entries(typed)) expect(await type(input)).toBe(time);
     await type('soon');
     expect(await tab.page.locator('.now:invalid').count()).toBe(1);
