@@ -50,7 +50,9 @@ test('a released cluster refuses a zone, and gets zones by the procedure in the 
   }
   await a2.start(inZone('a'));
   await b.until(async () => (await b.metric('ringsim_owners')) === 4);
-  expect(await cluster.owners(b)).toMatch(/^a +2 +50\.0% +every key keeps its quorum$/m);
+  expect(await cluster.owners(b)).toMatch(
+    /^a +2 +50\.0% +every key keeps its quorum; ring changes stop$/m,
+  );
 
   const [newcomer] = (await cluster.add(1)) as [ServeProcess];
   expect(await newcomer.run(cluster.options([b], ['--spare'], old))).toBe(2);
