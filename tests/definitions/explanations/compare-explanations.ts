@@ -1,5 +1,6 @@
 /** Compares the explanations of random failures with reruns of the edited file, and with the history. */
 
+import { traitsOfCheck } from '../../../src/scenario/model/check-traits';
 import { auditFailure } from '../../support/audit-explanation';
 import { sweep } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
@@ -15,15 +16,22 @@ const SLOW_SEEDS = 8;
 type Audit = ReturnType<typeof auditFailure>;
 
 /** Finds the claims about the cause that the subsets of the faults contradict. */
-function wrongClaims({ cause, claims: text, history }: Audit, subsets: Subsets): string[] {
+function wrongClaims(
+  { cause, claims: text, history }: Audit,
+  subsets: Subsets,
+  check: Check,
+): string[] {
   const { steps, others, notNeeded, untested, without } = cause;
   const listed = [...new Set([steps, ...others].flat()), ...notNeeded, ...untested];
   const verdictWithout = (id: string) => subsets.resultWithout(id)?.verdict ?? 'fail';
   const results = /Without (?:it|any one of them), (.*?)\./.exec(text)?.[1];
   const phrases = { pass: 'check passes', unknown: 'is undecided', fail: 'in another way' };
   const [cited = history.length] = subsets.resultWith(subsets.ids)!.evidence;
+  // Only a check that fails at one moment can fail later.
+  const isMomentary =
+    traitsOfCheck(check)!.property === 'safety' || ['outcome', 'noFalseRemovals'].includes(check);
   const failsAsEarly = (kept: readonly string[]) =>
-    subsets.fails(kept) && subsets.failsBy(kept, history.at(cited - 1)!.time);
+    subsets.fails(kept) && (!isMomentary || subsets.failsBy(kept, history.at(cited - 1)!.time));
   const isExcluded = (id: string) =>
     results!.includes(phrases[verdictWithout(id)]) &&
     !failsAsEarly(subsets.ids.filter((other) => other !== id));
@@ -57,7 +65,7 @@ function explain(check: Check, subsets: Subsets) {
   const causes = [cause.steps, ...cause.others];
   const report = [textOf(file), ...lines].join('\n');
   const problems = [
-    ...wrongClaims(audit, subsets),
+    ...wrongClaims(audit, subsets, check),
     ...blamed.flatMap((id) => (causes.flat().includes(id) ? [] : `blames the innocent ${id}`)),
     ...faults,
   ];
