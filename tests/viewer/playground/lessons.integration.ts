@@ -51,12 +51,15 @@ describeInBrowser('a student with a phone', () => {
         await member(/^n3[56]4\.6 s10\.6 s$/);
       },
       async 'The wedge around a peer counts down too: amber to suspicion, and then red to removal.'() {
+        // The timers arrive from the web worker, and the wedges are drawn with the table.
         await type('6.1 s');
+        await member(/^n342\.9 s8\.9 s$/);
         const before = await student.wedgePixels();
         await type('6.2 s');
         expect(await student.wedgePixels()).toBeGreaterThan(before);
         expect(await student.wedgePixels('red')).toBe(0);
         await type('29 s');
+        await member(/^n4\d+suspected/);
         expect(await student.wedgePixels('red')).toBeGreaterThan(0);
         await type('6.1 s');
       },
