@@ -30,10 +30,7 @@ export function causeSection(finder: CauseFinder, isReduced = false): Section {
     const { schedule } = finder.failure.run.scenario;
     const source = schedule === undefined ? 'the settings, the workload' : 'the schedule';
     const line = `Cause: ${source} or the code, because the scenario has no ${steps.hasPremise ? 'other ' : ''}fault steps.`;
-    const advice = schedule?.steps.length
-      ? ' `shrink` removes the unneeded steps of a schedule.'
-      : '';
-    return { role: 'needs', lines: [line + advice] };
+    return { role: 'needs', lines: [line] };
   }
   const lines =
     describedLines(finder, isReduced) ??

@@ -12,7 +12,7 @@ import type { StaleRead } from '../../analysis/trackers/stale-read-detector';
 import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
 import { formatNodes } from '../../analysis/summary/describe-ring-change';
 import { eventTimeOf } from '../times';
-import { isSameOperation } from '../story/threads';
+import { isSameOperation } from '../story/call-graph';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { Scenario } from '../../scenario/model/scenario';
 import { OperationBlockers } from './deciding-blockers';

@@ -8,12 +8,11 @@ import { nameOfMessage } from '../format/message-fields';
 import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
 import { timeOf } from '../times';
 import type { EventAnalysis, ExplainContext } from '../types';
-import type { CallGraph } from './call-graph';
+import { type CallGraph, isSameOperation } from './call-graph';
 import { formatSource } from './format-source';
 import { repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
 import { isFault } from './select-calls';
 import type { Telling } from './story';
-import { isSameOperation } from './threads';
 import { waitingMessages } from './waiting-messages';
 
 /** @param event the event that the explanation is about */

@@ -1,7 +1,9 @@
 /** Records the handler calls near some events, and the messages that connect the calls. */
 
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
+import { nodeName } from '../../host/base/address';
 import { type EventView, withoutMessage } from '../../host/base/events';
+import type { RequestId } from '../../hash-table/messages/store-messages';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 
 /** A call of a handler, together with the callbacks of the disk operations that it started. */
@@ -26,6 +28,12 @@ export interface Message extends TrackedMessage {
 const REACH = 15_000;
 /** Events that are never part of the call that caused them. */
 const TRIGGERS = ['delivered', 'timer', 'command', 'acted', 'changed'];
+
+export function isSameOperation(a: object, b: object | undefined): boolean {
+  const [first, second] = [a, b] as [Partial<RequestId>, Partial<RequestId>?];
+  const { client, request } = first;
+  return request !== undefined && request === second?.request && client === second.client;
+}
 
 export class CallGraph {
   /** Oldest first. */
@@ -52,6 +60,7 @@ export class CallGraph {
     else if (kind === 'stored' && data === 'fsync') this.synced.set(node, cause);
     else if (kind === 'crashed')
       this.crashes.push({ crash: toSimulationEvent(view), synced: this.synced.get(node) ?? id });
+    if (this.diskOperations.has(cause)) this.resumeWaiter(view);
     const parent = TRIGGERS.includes(kind) ? undefined : this.callOf.get(cause);
     if (!parent && !this.isNear(id)) return;
     // Converting the fields of a message is slow, and few of them are ever shown.
@@ -82,6 +91,28 @@ export class CallGraph {
     input?.receivers.push(call);
     this.calls.push(call);
     return call;
+  }
+
+  /**
+   * The built-in node writes the requests that wait for its disk as one batch, whose events all
+   * descend from an earlier request. From its result on, they belong to the call that has waited.
+   */
+  private resumeWaiter(view: EventView): void {
+    const { kind, cause, data } = view;
+    if ((kind !== 'served' && kind !== 'sent') || !('request' in Object(data))) return;
+    const current = this.callOf.get(cause)!;
+    const isWaiting = ({ trigger, input, effects }: Call) =>
+      trigger.node === current.trigger.node &&
+      (kind === 'served' || input?.from === nodeName(view.to)) &&
+      !effects.some((each) => each.kind === kind) &&
+      [input?.fields() ?? {}, ...effects].some((each) => isSameOperation(each, data));
+    const waiter = this.calls.slice(this.calls.lastIndexOf(current)).find(isWaiting);
+    if (waiter === undefined || waiter === current) return;
+    const writes = current.effects.splice(
+      current.effects.findLastIndex((each) => each.kind !== 'stored') + 1,
+    );
+    waiter.effects.push(...writes);
+    for (const id of [cause, ...writes.map((each) => each.id)]) this.callOf.set(id, waiter);
   }
 
   private send(sender: Call, view: EventView<'sent'>): void {

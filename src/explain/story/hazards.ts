@@ -7,8 +7,8 @@ import { describeFate, nameOf } from '../network/message-fates';
 import { isInnocent, lossOf } from '../network/obstacles';
 import { timeOf } from '../times';
 import type { ExplainContext } from '../types';
-import type { Call, CallGraph, Message } from './call-graph';
-import { isSameOperation, type Thread } from './threads';
+import { type Call, type CallGraph, isSameOperation, type Message } from './call-graph';
+import type { Thread } from './threads';
 
 export interface Hazard {
   readonly text: string;

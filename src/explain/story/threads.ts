@@ -1,8 +1,7 @@
 /** Selects the handler calls behind an operation or an event, without knowing the protocol. */
 
 import type { SimulationEvent } from '../../history/event';
-import type { RequestId } from '../../hash-table/messages/store-messages';
-import type { Call, CallGraph } from './call-graph';
+import { type Call, type CallGraph, isSameOperation } from './call-graph';
 
 export interface Thread {
   readonly subject: SimulationEvent;
@@ -15,12 +14,6 @@ const THREADS_MAX = 4;
 const HOPS_MAX = 8;
 /** Calls off the path are added only until a thread has this many. */
 const CALLS_MAX = 60;
-
-export function isSameOperation(a: object, b: object | undefined): boolean {
-  const [first, second] = [a, b] as [Partial<RequestId>, Partial<RequestId>?];
-  const { client, request } = first;
-  return request !== undefined && request === second?.request && client === second.client;
-}
 
 /** Whether an effect belongs to a different operation that shares the same handler call. */
 function isOfOtherOperation(effect: object, subject: object): boolean {

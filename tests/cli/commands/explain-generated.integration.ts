@@ -1,5 +1,7 @@
 /** Confirms what `explain` claims about generated faults, with reruns that share none of its code. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import type { Cause } from '../../../src/explain/cause/cause-finder';
 import { History } from '../../../src/history/history';
@@ -10,20 +12,16 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import { withoutRepetition } from '../../../src/scenario/model/step-ids';
 import { runSeed } from '../../../src/search/seed-run';
 import { materialize } from '../../../src/search/shrink/materialize';
-import { tempDirectoryPerTest } from '../../support/cli-program';
+import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 import { sweep } from '../../support/trials';
+import { WEAK } from '../../support/weak-store';
 import { scenarioOf } from '../../support/yaml-files';
 
 const a = tempDirectoryPerTest();
 
 const CHECK = 'acknowledgedWritesSurvive';
 const KINDS = ['partition', 'pause', 'restart'] as const;
-const WEAK = `duration: 10s
-cluster: { nodes: 5, membership: swim, replication: { n: 3, r: 1, w: 1 }, storage: { kind: log } }
-workload: { clients: 3, ratePerClient: 3/s, keys: 4, from: 3s, mix: { read: 50%, put: 40%, delete: 10% } }
-expect: [${CHECK}]
-`;
 
 interface Document extends Verdict {
   readonly cause: Cause;
@@ -111,3 +109,30 @@ test.each(['0', '3-2', '1,,2', '9999', 'all'])('--only-steps %s is rejected', as
   expect(code).toBe(2);
   expect(stderr).toMatch(/--only-steps: must be positions from 1 to \d+, such as/);
 });
+
+const MEASURE = "host.measure('depth', message.depth + 1);";
+
+test.each([
+  ['noCycle', '1', MEASURE],
+  ['too deep', '4', "if (message.depth > 1) throw new Error('too deep');"],
+])(
+  'a schedule that ends in "%s" is explained by the run that shrink saves',
+  async (end, seed, line) => {
+    const tree = readFileSync(join(ROOT, 'examples/spanning-tree.ts'), 'utf8');
+    a.here.write(
+      'x.ts',
+      tree.replace('node < host.self', 'node !== host.self').replace(MEASURE, line),
+    );
+    a.here.write('y.yaml', 'protocol: ./x.ts\nduration: 10s\ncluster: { nodes: 5 }');
+    const document = await explain('explain', 'y.yaml', '--faults', '--seed', seed);
+    const [, after, before] = /(\d+) steps, shrunk from (\d+)/.exec(
+      document.sections[0]!.lines[0]!,
+    )!;
+    const { stdout } = await runCli(a.here, ...document.reducedAgain.split(' ').slice(1));
+    expect(stdout).toMatch(new RegExp(`reduced ${before!} steps.* to ${after!} steps`));
+    const saved = await explain('explain', 'shrunk/shrunk.yaml', '--no-reruns');
+    expect(headlineOf(document).lines).toEqual(headlineOf(saved).lines);
+    expect(JSON.stringify(document.sections)).toContain(end);
+    expect(JSON.stringify(document.sections)).not.toContain('--event');
+  },
+);

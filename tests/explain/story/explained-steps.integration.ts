@@ -1,7 +1,8 @@
 import chord from '../../../examples/chord/chord';
 import gossip from '../../../examples/gossip-membership';
 import { formatMessage } from '../../../src/explain/format/message-fields';
-import { History } from '../../../src/history/history';
+import { CallGraph } from '../../../src/explain/story/call-graph';
+import { EVENT_LEVELS, History } from '../../../src/history/history';
 import { fields, keyValueStore, membershipProtocol } from '../../../src/index';
 import { loadImported } from '../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
@@ -294,4 +295,24 @@ test('a revived member fails newerIncarnations, without earlier rounds of a peri
   const text = explain({ protocol }, yaml, 'newerIncarnations');
   expect(text).toContain('effect: 1 300 ms n2 timer (set at 200 ms)');
   expect(text).toContain('The check found that n1 added n2 again at incarnation 0');
+});
+
+test('a request that the built-in node wrote in a batch keeps its own effects', () => {
+  const yaml = `duration: 2s
+cluster: { nodes: 3, membership: swim, replication: { n: 3, r: 1, w: 3 }, storage: { kind: log } }
+disk: { fsync: 20ms }
+network: { latency: 1ms }
+workload:
+  operations:
+    - { at: 1000ms, operation: put, key: a, value: '1', coordinator: n1 }
+    - { at: 1003ms, operation: put, key: b, value: '2', coordinator: n1 }
+    - { at: 1005ms, operation: put, key: c, value: '3', coordinator: n1 }
+`;
+  const scenario = scenarioWith({}, yaml);
+  const graph = new CallGraph([1]);
+  runWith(scenario, '1', [{ kinds: EVENT_LEVELS.messages, on: graph.on.bind(graph) }]);
+  const outlines = graph.calls
+    .filter(({ input }) => input?.type === 'replicaRequest' && input.to === 'n2')
+    .map(({ effects }) => effects.map((each) => ('key' in each ? each.key : each.kind)).join());
+  expect(outlines).toEqual(['stored,stored,a,sent', 'stored,stored,b,sent', 'c,sent']);
 });

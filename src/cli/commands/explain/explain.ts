@@ -103,7 +103,8 @@ export const explain = command({
     const plugins = await loadPlugins(paths);
     const faults = parseFaultMode(paths, [file!]);
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
-    const again = `${formatCommand('explain', file!)}${flags}${formatFaultFlag(faults)}${formatPluginFlags(paths)}`;
+    const commandFor = (name: string) =>
+      formatCommand(name, file!) + flags + formatFaultFlag(faults) + formatPluginFlags(paths);
     const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, plugins) : undefined;
     if (kept !== undefined && seed !== undefined) {
       throw new InputError(
@@ -111,9 +112,13 @@ export const explain = command({
         'this flag cannot be used with a saved run, which has its own seed',
       );
     }
-    const styleOf = (seeded: SeededScenario) => {
-      return { scenario: seeded.scenario, isJson, run: describeFile(file!, seeded), again };
-    };
+    const styleOf = (seeded: SeededScenario) => ({
+      scenario: seeded.scenario,
+      isJson,
+      run: describeFile(file!, seeded),
+      again: commandFor('explain'),
+      shrink: commandFor('shrink'),
+    });
     if (kept !== undefined && !(await isReproducible(kept.saved))) {
       if ((svg ?? onlySteps) !== undefined) {
         throw new InputError(

@@ -22,6 +22,8 @@ export interface ReportStyle {
   readonly run: string;
   /** The command line that repeats this invocation, without `--event`, `--check` or `--only-steps`. */
   readonly again: string;
+  /** The command line that shrinks the same run. */
+  readonly shrink?: string;
   readonly only?: StepSelection | undefined;
 }
 
@@ -32,7 +34,9 @@ export function printReport(report: Report, style: ReportStyle, diagram?: string
   const opening = [...(report.opening ?? []), ...describeKnobs(scenario)];
   const again = style.again + formatOnlySteps(style.only) + report.flag;
   const reducedAgain = ({ reduced }: ReportPart) =>
-    reduced && style.again + formatOnlySteps(reduced.request.only) + reduced.flag;
+    reduced?.shrunk
+      ? style.shrink
+      : reduced && style.again + formatOnlySteps(reduced.request.only) + reduced.flag;
   if (isJson) {
     const [first, ...more] = parts.map((part) => ({
       ...part.verdict,
@@ -57,6 +61,7 @@ export function printReport(report: Report, style: ReportStyle, diagram?: string
       printLine(`${escapeControlCharacters(`Wrote the diagram to ${diagram}.`)}\n`);
     if (part.reduced === undefined)
       say(`${part.result}.${isLast ? ' Rerun:' : ''}`, isLast ? again : '');
+    else if (part.reduced.shrunk) say(`${part.result}. Save the smaller run:`, reducedAgain(part));
     else {
       const purpose =
         part.cause!.untested.length > 0 ? ', to continue the search for the cause' : '';

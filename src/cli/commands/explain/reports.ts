@@ -1,6 +1,5 @@
 /** Builds the report on an event or on a check's result, for a simulated or a recorded run. */
 
-import type { CauseFinder } from '../../../explain/cause/cause-finder';
 import { failureOfCheck, failureOfCrash } from '../../../explain/cause/check-failure';
 import { causeSection, stepSections } from '../../../explain/cause/describe-cause';
 import {
@@ -11,8 +10,6 @@ import {
 import { explainEvent } from '../../../explain/explain-event';
 import { cureOf } from '../../../explain/explain-failure';
 import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/judge-check';
-import type { Explanation, Line } from '../../../explain/types';
-import { formatOnlySteps } from '../../runs/only-steps';
 import type { Moment } from '../../../explain/times';
 import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
 import { crashOf } from '../../../explain/story/story';
@@ -36,7 +33,7 @@ import { analyze } from '../../../run/sources/source';
 import { muted } from '../../../run/task';
 import { driveCommand, type OnCrash } from '../../runs/drive-command';
 import { type ExplainRequest, runPasses } from './request';
-import { finderFor, reducedRequest, rerunUntilSignal } from './reruns';
+import { aboutReduced, type ReducedRun, rerun, type Reruns } from './reduced-run';
 
 export interface Report {
   /** What is explained: an event, a check or a course test. */
@@ -59,7 +56,7 @@ export type ReportPart = Pick<ExplainedVerdict, 'explanation'> &
     /** The sentence that follows the explanation, without its period. */
     readonly result: string;
     /** The run that the explanation is about, if reruns have reduced the requested one. */
-    readonly reduced?: { readonly request: ExplainRequest; readonly flag: string } | undefined;
+    readonly reduced?: (ReducedRun & { readonly flag: string }) | undefined;
   };
 
 export function parseEventId(text: string): number {
@@ -100,67 +97,54 @@ export async function reportCheck(request: ExplainRequest, name: string): Promis
     const hint = suggestName(name, [...checkNamesOf(scenario), ...rows.map(({ test }) => test)]);
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
-  const finders = all.map((judged) => {
-    const failure = request.reruns ? failureOfCheck(judged) : undefined;
-    return failure && finderFor(request, failure);
-  });
-  let exitCode: number | undefined;
-  for (const finder of finders) if (finder) exitCode ??= await rerunUntilSignal(finder);
   const parts: ReportPart[] = [];
-  for (const [i, judged] of all.entries())
-    parts.push(await explainPart(request, judged, finders[i], exitCode === undefined));
+  let exitCode: number | undefined;
+  for (const judged of all) {
+    const failure = request.reruns ? failureOfCheck(judged) : undefined;
+    const reruns = failure && (await rerun(request, failure, exitCode));
+    exitCode ??= reruns?.exitCode;
+    parts.push(await explainPart(request, judged, reruns));
+  }
   return { what: name, flag: ` ${formatFlag('check', name)}`, parts, exitCode };
 }
 
 async function explainPart(
   whole: ExplainRequest,
   original: JudgedCheck,
-  finder: CauseFinder | undefined,
-  mayRerun: boolean,
+  reruns: Reruns | undefined,
 ): Promise<ReportPart> {
   const { check } = original.verdict;
-  const reduced = finder && (await judgeReduced(whole, original, finder));
-  const { request, judged } = reduced ?? { request: whole, judged: original };
-  const cure = finder && mayRerun ? await driveCommand(muted(cureOf(judged))) : [];
-  const options = { finder, cure, isReduced: reduced !== undefined };
+  const confirmed = reruns && (await judgeReduced(original, reruns));
+  const reduced = confirmed && reruns.reduced;
+  const [request, judged] = [reduced?.request ?? whole, confirmed ?? original];
+  const mayRerun = reruns !== undefined && reruns.exitCode === undefined;
+  const cure = mayRerun ? await driveCommand(muted(cureOf(judged))) : [];
+  const options = { finder: reruns?.finder, cure, isReduced: reduced !== undefined };
   const hasNoLimit = check === 'availability' && !checkNamesOf(whole.scenario).includes(check);
   const { explanation, cause } = await runPasses(request, explainVerdict(judged, options));
   return {
-    explanation: reduced ? withReferralsTo(request, explanation) : explanation,
+    explanation: reduced ? aboutReduced(reduced, explanation) : explanation,
     cause,
     // Its evidence must be valid for `--event`.
     verdict: original.verdict,
     result: hasNoLimit
       ? `${check} (the scenario sets no limit): ${judged.verdict.reason}`
       : formatVerdictLine(judged.verdict, request.scenario),
-    reduced: reduced && { request, flag: ` ${formatFlag('check', check)}` },
+    reduced: reduced && { ...reduced, flag: ` ${formatFlag('check', check)}` },
   };
-}
-
-/** `--event` alone would select an event of the whole run. */
-function withReferralsTo({ only }: ExplainRequest, explanation: Explanation): Explanation {
-  const flag = `${formatOnlySteps(only).trim()} `;
-  const refer = (line: Line) =>
-    typeof line === 'object' && 'before' in line ? { ...line, before: line.before + flag } : line;
-  return explanation.map((section) =>
-    'lines' in section ? { ...section, lines: section.lines.map(refer) } : section,
-  );
 }
 
 /** A short rerun may be all that has shown the reduced run to fail, so the whole one must agree. */
 async function judgeReduced(
-  whole: ExplainRequest,
   { expectation }: JudgedCheck,
-  finder: CauseFinder,
-) {
-  const request = reducedRequest(whole, finder);
-  if (request === undefined) return undefined;
-  const alone = { ...request.scenario, expect: [expectation], expectFailure: [] };
+  { finder, reduced }: Reruns,
+): Promise<JudgedCheck | undefined> {
+  if (reduced === undefined) return undefined;
+  const alone = { ...reduced.request.scenario, expect: [expectation], expectFailure: [] };
   let hasCrashed = false as boolean;
   const passes = judgeCheck(alone, expectation.check);
-  const judged = (await runPasses(request, passes, () => (hasCrashed = true)))[0]!;
-  const isSame = !hasCrashed && failureOfCheck(judged)?.kind === finder.failure.kind;
-  return isSame ? { request, judged } : undefined;
+  const judged = (await runPasses(reduced.request, passes, () => (hasCrashed = true)))[0]!;
+  return !hasCrashed && failureOfCheck(judged)?.kind === finder.failure.kind ? judged : undefined;
 }
 
 /** @param last the event whose handler threw */
@@ -170,23 +154,26 @@ async function reportCrash(
   error: Error,
   last: Moment,
 ): Promise<Report> {
-  const mayRerun = request.reruns && !isHang(error);
-  const finder = mayRerun ? finderFor(request, failureOfCrash(run, error, last.time)) : undefined;
-  if (!finder?.all.length) return reportEvent(request, last.id, true);
-  const exitCode = await rerunUntilSignal(finder);
-  const smaller = reducedRequest(request, finder);
-  const found = await (smaller ? reportFirstProblem(smaller) : reportEvent(request, last.id, true));
-  const isReduced = smaller !== undefined;
-  const parts = found!.parts.map((part) => ({
-    ...part,
-    cause: finder.cause,
-    explanation: [
+  if (!request.reruns || isHang(error)) return reportEvent(request, last.id, true);
+  const { finder, reduced, exitCode } = await rerun(request, failureOfCrash(run, error, last.time));
+  const found = await (reduced
+    ? reportFirstProblem(reduced.request)
+    : reportEvent(request, last.id, true));
+  const isReduced = reduced !== undefined;
+  if (finder.all.length === 0 && !isReduced) return { ...found!, exitCode };
+  const parts = found!.parts.map((part) => {
+    const explanation = [
       causeSection(finder, isReduced),
       ...part.explanation,
       ...stepSections(finder, isReduced),
-    ],
-    reduced: smaller && { request: smaller, flag: '' },
-  }));
+    ];
+    return {
+      ...part,
+      cause: finder.cause,
+      explanation: reduced ? aboutReduced(reduced, explanation) : explanation,
+      reduced: reduced && { ...reduced, flag: '' },
+    };
+  });
   // With `--event`, the command would not look for the cause.
   return { ...found!, what: 'the exception', flag: '', event: last.id, parts, exitCode };
 }
