@@ -76,10 +76,15 @@ function differences(before: Fields, after: Fields, prefix = ''): string[] {
     if (isMap(a) && isMap(b)) return differences(a, b, `${prefix}${key}.`);
     const [from, to] = [a, b].map((value) => {
       if (COUNTED.includes(key)) return (value as unknown[] | undefined)?.length ?? 0;
-      return JSON.stringify(value ?? 'unset').replaceAll('"', '');
+      return roundPercentages(JSON.stringify(value ?? 'unset').replaceAll('"', ''));
     });
     return from === to ? [] : `${prefix}${key} ${from!} → ${to!}`;
   });
+}
+
+/** A scenario file has every digit of a computed share, so that it gives the same run. */
+function roundPercentages(text: string): string {
+  return text.replace(/[\d.]+(?:e-?\d+)?(?=%)/g, (exact) => String(+Number(exact).toPrecision(4)));
 }
 
 function isMap(value: unknown): value is Fields {

@@ -23,6 +23,7 @@ import {
   type GenerateOptions,
 } from './generate/generate-scenario';
 import { Outages } from './generate/programs/outages';
+import { Strangers } from './strangers';
 import { endingAt } from './times';
 import { isDropped, requiredOf, type Requirements } from '../run/result-rules';
 import {
@@ -59,7 +60,7 @@ export class GeneratedRun {
    * the final reads, and is shortened to the tick at which the run ended.
    */
   scenario: Scenario;
-  /** The added checks that the finished run could not decide. */
+  /** The added checks that the finished run could not decide, or need not pass. */
   dropped: readonly string[] = [];
   /** The event listeners to attach to the simulation. */
   readonly sinks: readonly EventSink[];
@@ -73,6 +74,7 @@ export class GeneratedRun {
   private readonly shape: GeneratedScenario['shape'];
   /** Undefined unless the run checks availability. */
   private readonly health: ClusterHealth | undefined;
+  private readonly strangers: Strangers | undefined;
   private readonly keys = new Set<string>();
   /** The number of scripted operations and burst requests that have ended. */
   private responses = 0;
@@ -101,9 +103,11 @@ export class GeneratedRun {
     };
     const isAvailable = this.scenario.expect.some(({ check }) => check === 'healthyQuorumServes');
     this.health = isAvailable ? new ClusterHealth(this.scenario) : undefined;
+    this.strangers = Strangers.of(this.scenario);
     this.sinks = [
       ...this.evaluator.sinks,
       ...(this.health === undefined ? [] : [this.health]),
+      ...(this.strangers === undefined ? [] : [this.strangers]),
       ...(this.programs === undefined ? [] : [this.outages]),
       this.events,
       { kinds: ['invoked'], on },
@@ -280,7 +284,13 @@ export class GeneratedRun {
 
   private finish({ unmet, expected = [] }: RunEvaluation, end: number): SearchEvaluation {
     const listed = this.options?.checks ?? this.written.expect;
-    const dropped = unmet.filter((each) => isDropped(each, listed)).map(({ name }) => name);
+    const isUnpromised = ({ name }: UnmetExpectation) =>
+      isConvergenceCheck(name) &&
+      !listed.some(({ check }) => check === name) &&
+      this.strangers?.exist === true;
+    const dropped = unmet
+      .filter((each) => isDropped(each, listed) || isUnpromised(each))
+      .map(({ name }) => name);
     this.dropped = dropped;
     const expect = this.scenario.expect.filter(({ check }) => !dropped.includes(check));
     this.scenario = endingAt({ ...this.scenario, expect }, end);

@@ -3,6 +3,7 @@ import { createApplication } from '../../src/application/create-application';
 import { RunEvaluator } from '../../src/run/run-evaluator';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import type { Script } from '../../src/scenario/parts/workload';
+import { generationLines } from '../../src/search/changes';
 import { trialSeeds } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 import { runGenerated } from './run-generated';
@@ -62,4 +63,32 @@ test.each([
   );
   for (const seed of trialSeeds(10))
     expect([seed, runGenerated(written, seed).unmet]).toEqual([seed, []]);
+});
+
+describe('two SWIM nodes that never hear of each other', () => {
+  const kinds = ['partition', 'restart', 'pause', 'loss'] as const;
+  const strangers = (check: string) => `duration: 14s
+cluster: { nodes: 5, membership: swim, ring: auto, replication: { n: 3, quorum: sloppy, hints: {} } }
+workload: { clients: 3, ratePerClient: 4/s, keys: 4, from: 3s, mix: { read: 50%, put: 40%, delete: 10% } }
+expect: [${check}]`;
+  const unmetWith = (check: string) =>
+    runGenerated(scenarioOf(strangers(check), '2'), '2', { kinds }).unmet;
+
+  test('fail no check that the search has added', () => {
+    expect(unmetWith('deletesStayDeleted')).toEqual([]);
+  });
+
+  test('fail a check that the scenario lists', () => {
+    expect(unmetWith('deletesStayDeleted, viewsAgree').map(({ reason }) => reason)).toEqual([
+      "n3's view lacks n4; n4's view lacks n3",
+    ]);
+  });
+});
+
+test('a changed share is reported without the error of its computation', () => {
+  const withLoss = (loss: string) =>
+    scenarioOf(`duration: 1s\ncluster: { nodes: 2 }\nnetwork: { loss: ${loss} }`);
+  expect(generationLines(withLoss('15%'), withLoss('0.049999999999999996e2%'))[0]).toContain(
+    '15% → 5%',
+  );
 });

@@ -432,12 +432,17 @@ export class Replica {
    */
   audit(audit: Audit, isCollected: (key: string) => boolean, isClockTrusted: boolean): void {
     const sums = { bytes: 0, tombstoneBytes: 0, expiring: 0 };
-    for (const { key, record } of this.writes.values()) sums.bytes += recordBytes(key, record);
+    // On a full disk, a key's later write can fail first, so `accepted` may lack a key in flight.
+    const written = new Set<string>();
+    for (const { key, record } of this.writes.values()) {
+      sums.bytes += recordBytes(key, record);
+      written.add(key);
+    }
     for (const [key, record] of this.records as HashTrie<StoredRecord>) {
       sums.bytes += recordBytes(key, record);
       if (record.deleted) sums.tombstoneBytes += recordBytes(key, record);
       if (record.expiresAt !== undefined) sums.expiring++;
-      if (!this.accepted.has(key) && !this.removing.has(key) && !isCollected(key))
+      if (!written.has(key) && !this.removing.has(key) && !isCollected(key))
         this.expiryScheduler.audit(audit, key, record, isClockTrusted);
     }
     audit.require(

@@ -63,6 +63,12 @@ export class MissedWriteMonitor implements Monitor {
     // A hint can be gone again before the next audit.
     hintDelivered: this.release.bind(this),
     hintExpired: this.release.bind(this),
+    // A former owner gets no hint, and can be an owner again before the next audit.
+    ringChanged: () => {
+      const ring = this.node.context.ring();
+      for (const { silent } of this.writes.values())
+        for (const home of silent) if (!ring.hasOwner(home)) silent.delete(home);
+    },
   };
 
   check(): void {
