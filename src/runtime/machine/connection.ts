@@ -39,6 +39,8 @@ export interface Owner {
   readonly calls: Calls;
   readonly lan: Lan;
   readonly connections: Map<string, Connection>;
+  /** The connections with segments to send, which may be the last ones of a forgotten connection. */
+  readonly unflushed: Set<Connection>;
   transmit(to: Address, segment: Segment, defer?: Defer): void;
 }
 
@@ -426,10 +428,12 @@ export class Connection implements HostSocket, OpenConnection {
 
   private enqueue(content: Outgoing): void {
     this.outbox.push(content);
+    this.owner.unflushed.add(this);
     this.owner.calls.caller.whenIdle(this.flush);
   }
 
   readonly flush = (): void => {
+    this.owner.unflushed.delete(this);
     for (const { data = '', defer, ...content } of this.outbox.splice(0)) {
       let start = 0;
       for (; data.length - start > SEGMENT_BYTES_MAX; start += SEGMENT_BYTES_MAX)

@@ -28,6 +28,7 @@ export class Tcp implements Stack, Owner {
   private readonly ownPorts = new Set<number>();
   /** By ID and local port, because a machine can hold both ends. */
   readonly connections = new Map<string, Connection>();
+  readonly unflushed = new Set<Connection>();
   private isWatching = false;
 
   constructor(
@@ -99,12 +100,13 @@ export class Tcp implements Stack, Owner {
 
   /** Sends what the process has written to other machines, because the process is about to end. */
   flush(): void {
-    for (const connection of this.remoteConnections()) connection.flush();
+    for (const connection of this.remoteConnections(this.unflushed)) connection.flush();
   }
 
   /** Closes the sockets of a process that exits. */
   closeAll(): void {
     for (const connection of this.remoteConnections()) connection.closeAtExit();
+    this.flush();
   }
 
   onCrashed(): [Address, Segment][] {
@@ -147,9 +149,9 @@ export class Tcp implements Stack, Owner {
     this.watch();
   }
 
-  private remoteConnections(): Connection[] {
+  private remoteConnections(others: Iterable<Connection> = []): Connection[] {
     const { self } = this.calls.hardware;
-    return [...this.connections.values()].filter(
+    return [...this.connections.values(), ...others].filter(
       ({ peer }) => peer !== self && this.lan.options.exists(peer),
     );
   }

@@ -2,6 +2,7 @@ import { type ActionSpec, runScenario, type Run, type StepSpec } from '../../../
 import { FrameReader, formatReply } from '../../../src/application/production/resp-frames';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { app, IOREDIS, outputOf, runApps, verdictOf } from '../../support/app-runs';
+import { client, runPrograms, server } from '../../support/programs';
 
 const INCREMENT = app(`${IOREDIS}console.log(await redis.incr('n'));`);
 const READ = app(`${IOREDIS}console.log('n is', await redis.get('n'));`, { at: '4s' });
@@ -127,4 +128,15 @@ test('replies are framed the same way wherever the input is split', () => {
     const frames = [...reader.read(input.slice(0, at)), ...reader.read(input.slice(at))];
     expect(frames.map(formatReply)).toEqual(['OK', '(nil)', '["a\\r\\nb", [k, (nil)]]', 'ERR no']);
   }
+});
+
+test('a reset reaches the client although the server crashes in the same turn', () => {
+  const at = (before: 'call' | 'return') => ({ before, apps: ['c1'], call: 'send' }) as const;
+  const faults: StepSpec[] = [
+    { at: '0s', interrupt: { with: 'reset', ...at('call') } },
+    { at: '0s', interrupt: { with: 'crash', ...at('return') } },
+  ];
+  const source = "await call('store').catch((error) => console.log(error.cause?.code));";
+  const run = runPrograms([server(), client(source)], { faults });
+  expect([outputOf(run), run.idleSteps]).toEqual([['ECONNRESET'], []]);
 });
