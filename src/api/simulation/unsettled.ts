@@ -98,7 +98,8 @@ function workOf(
   if (stranger !== undefined) return `is not connected to ${nodeName(stranger)}`;
   if (context.options.atomic === true && !store.isAtomic) return 'has not enabled consensus';
   if (clockGuard?.currentState() === 'unchecked') return 'has not checked its clock';
-  if (node.store.isCoordinating) return 'is coordinating an operation';
+  // A write that has its quorum still stores hints when it ends.
+  if (node.store.isCoordinating || node.store.calls.size > 0) return 'is coordinating an operation';
   if (replica.isWriting) return 'is writing to its disk';
   if (repairs.streams.size > 0) return 'is streaming keys';
   if (repairs.stabilizer.isReviewing || repairs.offers.isAwaitingLiveOwner)
