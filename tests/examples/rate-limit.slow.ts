@@ -11,5 +11,5 @@ test('the example rate limiter fails by a crash between INCR and EXPIRE', async 
   symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
   const file = 'examples/apps/rate-limit/bug.yaml';
   const { stdout } = await runCli(a.here, 'search', file, '--faults', '--fail-fast');
-  expect(stdout).toMatch(/^Minimal scenario.*^! [^\n]*before (the reply to INCR|[^\n]*EXPIRE)/ms);
+  expect(stdout).toMatch(/^Faults needed:\n.* crashed before (the reply to INCR|.*EXPIRE)/m);
 });
