@@ -44,6 +44,8 @@ spec:
     metadata:
       labels: { app: ringsim }
     spec:
+      # The hook's 600 s, its last request, and the 15 s in which a node stops.
+      terminationGracePeriodSeconds: 630
       # A node that hangs in a system call kills itself, which process 1 cannot do.
       shareProcessNamespace: true
       securityContext: { runAsUser: 1000, runAsNonRoot: true, fsGroup: 1000 }
@@ -89,6 +91,26 @@ spec:
           readinessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 5
+          # A rolling update does not wait for every unready pod, so a node waits until every key
+          # keeps its quorum without it. After 600 s, it stops anyway.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - node
+                  - --input-type=module
+                  - --eval
+                  - |
+                    import { setTimeout } from 'node:timers/promises';
+                    const deadline = Date.now() + 600_000;
+                    for (;;) {
+                      const signal = AbortSignal.timeout(10_000);
+                      const answer = await fetch('http://127.0.0.1:9000/may-stop', { signal });
+                      const reason = await answer.text();
+                      if (answer.ok) break;
+                      if (answer.status !== 503 || Date.now() > deadline) throw new Error(reason);
+                      await setTimeout(1000);
+                    }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: secrets, mountPath: /secrets, readOnly: true }

@@ -17,7 +17,7 @@ import { Apps } from './apps/apps';
 import { ConnectionResets } from './connection-resets';
 import { FaultInjector } from './faults/injector';
 import { Interrupts } from './faults/interrupts';
-import { builtInIntroducersOf, readinessProblem } from './faults/readiness';
+import { builtInIntroducersOf, readinessProblem, stopProblem } from './faults/readiness';
 import { kernelOptionsOf } from './kernel-options';
 import { LastHandled } from './last-handled';
 import {
@@ -83,6 +83,7 @@ export function createApplication(
       canStop: deployment !== undefined,
       introducers: builtInIntroducersOf(scenario),
       problemOf: readinessProblem.bind(undefined, scenario, { kernel, deployment, apps }),
+      stopProblemOf: stopProblem.bind(undefined, deployment),
     },
   };
   const faults = new FaultInjector(kernel, targets, timeline.faults);

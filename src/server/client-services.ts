@@ -62,6 +62,8 @@ export class ClientServices {
     });
     this.store = new InstrumentedStore(nodeStore(active), sections, observer);
     this.operator = new RingOperator({
+      self: active.self,
+      isSpare: options.isSpare,
       status: () => active.status(),
       facts: () => active.ringFacts(),
       info,

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { NodeBoundary } from '../node/cluster/boundary';
 import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
 import { withZone } from '../node/cluster/zone-support';
-import { findDiskProblem } from '../node/cluster/health';
+import { findDiskProblem, findStopProblem, type StopProblem } from '../node/cluster/health';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import type { StoredIdentity } from '../node/cluster/identity';
 import { contactOf } from '../host/base/contact';
@@ -136,6 +136,10 @@ export class NodeServer {
 
   healthWarning(): string | undefined {
     return this.services?.healthWarning();
+  }
+
+  stopProblem(): StopProblem | undefined {
+    return findStopProblem(this.node.queries);
   }
 
   metrics(): Promise<string> | undefined {

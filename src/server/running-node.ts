@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { STARTING, type StopProblem } from '../node/cluster/health';
 import type { StoredIdentity } from '../node/cluster/identity';
 import { describePermanentChange, sharedSettings } from '../node/cluster/shared-settings';
 import type { NodeStatus } from '../node/node';
@@ -75,6 +76,10 @@ export class RunningNode {
   /** A problem of the cluster, which sending clients to another node would not avoid. */
   healthWarning(): string | undefined {
     return this.server?.healthWarning();
+  }
+
+  stopProblem(): StopProblem | undefined {
+    return this.server ? this.server.stopProblem() : STARTING;
   }
 
   /**

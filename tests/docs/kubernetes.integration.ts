@@ -11,78 +11,158 @@ import { parseAllDocuments } from 'yaml';
 import { ENVIRONMENT, ROOT } from '../support/cli-program';
 import { freePort } from '../support/free-port';
 
+interface Container {
+  readonly args: string[];
+  readonly lifecycle: { readonly preStop: { readonly exec: { readonly command: string[] } } };
+}
+
 interface StatefulSet {
   readonly kind: string;
   readonly metadata: { readonly name: string };
   readonly spec: {
     readonly serviceName: string;
     readonly replicas: number;
-    readonly template: { readonly spec: { readonly containers: [{ readonly args: string[] }] } };
+    readonly template: { readonly spec: { readonly containers: [Container] } };
   };
 }
 
+const resources = parseAllDocuments(readFileSync(join(ROOT, 'kubernetes.yaml'), 'utf8')).map(
+  (document) => document.toJS() as StatefulSet,
+);
+const { metadata, spec } = resources.find(({ kind }) => kind === 'StatefulSet')!;
+const [container] = spec.template.spec.containers;
+const names = Array.from({ length: spec.replicas }, (_, i) => `${metadata.name}-${i}`);
+
 const folder = mkdtempSync(join(tmpdir(), 'ringsim-kubernetes-'));
-const pods: ChildProcess[] = [];
+const processes: ChildProcess[] = [];
+const ports = { resp: 0, metrics: 0 };
+
+beforeAll(async () => {
+  writeFileSync(join(folder, 'password'), 'client password\n');
+  writeFileSync(join(folder, 'secret'), 'a sufficiently long secret\n');
+  [ports.resp, ports.metrics] = [await freePort(), await freePort()];
+});
 
 afterAll(() => {
-  for (const pod of pods) pod.kill('SIGKILL');
+  for (const each of processes) each.kill('SIGKILL');
   rmSync(folder, { recursive: true });
 });
 
-test('the pods form one cluster, and find each other again at new addresses', async () => {
-  const resources = parseAllDocuments(readFileSync(join(ROOT, 'kubernetes.yaml'), 'utf8')).map(
-    (document) => document.toJS() as StatefulSet,
-  );
-  const { metadata, spec } = resources.find(({ kind }) => kind === 'StatefulSet')!;
+async function until(holds: () => Promise<boolean>): Promise<void> {
+  while (!(await holds())) await setTimeout(50);
+}
+
+class Pod {
+  readonly address: string;
+  private process: ChildProcess | undefined;
+
+  constructor(
+    private readonly subnet: string,
+    private readonly ordinal: number,
+  ) {
+    this.address = `${subnet}.${ordinal + 1}`;
+  }
+
+  start(...flags: string[]): void {
+    const addresses = names.map((_, i) => `${this.subnet}.${i + 1}`);
+    const records = names.map((name, i) => [`${name}.${spec.serviceName}`, [addresses[i]]]);
+    const dns = Object.fromEntries([...records, [spec.serviceName, addresses]]) as unknown;
+    const node = ['--require', join(ROOT, 'tests/docs/support/fake-dns.cjs')];
+    this.process = this.spawn(
+      [...node, join(ROOT, 'Application'), 'serve', ...this.localize(container.args), ...flags],
+      { FAKE_DNS: JSON.stringify(dns) },
+    );
+  }
+
+  runHook(): ChildProcess {
+    const [program, ...args] = container.lifecycle.preStop.exec.command;
+    expect(program).toBe('node');
+    return this.spawn(this.localize(args));
+  }
+
+  async stop(): Promise<void> {
+    this.process!.kill('SIGTERM');
+    expect(await once(this.process!, 'exit')).toEqual([0, null]);
+  }
+
+  /** Returns the status and the text of a response, or an empty string. */
+  async get(path: string): Promise<string> {
+    const url = `http://${this.address}:${ports.metrics}${path}`;
+    const response = await fetch(url).catch(() => undefined);
+    return response === undefined ? '' : `${response.status} ${(await response.text()).trim()}`;
+  }
+
+  async call(command: string, ...args: string[]): Promise<unknown> {
+    const client = new Redis({ host: this.address, port: ports.resp, password: 'client password' });
+    try {
+      return await client.call(command, ...args);
+    } finally {
+      client.disconnect();
+    }
+  }
+
+  private localize(args: readonly string[]): string[] {
+    const name = names[this.ordinal]!;
+    return args.map((arg) =>
+      arg
+        .replace(/[79]000/g, (number) => String(number === '7000' ? ports.resp : ports.metrics))
+        .replace('$(POD_NAME)', name)
+        .replace(/0\.0\.0\.0|127\.0\.0\.1/, this.address)
+        .replace('/data', join(folder, name))
+        .replace('/secrets', folder),
+    );
+  }
+
+  private spawn(args: string[], env = {}): ChildProcess {
+    const options = { env: { ...ENVIRONMENT, ...env }, stdio: 'ignore' } as const;
+    processes.push(spawn(process.execPath, args, options));
+    return processes.at(-1)!;
+  }
+}
+
+async function startPods(subnet: string): Promise<[Pod, Pod, Pod]> {
+  const pods = names.map((_, i) => new Pod(subnet, i));
+  for (const pod of pods) pod.start();
+  for (const pod of pods) await until(async () => (await pod.get('/healthz')) === '200 ok');
+  expect(await pods[2]!.call('INFO', 'cluster')).toMatch(/^owners:(ringsim-[012] ?){3}\r$/m);
+  return pods as [Pod, Pod, Pod];
+}
+
+test('the pods can kill themselves, and find each other before they are ready', () => {
   // The watchdog's SIGKILL has no effect on process 1 of a PID namespace.
   expect(spec.template.spec).toMatchObject({ shareProcessNamespace: true });
   expect(resources[0]).toMatchObject({
     metadata: { name: spec.serviceName },
     spec: { clusterIP: 'None', publishNotReadyAddresses: true },
   });
-  writeFileSync(join(folder, 'password'), 'client password\n');
-  writeFileSync(join(folder, 'secret'), 'a sufficiently long secret\n');
-  const [port, metricsPort] = [await freePort(), await freePort()];
-  const names = Array.from({ length: spec.replicas }, (_, i) => `${metadata.name}-${i}`);
+});
 
-  /** Starts the pods, sends one command to the last of them, and stops them. */
-  async function run(subnet: string, command: string, ...args: string[]): Promise<unknown> {
-    const addresses = names.map((_, i) => `${subnet}.${i + 1}`);
-    const records = names.map((name, i) => [`${name}.${spec.serviceName}`, [addresses[i]]]);
-    const dns = Object.fromEntries([...records, [spec.serviceName, addresses]]) as unknown;
-    const started = names.map((name, i) => {
-      const flags = spec.template.spec.containers[0].args.map((arg) =>
-        arg
-          .replace(/[79]000/g, (number) => String(number === '7000' ? port : metricsPort))
-          .replace('$(POD_NAME)', name)
-          .replace('0.0.0.0', addresses[i]!)
-          .replace('/data', join(folder, name))
-          .replace('/secrets', folder),
-      );
-      const node = [
-        '--require',
-        join(ROOT, 'tests/docs/support/fake-dns.cjs'),
-        join(ROOT, 'Application'),
-      ];
-      const env = { ...ENVIRONMENT, FAKE_DNS: JSON.stringify(dns) };
-      return spawn(process.execPath, [...node, 'serve', ...flags], { env, stdio: 'ignore' });
-    });
-    pods.push(...started);
-    for (const address of addresses) {
-      const probe = () => fetch(`http://${address}:${metricsPort}/healthz`).catch(() => undefined);
-      while ((await probe())?.ok !== true) await setTimeout(50);
-    }
-    const client = new Redis({ host: addresses.at(-1)!, port, password: 'client password' });
-    expect(await client.call('INFO', 'cluster')).toMatch(/^owners:(ringsim-[012] ?){3}\r$/m);
-    const reply = await client.call(command, ...args);
-    client.disconnect();
-    for (const pod of started) {
-      pod.kill('SIGTERM');
-      expect(await once(pod, 'exit')).toEqual([0, null]);
-    }
-    return reply;
-  }
+test('the pods meet again at new addresses, and one stops only after the rebuild of another', async () => {
+  const value = 'v'.repeat(50_000);
+  const earlier = await startPods('127.0.1');
+  for (let i = 0; i < 40; i++) expect(await earlier[2].call('SET', `k${i}`, value)).toBe('OK');
+  for (const pod of earlier) await pod.stop();
 
-  expect(await run('127.0.1', 'SET', 'k', 'v')).toBe('OK');
-  expect(await run('127.0.2', 'GET', 'k')).toBe('v');
+  const [first, second, third] = await startPods('127.0.2');
+  expect(await third.call('GET', 'k0')).toBe(value);
+  expect(await once(first.runHook(), 'exit')).toEqual([0, null]);
+
+  // With too little memory, the rebuild lasts until the next restart.
+  await first.stop();
+  rmSync(join(folder, names[0]!), { recursive: true });
+  writeFileSync(join(folder, 'small.yaml'), 'cluster: { replication: { maxMemory: 1MiB } }');
+  first.start(`--config=${join(folder, 'small.yaml')}`);
+  const hook = third.runHook();
+  const exit = once(hook, 'exit');
+  // By then, only the rebuild counts against the new process.
+  await until(async () => (await first.get('/may-stop')) === '200 ok');
+  expect(await first.get('/healthz')).toMatch(/^503 rebuilding/);
+  expect(await third.get('/may-stop')).toMatch(/^503 .*; waiting for ringsim-0$/);
+  expect(hook.exitCode).toBeNull();
+
+  await first.stop();
+  first.start();
+  expect(await exit).toEqual([0, null]);
+  await third.stop();
+  expect(await second.call('GET', 'k39')).toBe(value);
 });

@@ -1,8 +1,8 @@
-/** Decides when a host that a rolling restart has started is ready. */
+/** Decides when a host of a rolling restart may stop, and when it is ready again. */
 
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import { customProtocolOf } from '../../membership/protocols';
-import { findClockProblem } from '../../node/cluster/health';
+import { findClockProblem, findStopProblem } from '../../node/cluster/health';
 import type { NodeStatus } from '../../node/node';
 import type { Scenario } from '../../scenario/model/scenario';
 import { runsOnlyPlugin } from '../../scenario/model/under-test';
@@ -28,6 +28,12 @@ export function readinessProblem(
   }
   if (store?.isRebuilding === true) return 'rebuilding lost data from other replicas';
   return clock && findClockProblem(clock);
+}
+
+/** Returns why a running node should wait. Like the hook of kubernetes.yaml, it does not wait in vain. */
+export function stopProblem(deployment: RunParts['deployment'], node: Address): string | undefined {
+  const problem = findStopProblem(deployment!.server(node).reactor!.main.node.queries);
+  return problem?.isFinal === false ? problem.text : undefined;
 }
 
 export function builtInIntroducersOf({ cluster }: Scenario): readonly Address[] | undefined {

@@ -9,6 +9,8 @@ import type { Progress } from './idle-steps';
 
 /** Readiness is noticed within this share of the time waited, so that an endless wait is cheap. */
 const POLL_PRECISION = 0.0001;
+/** As in the hook of kubernetes.yaml. */
+const ASK_INTERVAL_TICKS = 1000;
 
 /** What a rolling restart needs to know about the hosts of a run. */
 export interface RestartedHosts {
@@ -20,6 +22,8 @@ export interface RestartedHosts {
   readonly introducers: readonly Address[] | undefined;
   /** Returns why a host that is running is not ready, or undefined if it is. */
   readonly problemOf: (host: Address) => string | undefined;
+  /** Returns why a running node says that it should wait before it stops, if it does. */
+  readonly stopProblemOf: (node: Address) => string | undefined;
 }
 
 interface RestartContext extends RestartedHosts {
@@ -44,6 +48,9 @@ export class RollingRestart {
   /** The index of the turn that is running or due next. */
   private next = 0;
   private restarted = 0;
+  /** Set while the turn that is due asks whether its nodes may stop. */
+  private asking:
+    { readonly since: number; nextAt: number; refusal?: string | undefined } | undefined;
   /** Says what the restart is waiting for. Undefined once the gap after the last turn is over. */
   private waitsFor: string | undefined;
 
@@ -84,6 +91,7 @@ export class RollingRestart {
         this.wait(obstacle, this.goOn.bind(this));
         return;
       }
+      this.asking = undefined;
       const boots = new Map(turn.hosts.map((host) => [host, kernel.bootOf(host)]));
       const down = turn.run(this.actionOf(turn));
       if (down.length === 0) continue;
@@ -116,7 +124,24 @@ export class RollingRestart {
     if (!isAllowed()) return '`withFaults` had returned';
     // A paused process cannot shut down.
     const paused = step.crashes === true ? undefined : hosts.find((host) => kernel.isPaused(host));
-    return paused === undefined ? undefined : `${this.context.nameOf(paused)} was paused`;
+    if (paused !== undefined) return `${this.context.nameOf(paused)} was paused`;
+    return step.waitToStopTicks === undefined
+      ? undefined
+      : this.refusal(hosts, step.waitToStopTicks);
+  }
+
+  private refusal(hosts: readonly Address[], waitTicks: number): string | undefined {
+    const { kernel, nameOf, stopProblemOf } = this.context;
+    const { now } = kernel;
+    const asking = (this.asking ??= { since: now, nextAt: now });
+    if (now - asking.since >= waitTicks) return undefined;
+    if (now < asking.nextAt) return asking.refusal;
+    asking.nextAt = now + ASK_INTERVAL_TICKS;
+    [asking.refusal] = hosts.flatMap((host) => {
+      const problem = kernel.isUp(host) && !isClient(host) ? stopProblemOf(host) : undefined;
+      return problem === undefined ? [] : `${nameOf(host)} could not stop: ${problem}`;
+    });
+    return asking.refusal;
   }
 
   /** @param boots the boot that each host was in when its turn began */

@@ -34,6 +34,7 @@ export const NODE_CONDITIONS = [
   'streamStalled',
   'needsSalvage',
   'unreachable',
+  'recovering',
 ] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
@@ -60,6 +61,8 @@ export interface RingFacts {
   readonly contactOf?: (node: Address) => Contact | undefined;
   /** Whether a member answers this node at that address. */
   readonly isConnected?: (node: Address) => boolean;
+  /** Whether a member is connected, and has run for long enough to have reported its conditions. */
+  readonly isSteady?: (node: Address) => boolean;
   /** Whether a member is running, but some of its peers cannot reach it at that address. */
   readonly isUnreachable?: (node: Address) => boolean;
   readonly isUp: (node: Address) => boolean;
@@ -220,7 +223,7 @@ export function changeCostOf(facts: RingFacts): ChangeCost {
   return { nodes: [...nodes], lost: lost / size, atRisk: atRisk / size };
 }
 
-function quorumSizeOf({ state, readQuorum, writeQuorum }: RingFacts): number {
+export function quorumSizeOf({ state, readQuorum, writeQuorum }: RingFacts): number {
   return Math.min(Math.max(readQuorum, writeQuorum), countOwners(state));
 }
 

@@ -15,6 +15,7 @@ import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
 import { ClusterScan, type ScanMessage } from '../../hash-table/requests/cluster-scan';
 import { Departures, ownersOf } from './departures';
+import { ROUND_TICKS } from './greeting';
 import type { IdentityStore } from './identity-store';
 import type { NodeObserver } from './node-observer';
 import { Ownership } from './ownership';
@@ -41,6 +42,8 @@ import type { Peers } from '../../hash-table/ring/peers';
  * catch up.
  */
 const SETTLE_ROUNDS = knob('startupSettleRounds', 240, 8);
+/** Peers do not count on a node for some seconds after its start, so a quick recovery needs no report. */
+const RECOVERY_ROUNDS = 1_000 / ROUND_TICKS;
 
 export class ActiveNode {
   readonly host: Host;
@@ -179,6 +182,8 @@ export class ActiveNode {
     if (this.drain.hasBegun) conditions.push('stopping');
     if (this.saturation.isSaturated) conditions.push('saturated');
     if (this.ownership.reachability.isUnreachable) conditions.push('unreachable');
+    if (this.store.replica.recovering && this.rounds > RECOVERY_ROUNDS)
+      conditions.push('recovering');
     return conditions;
   }
 
@@ -191,6 +196,7 @@ export class ActiveNode {
       members: [self, ...peers.present.map(({ number }) => number)],
       contactOf: (each) => (each === self ? this.session.options.address : peers.get(each)),
       isConnected: (each) => each === self || peers.isConnected(each),
+      isSteady: (each) => each === self || peers.isSteady(each),
       isUnreachable: (each) =>
         each === self ? this.ownership.reachability.isUnreachable : peers.isUnreachable(each),
       conditionsOf: (each) => [...facts.conditionsOf(each), ...this.conditionsOf(each)],

@@ -1,6 +1,8 @@
-/** Decides what `/healthz` says about a node, in a real process and in a simulated one. */
+/** Decides what `/healthz` and `/may-stop` say about a node, in a real process and in a simulated one. */
 
 import type { ClockStatus } from '../../hash-table/clock/clock-guard';
+import { stopWaitsFor } from '../../hash-table/ring/may-stop';
+import { nodeName } from '../../host/base/address';
 import type { NodeStatus } from '../node';
 import type { NodeQueries } from './queries';
 
@@ -38,4 +40,26 @@ export function findClockProblem({ state, offsetTicks }: ClockStatus): string | 
   if (state === 'unchecked') return 'clock has not been checked against peers yet';
   const seconds = (Math.abs(offsetTicks) / 1000).toFixed(1);
   return `clock is ${seconds} s ${offsetTicks > 0 ? 'ahead of' : 'behind'} the cluster`;
+}
+
+export interface StopProblem {
+  readonly text: string;
+  /** Whether waiting cannot help. */
+  readonly isFinal: boolean;
+}
+
+export const STARTING: StopProblem = {
+  text: 'this node is starting, and cannot judge the ring yet',
+  isFinal: false,
+};
+
+/** Returns why a node may not stop now, or undefined if it may. */
+export function findStopProblem(queries: NodeQueries | undefined): StopProblem | undefined {
+  if (queries?.status().store?.isRecovered !== true) return STARTING;
+  const awaited = stopWaitsFor(queries.ringFacts(), queries.self);
+  if (awaited === undefined) return undefined;
+  const ids = awaited.map((node) => queries.idOf(node) ?? nodeName(node)).sort();
+  return ids.length > 0
+    ? { text: `keys need this node for their quorum; waiting for ${ids.join(' ')}`, isFinal: false }
+    : { text: 'keys need this node for their quorum, even with all other nodes up', isFinal: true };
 }

@@ -10,6 +10,7 @@ import { type Contact, contactOf, isSameAddress } from '../../host/base/contact'
 import { NODE_CONDITIONS, type NodeCondition } from '../../hash-table/ring/diagnosis';
 
 interface Link extends Endpoint {
+  readonly admittedAt: number;
   /** When the peer last replied; -Infinity while there is no connection to it. */
   repliedAt: number;
   /** When the peer last replied or, if it never has, when it was admitted. */
@@ -62,6 +63,13 @@ export class PeerTable {
 
   isConnected(number: Address): boolean {
     return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
+  }
+
+  /** See `RingFacts.isSteady`. */
+  isSteady(number: Address): boolean {
+    return (
+      this.isConnected(number) && this.now() - this.links.get(number)!.admittedAt >= SILENCE_TICKS
+    );
   }
 
   /**
@@ -145,6 +153,7 @@ export class PeerTable {
       this.links.set(peer.number, {
         ...contactOf(peer),
         session,
+        admittedAt: this.now(),
         repliedAt: -Infinity,
         unansweredSince: this.now(),
         conditions: [],

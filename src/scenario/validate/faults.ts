@@ -221,9 +221,11 @@ function requireLeave(place: ErrorLocation, { leave, restartAfter }: Faults['lea
 
 function requireRollingRestart(
   place: ErrorLocation,
-  { rollingRestart: target, byZone }: Faults['rollingRestart'],
-  { zones, programs = [] }: Limits,
+  { rollingRestart: target, byZone, waitToStopTicks }: Faults['rollingRestart'],
+  { zones, preset, programs = [] }: Limits,
 ): void {
+  if (waitToStopTicks !== undefined && preset === undefined)
+    throw new InputError(withDetail(place, 'waitToStop'), 'needs `preset: production`');
   if (byZone === true && zones === undefined)
     throw new InputError(withDetail(place, 'byZone'), 'needs `zones` under `cluster`');
   if (!('nodes' in target)) return;

@@ -70,7 +70,9 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
   };
   if (facts.ring.hasZones || warnings.length > 0) fields['warnings'] = String(warnings.length);
   const advice = [
-    ...problems.map((problem) => adviceFor(problem, facts, list)),
+    ...problems
+      .flatMap((problem) => withoutUnreachable(problem, facts))
+      .map((problem) => adviceFor(problem, facts, list)),
     ...warnings.map((warning) => zoneAdvice(warning, list)),
   ];
   for (const [i, [text, fix, command = '']] of advice.entries()) {
@@ -79,6 +81,13 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
     fields[`command_${i + 1}`] = command;
   }
   return fields;
+}
+
+/** The advice for these outages assumes that the process is gone. `unreachable` has the right one. */
+function withoutUnreachable(problem: DiagnosedProblem, facts: RingFacts): DiagnosedProblem[] {
+  if (!['ownerDown', 'leaverDown', 'joinerDown'].includes(problem.cause)) return [problem];
+  const nodes = problem.nodes.filter((node) => facts.isUnreachable?.(node) !== true);
+  return nodes.length === 0 ? [] : [{ ...problem, nodes }];
 }
 
 /** A field for each zone, with its `ZoneLoad`, and one for each spare that has a zone. */
@@ -291,6 +300,16 @@ export function changeCostWarning(facts: RingFacts, list: ListIds): string | und
   return changeCostOf(facts).nodes.length === 0
     ? undefined
     : changeCostAdvice(facts, list).join(' ');
+}
+
+/** Returns what to do for a node that is no spare, but is neither on the ring nor joining it. */
+export function outsiderWarning(
+  { state }: RingFacts,
+  self: Address,
+  list: ListIds,
+): string | undefined {
+  if (isMoving(state) || isOwner(state, self)) return undefined;
+  return `This node is not joining the ring. After a canceled join or a removal, it stays outside until you run: owners add ${list([self])}`;
 }
 
 function changeCostAdvice(facts: RingFacts, list: ListIds): Advice {

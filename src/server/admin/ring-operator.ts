@@ -19,6 +19,7 @@ import {
   forceWarnings,
   isRunning,
   type ListIds,
+  outsiderWarning,
   zoneNotices,
 } from './ring-advice';
 import type {
@@ -29,6 +30,8 @@ import type {
 } from '../../node/redis/commands/ring-control';
 
 export interface OperatorAccess {
+  readonly self: Address;
+  readonly isSpare?: boolean | undefined;
   status(): NodeStatus;
   facts(): RingFacts;
   /** The cluster section of INFO, which RING STATUS includes. */
@@ -61,6 +64,8 @@ const DECISION_TIMEOUT_MS = 5_000;
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 /** Zones are logged this long after a change, so that nodes that start together cause no warning. */
 const ZONE_LOG_DELAY_MS = 1_000;
+/** A new node has normally begun to join within a fraction of this time. */
+const JOIN_WAIT_MS = 10_000;
 const UNDECIDED =
   'the ring members have not agreed on the change yet; this node will keep proposing it. To see the cause, run "owners" or RING STATUS';
 
@@ -80,8 +85,14 @@ export class RingOperator implements RingControl {
   private readonly pending = new Set<PendingRingRequest>();
   private loggedNotices = new Map<string, string>();
   private logTimer: NodeJS.Timeout | undefined;
+  private readonly joinTimer: NodeJS.Timeout;
 
-  constructor(private readonly node: OperatorAccess) {}
+  constructor(private readonly node: OperatorAccess) {
+    this.joinTimer = setTimeout(() => {
+      const warning = this.outsiderWarning();
+      if (warning !== undefined) node.log?.('outsideRing', `warning: ${warning}`);
+    }, JOIN_WAIT_MS).unref();
+  }
 
   status(): Info[string] {
     // Find the nodes that the current ring change is still waiting for. Use `status()` for this,
@@ -93,7 +104,7 @@ export class RingOperator implements RingControl {
   }
 
   healthWarning(): string | undefined {
-    return changeCostWarning(this.node.facts(), this.list);
+    return changeCostWarning(this.node.facts(), this.list) ?? this.outsiderWarning();
   }
 
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void {
@@ -166,11 +177,17 @@ export class RingOperator implements RingControl {
 
   close(): void {
     clearTimeout(this.logTimer);
+    clearTimeout(this.joinTimer);
     for (const { end } of this.pending)
       end({
         outcome: 'unknown',
         reason: 'this node is shutting down; check RING STATUS on another node',
       });
+  }
+
+  private outsiderWarning(): string | undefined {
+    const { self, isSpare } = this.node;
+    return isSpare === true ? undefined : outsiderWarning(this.node.facts(), self, this.list);
   }
 
   private logZones(): void {

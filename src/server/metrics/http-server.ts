@@ -1,8 +1,9 @@
-/** The HTTP server for `/healthz` and `/metrics`. */
+/** The HTTP server for `/healthz`, `/may-stop` and `/metrics`. */
 
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { InputError } from '../../common/input-error';
+import type { StopProblem } from '../../node/cluster/health';
 import type { Contact } from '../net/tls';
 
 /** Maximum number of HTTP connections, which keeps monitoring traffic from overloading the node. */
@@ -15,12 +16,14 @@ export interface MonitoredNode {
   readonly healthProblem: () => string | undefined;
   /** Returns a problem that does not make the node unhealthy, if there is one. */
   readonly healthWarning?: () => string | undefined;
+  /** Returns why the node may not stop now, if it may not. A proxy has no such route. */
+  readonly stopProblem?: () => StopProblem | undefined;
   /** Returns the metrics in the Prometheus text format, or undefined while the node is starting. */
   readonly metrics: () => Promise<string> | undefined;
 }
 
 /**
- * Starts serving `/healthz` and `/metrics`.
+ * Starts serving `/healthz`, `/may-stop` and `/metrics`.
  * @throws InputError if the address is unavailable
  */
 export async function startHttpServer(
@@ -54,13 +57,19 @@ export async function startHttpServer(
 async function handleRequest(
   response: ServerResponse,
   path: string,
-  { healthProblem, healthWarning, metrics }: MonitoredNode,
+  { healthProblem, healthWarning, stopProblem, metrics }: MonitoredNode,
 ): Promise<void> {
   if (path === '/healthz') {
     const problem = healthProblem();
     const warning = healthWarning?.();
     const text = `${problem ?? 'ok'}\n${warning === undefined ? '' : `warning: ${warning}\n`}`;
     respond(response, problem === undefined ? 200 : 503, text);
+    return;
+  }
+  if (path === '/may-stop' && stopProblem !== undefined) {
+    const problem = stopProblem();
+    if (problem === undefined) respond(response, 200, 'ok\n');
+    else respond(response, problem.isFinal ? 409 : 503, `${problem.text}\n`);
     return;
   }
   const text = path === '/metrics' ? await metrics() : undefined;

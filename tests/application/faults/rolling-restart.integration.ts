@@ -200,3 +200,41 @@ test.each([
 ])('rejects %s', (faults, problem) => {
   expect(() => scenarioOf(yamlOf('nodes: 3', faults))).toThrow(problem);
 });
+
+describe('with waitToStop', () => {
+  /** n1 loses its disk, and its rebuild stalls until 9 s. Meanwhile, it is the turn of n3. */
+  function runWith(option: string) {
+    const faults = `{ at: 3s, link: { to: n1, messages: [streamKeys], loss: 100%, for: 6s } },
+  { at: 3s, crash: { nodes: n1, wipe: true, restartAfter: 100ms } },
+  ${rolling(`nodes: [n3], ${option}`, 'at: 7s')}`;
+    const puts = Array.from(
+      { length: 60 },
+      (_, i) =>
+        `{ at: ${2000 + 200 * i}ms, operation: put, key: k${i}, value: v, coordinator: n2 }`,
+    );
+    const workload = `workload: { operations: [${puts.join()}] }`;
+    const run = runAsWritten(scenarioOf(yamlOf(PRODUCTION, faults, '20s') + workload));
+    const timeOf = (kind: string) => [...run.events].find((event) => event.kind === kind)!.time;
+    const stalled = run.operations.filter(
+      ({ invokedAt, completedAt, outcome }) => outcome !== 'ok' || completedAt! > invokedAt + 200,
+    );
+    return { stopped: timeOf('stopped'), rebuilt: timeOf('rebuilt'), stalled: stalled.length };
+  }
+
+  test('a node stops only after the rebuild, so every key keeps its quorum', () => {
+    expect(runWith('').stalled).toBeGreaterThan(0);
+    const { stopped, rebuilt, stalled } = runWith('waitToStop: 1min');
+    expect(stopped).toBeGreaterThan(rebuilt);
+    expect(stalled).toBe(0);
+  });
+
+  test('a node stops anyway once the time is up', () => {
+    expect(Math.floor(runWith('waitToStop: 1s').stopped / 500)).toBe(16);
+  });
+
+  test('other nodes are rejected', () => {
+    expect(() => runOf('nodes: 3', rolling('waitToStop: 1s'))).toThrow(
+      'needs `preset: production`',
+    );
+  });
+});

@@ -52,6 +52,7 @@ test.each(['isConnected', 'isUnreachable'])(
     expect(fields).toContainEqual(expect.stringContaining('do not force-remove them: n2.'));
     expect(fields).not.toContainEqual(expect.stringContaining('owners force-remove'));
     const operator = new RingOperator({
+      self: 1,
       status: () => active.status(),
       facts: () => facts,
       info: () => ({}),
@@ -64,6 +65,36 @@ test.each(['isConnected', 'isUnreachable'])(
     });
   },
 );
+
+test('an owner that is running but unreachable is not also called lost', () => {
+  const sim = new ProductionCluster({ nodes: 3 }).wait(5).inject({ crash: { nodes: [3] } });
+  const facts = sim.wait(30).active(1)!.ringFacts();
+  const adviceOf = (isUnreachable: (node: number) => boolean) =>
+    JSON.stringify(diagnosisFields({ ...facts, isUnreachable }, (nodes) => `n${nodes.join()}`));
+  expect(adviceOf(() => false)).toContain('owners replace n3');
+  expect(adviceOf((node) => node === 3)).toContain('cannot reach them: n3');
+  expect(adviceOf((node) => node === 3)).not.toContain('owners replace');
+});
+
+test('a node outside the ring names the command that adds it, unless it is a spare', () => {
+  const sim = new ProductionCluster({ nodes: 4 }).wait(5).inject({ removeOwner: 4 }).wait(5);
+  const warningOf = (self: number, isSpare: boolean) => {
+    const active = sim.active(self)!;
+    const operator = new RingOperator({
+      self,
+      isSpare,
+      status: () => active.status(),
+      facts: () => active.ringFacts(),
+      info: () => ({}),
+      ids: () => new Map([['node4', 4]]),
+      command: jest.fn(),
+    });
+    operator.close();
+    return operator.healthWarning();
+  };
+  expect(warningOf(4, false)).toContain('until you run: owners add node4');
+  expect([warningOf(4, true), warningOf(1, false)]).toEqual([undefined, undefined]);
+});
 
 describe('a join whose node is down', () => {
   const list = (nodes: readonly number[]) => `n${nodes.join(' n')}`;

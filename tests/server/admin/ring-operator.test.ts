@@ -23,6 +23,7 @@ function operatorOf(
   const commands: (RingCommand | ForceCommand)[] = [];
   const node = { ring };
   const operator = new RingOperator({
+    self: 1,
     status: () => ({ members, ring: node.ring }),
     facts: () =>
       ({

@@ -36,7 +36,7 @@ export function serveFlags(flags: Argv) {
           'TCP port for gRPC clients, on the address of --host; disabled by default',
         ),
         'metrics-addr': textFlag(
-          'HTTP address for /healthz and /metrics, as host:port or a port on localhost; disabled by default',
+          'HTTP address for /healthz, /may-stop and /metrics, as host:port or a port on localhost; disabled by default',
           { alias: 'watch' },
         ),
         log: {

@@ -3,6 +3,7 @@
 import type { Contact } from '../../../host/base/contact';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { STARTING } from '../../../node/cluster/health';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
 import { settingsWarnings } from '../../../server/config/describe-settings';
 import { command } from '../../flags/command';
@@ -216,6 +217,10 @@ async function startMetricsServer(text: string | undefined, node: () => Running 
       return running === undefined ? 'starting' : running.healthProblem();
     },
     healthWarning: () => node()?.healthWarning(),
+    stopProblem: () => {
+      const running = node();
+      return running === undefined ? STARTING : running.stopProblem();
+    },
     metrics: () => node()?.metrics(),
   });
 }

@@ -105,6 +105,10 @@ export const FAULTS = {
         default: '1s',
         field: 'gapTicks',
       }),
+      waitToStop: duration(
+        'With `preset: production`, the longest wait until `/may-stop` lets a node stop. By default, a node does not ask.',
+        { field: 'waitToStopTicks' },
+      ),
       byZone: flag('Restart the selected nodes of each zone together.'),
       crash: flag('Crash each node instead of stopping it gracefully.', { field: 'crashes' }),
     },
