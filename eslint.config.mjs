@@ -43,6 +43,10 @@ const FORBIDDEN_GLOBALS = [
   'require',
   'console',
 ];
+const PACKED_FIELDS = {
+  selector: 'ObjectExpression > SpreadElement > ObjectExpression',
+  message: 'Write these fields in the outer object.',
+};
 const deterministic = {
   'no-restricted-globals': [
     'error',
@@ -70,6 +74,7 @@ const deterministic = {
   'no-restricted-imports': ['error', { patterns: ['node:*', 'fs', 'path', 'os', 'crypto'] }],
   'no-restricted-syntax': [
     'error',
+    PACKED_FIELDS,
     { selector: "BinaryExpression[operator='**']", message: 'Engines approximate it differently.' },
     {
       selector: "AssignmentExpression[operator='**=']",
@@ -106,6 +111,7 @@ export default tseslint.config(
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
       // `{ rule: _rule, ...rest }` omits a field.
       '@typescript-eslint/no-unused-vars': ['error', { ignoreRestSiblings: true }],
+      'no-restricted-syntax': ['error', PACKED_FIELDS],
     },
   },
   {

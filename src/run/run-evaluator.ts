@@ -58,8 +58,14 @@ export class RunEvaluator {
 function undecidedWithoutChecks(reason: string): RunEvaluation {
   const line = escapeControlCharacters(`faults: undecided: ${reason}`);
   const unmet: UnmetExpectation = {
-    ...{ name: 'faults', verb: 'is undecided', reason, line, problems: [{ code: UNREACHED }] },
-    ...{ isUndecided: true, isExplainable: false, index: 0 },
+    name: 'faults',
+    verb: 'is undecided',
+    reason,
+    line,
+    problems: [{ code: UNREACHED }],
+    isUndecided: true,
+    isExplainable: false,
+    index: 0,
   };
   return { expected: [], result: 'unknown', summary: 'is undecided', unmet: [unmet] };
 }

@@ -146,6 +146,9 @@ export interface Probes {
   readonly loading: { isPackage: boolean };
   /** Makes a lowered function, or the method `key` of `target`, look async. Returns `target`. */
   readonly tagAsync: (target: object, isGenerator: boolean, key?: string) => object;
+  /** These wrap an `await` operand or a `then` callback that the assertion at `site` follows. */
+  readonly beforeAssertion: (site: number, operand: unknown) => unknown;
+  readonly withAssertion: (site: number, callback: unknown) => unknown;
   readonly AsyncLoop: new () => object;
   readonly delegate: (iterable: unknown) => object;
   readonly asyncHelpers: object;

@@ -135,9 +135,21 @@ test('an action has the type of what create returns', () => {
 test('a mock of the host of release 0.6 drives a synchronous store', () => {
   const mock = jest.fn();
   const host: StoreHost = {
-    ...{ self: 1, boot: 1, random: { below: mock }, monotonicNow: mock, wallNow: mock },
-    ...{ send: mock, setTimer: mock, cancel: mock, record: mock, measure: mock },
-    ...{ members: mock, stateOf: mock, updateView: mock, replicasOf: mock, recordServed: mock },
+    self: 1,
+    boot: 1,
+    random: { below: mock },
+    monotonicNow: mock,
+    wallNow: mock,
+    send: mock,
+    setTimer: mock,
+    cancel: mock,
+    record: mock,
+    measure: mock,
+    members: mock,
+    stateOf: mock,
+    updateView: mock,
+    replicasOf: mock,
+    recordServed: mock,
     disk: {
       recovered: [],
       append: mock,

@@ -32,8 +32,14 @@ function resultOf(codes: string[], reason: string, requirement: Requirement = 'p
     return { expectation: { check }, isToFail: false, verdict, result };
   });
   const unmet = codes.map((code, index): UnmetExpectation => ({
-    ...{ name: CHECKS[index]!, verb: reason, reason, line: reason, problems: [{ code }] },
-    ...{ isUndecided: code !== 'fail', isExplainable: false, index },
+    name: CHECKS[index]!,
+    verb: reason,
+    reason,
+    line: reason,
+    problems: [{ code }],
+    isUndecided: code !== 'fail',
+    isExplainable: false,
+    index,
   }));
   return seedResultOf(
     { expected, unmet: unmet.filter((_, i) => codes[i] !== 'pass') },

@@ -181,7 +181,12 @@ export class RingProgress implements EventSink {
     const owners = ownersOf(this.initial, event);
     const removed = moving.filter((node) => named.includes(node) && isOwner(owners, node));
     return {
-      ...{ epoch, coordinator, boot, since: epoch, ...owners, replacing },
+      epoch,
+      coordinator,
+      boot,
+      since: epoch,
+      ...owners,
+      replacing,
       moving: moving.filter((node) => !removed.includes(node)),
       forced: removed.length === 0 ? undefined : { epoch, removed },
     };
@@ -207,7 +212,12 @@ export class RingProgress implements EventSink {
     const { state, initial, nodes } = this;
     const { replicas, readQuorum, writeQuorum } = this.cluster.store!;
     const facts: RingFacts = {
-      ...{ state, initial, ring: ringOfOwners(initial, state), replicas, readQuorum, writeQuorum },
+      state,
+      initial,
+      ring: ringOfOwners(initial, state),
+      replicas,
+      readQuorum,
+      writeQuorum,
       pending: this.cluster.ring.pending,
       awaited: isMoving(state) ? new Movement(state, initial, replicas).awaited : [],
       isUp: (node) => nodes.isUp(node) && nodes.of(node).every(({ kind }) => kind !== 'starting'),

@@ -285,7 +285,10 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       : { files: new Files(), isReadOnly: true };
     const project = projectOf(app);
     return {
-      ...{ self: host.self, boot: host.boot, random: host.random, project },
+      self: host.self,
+      boot: host.boot,
+      random: host.random,
+      project,
       isClientOnly: !isProgram(app),
       wallMs: () => host.wallNow(),
       send: host.send.bind(host),
@@ -449,7 +452,11 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       this.machine.exit();
       this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;
       this.record({
-        ...{ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) },
+        kind: 'appExited',
+        code,
+        isFailure,
+        error,
+        ...sourceFields(end.site),
         ...('skipped' in end && { skippedAssertions: end.skipped.map(formatSite) }),
         ...('isAssertion' in end && { isAssertion: true }),
         ...(this.machine instanceof ProgramMachine && this.machine.traffic()),

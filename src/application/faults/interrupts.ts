@@ -177,8 +177,14 @@ export class Interrupts implements CallFaults {
     const ticks = step.for ?? step.stepTicks ?? 0;
     hit.onHit();
     const event: AppInterrupted = {
-      ...{ kind: 'appInterrupted', call: 0, command: name, key: label ?? target },
-      ...{ step: id, before, ticks, source: formatSite(site) },
+      kind: 'appInterrupted',
+      call: 0,
+      command: name,
+      key: label ?? target,
+      step: id,
+      before,
+      ticks,
+      source: formatSite(site),
       fault: step.unsynced === undefined ? step.interrupt : 'power-failure',
       ...(isIdle && { isIdle }),
     };

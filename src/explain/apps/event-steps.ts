@@ -82,7 +82,10 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan, helpers: Helpers)
     const data = call.command.startsWith('EVAL') ? call.args.slice(2) : call.args;
     const values = [...data, reply ?? ''].flatMap((each) => valuesIn(each));
     return {
-      ...{ ...step, input, effects, actions: effects },
+      ...step,
+      input,
+      effects,
+      actions: effects,
       isMishap: isReceived !== true || Reflect.get(event, 'isError') === true,
       call: { key: call.key, values, isWrite },
     };

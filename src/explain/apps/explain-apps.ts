@@ -81,7 +81,12 @@ export function* explainAppEvent(
   const latest = { ...shown, time: Math.max(shown.time, last?.time ?? 0) };
   const stuck = recorder.isOver ? undefined : describeStuck(latest, files.get(shown.node!)!, plan);
   const story: Story = {
-    ...{ ...told, headline: stuck ?? what, source, evidence, reads: [], programs },
+    ...told,
+    headline: stuck ?? what,
+    source,
+    evidence,
+    reads: [],
+    programs,
     notes: [...(told.notes ?? []), ...versions.describe()],
     faults: listFaults(recorder, describer, plan, passing, rename),
   };

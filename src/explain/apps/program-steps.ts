@@ -92,7 +92,14 @@ export function candidatesOf(
     const isPlain =
       !isRecovery && ![...marks.values()].some((code) => code && !(isSilent && isInPackage(code)));
     return {
-      ...{ text, episode, marks, hasInput, commits, isRecovery, isSilent, key },
+      text,
+      episode,
+      marks,
+      hasInput,
+      commits,
+      isRecovery,
+      isSilent,
+      key,
       shape: `${formatSource(text.source)} ${method ?? ''} ${facts.map(({ name }) => name).join()}`,
       values: describer.valuesOf(acts),
       isWrite: method !== 'GET' && acts.some(isReply),
@@ -104,9 +111,15 @@ export function candidatesOf(
     const { call, source, input, isMishap, isRecovery = false } = text;
     const shape = `${formatSource(source)} ${input.split(' ')[0]!}`;
     return {
-      ...{ text, shape, isRecovery, isRedundant: false, hasInput: call !== undefined },
-      ...{ key: call?.key === '' ? undefined : call?.key, values: new Set(call?.values) },
-      ...{ isWrite: call?.isWrite === true, commits: call?.isWrite === true },
+      text,
+      shape,
+      isRecovery,
+      isRedundant: false,
+      hasInput: call !== undefined,
+      key: call?.key === '' ? undefined : call?.key,
+      values: new Set(call?.values),
+      isWrite: call?.isWrite === true,
+      commits: call?.isWrite === true,
       marks: new Map(isMishap === true ? [[mishapMark(shape), undefined]] : []),
     };
   });
@@ -168,7 +181,11 @@ export function describeEpisode(episode: Episode, context: ProgramContext): Stor
   const atLeast = (rank: number) => textsOf(main.filter((fact) => rankOf(fact) >= rank));
   return {
     ...PLAIN_STEP,
-    ...{ event: id, lastEvent: turns.at(-1)!.id, time, node: nameOf(node), source },
+    event: id,
+    lastEvent: turns.at(-1)!.id,
+    time,
+    node: nameOf(node),
+    source,
     input,
     briefInput: describer.inputOf(acts, true),
     role: acts.some(({ fault }) => fault) ? 'fault' : undefined,

@@ -85,7 +85,8 @@ export function tellPrograms(
     anchors,
     linksOf: (step, distance, unrelated) => (distance < REACH ? linksOf(step, all, unrelated) : []),
     observations: all.flatMap((step) => (step.isRedundant ? [] : { ...step, step })),
-    ...{ message, passing },
+    message,
+    passing,
   });
   describer.values = selected.cited;
   const distanceOf = (step: Candidate) =>
@@ -118,7 +119,8 @@ export function tellPrograms(
       ...step,
       input: step.input + often,
       briefInput: step.briefInput && step.briefInput + often,
-      ...{ effects: [...more, ...step.effects], actions: [...more, ...step.actions] },
+      effects: [...more, ...step.effects],
+      actions: [...more, ...step.actions],
       briefEffects: step.briefEffects?.map((each, i) => (i === 0 ? [...more, ...each] : each)),
       // The opening lists the faults, so a short report can do without their own steps.
       distance: !episode && step.role === 'fault' && !step.source ? REACH : distanceOf(candidate),

@@ -164,7 +164,11 @@ export class UnansweredOperations implements EventSink {
     const operation = this.blockers.operations.open.get(id)!;
     const { start, quorum, coordinator, refusals, origin } = operation;
     this.failures.push({
-      ...{ start, quorum, coordinator, refusals, reason },
+      start,
+      quorum,
+      coordinator,
+      refusals,
+      reason,
       blockage: this.blockers.of(operation),
       ...(typeof end === 'number'
         ? { event: { id: operation.event, node: origin }, waitedUntil: end }

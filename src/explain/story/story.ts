@@ -100,7 +100,9 @@ function observe(context: Omit<StepContext, 'records'>): Observation<Call>[] {
     const turns = [step.trigger, ...step.effects].flatMap(({ id }) => system.turns.get(id) ?? []);
     if (turns.length === 0) return [];
     return {
-      ...{ step, marks: marksOf(turns), hasInput: step.input !== undefined },
+      step,
+      marks: marksOf(turns),
+      hasInput: step.input !== undefined,
       shape: acts.map(({ name, site }) => `${name} ${formatSite(site)}`).join(),
       // The states say what a call did with a value, so one that changed nothing is routine.
       values: changesOf(step).length > 0 ? describer.valuesOf(acts) : new Set<string>(),

@@ -93,9 +93,13 @@ const hooks = Object.fromEntries(
 );
 
 const test: unknown = withMembers('test', () => undefined, {
-  ...{ ...hooks, describe, suite: describe },
+  ...hooks,
+  describe,
+  suite: describe,
   // The hooks of a derived `test` apply to every test of their suite.
-  ...{ extend: () => test, skipIf: () => test, runIf: () => test },
+  extend: () => test,
+  skipIf: () => test,
+  runIf: () => test,
   simulate(name: string, _: unknown, body: Body) {
     if (name === link.services.test) candidates.push({ body, scopes });
   },
@@ -167,7 +171,13 @@ async function runChosenTest(): Promise<void> {
 }
 
 const globals = {
-  ...{ test, it: test, fit: test, describe, fdescribe: describe, suite: describe, expect },
+  test,
+  it: test,
+  fit: test,
+  describe,
+  fdescribe: describe,
+  suite: describe,
+  expect,
   ...hooks,
   vi: withMembers('vi', () => undefined, { hoisted: (create: Body) => create() }),
   ...Object.fromEntries(['xit', 'xtest', 'xdescribe', 'jest'].map((name) => [name, inert(name)])),

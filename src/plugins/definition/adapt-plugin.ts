@@ -78,7 +78,12 @@ export function adaptPlugin(
   let isFirstBoot = true;
   const { fileUse = 'none', importsTcp = false, importsDgram = false } = code.create;
   const plugin: AdaptedPlugin = {
-    ...{ kind, name: name as string, path, ownsNode, usesPluginHost, ...times },
+    kind,
+    name: name as string,
+    path,
+    ownsNode,
+    usesPluginHost,
+    ...times,
     sources: code.create.sources ?? {},
     bootBytes: code.create.sourceBytes ?? 0,
     libraryBytes: code.create.libraryBytes ?? 0,

@@ -192,7 +192,13 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
   const protocol = given as CustomProtocol<unknown>;
   const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
   const known = {
-    ...{ parameters, path, definedAt, problem, noticeTicks, tolerates, plugin },
+    parameters,
+    path,
+    definedAt,
+    problem,
+    noticeTicks,
+    tolerates,
+    plugin,
     messages: messages.catalog,
     patienceTicks: ticksOf(given, origin, pauseTolerance),
     mergeTicks: ticksOf(given, origin, 'mergeTicks'),

@@ -115,7 +115,11 @@ export function legacyFactory(given: unknown, messages: PluginMessages): AnyProt
 function hostFor(host: Host, messages: PluginMessages): Host {
   const { self, boot, storageId, maxMessageBytes, random } = host;
   return {
-    ...{ self, boot, storageId, maxMessageBytes, random },
+    self,
+    boot,
+    storageId,
+    maxMessageBytes,
+    random,
     get disk() {
       return host.disk;
     },

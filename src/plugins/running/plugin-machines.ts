@@ -35,8 +35,12 @@ export function lanOf(
   driver: LanDriver,
 ): Lan {
   return new Lan({
-    ...{ addressOf, nameOf: nodeName, exists: (node) => node <= nodes, all: () => allNodes(nodes) },
-    ...{ isLocalhostShared: localhost === 'shared', splitsReads: splitReads },
+    addressOf,
+    nameOf: nodeName,
+    exists: (node) => node <= nodes,
+    all: () => allNodes(nodes),
+    isLocalhostShared: localhost === 'shared',
+    splitsReads: splitReads,
     checksListenAddress: false,
     ...driver,
   });
@@ -62,7 +66,10 @@ function machineOf(host: PluginHost & HostWithMachine, project: ProjectFiles): M
   const { self, boot, random, tickMicros = DEFAULT_TICK_MICROS } = host;
   const tickMs = tickMicros / 1000;
   const hardware: Hardware = {
-    ...{ self, boot, random, project },
+    self,
+    boot,
+    random,
+    project,
     wallMs: () => APPS_EPOCH_MS + host.wallNow() * tickMs,
     send: host.send.bind(host),
     setTimer: (delayMs, callback) =>

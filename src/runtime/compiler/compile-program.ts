@@ -271,7 +271,16 @@ function compile(
     text: marked.join('') + marker(''),
     table,
     sources,
-    ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
+    map,
+    owners,
+    entry,
+    base,
+    checking,
+    libraries,
+    dialects,
+    modules,
+    isPlugin,
+    debugging,
     isTest,
     tools: toolsIn(metafile, entry),
   });
@@ -391,14 +400,12 @@ function lower(bundle: Bundle) {
   const lowering = new TraceMap(map);
   const steps = { script, inBundle, bundle: edited.bundle, bundling, lowering };
   return {
-    ...{
-      code: deactivateProbes(undisguise(code)),
-      sites,
-      probedSites,
-      branches,
-      assertions,
-      libraryBytes,
-    },
+    code: deactivateProbes(undisguise(code)),
+    sites,
+    probedSites,
+    branches,
+    assertions,
+    libraryBytes,
     forStacks: stackMappings(steps, ranges.starts),
     forDebugger: debugging && debuggerMappings(steps),
     awaiters: ranges.awaiters,

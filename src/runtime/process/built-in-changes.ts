@@ -153,7 +153,9 @@ const MUTATORS: Record<string, (target: object, args: unknown[]) => unknown[]> =
     return [all];
   },
   setPrototypeOf: (_, args) => args,
-  ...{ freeze, seal: freeze, preventExtensions: freeze },
+  freeze,
+  seal: freeze,
+  preventExtensions: freeze,
 };
 
 const GUARDS = [Object, Reflect].flatMap((namespace: object) =>

@@ -118,14 +118,12 @@ export function installGlobals(): void {
   let fetch: Fetch | undefined;
   Object.assign(Math, portableMath, { random });
   Object.assign(globalThis, timerFunctions, {
-    ...{
-      Buffer,
-      FinalizationRegistry,
-      SharedArrayBuffer,
-      WeakRef,
-      queueMicrotask,
-      structuredClone,
-    },
+    Buffer,
+    FinalizationRegistry,
+    SharedArrayBuffer,
+    WeakRef,
+    queueMicrotask,
+    structuredClone,
     // Not a getter, because test doubles replace only a function that is a data property.
     fetch: (...args: unknown[]) => (fetch ??= lateGlobal('fetch') as Fetch)(...args),
     eval: unsupportedApi('eval'),

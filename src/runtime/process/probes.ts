@@ -161,6 +161,13 @@ export const probes: Probes = {
     realm.isNew = false;
     return isNew;
   },
-  ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, externals },
-  ...{ beforeAssertion, withAssertion },
+  latest,
+  loading,
+  tagAsync,
+  AsyncLoop,
+  delegate,
+  asyncHelpers,
+  externals,
+  beforeAssertion,
+  withAssertion,
 };

@@ -48,9 +48,17 @@ class Frame {
 }
 
 const CONSTANT_ANSWERS = {
-  ...{ getColumnNumber: 1, getTypeName: null, getMethodName: null, isToplevel: true },
-  ...{ getThis: undefined, getFunction: undefined, getEvalOrigin: undefined },
-  ...{ isEval: false, isNative: false, isConstructor: false, isPromiseAll: false },
+  getColumnNumber: 1,
+  getTypeName: null,
+  getMethodName: null,
+  isToplevel: true,
+  getThis: undefined,
+  getFunction: undefined,
+  getEvalOrigin: undefined,
+  isEval: false,
+  isNative: false,
+  isConstructor: false,
+  isPromiseAll: false,
 };
 for (const [method, answer] of Object.entries(CONSTANT_ANSWERS))
   Reflect.set(Frame.prototype, method, () => answer);

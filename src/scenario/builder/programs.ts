@@ -32,7 +32,8 @@ export function withPrograms(app: AppOptions, load: ProgramLoader): AppOptions {
 
 function withUpgrade(app: AppOptions, next: CompiledProgram): AppOptions {
   const digest = `${app.digest!} ${next.digest}`;
-  return { ...app, ...{ upgrade: next.file, digest, [UPGRADE]: next } };
+  const attached = { ...app, upgrade: next.file, digest, [UPGRADE]: next };
+  return attached;
 }
 
 /** Returns the versions of an entry whose code differs from that of a saved run. */
@@ -44,7 +45,9 @@ export function changedVersions(app: AppOptions, saved: AppOptions): AppOptions[
 /** Returns an entry as written and, if it has an `upgrade`, as it runs after that. */
 export function versionsOf(app: AppOptions): AppOptions[] {
   const next = (app as { readonly [UPGRADE]?: CompiledProgram })[UPGRADE];
-  return next === undefined ? [app] : [app, { ...app, ...{ run: app.upgrade!, [PROGRAM]: next } }];
+  if (next === undefined) return [app];
+  const upgraded = { ...app, run: app.upgrade!, [PROGRAM]: next };
+  return [app, upgraded];
 }
 
 /** Changes the paths of an entry's programs, working directory and replacements. */

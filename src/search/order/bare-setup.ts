@@ -103,13 +103,11 @@ export class BareSetup {
     const none = () => new Map<string, never>();
     const recorder: AdaptedStore = {
       ...(this.plugin as AdaptedStore),
-      ...{
-        path: undefined,
-        invariants: none,
-        eventually: none,
-        sometimes: none,
-        assumptions: none,
-      },
+      path: undefined,
+      invariants: none,
+      eventually: none,
+      sometimes: none,
+      assumptions: none,
       create: (host) => {
         const bootTick = host.wallNow();
         const record = (change?: MembershipChange) => {

@@ -85,7 +85,12 @@ export function buildColumns(
     at: new Float64Array(length),
     kind: new Uint8Array(length),
     subtype: new Uint8Array(length),
-    ...{ node, cause, peer, key, end, kinds },
+    node,
+    cause,
+    peer,
+    key,
+    end,
+    kinds,
   };
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
   const types: (string | undefined)[] = [];

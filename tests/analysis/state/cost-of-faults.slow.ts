@@ -30,8 +30,15 @@ expect:
   - cacheCoherent`);
 
 const WITHOUT_N1 = {
-  ...{ epoch: 3, checksum: 1, coordinator: 2, boot: 1, added: [], taken: [1] },
-  ...{ moving: [], places: [], replacing: [] },
+  epoch: 3,
+  checksum: 1,
+  coordinator: 2,
+  boot: 1,
+  added: [],
+  taken: [1],
+  moving: [],
+  places: [],
+  replacing: [],
 };
 
 /** Counts the entries of every map and set that is iterated, and every lookup in one. */

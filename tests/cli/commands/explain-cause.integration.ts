@@ -40,7 +40,10 @@ test('the text begins with the cause, and --json has it with the same sentences'
   );
   const document = await explainAsJson('x.yaml', '--svg', 'x.svg');
   expect(document).toMatchObject({
-    ...{ version: 1, check: 'acknowledgedWritesSurvive', verdict: 'fail', diagram: 'x.svg' },
+    version: 1,
+    check: 'acknowledgedWritesSurvive',
+    verdict: 'fail',
+    diagram: 'x.svg',
     cause: { steps: ['wipe'], others: [], notNeeded: ['nap'], untested: [] },
   });
   expect(document.sections.slice(0, 2).map(({ role }) => role)).toEqual(['needs', 'headline']);

@@ -80,9 +80,16 @@ export class TestMachine implements ProcessHost {
     const project = { known: { '/': 'app/', '/app/': '' }, read: undefined };
     this.machine = new Machine(
       {
-        ...{ self: 1, boot: 1, random: this.stream, project, wallMs: this.wallMs, send: ignore },
+        self: 1,
+        boot: 1,
+        random: this.stream,
+        project,
+        wallMs: this.wallMs,
+        send: ignore,
         isClientOnly: true,
-        ...{ setTimer: () => ignore, disk: () => disk, connect: this.connect.bind(this) },
+        setTimer: () => ignore,
+        disk: () => disk,
+        connect: this.connect.bind(this),
       },
       this.lan,
     );

@@ -81,7 +81,9 @@ export async function reportEvent(
   }
   const lines = crash ? [`The run crashed: ${crash.message.split('\n')[0]!}`] : [];
   return {
-    ...{ what: `event ${id}`, flag: ` --event ${id}`, event: id },
+    what: `event ${id}`,
+    flag: ` --event ${id}`,
+    event: id,
     parts: [{ explanation: [{ lines }, ...found], result: `Explained event ${id}` }],
     failure: isLast && crash ? crashOf(crash, id) : undefined,
   };
@@ -189,7 +191,8 @@ async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Repo
   const isDrawn = hasFailed && request.picture !== undefined;
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}`;
   return {
-    ...{ what: test, flag: ` ${formatFlag('check', test)}` },
+    what: test,
+    flag: ` ${formatFlag('check', test)}`,
     opening: [`This test verifies that ${purpose}.`, ...mistake],
     parts: [{ explanation, result }],
     failure: isDrawn ? await runPasses(request, failureOfTest(scenario, test)) : undefined,

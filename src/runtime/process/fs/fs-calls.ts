@@ -354,7 +354,10 @@ const onlyMissing = (name: string) =>
 
 /** The calls that take a descriptor. */
 export const ON_DESCRIPTORS = {
-  ...{ close, read, write, ftruncate },
+  close,
+  read,
+  write,
+  ftruncate,
   fsync: (fd: number) => fsync(fd),
   fdatasync: (fd: number) => fsync(fd, 'fdatasync'),
   writev: (fd: number, buffers: unknown[], position?: unknown) =>
@@ -375,7 +378,16 @@ export const ON_DESCRIPTORS = {
 
 /** The calls that `fs/promises` also has. */
 export const ON_PATHS = {
-  ...{ open, readFile, copyFile, rename, mkdir, mkdtemp, unlink, rmdir, rm, readdir },
+  open,
+  readFile,
+  copyFile,
+  rename,
+  mkdir,
+  mkdtemp,
+  unlink,
+  rmdir,
+  rm,
+  readdir,
   writeFile: (file: unknown, data: unknown, options?: unknown) => writeFile(file, data, options),
   appendFile: (file: unknown, data: unknown, options?: unknown) =>
     writeFile(file, data, options, 'a'),
@@ -399,7 +411,8 @@ export const ON_PATHS = {
   lutimes: (path: unknown, ...times: unknown[]) => change('lutime', path, timesOf(times)),
   chown: chown.bind(undefined, 'chown'),
   lchown: chown.bind(undefined, 'lchown'),
-  ...{ cp: onlyMissing('cp'), link: onlyMissing('link') },
+  cp: onlyMissing('cp'),
+  link: onlyMissing('link'),
   *opendir(path: unknown, options?: unknown): Steps {
     return new Dir(
       pathOf(path),

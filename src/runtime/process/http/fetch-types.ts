@@ -193,9 +193,17 @@ class Body {
 }
 
 const REQUEST_DEFAULTS = {
-  ...{ method: 'GET', redirect: 'follow', cache: 'default', mode: 'cors' },
-  ...{ credentials: 'same-origin', keepalive: false, duplex: 'half', integrity: '' },
-  ...{ referrer: 'about:client', referrerPolicy: '', destination: '' },
+  method: 'GET',
+  redirect: 'follow',
+  cache: 'default',
+  mode: 'cors',
+  credentials: 'same-origin',
+  keepalive: false,
+  duplex: 'half',
+  integrity: '',
+  referrer: 'about:client',
+  referrerPolicy: '',
+  destination: '',
 };
 
 export type RequestInit = Partial<typeof REQUEST_DEFAULTS> & {

@@ -8,8 +8,14 @@ import { Server, ServerResponse } from './http-server';
 
 export const http = Object.defineProperty(
   {
-    ...{ Agent, ClientRequest, IncomingMessage, OutgoingMessage, Server, ServerResponse },
-    ...{ validateHeaderName, validateHeaderValue },
+    Agent,
+    ClientRequest,
+    IncomingMessage,
+    OutgoingMessage,
+    Server,
+    ServerResponse,
+    validateHeaderName,
+    validateHeaderValue,
     createServer: (...args: unknown[]) => new Server(...args),
     request: (...args: unknown[]) => new ClientRequest(...args),
     get: (...args: unknown[]) => new ClientRequest(...args).end(),

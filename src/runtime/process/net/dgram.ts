@@ -367,7 +367,8 @@ const withFamily = ({ address, port }: Peer) => ({
 });
 
 Object.assign(Socket.prototype, {
-  ...{ getSendQueueSize: () => 0, getSendQueueCount: () => 0 },
+  getSendQueueSize: () => 0,
+  getSendQueueCount: () => 0,
 });
 
 export const dgram = {

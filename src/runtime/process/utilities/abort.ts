@@ -9,14 +9,15 @@ import { timerFunctions } from '../timers';
 type Listener = ((event: Event) => void) | { handleEvent(event: Event): void };
 
 const DOM_CODES: Record<string, number> = {
-  ...{ InvalidCharacterError: 5, NotSupportedError: 9, InvalidStateError: 11, SyntaxError: 12 },
-  ...{
-    InvalidAccessError: 15,
-    NetworkError: 19,
-    AbortError: 20,
-    TimeoutError: 23,
-    DataCloneError: 25,
-  },
+  InvalidCharacterError: 5,
+  NotSupportedError: 9,
+  InvalidStateError: 11,
+  SyntaxError: 12,
+  InvalidAccessError: 15,
+  NetworkError: 19,
+  AbortError: 20,
+  TimeoutError: 23,
+  DataCloneError: 25,
 };
 
 export class DOMException extends Error {

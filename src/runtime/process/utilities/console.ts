@@ -71,8 +71,19 @@ function group(...args: unknown[]): void {
 }
 
 export const virtualConsole = {
-  ...{ log, info: log, debug: log, dirxml: log, error, warn: error, trace: error, clear: ignore },
-  ...{ group, groupCollapsed: group, timeLog, _stdout: stdout, _stderr: stderr },
+  log,
+  info: log,
+  debug: log,
+  dirxml: log,
+  error,
+  warn: error,
+  trace: error,
+  clear: ignore,
+  group,
+  groupCollapsed: group,
+  timeLog,
+  _stdout: stdout,
+  _stderr: stderr,
   groupEnd(): void {
     state['depth'] = Math.max(depth() - 1, 0);
   },

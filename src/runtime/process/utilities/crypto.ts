@@ -137,7 +137,9 @@ const DERIVATIONS = {
 
 export const nodeCrypto: Record<string, unknown> = {
   ...randomFunctions,
-  ...{ Hash, Hmac, KeyObject },
+  Hash,
+  Hmac,
+  KeyObject,
   createHash: (name: string, options?: TransformOptions) => new Hash(name, options),
   createHmac: (...args: ConstructorParameters<typeof Hmac>) => new Hmac(...args),
   hash: (name: string, data: unknown, given: string | { outputEncoding?: string } = {}) =>

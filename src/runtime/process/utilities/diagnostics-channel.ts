@@ -24,7 +24,9 @@ const tracingChannel = (name: string) =>
         channel(`tracing:${name}:${event}`),
       ]),
     ),
-    ...{ hasSubscribers: false, traceSync: call, tracePromise: call },
+    hasSubscribers: false,
+    traceSync: call,
+    tracePromise: call,
     traceCallback: (work: AnyFunction, _position: number, ...rest: [unknown, unknown]) =>
       call(work, ...rest),
   });

@@ -86,7 +86,10 @@ const addListener = checked('addListener');
 const removeListener = checked('removeListener');
 
 Emitter.prototype = Object.assign(Base.prototype, {
-  ...{ addListener, on: addListener, removeListener, off: removeListener },
+  addListener,
+  on: addListener,
+  removeListener,
+  off: removeListener,
   prependListener: checked('prependListener'),
   once(this: Base, name: Name, listener: Listener) {
     requireListener(listener);

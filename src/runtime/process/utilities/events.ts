@@ -140,7 +140,9 @@ function addAbortListener(signal: AbortSignal, listener: Listener): object {
 const limits = new WeakMap<EventTarget, number>();
 
 export const events = Object.assign(EventEmitter, {
-  ...{ on, once, addAbortListener },
+  on,
+  once,
+  addAbortListener,
   kMaxEventTargetListeners: Symbol('events.maxEventTargetListeners'),
   getEventListeners: (source: Source, name: string) =>
     isEmitter(source, 'listeners') ? source.listeners(name) : listenersOf(source, name),

@@ -77,12 +77,18 @@ export const navigator = setFields(Object.create(prototype) as object, NAVIGATOR
 
 const userId = () => USER_ID;
 const memoryUsage = () => ({
-  ...{ rss: MEMORY.rss, heapTotal: 32 * MIB, heapUsed: 16 * MIB },
-  ...{ external: MIB, arrayBuffers: 0 },
+  rss: MEMORY.rss,
+  heapTotal: 32 * MIB,
+  heapUsed: 16 * MIB,
+  external: MIB,
+  arrayBuffers: 0,
 });
 
 export const processResources = {
-  ...{ getuid: userId, geteuid: userId, getgid: userId, getegid: userId },
+  getuid: userId,
+  geteuid: userId,
+  getgid: userId,
+  getegid: userId,
   getgroups: () => [USER_ID],
   memoryUsage: Object.assign(memoryUsage, { rss: () => MEMORY.rss }),
   availableMemory: () => MEMORY.free,

@@ -39,6 +39,10 @@ export function stringify(
 }
 
 export const querystring = {
-  ...{ parse, stringify, unescape },
-  ...{ decode: parse, encode: stringify, escape: encodeURIComponent },
+  parse,
+  stringify,
+  unescape,
+  decode: parse,
+  encode: stringify,
+  escape: encodeURIComponent,
 };

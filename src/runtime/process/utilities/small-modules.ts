@@ -21,8 +21,15 @@ export const perfHooks = {
   eventLoopUtilization: performance.eventLoopUtilization,
   monitorEventLoopDelay: () =>
     withStandIns('IntervalHistogram', {
-      ...{ enable: () => true, disable: () => true, reset: ignore, percentile: () => 0 },
-      ...{ count: 0, min: 0, max: 0, mean: 0, stddev: 0 },
+      enable: () => true,
+      disable: () => true,
+      reset: ignore,
+      percentile: () => 0,
+      count: 0,
+      min: 0,
+      max: 0,
+      mean: 0,
+      stddev: 0,
     }),
   PerformanceObserver: class {
     observe({ type, entryTypes = [type] }: { type?: string; entryTypes?: unknown[] }): void {

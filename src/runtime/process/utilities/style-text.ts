@@ -7,9 +7,17 @@ import { virtualProcess } from '../process';
 type Codes = readonly [open: number | string, close: number];
 
 const ALIASES: Record<string, string> = {
-  ...{ grey: 'gray', blackBright: 'gray', bgGrey: 'bgGray', bgBlackBright: 'bgGray', faint: 'dim' },
-  ...{ crossedout: 'strikethrough', crossedOut: 'strikethrough', strikeThrough: 'strikethrough' },
-  ...{ conceal: 'hidden', swapColors: 'inverse', swapcolors: 'inverse' },
+  grey: 'gray',
+  blackBright: 'gray',
+  bgGrey: 'bgGray',
+  bgBlackBright: 'bgGray',
+  faint: 'dim',
+  crossedout: 'strikethrough',
+  crossedOut: 'strikethrough',
+  strikeThrough: 'strikethrough',
+  conceal: 'hidden',
+  swapColors: 'inverse',
+  swapcolors: 'inverse',
   doubleUnderline: 'doubleunderline',
 };
 const [NORMAL_INTENSITY, DEFAULT_COLOR] = [22, 39];

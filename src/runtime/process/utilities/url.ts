@@ -17,7 +17,13 @@ export function urlToHttpOptions(url: URL): object {
   const { protocol, hash, search, pathname, href, port, username, password } = url;
   const hostname = url.hostname.replace(/^\[|\]$/g, '');
   return {
-    ...{ protocol, hostname, hash, search, pathname, path: pathname + search, href },
+    protocol,
+    hostname,
+    hash,
+    search,
+    pathname,
+    path: pathname + search,
+    href,
     ...(port !== '' && { port: Number(port) }),
     ...(username + password !== '' && { auth: unescape(`${username}:${password}`) }),
   };
@@ -30,7 +36,10 @@ function domainToASCII(hostname: string): string {
 }
 
 export const url = {
-  ...{ URL, URLSearchParams, urlToHttpOptions, domainToASCII },
+  URL,
+  URLSearchParams,
+  urlToHttpOptions,
+  domainToASCII,
   domainToUnicode(domain: string): string {
     const name = domainToASCII(domain);
     return name.includes('xn--') ? rejectApi('url.domainToUnicode of an international name') : name;

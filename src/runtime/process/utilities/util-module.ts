@@ -81,8 +81,14 @@ function noted(name: string, show: (...args: never[]) => string) {
 }
 
 export const util = {
-  ...{ promisify, deprecate, debuglog, debug: debuglog, TextDecoder, TextEncoder },
-  ...{ parseEnv, styleText },
+  promisify,
+  deprecate,
+  debuglog,
+  debug: debuglog,
+  TextDecoder,
+  TextEncoder,
+  parseEnv,
+  styleText,
   format: noted('format', format),
   inspect: Object.assign(noted('inspect', inspect), { custom: inspect.custom }),
   ...Object.fromEntries(

@@ -39,7 +39,10 @@ export function readStep(
   const values = new ValueResolver(tickMicros, seededSampler(seed));
   const machines = appMachines(scenario);
   const action = buildAction(parsed.data!, [], {
-    ...{ values, durationTicks, nodes: cluster.nodes, ringPreset: undefined },
+    values,
+    durationTicks,
+    nodes: cluster.nodes,
+    ringPreset: undefined,
     hasStore: cluster.store !== undefined,
     zones: cluster.zones,
     hostZones: zonesWithClients(cluster.zones, cluster.coordinator, workloadClientsOf(scenario)),

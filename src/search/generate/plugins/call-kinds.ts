@@ -50,7 +50,11 @@ function stepsOf(
   const restartAfter = logUniform(draw, 1, ticks - 1);
   const mayFollow = interrupt === 'crash' || interrupt === 'reset';
   const step: FaultStep = {
-    ...{ id, at, ...fault, ...aim, withinTicks: targets.lastTick - at - restartAfter },
+    id,
+    at,
+    ...fault,
+    ...aim,
+    withinTicks: targets.lastTick - at - restartAfter,
     before: mayFollow ? oneOf(draw, ['call', 'return'] as const) : 'call',
     // A process may also exit because of an error.
     ...(interrupt !== 'split-read' && { restartAfter }),

@@ -49,31 +49,49 @@ export function provocationsOf(
     );
     const hasCommands = probe.commands.some(({ host }) => appOf.get(host) === appOf.get(victim));
     const failing = (title: string, call?: 'send'): Provocation => ({
-      ...{ name: 'reset', title, at, ticks: errors },
+      name: 'reset',
+      title,
+      at,
+      ticks: errors,
       action: (lastsTicks) => ({
-        ...{ interrupt: 'reset', before: 'send', apps, lastsTicks },
+        interrupt: 'reset',
+        before: 'send',
+        apps,
+        lastsTicks,
         ...(call && { call }),
       }),
     });
     const all: (Provocation | false)[] = [
       {
-        ...{ name: 'partition', title: 'a partition', at, ticks: outage },
+        name: 'partition',
+        title: 'a partition',
+        at,
+        ticks: outage,
         action: (ticks) => isolation(target, ticks, targets),
       },
       { name: 'restart', title: 'a crash', at, ticks: outage, action: crash },
       // If the work is short, a server that stays down for a timeout returns only after it.
       outage > SHARES.outage * probe.ticks && {
-        ...{ name: 'restart', title: 'a restart', at: middle, ticks: undefined },
+        name: 'restart',
+        title: 'a restart',
+        at: middle,
+        ticks: undefined,
         action: crash,
       },
       hasSocket && failing('resets', 'send'),
       hasCommands && failing('failed commands'),
       targets.writers.includes(victim) && {
-        ...{ name: 'disk-error', title: 'a disk error', at: middle, ticks: undefined },
+        name: 'disk-error',
+        title: 'a disk error',
+        at: middle,
+        ticks: undefined,
         action: () => ({ interrupt: 'disk-error', before: 'call', call: 'write', apps }),
       },
       targets.upgradable.includes(victim) && {
-        ...{ name: 'upgrade', title: 'an upgrade', at, ticks: undefined },
+        name: 'upgrade',
+        title: 'an upgrade',
+        at,
+        ticks: undefined,
         action: () => ({ upgrade: { nodes: apps } }),
       },
     ];
