@@ -6,6 +6,7 @@ import { allNodes } from '../../src/host/base/address';
 import { drive } from '../../src/run/drive';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
 import type { FailureIdentity } from '../../src/run/failure-identity';
+import { settingsOf } from '../../src/search/shrink/default-settings';
 import { shrink } from '../../src/search/shrink/shrink';
 import { failureIn, Trials } from '../../src/search/shrink/trials';
 import { withNodes } from '../../src/search/shrink/remove-nodes';
@@ -45,11 +46,14 @@ export function shrinkUpTo(candidates: number, scenario: Scenario, seed: string)
   return drive(task, { update, stop: () => undefined })!;
 }
 
-/** Shrinks a failing scenario and returns the result with the failure. */
-export function shrinkFailure(scenario: Scenario, seed: string) {
+/**
+ * Shrinks a failing scenario and returns the result with the failure.
+ * @param written the scenario without what the generator has added
+ */
+export function shrinkFailure(scenario: Scenario, seed: string, written = scenario) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
-  return { failure, smallest: shrinkSync(scenario, seed, failure)!.scenario };
+  return { failure, smallest: drive(shrink({ scenario, seed }, failure, { written }))!.scenario };
 }
 
 /** Lists the fault steps, operations and nodes that can be removed without changing the failure. */
@@ -72,9 +76,18 @@ export function removableParts(
       workload: { ...workload, operations: others },
     }));
   }
+  const { explicit, without: withOnly } = settingsOf(whole);
+  // A node is needed too if its removal makes a needed step or setting unnecessary.
+  const withoutOnePart = [
+    ...faults.map(({ id }) => without.get(id)!),
+    ...explicit.map((path) => () => withOnly(explicit.filter((each) => each !== path))),
+  ];
   for (const node of allNodes(cluster.nodes)) {
     const others = allNodes(cluster.nodes).filter((each) => each !== node);
-    without.set(`n${node}`, () => withNodes(whole, others));
+    const make = () => withNodes(whole, others);
+    const isSpared = (lesser: () => Scenario) =>
+      isTaken(() => withNodes(lesser(), others)) && !isTaken(lesser);
+    if (isTaken(make) && !withoutOnePart.some(isSpared)) without.set(`n${node}`, make);
   }
   return [...without].filter(([, make]) => isTaken(make)).map(([what]) => what);
 

@@ -106,7 +106,7 @@ export class BareShrinker {
 
   /** Without its options, a delivery can take another message, so the steps before it may go. */
   private *simplerSteps(): Generator<unknown, void> {
-    for (const option of ['duplicate', 'skip', 'once'] as const) {
+    for (const option of ['duplicate', 'skip', 'once', 'unsynced'] as const) {
       for (let i = 0; i < this.items.length; i++) {
         const {
           id,

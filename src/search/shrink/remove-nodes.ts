@@ -45,7 +45,7 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
     cluster: {
       ...cluster,
       nodes: kept.length,
-      ...renamed({ later }, names),
+      later: later.flatMap((node) => names.get(node) ?? []),
       ...(cluster.zones && { zones: zonesByName(zones) }),
       membership: { ...membership, ...renamed({ introducers }, names) },
     },

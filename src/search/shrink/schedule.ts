@@ -89,7 +89,7 @@ export function* fewerScheduleSteps(trials: Trials): Task<void> {
     yield* withoutGroups(trials, size, size);
   yield* withoutGroups(trials, 1, 1);
   // Without its options, a delivery can take another message, so the steps before it may go.
-  for (const option of ['duplicate', 'skip', 'sentBy', 'once'] as const) {
+  for (const option of ['duplicate', 'skip', 'sentBy', 'once', 'unsynced'] as const) {
     for (const [i, { [option]: value, ...simpler }] of stepsOf(trials).entries())
       if (value !== undefined) yield* attempt(trials, stepsOf(trials).with(i, simpler));
   }

@@ -38,3 +38,21 @@ expect: [eventually]`;
   expect(steps.filter((step) => 'deliver' in step)).toHaveLength(1);
   expect(until).toBeLessThan(40);
 });
+
+test.each(['', 'at: 100ms, '])('a power failure becomes a restart if that is enough: %s', (at) => {
+  const amnesiac = membershipProtocol({
+    name: 'amnesiac',
+    ownsNode: true,
+    messages: { hello: { fields: {} } },
+    create: (host) => ({ onMessage: () => undefined, inspect: () => host.boot }),
+    invariants: { startsOnce: (nodes) => nodes.get('n1') !== 2 },
+  });
+  const yaml = `duration: 2s
+cluster: { nodes: 2 }
+schedule: { steps: [{ ${at}restart: n1, unsynced: lost }] }`;
+  const plugins = createPlugins({ protocol: amnesiac });
+  const scenario = readYaml('x.yaml', Buffer.from(yaml), [], plugins).scenarioFor('1');
+  const { steps } = shrinkFailure(scenario, '1').smallest.schedule!;
+  expect(steps).toEqual([expect.objectContaining({ restart: 1 })]);
+  expect(steps[0]).not.toHaveProperty('unsynced');
+});

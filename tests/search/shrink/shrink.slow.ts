@@ -13,8 +13,12 @@ test.each(FAILING)(
   '%s shrinks to a minimal scenario after generated faults are added',
   (_, text) => {
     for (const seed of SEEDS) {
-      const scenario = withGeneratedFaults(scenarioOf(text, seed), seed);
-      const { smallest, failure } = shrinkFailure(scenario, seed);
+      const written = scenarioOf(text, seed);
+      const { smallest, failure } = shrinkFailure(
+        withGeneratedFaults(written, seed),
+        seed,
+        written,
+      );
       expect({ seed, more: removableParts(smallest, seed, failure) }).toEqual({ seed, more: [] });
       expect(unmet(minimalYaml(smallest), seed)).toEqual([]);
     }
