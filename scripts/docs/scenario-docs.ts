@@ -110,6 +110,8 @@ faults:
 | A node with a plug-in | \`leave\` | When its built-in parts, if any, are ready. Use \`gap\` for the time that the plug-in needs |
 | A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
 
+- With \`waitToStop: 10min\`, each node first asks [\`/may-stop\`](../operations/deploy.md#stop-and-restart-a-node) once a second, as
+  under \`kubernetes.yaml\`.
 - A simulated process starts at once, so add the [startup time](../internals/benchmarks.md#rolling-restart) of a real one to \`downFor\`.
 - If a node never exits or never becomes ready, the restart waits. The run then reports the step as unfinished, but does
   not fail for that reason.

@@ -48,7 +48,7 @@ export class RollingRestart {
   /** The index of the turn that is running or due next. */
   private next = 0;
   private restarted = 0;
-  /** Set while the turn that is due asks whether its nodes may stop. */
+  /** Set while the turn that is due asks whether its node may stop. */
   private asking:
     { readonly since: number; nextAt: number; refusal?: string | undefined } | undefined;
   /** Says what the restart is waiting for. Undefined once the gap after the last turn is over. */
@@ -127,20 +127,18 @@ export class RollingRestart {
     if (paused !== undefined) return `${this.context.nameOf(paused)} was paused`;
     return step.waitToStopTicks === undefined
       ? undefined
-      : this.refusal(hosts, step.waitToStopTicks);
+      : this.refusal(hosts[0]!, step.waitToStopTicks);
   }
 
-  private refusal(hosts: readonly Address[], waitTicks: number): string | undefined {
+  private refusal(host: Address, waitTicks: number): string | undefined {
     const { kernel, nameOf, stopProblemOf } = this.context;
     const { now } = kernel;
     const asking = (this.asking ??= { since: now, nextAt: now });
     if (now - asking.since >= waitTicks) return undefined;
     if (now < asking.nextAt) return asking.refusal;
     asking.nextAt = now + ASK_INTERVAL_TICKS;
-    [asking.refusal] = hosts.flatMap((host) => {
-      const problem = kernel.isUp(host) && !isClient(host) ? stopProblemOf(host) : undefined;
-      return problem === undefined ? [] : `${nameOf(host)} could not stop: ${problem}`;
-    });
+    const problem = kernel.isUp(host) && !isClient(host) ? stopProblemOf(host) : undefined;
+    asking.refusal = problem && `${nameOf(host)} could not stop: ${problem}`;
     return asking.refusal;
   }
 

@@ -14,6 +14,9 @@ import { splitRanges } from './placement/token-ring';
 import { votesAt } from './range-votes';
 import { RingVersion } from './ring-version';
 
+/** Besides those that make a node unavailable, the conditions in which it may miss a write. */
+const UNREADY = ['stopping', 'recovering', 'memoryFull'];
+
 /**
  * Returns undefined if the node may stop. Otherwise, returns the nodes that it waits for. There are
  * none if some keys need this node even when every other one is available.
@@ -55,6 +58,6 @@ function unreadyNodes(facts: RingFacts): Address[] {
     (node) =>
       unavailable.includes(node) ||
       isSteady?.(node) === false ||
-      conditionsOf(node).some((each) => each === 'stopping' || each === 'recovering'),
+      conditionsOf(node).some((each) => UNREADY.includes(each)),
   );
 }

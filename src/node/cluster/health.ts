@@ -44,13 +44,13 @@ export function findClockProblem({ state, offsetTicks }: ClockStatus): string | 
 
 export interface StopProblem {
   readonly text: string;
-  /** Whether waiting cannot help. */
+  /** Whether waiting would protect no key. */
   readonly isFinal: boolean;
 }
 
 export const STARTING: StopProblem = {
-  text: 'this node is starting, and cannot judge the ring yet',
-  isFinal: false,
+  text: 'this node is starting; it cannot judge the ring, but no quorum counts on it',
+  isFinal: true,
 };
 
 /** Returns why a node may not stop now, or undefined if it may. */
@@ -60,6 +60,9 @@ export function findStopProblem(queries: NodeQueries | undefined): StopProblem |
   if (awaited === undefined) return undefined;
   const ids = awaited.map((node) => queries.idOf(node) ?? nodeName(node)).sort();
   return ids.length > 0
-    ? { text: `keys need this node for their quorum; waiting for ${ids.join(' ')}`, isFinal: false }
+    ? {
+        text: `without this node, keys may have no quorum; waiting for ${ids.join(' ')}`,
+        isFinal: false,
+      }
     : { text: 'keys need this node for their quorum, even with all other nodes up', isFinal: true };
 }

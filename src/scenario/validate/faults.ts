@@ -226,6 +226,11 @@ function requireRollingRestart(
 ): void {
   if (waitToStopTicks !== undefined && preset === undefined)
     throw new InputError(withDetail(place, 'waitToStop'), 'needs `preset: production`');
+  if (waitToStopTicks !== undefined && byZone === true)
+    throw new InputError(
+      withDetail(place, 'waitToStop'),
+      'cannot be combined with `byZone`, because each node answers only for itself',
+    );
   if (byZone === true && zones === undefined)
     throw new InputError(withDetail(place, 'byZone'), 'needs `zones` under `cluster`');
   if (!('nodes' in target)) return;

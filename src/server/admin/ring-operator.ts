@@ -86,9 +86,11 @@ export class RingOperator implements RingControl {
   private loggedNotices = new Map<string, string>();
   private logTimer: NodeJS.Timeout | undefined;
   private readonly joinTimer: NodeJS.Timeout;
+  private hadTimeToJoin = false;
 
   constructor(private readonly node: OperatorAccess) {
     this.joinTimer = setTimeout(() => {
+      this.hadTimeToJoin = true;
       const warning = this.outsiderWarning();
       if (warning !== undefined) node.log?.('outsideRing', `warning: ${warning}`);
     }, JOIN_WAIT_MS).unref();
@@ -187,7 +189,8 @@ export class RingOperator implements RingControl {
 
   private outsiderWarning(): string | undefined {
     const { self, isSpare } = this.node;
-    return isSpare === true ? undefined : outsiderWarning(this.node.facts(), self, this.list);
+    if (isSpare === true || !this.hadTimeToJoin) return undefined;
+    return outsiderWarning(this.node.facts(), self, this.list);
   }
 
   private logZones(): void {

@@ -232,7 +232,9 @@ describe('with waitToStop', () => {
     expect(Math.floor(runWith('waitToStop: 1s').stopped / 500)).toBe(16);
   });
 
-  test('other nodes are rejected', () => {
+  test('zones and other nodes are rejected', () => {
+    const byZone = rolling('waitToStop: 1s, byZone: true');
+    expect(() => runOf(`${PRODUCTION}, zones: 3`, byZone)).toThrow('cannot be combined');
     expect(() => runOf('nodes: 3', rolling('waitToStop: 1s'))).toThrow(
       'needs `preset: production`',
     );

@@ -1,5 +1,6 @@
 /** Compares what a node says about stopping with what happens to requests once it has stopped. */
 
+import { stopWaitsFor } from '../../../src/hash-table/ring/may-stop';
 import { findStopProblem } from '../../../src/node/cluster/health';
 import type { Action } from '../../../src/scenario/model/fault-plan';
 import { ProductionCluster } from '../../support/production-cluster';
@@ -43,6 +44,13 @@ test('only the nodes that share keys with one that is down must wait', () => {
   const waiting = others.filter((node) => problemOf(sim, node) !== undefined);
   expect(waiting).toEqual(others.filter((node) => partners.includes(node)));
   expect(waiting).toHaveLength(4);
+});
+
+test('a node waits for an owner that is at its memory limit', () => {
+  const sim = new ProductionCluster({ nodes: 3 }).wait(5);
+  const facts = sim.active(1)!.ringFacts();
+  const conditionsOf = (node: number) => (node === 2 ? (['memoryFull'] as const) : []);
+  expect(stopWaitsFor({ ...facts, conditionsOf }, 1)).toEqual([2]);
 });
 
 test('with two owners, waiting cannot help', () => {

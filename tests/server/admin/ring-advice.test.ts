@@ -80,6 +80,7 @@ test('a node outside the ring names the command that adds it, unless it is a spa
   const sim = new ProductionCluster({ nodes: 4 }).wait(5).inject({ removeOwner: 4 }).wait(5);
   const warningOf = (self: number, isSpare: boolean) => {
     const active = sim.active(self)!;
+    jest.useFakeTimers();
     const operator = new RingOperator({
       self,
       isSpare,
@@ -89,7 +90,9 @@ test('a node outside the ring names the command that adds it, unless it is a spa
       ids: () => new Map([['node4', 4]]),
       command: jest.fn(),
     });
-    operator.close();
+    expect(operator.healthWarning()).toBeUndefined();
+    jest.advanceTimersByTime(10_000);
+    jest.useRealTimers();
     return operator.healthWarning();
   };
   expect(warningOf(4, false)).toContain('until you run: owners add node4');

@@ -61,7 +61,11 @@ export function printReport(report: Report, style: ReportStyle, diagram?: string
       printLine(`${escapeControlCharacters(`Wrote the diagram to ${diagram}.`)}\n`);
     if (part.reduced === undefined)
       say(`${part.result}.${isLast ? ' Rerun:' : ''}`, isLast ? again : '');
-    else if (part.reduced.shrunk) say(`${part.result}. Save the smaller run:`, reducedAgain(part));
+    else if (part.reduced.shrunk)
+      say(
+        `${part.result}. Save the smaller run, to which the event IDs refer:`,
+        reducedAgain(part),
+      );
     else {
       const purpose =
         part.cause!.untested.length > 0 ? ', to continue the search for the cause' : '';
