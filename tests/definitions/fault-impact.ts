@@ -10,22 +10,41 @@ import { bootsOf, nextOn, pausesOf, wipesOf } from './model/cluster';
 
 type Span = readonly [from: number, until: number | undefined];
 
+/** A node's fault lasts until it can serve again, so an outage and the next start are one fault. */
 function outagesOf(log: Log): Span[] {
+  return Array.from({ length: log.scenario.cluster.nodes }, (_, i) => {
+    const parts = impairmentsOf(log, i + 1);
+    const isContinued = ([from]: Span) =>
+      parts.some(([earlier, until = Infinity]) => earlier < from && from <= until);
+    const endOf = ([from, until = Infinity]: Span): number =>
+      Math.max(until, ...parts.filter(([next]) => from < next && next <= until).map(endOf));
+    return parts.filter((part) => !isContinued(part)).map((part): Span => [part[0], endOf(part)]);
+  }).flat();
+}
+
+function impairmentsOf(log: Log, address: number): Span[] {
   const { preset, storage, ring } = log.scenario.cluster;
+  const isOwn = ({ node }: { readonly node: number }) => node === address;
   const sigterms = eventsOf(log, 'changed').filter(({ data }) => data.text === 'SIGTERM');
   const replays = preset !== undefined || (storage?.kind ?? 'memory') !== 'memory';
   const losses = ring.policy === 'auto' ? [] : wipesOf(log);
   return [
-    ...[...sigterms, ...eventsOf(log, 'crashed', 'stopped')].map((down): Span => [
-      down.time,
-      nextOn(log, down, 'started')?.time,
-    ]),
-    ...pausesOf(log).map(({ from, to }): Span => [from, to]),
-    ...bootsOf(log).map(({ start }): Span => [
-      start.time,
-      (replays ? nextOn(log, start, 'recovered') : start)?.time,
-    ]),
-    ...losses.map((loss): Span => [loss.time, nextOn(log, loss, 'rebuilt', 'served')?.time]),
+    ...[...sigterms, ...eventsOf(log, 'crashed', 'stopped')]
+      .filter(isOwn)
+      .map((down): Span => [down.time, nextOn(log, down, 'started')?.time]),
+    ...pausesOf(log)
+      .filter(isOwn)
+      .map(({ from, to }): Span => [from, to]),
+    ...bootsOf(log)
+      .map(({ start }) => start)
+      .filter(isOwn)
+      .map((start): Span => [
+        start.time,
+        (replays ? nextOn(log, start, 'recovered') : start)?.time,
+      ]),
+    ...losses
+      .filter(isOwn)
+      .map((loss): Span => [loss.time, nextOn(log, loss, 'rebuilt', 'served')?.time]),
   ];
 }
 

@@ -166,7 +166,9 @@ const seen = new Set<string>();
 const STALE_SIBLINGS_SEED = 87;
 /** A replica has a value, but lacks a concurrent delete. */
 const CONCURRENT_DELETE_SEED = 20_013;
-const PINNED = [STALE_SIBLINGS_SEED, CONCURRENT_DELETE_SEED];
+/** An outage lasts over a second, and no other fault follows its end. */
+const LONG_OUTAGE_SEED = 16;
+const PINNED = [STALE_SIBLINGS_SEED, CONCURRENT_DELETE_SEED, LONG_OUTAGE_SEED];
 
 test.each(seedsUpTo(scaledTrials(96), PINNED))('seed %s', (seed) => {
   const log = logOf(scenarioOf(seed), seed);

@@ -8,8 +8,8 @@
  *
  * Any other step, such as a jump of a clock, has no duration. Every fault counts for at least a
  * second, so that it has operations to show, and one that never ends lasts until the end of the run.
- * `backup` and `act` are not faults. A node can serve once it has passed its startup checks, replayed
- * its WAL and, with an operator-managed ring, rebuilt any lost data.
+ * `backup`, `act` and `repair` are not faults. A node can serve once it has passed its startup checks,
+ * replayed its WAL and, with an operator-managed ring, rebuilt any lost data.
  */
 
 import { groupsOf } from '../../common/group-by';
