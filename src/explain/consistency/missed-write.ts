@@ -129,6 +129,12 @@ export class MissedWrite {
     return copies.length === 0 ? hints : [...hints, { node, predicate }];
   }
 
+  /** Whether no message took the write to a node. A round of consensus skips a node that is down. */
+  skipped(node: string, before: number): boolean {
+    const isRound = this.finalAttempt === undefined && !isPlanted(this.of) && !isPreload(this.of);
+    return isRound && !this.transfersTo(node, before).some(({ type }) => type === 'keyAccept');
+  }
+
   /** ID of the event with which the write began. */
   private get begunAt(): number {
     return this.operationTrace.attempts[0]?.id ?? Infinity;

@@ -111,14 +111,28 @@ export class ReplicaDivergenceExplainer implements Explainer {
   private explainLacks(nodes: readonly string[], context: ExplainContext): string[] {
     const { missed } = this;
     const until = (node: string) => this.heldSince(node)?.id ?? Infinity;
+    const last = this.problem?.tick === undefined ? Infinity : context.trace.last;
+    const skipped = nodes.filter((node) => missed.skipped(node, until(node)));
     const findings = [
       ...nodes.flatMap((node) => missed.explainLack(node, until(node), context)),
-      ...nodes.flatMap((node) => missed.explainFailedRepairs(node, until(node), context)),
+      ...findOutages(
+        skipped.map((node) => parseAddress(node)!),
+        this.acknowledged.id,
+        context,
+      ),
+      ...nodes.flatMap((node) =>
+        missed.explainFailedRepairs(node, Math.min(until(node), last), context),
+      ),
     ];
     const reasons = describeFindings(findings, context);
-    const [last] = nodes.flatMap((node) => this.heldSince(node) ?? []).sort((a, b) => b.id - a.id);
-    if (last === undefined || reasons.length === 0) return reasons;
-    return [...reasons, `${nodeName(last.node)} caught up only at ${eventTimeOf(last, context)}.`];
+    const [latest] = nodes
+      .flatMap((node) => this.heldSince(node) ?? [])
+      .sort((a, b) => b.id - a.id);
+    if (latest === undefined || reasons.length === 0) return reasons;
+    return [
+      ...reasons,
+      `${nodeName(latest.node)} caught up only at ${eventTimeOf(latest, context)}.`,
+    ];
   }
 
   /** Returns the change since which a node has had the write, unless it lacks it at the end. */
