@@ -107,6 +107,10 @@ test.each(SEEDS)('transactions, seed %i', async (seed) => {
   await expectSameReplies(seed, commands);
 });
 
+test('GETDEL of a missing key is no change for its WATCH', async () => {
+  await expectSameReplies(3, [['WATCH', 'a'], ['GETDEL', 'a'], ['MULTI'], ['GET', 'a'], ['EXEC']]);
+});
+
 function portOf(seed: number): number {
   return [proxyPort, ...nodes.ports][Math.floor(seed / 2) % 4]!;
 }

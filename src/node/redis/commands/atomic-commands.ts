@@ -87,7 +87,7 @@ const CHANGES: readonly ChangeCommand[] = [
     name: 'getdel',
     arity: 2,
     summary: 'Deletes a key and returns its value.',
-    change: () => ({ action: 'delete', returns: 'previous' }),
+    change: () => ({ action: 'delete', condition: 'present', returns: 'previous' }),
     reply: previousValue,
   },
   {
