@@ -161,11 +161,14 @@ export class ClusterHealth implements EventSink {
     const isLoad = ({ cause }: Impairment) =>
       typeof cause !== 'string' && ('slow' in cause || 'surge' in cause);
     const all = [...this.impairments(run).filter((each) => !isLoad(each)), ...this.cpus.backlogs];
-    return all
-      .flatMap((each): Impairment[] =>
-        each.hosts === 'all' ? [each] : each.hosts.map((host) => ({ ...each, hosts: [host] })),
-      )
-      .map((each) => ({ ...each, recoveredAt: this.endOf(each) }));
+    return all.flatMap((each) => {
+      const { from, until, slowdown, cause } = each;
+      const groups = each.hosts === 'all' ? [each.hosts] : each.hosts.map((host) => [host]);
+      return groups.map((hosts) => {
+        const recoveredAt = this.endOf({ hosts, from, until, cause });
+        return { hosts, from, until, slowdown, cause, recoveredAt };
+      });
+    });
   }
 
   /** Returns the first tick, from `now` on, at which no fault that has ended excuses an error of a client. */

@@ -41,7 +41,7 @@ export function impairmentsOf(
     const slowdown = slowdownOf(step);
     // Messages and disk operations that began before the end are still slow.
     const until = (endedBy?.at ?? Infinity) + (slowdown?.ticks ?? 0);
-    return { ...impairment(step, impairedBy(step, cluster), until), slowdown };
+    return { slowdown, ...impairment(step, impairedBy(step, cluster), until) };
   });
   const impairing = periods.filter(({ hosts }) => hosts.length > 0);
   return [

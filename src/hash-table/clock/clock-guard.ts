@@ -137,11 +137,11 @@ export class ClockGuard implements StoreClock {
     if (this.state !== 'ok') this.probe();
   }
 
-  onProbe(from: Address, probe: ClockProbe): void {
+  onProbe(from: Address, { sentAt, boot }: ClockProbe): void {
     const wall = this.host.wallNow();
     const state = this.currentState();
     // Do not reply if the wall clock is negative, because the message cannot encode that.
-    if (wall >= 0) this.send(from, { ...probe, kind: 'clockReply', wall, state });
+    if (wall >= 0) this.send(from, { kind: 'clockReply', sentAt, boot, wall, state });
   }
 
   private readonly nextRound = new Timer('clockProbe', () => {

@@ -82,20 +82,19 @@ export interface ChangeResult {
 /** The maximum length of a number in a result, which is that of the largest long double. */
 export const NUMBER_LENGTH_MAX = 5_120;
 
-const NO_CHANGE: Change = {
-  condition: 'always',
-  expected: '',
-  action: 'keep',
-  operand: '',
-  offset: 0,
-  expiry: 'keep',
-  time: 0,
-  returns: 'nothing',
-};
-
 /** Builds a change. By default, it has no condition and keeps both the value and its expiry time. */
 export function changeOf(fields: Partial<Change>): Change {
-  return { ...NO_CHANGE, ...fields };
+  return {
+    condition: 'always',
+    expected: '',
+    action: 'keep',
+    operand: '',
+    offset: 0,
+    expiry: 'keep',
+    time: 0,
+    returns: 'nothing',
+    ...fields,
+  };
 }
 
 /** The `expiry` of a change that sets a TTL (`after`) or a time (`at`), which may be `NO_EXPIRY`. */

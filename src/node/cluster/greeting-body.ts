@@ -18,6 +18,8 @@ interface Head {
 /** A text field starts with its length. */
 const LENGTH_BYTES = 2;
 
+const NO_SENDER = { sender: undefined };
+
 const heads = new WeakMap<Profile, Head>();
 
 /** `sender` must be the first field of every message. */
@@ -25,7 +27,8 @@ export function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
   /** A message is measured right after it has been hashed. */
   let [latest, latestTail] = [undefined as T | undefined, ''];
   const tailOf = (body: T) => {
-    if (body !== latest) latestTail = JSON.stringify({ ...body, sender: undefined }).slice(1);
+    // In Node.js 20, a literal that begins with a spread is ten times as slow.
+    if (body !== latest) latestTail = JSON.stringify(Object.assign({}, body, NO_SENDER)).slice(1);
     latest = body;
     return latestTail;
   };

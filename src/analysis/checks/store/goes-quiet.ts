@@ -62,10 +62,10 @@ interface Activity {
   /** The activity has ended once it has not been seen for this long. */
   readonly gapTicks: number;
   readonly from: number;
-  readonly until: number;
+  until: number;
   /** A written deadline counts from this tick, or from the last fault or request if that is later. */
   readonly countsFrom: number;
-  readonly event: number;
+  event: number;
 }
 
 export function describeWork({ work, key }: { work: string; key?: string | undefined }): string {
@@ -166,7 +166,7 @@ export class GoesQuiet implements EventSink {
     const isProblem = (each: Activity) => this.problemOf(each, start, now) !== undefined;
     const unfinished = activities.filter(isProblem);
     const postponed = activities.filter(
-      (each) => !isProblem(each) && isProblem({ ...each, countsFrom: 0 }),
+      (each) => each.countsFrom > 0 && !isProblem(each) && isProblem({ ...each, countsFrom: 0 }),
     );
     tally.excuse('that followed a late expiry or purge', postponed.length);
     const required = unfinished.filter(
@@ -231,7 +231,8 @@ export class GoesQuiet implements EventSink {
     const activities = code in PERIODIC ? this.traffic : this.work;
     const known = activities.get(name);
     if (known !== undefined && time <= known.until + gapTicks) {
-      activities.set(name, { ...known, until: time, event: id });
+      known.until = time;
+      known.event = id;
       return;
     }
     if (known !== undefined) this.ended.push(known);
