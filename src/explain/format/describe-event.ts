@@ -170,7 +170,8 @@ function describeMemberOrOperationEvent(
       }
       return `received a command to run the ${describeOperation(event, style)}`;
     case 'ringChanged': {
-      const moves = listOf(event.moving).map((node) => describeMove(node, event, style.scenario));
+      const change = { ...event, added: listOf(event.added), taken: listOf(event.taken) };
+      const moves = listOf(event.moving).map((node) => describeMove(node, change, style.scenario));
       return `switched to ring epoch ${event.epoch}${moves.length === 0 ? '' : ` (${moves.join(', then ')})`}`;
     }
     case 'moveRefused':
@@ -363,8 +364,8 @@ function describeReplacedValue({ replaced }: { readonly replaced?: readonly stri
 }
 
 /** Reads a list field defensively: in a hand-edited event file it may be missing or malformed. */
-function listOf(value: unknown): readonly string[] {
-  return Array.isArray(value) ? (value as string[]) : [];
+function listOf<T extends string>(value: readonly T[] | undefined): readonly T[] {
+  return Array.isArray(value) ? (value as T[]) : [];
 }
 
 /** Describes a disk operation as a verb phrase, such as `write a record`. */

@@ -109,3 +109,9 @@ test.each([
   });
   expect(() => readEventLine('f', line)).toThrow('expected an event or the footer');
 });
+
+test('a ring change is described although its line lacks the lists of owners', () => {
+  const fields = { kind: 'ringChanged', id: 2, time: 1, cause: 1, epoch: 2, moving: ['n6'] };
+  const event = readEventLine('f', JSON.stringify(fields))!;
+  expect(describeEvent(event, { faults: [] })).toContain('moving the token ranges of n6');
+});
