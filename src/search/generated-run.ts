@@ -15,6 +15,7 @@ import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../scenario/model/check-traits';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
+import { isAudited } from '../scenario/model/under-test';
 import type { OperationStep } from '../scenario/parts/workload';
 import { type Coverage, EventCoverage } from './coverage';
 import {
@@ -40,6 +41,8 @@ import { advanceTo, type Task } from '../run/task';
  * tombstones to be purged.
  */
 const RETRIES = 10;
+/** Long enough for an audit of the records, and for `goesQuiet` to reach a verdict. */
+const AUDITED_POLL_TICKS = 2_100;
 /** Maximum number of keys that are read at the end of a run. */
 const FINAL_READS_MAX = 1000;
 /** The number of keys that get final requests in an episode run, which has hundreds. */
@@ -119,9 +122,6 @@ export class GeneratedRun {
   *direct(application: Application): Task<SearchEvaluation> {
     yield* this.addDeferredFaults(application);
     const { durationTicks, cluster } = this.scenario;
-    const purgeTicks =
-      (cluster.store?.graceTicks ?? 0) + RETRIES * (cluster.store?.offerRetryTicks ?? Infinity);
-    const pollTicks = Math.ceil(Math.min(purgeTicks, settleTicksOf(this.scenario) / 4));
     const phases = this.options?.isFixed
       ? []
       : [this.readAllKeys.bind(this), this.probe.bind(this)];
@@ -131,7 +131,7 @@ export class GeneratedRun {
       eventualPropertiesOfStore(cluster).length + actionsOf(cluster).length > 0
         ? eventualTimesOf(this.scenario).settleTicks
         : 0;
-    let tick = this.workTicks + quietTicks + pollTicks;
+    let tick = this.workTicks + quietTicks + this.pollTicks(0);
     while (tick < durationTicks) {
       yield* advanceTo(application, tick);
       const run = application.run();
@@ -143,7 +143,7 @@ export class GeneratedRun {
         break;
       const isQuiescent: boolean = isSettled && wasSettled;
       wasSettled = isSettled;
-      if (!isQuiescent) tick += pollTicks;
+      if (!isQuiescent) tick += this.pollTicks(tick - this.workTicks);
       else if (phases.length === 0 || this.keys.size === 0) break;
       else for (const phase of phases.splice(0)) tick = yield* phase(application, tick);
     }
@@ -175,6 +175,22 @@ export class GeneratedRun {
       ...ofPrograms,
       ...(faultsSkipped && { skipped }),
     };
+  }
+
+  /**
+   * Returns the time until the next poll. It lets the tombstones be purged, unless that takes too
+   * long. Without purges to wait for, an audited node reports a stalled mechanism almost at once.
+   * @param idleTicks how long ago the clients stopped
+   */
+  private pollTicks(idleTicks: number): number {
+    const { scenario } = this;
+    const { graceTicks = 0, offerRetryTicks = Infinity } = scenario.cluster.store ?? {};
+    const purgeTicks = graceTicks + RETRIES * offerRetryTicks;
+    const longestTicks = Math.ceil(settleTicksOf(scenario) / 4);
+    if (purgeTicks <= longestTicks) return purgeTicks;
+    // A user's assertion may depend on something slow, such as the removal of a node.
+    if (this.options?.isFixed === true || !isAudited(scenario)) return longestTicks;
+    return Math.min(longestTicks, Math.max(AUDITED_POLL_TICKS, Math.ceil(idleTicks / 8)));
   }
 
   private *addDeferredFaults(application: Application): Task<void> {

@@ -12,7 +12,7 @@ export const GENERATOR_VERSION = 10;
  * Libraries change the explorer's budget, and system calls add faults. Programs and the built-in
  * production node have faults of their own.
  */
-const VERSIONS = { libraries: 11, programs: 16, upgrades: 17, systemCalls: 18, builtInNode: 19 };
+const VERSIONS = { libraries: 11, programs: 16, upgrades: 17, systemCalls: 18, builtInNode: 20 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 

@@ -257,6 +257,12 @@ const BUGS: [invariant: string, bug: string, keyof typeof SCENARIOS, plant: () =
     skip(RangeDigests, 'set', ({ index }, key) => index.entryOf(key).low !== 0),
   ],
   [
+    'syncIsScheduled',
+    'a round cancels the next one',
+    'anti-entropy',
+    after(AntiEntropy, 'nextPartner', ({ host, timer }) => host.cancel(timer)),
+  ],
+  [
     'syncReachesEveryPeer',
     'one partner gets every turn',
     'anti-entropy',

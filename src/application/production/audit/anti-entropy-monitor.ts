@@ -71,7 +71,8 @@ export class AntiEntropyMonitor implements Monitor {
 
   check(): void {
     const { audit, waits } = this;
-    const { context } = this.node;
+    const { context, repairs } = this.node;
+    repairs.antiEntropy?.audit(audit);
     for (const key of [...this.unoffered, ...this.unrequested])
       audit.require(false, 'syncRepairsEveryDifference', key);
     this.followRing();

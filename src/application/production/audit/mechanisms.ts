@@ -51,6 +51,7 @@ export const MECHANISMS: readonly Mechanism[] = [
   {
     activity: 'synced antiEntropy syncDigests syncKeys',
     statements: {
+      syncIsScheduled: 'The next round of anti-entropy is scheduled',
       syncReachesEveryPeer:
         'Without congestion, anti-entropy keeps contacting each peer that is up and shares a range',
       syncCoversSharedRanges:
