@@ -22,10 +22,10 @@ function plannedIn(runs: ReturnType<typeof runsOf>): Set<string> {
 }
 
 test.each([
-  ['production', 1, 20],
-  ['production', 4_711, 20],
-  ['production', 900_000_007, 20],
-  ['zones', 333, 28],
+  ['production', 1, 22],
+  ['production', 4_711, 22],
+  ['production', 900_000_007, 22],
+  ['zones', 333, 30],
 ])('a round of %s from seed %i has every shape and every kind', (name, first, length) => {
   const runs = runsOf(example(name), first, length);
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(6);
@@ -39,10 +39,22 @@ test.each([
   );
 });
 
-test('any 100 seeds have the main fault of every availability run', () => {
-  const planned = plannedIn(runsOf(PRODUCTION, 123, 100));
+test('any 88 seeds have the main fault of every availability run', () => {
+  const planned = plannedIn(runsOf(PRODUCTION, 123, 88));
   const main = Object.keys({ ...SINGLE_FAULTS, ...LASTING_FAULTS });
   expect(main.filter((kind) => !planned.has(kind))).toEqual([]);
+});
+
+test('each round has runs with only one or two faults, which outlast the timeout', () => {
+  const timeout = PRODUCTION.cluster.store!.operationTimeoutTicks;
+  const long = runsOf(PRODUCTION, 1, 200).filter(({ scenario: { faults }, kinds }) => {
+    const ids = [...kinds.values()].flat();
+    const isLong = (step: (typeof faults)[number]) => 'for' in step && step.for! > timeout;
+    return ids.length <= 2 && faults.length === ids.length && faults.every(isLong);
+  });
+  expect([...plannedIn(long)]).toEqual(
+    expect.arrayContaining(['partition', 'pause', 'hold', 'loss']),
+  );
 });
 
 test('each repair mechanism works alone in some runs, and half have realistic connections', () => {

@@ -22,11 +22,11 @@ import { JOIN_KINDS } from './join-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
-import { logUniform, oneOf } from '../random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 import { OVERLOAD_KINDS } from './overload';
 import { RING_KINDS } from './ring-kinds';
 import { CONGESTION, ROLLING_RESTARTS, rollingKinds } from './rolling-restarts';
-import { dealtKinds, inTurn, tourPeriods, type Turn } from './rounds';
+import { dealtKinds, inTurn, LONG_KINDS, plannedPeriods, type Turn } from './rounds';
 import { UNPROTECTED_KINDS } from './unprotected-kinds';
 import { ZONE_KINDS } from './zone-kinds';
 import { withinBounds } from '../plugins/stated-bounds';
@@ -134,10 +134,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const focus =
     isSingle || hasWaves ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
   const due = dueKindsOf(settings.turn);
-  const tour =
-    settings.turn?.subject === 'tour'
-      ? tourPeriods(random.stream('search: tour'), table, targets)
-      : undefined;
+  const planned = plannedPeriods(settings.turn, random, table, targets);
   const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
   const waves = hasWaves
     ? wavesOf(random, targets, shape === 'overlap' ? OVERLAP_WAVE_ROUND_TRIPS : undefined)
@@ -157,7 +154,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
       due.includes(name);
     const isEnabled = isChosen && !conflicts?.(targets).some((other) => kinds.get(other)?.length);
     const periods = isEnabled
-      ? (tour?.get(name) ?? periodsOf(draw, kind, isMain, settings, waves))
+      ? (planned?.get(name) ?? periodsOf(draw, kind, isMain, settings, waves))
       : [];
     const ids = periods.flatMap((period, i) => {
       const id = `${settings.prefix}${name} ${i + 1}`;
@@ -182,7 +179,8 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   // A kind that only this run's shape lacks must not be reported as ruled out by the scenario.
   for (const [name, kind] of Object.entries(withinBounds({ ...KINDS, ...ZONE_KINDS }, targets)))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
-  const last = isSingle ? [] : blackout(random, settings);
+  const last =
+    isSingle || settings.turn?.subject === 'long faults' ? [] : blackout(random, settings);
   if (last.length > 0 && isAllowed(last)) {
     steps.push(...last);
     kinds.set('power failure', [...(kinds.get('power failure') ?? []), last[0]!.id]);
@@ -236,6 +234,14 @@ function kindsFor(
       ([name, kind]) => names.includes(name) && isPossible(kind, tolerance, targets),
     );
     return { table: Object.fromEntries(toured), required };
+  }
+  const long = LONG_KINDS.filter((name) => isPossible(KINDS[name]!, tolerance, targets));
+  if (turn?.subject === 'long faults' && long.length > 0) {
+    const names = [pick(long), ...someOf(draw, long, draw.below(2)), ...required];
+    return {
+      table: Object.fromEntries(names.map((name) => [name, KINDS[name]!])),
+      required: names,
+    };
   }
   const ofZones = Object.entries(ZONE_KINDS).filter(([, kind]) =>
     isPossible(kind, tolerance, targets),

@@ -14,28 +14,42 @@ import { logUniform, oneOf, someOf } from '../random-choice';
 import type { RunShape } from './run-shape';
 
 /**
- * The runs of a shape, or one of four variants. A run may have only a fault of a zone, only a join, or
- * only one long sequence. A *tour* has the kinds that were dealt to it, one after another. Unlike a random
- * mix, it leaves most nodes running, so that each fault finds something to act on.
+ * The runs of a shape, or a variant. A run may have only a fault of a zone, only a join, only one long
+ * sequence, or only one or two faults that outlast the timeouts. A *tour* has the kinds that were dealt
+ * to it, one after another. Unlike a random mix, it leaves most nodes running, so that each fault finds
+ * something to act on.
  */
-type Subject = RunShape | 'zone' | 'isolated' | 'join' | 'tour';
+type Subject = RunShape | 'zone' | 'isolated' | 'join' | 'long faults' | 'tour';
 
 /** With `cpu`, this many consecutive seeds have different kinds of load, and share one turn. */
 export const CPU_CYCLE = 4;
 
-/** The number of turns that each subject has in a round. */
+/** The turns that each subject has in a round. They follow the yields of `make search-planted`. */
 const TURNS: Readonly<Record<Subject, number>> = {
   tour: 3,
-  overlap: 3,
-  'single fault': 2,
+  overlap: 2,
+  'single fault': 3,
   episodes: 3,
   recovery: 2,
   join: 1,
   liveness: 2,
-  'rolling restart': 3,
-  isolated: 1,
+  'rolling restart': 2,
+  isolated: 2,
+  'long faults': 2,
   zone: 8,
 };
+
+/** The kinds that hold a node or a link in one state for their whole period. */
+export const LONG_KINDS = [
+  'partition',
+  'pause',
+  'full disk',
+  'crash',
+  'hold',
+  'loss',
+  'slow disk',
+  'selective hold',
+];
 
 /** How often a tour has each kind that can repeat. */
 const TOUR_LAPS = 2;
@@ -68,7 +82,8 @@ export function turnOf({ cluster }: Scenario, seed: string, random: RandomRoot):
 }
 
 export function shapeOfTurn({ subject }: Turn, random: RandomRoot): RunShape {
-  if (subject === 'isolated' || subject === 'join' || subject === 'tour') return 'recovery';
+  if (subject === 'isolated' || subject === 'join') return 'recovery';
+  if (subject === 'long faults' || subject === 'tour') return 'recovery';
   if (subject !== 'zone') return subject;
   return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
 }
@@ -102,8 +117,29 @@ export function withTourSettings(scenario: Scenario, random: RandomRoot): Scenar
   return withNumbers(scenario, [range], ({ low, high }) => logUniform(draw, low, high));
 }
 
+/** Returns the periods of a turn's faults, or undefined if each kind draws its own. */
+export function plannedPeriods(
+  turn: Turn | undefined,
+  random: RandomRoot,
+  kinds: FaultKinds,
+  targets: FaultTargets,
+): Map<string, Period[]> | undefined {
+  if (turn?.subject === 'tour') return tourPeriods(random.stream('search: tour'), kinds, targets);
+  if (turn?.subject !== 'long faults') return undefined;
+  const draw = random.stream('search: long faults');
+  const { firstTick, lastTick } = targets;
+  const marginTicks = Math.floor((lastTick - firstTick) / 8);
+  if (marginTicks < TICKS_MIN) return undefined;
+  return new Map(
+    LONG_KINDS.map((name) => {
+      const at = firstTick + draw.below(marginTicks);
+      return [name, [{ at, ticks: lastTick - draw.below(marginTicks) - at }]];
+    }),
+  );
+}
+
 /** Gives each kind of a tour its own times, in random order. Permanent faults begin after the others end. */
-export function tourPeriods(
+function tourPeriods(
   draw: Stream,
   kinds: FaultKinds,
   { firstTick, lastTick }: FaultTargets,
