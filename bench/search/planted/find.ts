@@ -5,7 +5,8 @@
 
 import { readFileSync } from 'node:fs';
 import { crashOf, type Failure } from '../../../src/run/failure-identity';
-import { generate } from '../../../src/search/generate/generate-scenario';
+import { turnOf } from '../../../src/search/generate/cluster/rounds';
+import { RandomRoot } from '../../../src/simulation/random';
 import { seedResultOf } from '../../../src/search/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../../tests/support/audit-explanation';
@@ -16,9 +17,6 @@ import { createPlugins } from '../../../src/scenario/builder/plugins';
 const SEARCHES = Number(process.env['SEARCHES'] ?? 1);
 const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 1);
 const SEEDS_MAX = Number(process.env['SEEDS'] ?? 1_000);
-const CPU_SECONDS_MAX = Number(
-  process.env['CPU_SECONDS'] ?? (process.env['BLIND'] === '1' ? 60 : 180),
-);
 
 /** The median cost of the searches. A lower bound if `isFound` is false. */
 export interface SearchResult {
@@ -27,10 +25,16 @@ export interface SearchResult {
   readonly cpuSeconds: number;
   /** The checks that failed. */
   readonly checks: readonly string[];
-  /** The shape of each run that failed. */
-  readonly shapes: readonly string[];
+  readonly runs: readonly SeedRun[];
   /** What is wrong with the explanation of the first failure. */
   readonly explanationFaults: readonly string[];
+}
+
+export interface SeedRun {
+  /** The subject of the seed's turn; undefined if the seeds of the scenario take no turns. */
+  readonly subject: string | undefined;
+  readonly cpuSeconds: number;
+  readonly isFailed: boolean;
 }
 
 interface Search {
@@ -57,11 +61,17 @@ function failureWith(seed: string): Failure | undefined {
   }
 }
 
+const runs: SeedRun[] = [];
+
 function tryNextSeed(search: Search): void {
+  const seed = String(search.firstSeed + search.seeds++);
   const before = process.cpuUsage();
-  search.failure = failureWith(String(search.firstSeed + search.seeds++));
+  search.failure = failureWith(seed);
   const { user, system } = process.cpuUsage(before);
-  search.cpuSeconds += (user + system) / 1e6;
+  const cpuSeconds = (user + system) / 1e6;
+  search.cpuSeconds += cpuSeconds;
+  const subject = turnOf(scenarioFor(seed), seed, new RandomRoot(seed))?.subject;
+  runs.push({ subject, cpuSeconds, isFailed: search.failure !== undefined });
 }
 
 const searches = Array.from({ length: SEARCHES }, (_, i): Search => {
@@ -75,7 +85,7 @@ function median(of: 'seeds' | 'cpuSeconds'): number {
 
 /** A search that has passed both medians cannot change them, so it can stop. */
 function matters({ failure, seeds, cpuSeconds }: Search): boolean {
-  if (failure !== undefined || seeds === SEEDS_MAX || cpuSeconds >= CPU_SECONDS_MAX) return false;
+  if (failure !== undefined || seeds === SEEDS_MAX) return false;
   return seeds <= median('seeds') || cpuSeconds <= median('cpuSeconds');
 }
 
@@ -99,7 +109,7 @@ const searched: SearchResult = {
   seeds: median('seeds'),
   cpuSeconds: median('cpuSeconds'),
   checks: [...new Set(checks)],
-  shapes: failed.map(lastSeedOf).map((seed) => generate(scenarioFor(seed), seed).shape),
+  runs,
   explanationFaults: auditFirstFailure(),
 };
 console.log(JSON.stringify(searched));

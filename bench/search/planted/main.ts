@@ -2,8 +2,7 @@
  * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
  * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` or `2` runs a blind trial.
- * A search starts at `FIRST_SEED`, and gives up after `SEEDS` seeds or `CPU_SECONDS`. `JOBS` sets how
- * many run at once.
+ * A search starts at `FIRST_SEED`, and gives up after `SEEDS` seeds. `JOBS` sets how many run at once.
  */
 
 import { execFile } from 'node:child_process';
@@ -22,6 +21,8 @@ const BUGS = [PLANTED_BUGS, BLIND_BUGS, SECOND_BLIND_BUGS][Number(process.env['B
 const HERE = 'bench/search/planted';
 /** Every other scenario in this directory is tuned to expose particular bugs. */
 const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
+/** The size that the workers of `search` have. */
+const YOUNG_GENERATION = '--max-semi-space-size=64';
 
 type Row = SearchResult & { readonly isTuned: boolean; readonly bug: PlantedBug };
 
@@ -61,7 +62,7 @@ async function searchesFor(bug: PlantedBug): Promise<Row> {
     plugins: [planted(bug)],
     outfile: program,
   });
-  const args = [program, scenario, bug.check ?? ''];
+  const args = [YOUNG_GENERATION, program, scenario, bug.check ?? ''];
   if (bug.isStore === true) {
     writeFileSync(store, patchedSource(bug));
     args.push(store);
@@ -85,6 +86,24 @@ function printSummary(title: string, rows: readonly Row[]): void {
   };
   const found = `${rows.filter(({ isFound }) => isFound).length} of ${rows.length}`;
   console.log(`| ${title} | ${found} | ${range('seeds', 0)} | ${range('cpuSeconds', 1)} s |`);
+}
+
+/** The first seed of a search also pays for compiling the code, so its time is left out. */
+function printYields(rows: readonly Row[]): void {
+  const runs = rows.flatMap((row) => row.runs.map((run, i) => ({ ...run, seeds: i + 1 })));
+  const subjects = [...new Set(runs.flatMap(({ subject }) => subject ?? []))].sort();
+  if (subjects.length === 0) return;
+  console.log('\n| Type of run | Runs | CPU s per run | Bugs found | After 20 seeds |');
+  console.log('|---|---|---|---|---|');
+  for (const subject of subjects) {
+    const own = runs.filter((run) => run.subject === subject);
+    const warm = own.filter(({ seeds }) => seeds > 1);
+    const seconds = warm.reduce((sum, run) => sum + run.cpuSeconds, 0) / Math.max(1, warm.length);
+    const failed = own.filter(({ isFailed }) => isFailed);
+    const late = failed.filter(({ seeds }) => seeds > 20);
+    const cells = [subject, own.length, seconds.toFixed(2), failed.length, late.length];
+    console.log(`| ${cells.join(' | ')} |`);
+  }
 }
 
 async function main(): Promise<void> {
@@ -124,10 +143,7 @@ async function main(): Promise<void> {
     'Tuned',
     rows.filter(({ isTuned }) => isTuned),
   );
-  const shapes = rows.flatMap((row) => row.shapes).sort();
-  console.log('\n| Shape of the first failing run | Searches |\n|---|---|');
-  for (const shape of new Set(shapes))
-    console.log(`| ${shape} | ${shapes.filter((each) => each === shape).length} |`);
+  printYields(rows);
   const missed = rows.filter(({ isFound }) => !isFound).map(({ bug }) => bug);
   console.log(missed.length === 0 ? '\nAll bugs were found.' : '\nBugs not found:');
   for (const { name, isKnownMiss } of missed)
