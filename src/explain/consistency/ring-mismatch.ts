@@ -27,7 +27,7 @@ export class RingMismatch {
    * the write and the read went to the same replicas, or if the cluster uses sloppy quorums.
    */
   section(asked: readonly NamedAttempt[], context: ExplainContext): Section {
-    const lines = usedDifferentRings(asked, context)
+    const lines = this.usedDifferentRings(asked, context)
       ? asked.map(([operation, attempt]) => this.describeRingUsed(operation, attempt, context))
       : [];
     return { title: 'The coordinators contacted different replicas', lines };
@@ -35,7 +35,7 @@ export class RingMismatch {
 
   /** Says how the two rings differ, if they do. */
   summary(asked: readonly NamedAttempt[], context: ExplainContext): string[] {
-    if (!usedDifferentRings(asked, context)) return [];
+    if (!this.usedDifferentRings(asked, context)) return [];
     if (context.scenario.cluster.ring.policy === 'auto') return this.describeViews(asked, context);
     const uses = asked.map(([operation, { coordinator, id }]) => {
       return `the ${operation} used ring epoch ${this.rings.epochBefore(coordinator, id)}`;
@@ -111,13 +111,29 @@ export class RingMismatch {
 
   /** Returns diagram entries that show when each coordinator switched to the ring that it used. */
   marks(asked: readonly NamedAttempt[], context: ExplainContext): DiagramMark[] {
-    if (!usedDifferentRings(asked, context)) return [];
+    if (!this.usedDifferentRings(asked, context)) return [];
     return asked.flatMap(([, attempt]): DiagramMark[] => {
       const change = this.rings.before(attempt.coordinator, attempt.id);
       if (change === undefined) return [];
       const { time, node, epoch } = change;
       return [{ time, node, text: `ring ${epoch}`, weight: 3 }];
     });
+  }
+
+  private usedDifferentRings(
+    asked: readonly NamedAttempt[],
+    { scenario }: ExplainContext,
+  ): boolean {
+    const { store, ring } = scenario.cluster;
+    if (store?.quorum === 'sloppy') return false;
+    const differIn = (part: (attempt: Attempt) => unknown) =>
+      new Set(asked.map(([, attempt]) => part(attempt))).size > 1;
+    if (!differIn((attempt) => replicasOf(attempt).sort().join())) return false;
+    // Under the same ring, a read may contact fewer replicas than a write.
+    return (
+      ring.policy === 'auto' ||
+      differIn(({ coordinator, id }) => this.rings.epochBefore(coordinator, id))
+    );
   }
 
   private describeRingUsed(
@@ -134,11 +150,6 @@ export class RingMismatch {
     const adopted = `which it adopted at ${eventTimeOf(change, scenario)}`;
     return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${describeOwners(change, scenario)}.`;
   }
-}
-
-function usedDifferentRings(asked: readonly NamedAttempt[], { scenario }: ExplainContext): boolean {
-  if (scenario.cluster.store?.quorum === 'sloppy') return false;
-  return new Set(asked.map(([, attempt]) => replicasOf(attempt).sort().join())).size > 1;
 }
 
 export function replicasOf({ exchanges }: Attempt): string[] {

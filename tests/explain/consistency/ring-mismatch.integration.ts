@@ -66,6 +66,24 @@ expect: [acknowledgedWritesSurvive]
   );
 });
 
+test('a read that contacts fewer replicas of the same ring does not blame the ring', () => {
+  const file = `duration: 12s
+cluster:
+  nodes: 3
+  ring: { policy: operator }
+  replication: { n: 3, r: 1, w: 1, readFrom: quorum }
+faults: [{ at: 7s, partition: { groups: [[n1], [n2, n3]] } }]
+workload:
+  operations:
+    - { at: 8s, operation: create, key: cart, value: v0, coordinator: n1 }
+    - { at: 9s, operation: read, key: cart, coordinator: n2 }
+expect: [acknowledgedWritesSurvive]
+`;
+  const { text } = explainFile(file, 'acknowledgedWritesSurvive');
+  expect(text).toContain('The read is stale');
+  expect(text).not.toMatch(/had changed|different replicas/);
+});
+
 test('two nodes each own the same token in their own views', () => {
   const { lines, text } = explainAnomaly('S24', 'quorumsMeet');
   expect(text).toMatch(
