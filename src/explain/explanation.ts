@@ -224,7 +224,7 @@ export function* explainWholeRun(scenario: Scenario, events: number): Task<Expla
   ];
 }
 
-/** Omits each line and each later sentence of the evidence that the headline or an earlier section has stated. */
+/** Omits each line and each later sentence of the evidence that the headline or an earlier line has stated. */
 function withoutRepeats(sections: Explanation): Explanation {
   let stated = '';
   return sections.map((section) => {
@@ -236,9 +236,11 @@ function withoutRepeats(sections: Explanation): Explanation {
       if (typeof line !== 'string') return line;
       // A line's first sentence says what the line is about.
       const [first = '', ...rest] = line.split(SENTENCE_END);
-      return isNew(line) ? [first, ...rest.filter(isNew)].join(' ') : [];
+      if (!isNew(line)) return [];
+      const shortened = [first, ...rest.filter(isNew)].join(' ');
+      stated += ` ${shortened}`;
+      return shortened;
     });
-    for (const line of lines) if (typeof line === 'string') stated += ` ${line}`;
     return { ...section, lines };
   });
 }

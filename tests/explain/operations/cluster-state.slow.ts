@@ -31,6 +31,21 @@ describe('a replica that ignored a request', () => {
     expect(text).not.toContain('up continuously');
   });
 
+  test('is described once, although it ignored every attempt of a write', () => {
+    const text = explanationOf(
+      `duration: 9s
+cluster: { nodes: 3, replication: { timeout: 100ms }, storage: { kind: log } }
+workload: { clients: 1, thinkTime: 100ms, keys: 1, mix: { put: 100% }, from: 7s, to: 8s, retries: 5 }
+faults:
+  - { at: 4s, crash: n1 }
+  - { at: 5s, crash: { nodes: n2, wipe: true, restartAfter: 100ms } }
+expect: [replicasAgree]`,
+      'replicasAgree',
+    );
+    expect(text.match(/did not process it/g)!.length).toBeGreaterThan(1);
+    expect(text.match(/was still rebuilding/g)).toHaveLength(1);
+  });
+
   test('found its data corrupt', () => {
     const text = readNeedingN2(`
       { at: 5s, disk: { nodes: n2, rot: log, bytes: [30, 40] } },
