@@ -63,7 +63,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'early offer response',
-    isKnownMiss: true,
     effect: 'A replica answers an offer with a version that it has not finished storing.',
     file: 'hash-table/repair/stabilizer.ts',
     right: 'replica.get(key);\n      if (stored === undefined || ',
