@@ -179,7 +179,8 @@ export class GeneratedRun {
 
   /**
    * Returns the time until the next poll. It lets the tombstones be purged, unless that takes too
-   * long. Without purges to wait for, an audited node reports a stalled mechanism almost at once.
+   * long. Without purges to wait for, an audited node reports a stopped mechanism almost at once.
+   * A mechanism that runs but neglects a peer shows only in the runs that shorten its interval.
    * @param idleTicks how long ago the clients stopped
    */
   private pollTicks(idleTicks: number): number {

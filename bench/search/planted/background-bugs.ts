@@ -46,4 +46,12 @@ export const BACKGROUND_BUGS: readonly PlantedBug[] = [
     right: '...points.map((at) => ({ first: at, last: at })),',
     wrong: '',
   },
+  {
+    name: 'background: skipped partner',
+    effect: 'Anti-entropy never gives a turn to its last partner.',
+    scenario,
+    file: 'hash-table/repair/anti-entropy.ts',
+    right: 'this.turn++ % partners.length',
+    wrong: 'this.turn++ % Math.max(1, partners.length - 1)',
+  },
 ];

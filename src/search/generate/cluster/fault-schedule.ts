@@ -179,8 +179,9 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   // A kind that only this run's shape lacks must not be reported as ruled out by the scenario.
   for (const [name, kind] of Object.entries(withinBounds({ ...KINDS, ...ZONE_KINDS }, targets)))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
-  const last =
-    isSingle || settings.turn?.subject === 'long faults' ? [] : blackout(random, settings);
+  const isLong =
+    settings.turn?.subject === 'long faults' && LONG_KINDS.some((name) => kinds.get(name)?.length);
+  const last = isSingle || isLong ? [] : blackout(random, settings);
   if (last.length > 0 && isAllowed(last)) {
     steps.push(...last);
     kinds.set('power failure', [...(kinds.get('power failure') ?? []), last[0]!.id]);
