@@ -49,7 +49,8 @@ export class InjectedFaults {
    */
   inject(call: string, given: unknown): string {
     const { id, action } = this.read(call, given);
-    if ('heal' in action) return this.heal(action.heal).at(-1)!;
+    this.run.requireFreeId(id);
+    if ('heal' in action) return this.heal(action.heal, id).at(-1)!;
     return this.add(this.resolve(call, action), id);
   }
 
@@ -66,17 +67,17 @@ export class InjectedFaults {
   }
 
   /** Ends a fault, or else all injected faults of links and loads. Returns the IDs of the new steps. */
-  heal(named: string | undefined): string[] {
+  heal(named: string | undefined, chosenId?: string): string[] {
     const { run, healable } = this;
     run.requireRunning('heal');
     const own = [...healable].flatMap(([id, end]) => (end > run.now ? id : []));
     const listed = run.scenario.faults.filter((step) => isHealable(step)).map(({ id }) => id);
     const ids = named === undefined ? own : [...own, ...listed].filter((id) => id === named);
     for (const id of ids) healable.delete(id);
-    if (ids.length > 0) return ids.map((heal) => this.add({ heal }));
+    if (ids.length > 0) return ids.map((heal) => this.add({ heal }, chosenId));
     const step = this.steps.get(named ?? '');
     if (step !== undefined && !isHealable(step))
-      return [this.add(this.resolve('heal', this.endingOf(step)))];
+      return [this.add(this.resolve('heal', this.endingOf(step)), chosenId)];
     throw new InputError('heal', `no such partition or other fault at tick ${run.now}`);
   }
 

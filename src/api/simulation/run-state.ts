@@ -31,9 +31,13 @@ export class RunState {
   }
 
   /** @throws InputError if the test has chosen an ID that is in use */
-  takeId(chosen?: string): string {
+  requireFreeId(chosen: string | undefined): void {
     if (chosen !== undefined && this.takenIds.has(chosen))
       throw new InputError('id', `another step has the id ${JSON.stringify(chosen)}`);
+  }
+
+  takeId(chosen?: string): string {
+    this.requireFreeId(chosen);
     let id: string;
     do id = `step ${++this.steps}`;
     while (this.takenIds.has(id));

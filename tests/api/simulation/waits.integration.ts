@@ -171,6 +171,14 @@ test('inject rejects what a scenario file would', () => {
   expect(sim.inject({ removeOwner: 'n4' })).toEqual({ id: 'step 2' });
 });
 
+test('a heal keeps its ID, and a step with a taken ID has no effect', () => {
+  const sim = simulation(THREE).runUntil(3000);
+  sim.inject({ pause: 'n1', id: 'nap' });
+  expect(sim.inject({ heal: 'nap', id: 'wake' })).toEqual({ id: 'wake' });
+  expect(() => sim.inject({ crash: 'n3', id: 'wake' })).toThrow('another step has the id');
+  expect(sim.inject({ crash: 'n3', id: 'fall' })).toEqual({ id: 'fall' });
+});
+
 test('a simulation and its nodes print briefly, and equal only the same run', () => {
   const at = (time: number) => simulation(THREE).runUntil(time);
   const sim = at(3000);
