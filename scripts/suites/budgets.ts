@@ -13,7 +13,7 @@ export interface Recorded {
 }
 
 const isSlow = (path: string) => path.endsWith('.slow.ts');
-export const isFast = (path: string): boolean => path.endsWith('.test.ts');
+const isFast = (path: string): boolean => path.endsWith('.test.ts');
 
 function sumOf(times: Times, isIncluded: (path: string) => boolean): number {
   return [...times].reduce((sum, [path, seconds]) => sum + (isIncluded(path) ? seconds : 0), 0);

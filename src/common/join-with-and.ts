@@ -3,3 +3,9 @@ export function joinWithAnd(parts: readonly string[]): string {
   const last = parts.at(-1) ?? '';
   return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} and ${last}`;
 }
+
+/** Joins at most `max` items. In a longer list, the last one counts the others: `a, b and 7 more`. */
+export function joinAbridged(parts: readonly string[], max: number): string {
+  if (parts.length <= max) return joinWithAnd(parts);
+  return joinWithAnd([...parts.slice(0, max - 1), `${parts.length - max + 1} more`]);
+}

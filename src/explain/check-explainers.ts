@@ -29,6 +29,7 @@ import type { Telling } from './story/story';
 import { type Explanation, headline } from './types';
 import { findViolationEnd } from './violation-end';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
+import { wholeRun } from '../run/sources/source';
 
 type Named<Check> = Extract<Expectation, { readonly check: Check }>;
 
@@ -197,7 +198,7 @@ function* explainAvailability(
   options: CheckOptions['availability'],
 ): Task<Explanation> {
   const operations = new UnansweredOperations(scenario, options);
-  const run = yield* replay({ sinks: [operations], isEnough: () => false });
+  const run = yield* replay(wholeRun([operations]));
   operations.finish(run);
   const { example, exampleWaitedUntil: last } = operations;
   const found =
@@ -235,7 +236,7 @@ function* explainActivity({ scenario, verdict }: Subject): Task<Explanation | un
 function* explainConflict(subject: Subject<Named<'linearizable'>>): Task<Explanation | undefined> {
   if (subject.verdict.verdict !== 'fail') return undefined;
   const check = new LinearizableCheck(subject.scenario, subject.expectation);
-  yield* replay({ sinks: [check.recorder], isEnough: () => false });
+  yield* replay(wholeRun([check.recorder]));
   const timeline = check.timeline();
   return timeline && [{ role: 'conflict', ...timeline }, ...(yield* byEvidence(subject))];
 }

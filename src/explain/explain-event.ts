@@ -42,6 +42,7 @@ import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 import { AtomicOutcomeExplainer } from './operations/atomic-outcome';
 import { CustomStoreExplainer, LatestWriteFinder } from './operations/custom-store';
+import { wholeRun } from '../run/sources/source';
 
 /** What a failed check adds to the explanation of its first event. */
 export interface Evidence {
@@ -260,7 +261,7 @@ export function* findWrite(key: string, version: Version): Task<RecordedWrite | 
   const on = ({ id, data }: EventView<'served' | 'completed'>) => {
     if (data.key === key) writes.on(id, data);
   };
-  yield* replay({ sinks: [{ kinds: ['served', 'completed'], on }], isEnough: () => false });
+  yield* replay(wholeRun([{ kinds: ['served', 'completed'], on }]));
   return writes.of(version);
 }
 
@@ -281,7 +282,7 @@ function* findCacheHit(scenario: Scenario, id: number): Task<CacheHit | undefine
 function* collectHints(scenario: Scenario, key: string): Task<HintTracker | undefined> {
   if (scenario.cluster.store?.hints === undefined) return undefined;
   const hintTracker = new HintTracker(key);
-  yield* replay({ sinks: [hintTracker], isEnough: () => false });
+  yield* replay(wholeRun([hintTracker]));
   return hintTracker;
 }
 

@@ -11,6 +11,7 @@ import { explainWith, findWrite, firstPass, traceWrite } from './explain-event';
 import { replay } from '../run/replay';
 import type { Task } from '../run/task';
 import { ReplicaDivergenceExplainer } from './consistency/replica-divergence';
+import { wholeRun } from '../run/sources/source';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if
@@ -24,7 +25,7 @@ export function* explainReplicas(
   const { cluster } = scenario;
   const registry = new SinkRegistry(cluster);
   const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
-  yield* replay({ sinks: registry.sinks, isEnough: () => false });
+  yield* replay(wholeRun(registry.sinks));
   const keys = differingKeys(copies);
   const [key] = keys;
   if (key === undefined) return undefined;
@@ -47,7 +48,7 @@ export function* explainReplicas(
 /** A replica that has never had a key rejects every update, so the write that it missed is the first. */
 function* findMissedCreation(key: string, { cluster }: Scenario): Task<Version | undefined> {
   const history = new KeyHistory(key, cluster);
-  yield* replay({ sinks: [history], isEnough: () => false });
+  yield* replay(wholeRun([history]));
   const { nodes, copies } = history;
   const isMissed = copies.liveReplicas(key).some((node) => !nodes.includes(node));
   return isMissed ? history.of(nodes[0]!)[0]!.version : undefined;

@@ -10,6 +10,7 @@ import { Expectations } from '../analysis/checks/expectations';
 import { defaultChecksOf } from '../analysis/checks/run-checks';
 import { replay } from '../run/replay';
 import type { Task } from '../run/task';
+import { wholeRun } from '../run/sources/source';
 
 export interface JudgedCheck {
   readonly run: RunRecord;
@@ -49,7 +50,7 @@ export function* judgeCheck(scenario: Scenario, name: string): Task<JudgedCheck[
   const lastEvents = new Map<number, number>();
   const on = ({ id, time }: EventView) => lastEvents.set(time, id);
   const sinks = [...checks.sinks, { kinds: EVENT_LEVELS.protocol, on }];
-  const run = yield* replay({ sinks, isEnough: () => false });
+  const run = yield* replay(wholeRun(sinks));
   const ticks = [...lastEvents];
   const tickOf = (event: number) => ticks.find(([, last]) => last >= event)?.[0] ?? [];
   const all = checks.evaluate(run).map(([{ expectation, verdict }, problems]): JudgedCheck => {

@@ -17,6 +17,7 @@ import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from '../run/failure-identity';
 import { runSeed } from './seed-run';
 import { usesTcp } from '../scenario/model/cluster-plugins';
+import { wholeRun } from '../run/sources/source';
 
 export interface ShrunkFailure extends SeededScenario {
   /** False if shrinking stopped early. Otherwise, all of the scenario's faults are needed. */
@@ -104,7 +105,7 @@ export function kindsIn(
 /** Returns the faults that the test runs itself, which shrinking cannot remove. */
 function injectedSteps(scenario: Scenario, seed: string): FaultStep[] {
   function* watch(): Task<FaultStep[]> {
-    const { plan } = yield* replay({ sinks: [], isEnough: () => false });
+    const { plan } = yield* replay(wholeRun());
     return plan.faults.filter(({ id }) => id.startsWith(INJECTED));
   }
   return withoutConsole(() => runPasses({ scenario, seed }, watch(), true));

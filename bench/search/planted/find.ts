@@ -33,6 +33,8 @@ export interface SearchResult {
 export interface SeedRun {
   /** The subject of the seed's turn; undefined if the seeds of the scenario take no turns. */
   readonly subject: string | undefined;
+  /** The number of seeds that its search had tried, including this one. */
+  readonly seeds: number;
   readonly cpuSeconds: number;
   readonly isFailed: boolean;
 }
@@ -71,7 +73,7 @@ function tryNextSeed(search: Search): void {
   const cpuSeconds = (user + system) / 1e6;
   search.cpuSeconds += cpuSeconds;
   const subject = turnOf(scenarioFor(seed), seed, new RandomRoot(seed))?.subject;
-  runs.push({ subject, cpuSeconds, isFailed: search.failure !== undefined });
+  runs.push({ subject, seeds: search.seeds, cpuSeconds, isFailed: search.failure !== undefined });
 }
 
 const searches = Array.from({ length: SEARCHES }, (_, i): Search => {

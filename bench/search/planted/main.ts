@@ -90,7 +90,7 @@ function printSummary(title: string, rows: readonly Row[]): void {
 
 /** The first seed of a search also pays for compiling the code, so its time is left out. */
 function printYields(rows: readonly Row[]): void {
-  const runs = rows.flatMap((row) => row.runs.map((run, i) => ({ ...run, seeds: i + 1 })));
+  const runs = rows.flatMap((row) => row.runs);
   const subjects = [...new Set(runs.flatMap(({ subject }) => subject ?? []))].sort();
   if (subjects.length === 0) return;
   console.log('\n| Type of run | Runs | CPU s per run | Bugs found | After 20 seeds |');

@@ -8,7 +8,7 @@ import type { Task } from '../../run/task';
 import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
-export const SEED_VARIABLE = 'RINGSIM_SEED';
+const SEED_VARIABLE = 'RINGSIM_SEED';
 export const MESSAGE_LINES_MAX = 10;
 const SEEDS_MAX = 1_000_000;
 

@@ -8,8 +8,8 @@ import type { AtomicMessage, KeyCommand } from '../../hash-table/requests/linear
 import { ALL_OPERATIONS, type RequestId } from '../../hash-table/messages/store-messages';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
-import type { Version } from '../../host/stored-record';
 import type { Kernel } from '../../simulation/kernel';
+import { versionKey } from '../../history/version-key';
 
 /** A reply that follows its request by this many other entries matches no operation. */
 const ENTRIES_MAX = 100_000;
@@ -45,18 +45,18 @@ export class MessageOperations implements EventSink {
     const message = sent as AtomicMessage;
     switch (message.kind) {
       case 'keyCommand':
-        return this.remember(versionName(message.stamp), operationsOf(message));
+        return this.remember(versionKey(message.stamp), operationsOf(message));
       case 'keyResponse':
       case 'keyCancel':
-        return this.known.get(versionName(message.stamp));
+        return this.known.get(versionKey(message.stamp));
       case 'keyPrepare':
-        return this.remember(versionName(message.ballot), this.activeOn(message.key));
+        return this.remember(versionKey(message.ballot), this.activeOn(message.key));
       case 'keyAccept':
-        return this.remember(versionName(message.record.version), this.activeOn(message.key));
+        return this.remember(versionKey(message.record.version), this.activeOn(message.key));
       case 'keyPromise':
       case 'keyAccepted':
       case 'keyRefusal':
-        return this.known.get(versionName(message.ballot));
+        return this.known.get(versionKey(message.ballot));
       default:
         return 'client' in sent && 'request' in sent
           ? this.ofRequest(sent as RequestId)
@@ -94,8 +94,4 @@ function operationsOf({ type, change }: KeyCommand): Operations {
 
 function requestName({ client, request }: RequestId): string {
   return `${client} ${request}`;
-}
-
-function versionName({ timestamp, logical = 0, storageId, counter }: Version): string {
-  return `${timestamp} ${logical} ${storageId} ${counter}`;
 }

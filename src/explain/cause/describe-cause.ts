@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../common/group-by';
 import { wrapLine } from '../../analysis/wrap-line';
-import { joinWithAnd } from '../../common/join-with-and';
+import { joinAbridged } from '../../common/join-with-and';
 import type { Section } from '../types';
 import type { Cause, CauseFinder, Outcome } from './cause-finder';
 import { describeStep } from './describe-step';
@@ -170,6 +170,5 @@ function formatSteps(ids: Ids, { failure }: CauseFinder): string {
 }
 
 function abridged(names: readonly string[]): string {
-  const rest = `${names.length - NAMED_MAX + 1} more`;
-  return joinWithAnd(names.length > NAMED_MAX ? [...names.slice(0, NAMED_MAX - 1), rest] : names);
+  return joinAbridged(names, NAMED_MAX);
 }

@@ -11,6 +11,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { MembershipMistakes } from './membership-mistakes';
 import type { Mistake } from './mistake';
 import { StoreMistakes } from './store-mistakes';
+import { wholeRun } from '../../run/sources/source';
 
 /**
  * Returns the indented lines to print for each test. There are none for built-in code. The caller
@@ -43,7 +44,7 @@ function* findMistakes(
   const finder = scenario.cluster.customStore
     ? new StoreMistakes(scenario)
     : new MembershipMistakes(scenario);
-  const run = yield* replay({ sinks: [finder], isEnough: () => false });
+  const run = yield* replay(wholeRun([finder]));
   return tests.map((test) => finder.mistakeOf(test, run));
 }
 

@@ -9,6 +9,7 @@ import { explainWholeRun } from '../explanation';
 import { type Explanation, headline } from '../types';
 import type { Scenario } from '../../scenario/model/scenario';
 import { StoreMistakes } from './store-mistakes';
+import { wholeRun } from '../../run/sources/source';
 
 /** The checks that find the same problems as each membership test, most specific first. */
 const CHECKS: Readonly<Record<string, readonly string[]>> = {
@@ -25,7 +26,7 @@ export function* explainTest(scenario: Scenario, test: string): Task<Explanation
       return (yield* explainVerdict(judged)).explanation;
   }
   const results = new StoreMistakes(scenario);
-  const run = yield* replay({ sinks: [results], isEnough: () => false });
+  const run = yield* replay(wholeRun([results]));
   const operation = results.operationOf(test, run);
   const late = results.latenessOf(test, run);
   const event = late?.event ?? (operation?.end ?? operation?.start)?.id;

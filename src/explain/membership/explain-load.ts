@@ -8,6 +8,7 @@ import { MessageLoadCounter } from '../network/message-load';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { type Explanation, headline } from '../types';
+import { wholeRun } from '../../run/sources/source';
 
 /** The settings of `cluster.membership` that decide how often each type of message is sent. */
 const SETTINGS: Readonly<Record<string, string>> = {
@@ -19,7 +20,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
 
 export function* explainLoad(run: RunRecord, reason: string): Task<Explanation> {
   const [all, usual] = [new MessageLoadCounter(), new MessageLoadCounter()];
-  const { innocent } = yield* replay({ sinks: [all], isEnough: () => false });
+  const { innocent } = yield* replay(wholeRun([all]));
   const steps = new RemovableSteps(run);
   const needed = innocent === undefined ? [] : steps.except(innocent);
   if (needed.length > 0) {

@@ -29,6 +29,7 @@ import { detectorTraitsOf } from './detector-traits';
 import { MissingMemberExplainer } from './missing-member';
 import { RumorExplainer } from './rumor';
 import { UndetectedFailureExplainer } from './undetected-failure';
+import { wholeRun } from '../../run/sources/source';
 
 type Explained = Task<Explanation | undefined>;
 
@@ -38,7 +39,7 @@ type Explained = Task<Explanation | undefined>;
  */
 export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Address): Explained {
   const views = new ViewTracker(settleTicksOf(scenario), scenario.cluster.recorded !== undefined);
-  const { counts } = yield* replay({ sinks: [views], isEnough: () => false });
+  const { counts } = yield* replay(wholeRun([views]));
   const up = views.up();
   const viewOf = (node: Address) => views.boots.get(node)!.view;
   for (const observer of verdict.check === 'viewsAgree' ? up : []) {
@@ -69,7 +70,7 @@ export function* explainUnjoinedReplica(scenario: Scenario, write: number | unde
   const registry = new SinkRegistry(cluster);
   const views = registry.of(ViewTracker);
   const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
-  const { counts } = yield* replay({ sinks: registry.sinks, isEnough: () => false });
+  const { counts } = yield* replay(wholeRun(registry.sinks));
   const [key] = [...copies.keys].find(([, { writtenBy }]) => writtenBy === write) ?? [];
   if (key === undefined) return undefined;
   const [holder] = copies.holders(key);
@@ -111,7 +112,7 @@ export function* explainDetectionTime(
   expectation: Extract<Expectation, { check: 'detectionTime' | 'disseminationTime' }>,
 ): Explained {
   const detection = new DetectionTracker();
-  yield* replay({ sinks: [detection], isEnough: () => false });
+  yield* replay(wholeRun([detection]));
   const missed = firstMissedDeadline(detection, scenario.durationTicks, expectation);
   if (missed === undefined) return undefined;
   const isSuspicion = expectation.check === 'detectionTime' && expectation.of === 'suspicion';

@@ -12,13 +12,14 @@ import { joinWithAnd } from '../../common/join-with-and';
 import { timeOf } from '../times';
 import { faultTimeline } from '../../analysis/state/fault-timeline';
 import type { Explanation } from '../types';
+import { wholeRun } from '../../run/sources/source';
 
 const FAULTS_MAX = 8;
 
 export function* explainHealthyQuorum(scenario: Scenario): Task<Explanation> {
   const health = new ClusterHealth(scenario);
   const check = new HealthyQuorumServes(scenario, health);
-  const run = yield* replay({ sinks: [health, check], isEnough: () => false });
+  const run = yield* replay(wholeRun([health, check]));
   const request = check.violations(run, scenario.durationTicks)[0]!;
   const { from, until, contention } = request;
   const all = health.outages(run);

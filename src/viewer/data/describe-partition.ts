@@ -1,6 +1,6 @@
 /** Puts a partition, and other groups of nodes, into plain words. */
 
-import { joinWithAnd } from '../../common/join-with-and';
+import { joinAbridged } from '../../common/join-with-and';
 import { type Address, nodeName } from '../../host/base/address';
 
 type Sides = readonly (readonly Address[])[];
@@ -9,9 +9,7 @@ const ITEMS_MAX = 6;
 
 /** Returns `a, b and c`, or the first few items and the number of the others. */
 export function listOf(items: readonly string[]): string {
-  const kept = items.length > ITEMS_MAX ? items.slice(0, ITEMS_MAX - 1) : items;
-  const rest = items.length - kept.length;
-  return joinWithAnd(rest === 0 ? kept : [...kept, `${rest} more`]);
+  return joinAbridged(items, ITEMS_MAX);
 }
 
 /** Returns the largest side. Of equal sides, the last counts. */

@@ -13,6 +13,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { listOf } from '../data/describe-partition';
 import type { Conditions } from './conditions';
 import { nameOperation } from './plain-words';
+import { isSameOperation } from '../../explain/story/call-graph';
 
 type Start = AskedEvent | InvokedEvent;
 type End = AnsweredEvent | OutcomeEvent;
@@ -112,19 +113,13 @@ export class OperationCaptions {
     let isOpen = false;
     /** What each reply says, by the ID of its `sent` event. */
     const replies = new Map<number, string>();
-    const isOwn = (data: object | undefined) =>
-      data &&
-      'client' in data &&
-      data.client === of.client &&
-      'request' in data &&
-      data.request === of.request;
     const on = (event: EventView) => {
       const { id, time, cause } = event;
-      if (hasKind(event, OPERATION_KINDS) && isOwn(event.data)) {
+      if (hasKind(event, OPERATION_KINDS) && isSameOperation(of, event.data)) {
         isOpen = event.kind !== 'completed';
         if (isOpen)
           attempt = { id, time, node: nodeName(event.node), asked: new Set(), answers: new Map() };
-      } else if (isOpen && event.kind === 'sent' && isOwn(event.data)) {
+      } else if (isOpen && event.kind === 'sent' && isSameOperation(of, event.data)) {
         const message = event.data as StoreMessage;
         if (message.kind === 'replicaRequest') attempt!.asked.add(nodeName(event.to));
         if (message.kind !== 'replicaReply') return;
