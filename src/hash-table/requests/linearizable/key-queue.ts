@@ -7,6 +7,7 @@
 import type { InFlightMap } from '../../../host/base/in-flight-map';
 import type { Reason } from '../../messages/store-messages';
 import {
+  compareTimes,
   laterVersion,
   covers,
   isSameVersion,
@@ -84,6 +85,11 @@ export class KeyQueue {
   /** The record that the last failed step saw. The next round may build on it (Adoption lemma). */
   private found = NO_VERSION;
   private failures = 0;
+  /**
+   * Whether a round has waited in vain for more evidence, and none has been chosen since. Competing
+   * coordinators that all kept waiting would interrupt each other's rounds forever.
+   */
+  private hasWaitedInVain = false;
   private lastChosen = NO_VERSION;
   /** When the queue was created or last completed a round. */
   private progressAt: number;
@@ -302,6 +308,7 @@ export class KeyQueue {
     const own = context.replica.stateOf(key)?.version ?? NO_VERSION;
     const seen = [own, this.found, ...batch.map(({ command }) => command.stamp)];
     let output: BatchOutput | undefined;
+    let promisesBeforeWait: number | undefined;
     const round: Round = new Round(context, prepare, {
       propose: (promises, mayWait) => {
         const { lastChosen, replicas } = this;
@@ -315,7 +322,10 @@ export class KeyQueue {
         output = this.execute(prepare, batch, promises, state);
         // Prefer waiting to an unknown outcome: another replica may remember what this quorum
         // forgot.
-        if (mayWait && (output.lacksEvidence || state.losesEvidence)) return undefined;
+        this.hasWaitedInVain ||= promises.length === promisesBeforeWait;
+        promisesBeforeWait = promises.length;
+        if (mayWait && !this.hasWaitedInVain && (output.lacksEvidence || state.losesEvidence))
+          return undefined;
         this.preparing = undefined;
         const { base, changes, effects, responses, record, receipts } = output;
         for (const [i, response] of responses.entries())
@@ -334,7 +344,8 @@ export class KeyQueue {
         recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
         else if (reason === 'contended') this.fallBack(batch, false);
-        else if (reason === 'stale' || reason === 'wrong epoch') this.retry(batch, conflict);
+        else if (reason === 'stale' || reason === 'wrong epoch')
+          this.retry(batch, ballot, conflict);
         else this.abandon(batch, reason);
       },
     });
@@ -421,18 +432,21 @@ export class KeyQueue {
     this.progressAt = this.now;
     this.needsRound = false;
     this.failures = 0;
+    this.hasWaitedInVain = false;
     this.endStep(batch.filter((_, i) => output.responses[i] === undefined));
   }
 
   /** Starts another round after a random delay, so that one of two competing coordinators wins. */
-  private retry(batch: readonly Queued[], conflict: Version): void {
+  private retry(batch: readonly Queued[], ballot: Version, conflict: Version): void {
     const { context } = this;
     // A competing round closes the open promises, but a purge mark does not.
     const isNewMark =
       conflict.storageId === NO_VERSION.storageId && !covers(this.conflict, conflict);
+    // Ballots with equal times reject each other, so the competing round may have failed too.
+    const isTie = compareTimes(ballot, conflict) === 0;
     this.conflict = laterVersion(this.conflict, conflict);
     this.waiting = [...batch, ...this.waiting];
-    this.needsRound = this.waiting.length > 0 || isNewMark;
+    this.needsRound = this.waiting.length > 0 || isNewMark || isTie;
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
     // A coordinator that is not a replica cannot see a competing round end, so it waits longer.
