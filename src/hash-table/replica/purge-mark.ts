@@ -16,6 +16,8 @@ export class PurgeMark {
   version = NO_VERSION;
   /** The timestamp of the mark on disk. */
   private stored = 0;
+  /** The calls that wait for `version` to be stored; undefined unless its write is in flight. */
+  private waiting: (() => void)[] | undefined;
 
   constructor(
     private readonly systemRecords: SystemRecords,
@@ -46,13 +48,21 @@ export class PurgeMark {
       then();
       return;
     }
+    // A write for each of a peer's retries would keep a slow disk from ever catching up.
+    if (this.waiting !== undefined && least <= this.version.timestamp) {
+      this.waiting.push(then);
+      return;
+    }
+    const waiting = [then];
+    this.waiting = waiting;
     const timestamp = Math.max(this.version.timestamp, least);
     const record = { version: NO_VERSION, deleted: false, value: String(timestamp) };
     this.version = versionAt({ timestamp }, 0, 0);
     this.systemRecords.put(NAME, record, (ok) => {
+      if (this.waiting === waiting) this.waiting = undefined;
       if (!ok) return;
       this.stored = timestamp;
-      then();
+      for (const each of waiting) each();
     });
   }
 
