@@ -4,6 +4,7 @@ import { RunEvaluator } from '../../src/run/run-evaluator';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import type { Script } from '../../src/scenario/parts/workload';
 import { generationLines } from '../../src/search/changes';
+import { generate } from '../../src/search/generate/generate-scenario';
 import { trialSeeds } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 import { runGenerated } from './run-generated';
@@ -63,6 +64,18 @@ test.each([
   );
   for (const seed of trialSeeds(10))
     expect([seed, runGenerated(written, seed).unmet]).toEqual([seed, []]);
+});
+
+test('a run may last until a node that was wiped at its end has begun to rebuild', () => {
+  const written = scenarioOf(`duration: 2s
+cluster:
+  nodes: 3
+  membership: { protocol: lifeguard, probeInterval: 20ms, probeTimeout: 10ms }
+  ring: { policy: operator }
+  storage: { kind: log }
+  replication: { timeout: 5min, offerRetry: 10ms }`);
+  const { durationTicks, cluster } = generate(written, '1').scenario;
+  expect(durationTicks).toBeGreaterThan(2000 + 2 * cluster.store!.operationTimeoutTicks);
 });
 
 describe('two SWIM nodes that never hear of each other', () => {

@@ -490,7 +490,11 @@ function convergenceTicksOf(scenario: Scenario): number {
   const viewTicks = Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario);
   // A ring change can wait for the views to converge, and its own deadline restarts at each epoch.
   const hasConsensus = scenario.cluster.ring.policy === 'operator';
-  const ringTicks = hasConsensus ? viewTicks + ringBackoffTicks(scenario) : 0;
+  // A node that has lost its disk waits for two timeouts before it rebuilds its data.
+  const rebuildTicks = 2 * (scenario.cluster.store?.operationTimeoutTicks ?? 0);
+  const ringTicks = hasConsensus
+    ? Math.max(viewTicks + ringBackoffTicks(scenario), rebuildTicks)
+    : 0;
   const { perMessageTicks = 0, queue = QUEUE_DEFAULT } = scenario.cluster.cpu ?? {};
   const drainTicks = Math.ceil(QUEUES_PER_REQUEST * queue * perMessageTicks);
   return drainTicks + viewTicks + ringTicks + antiEntropyCycleTicks(scenario);

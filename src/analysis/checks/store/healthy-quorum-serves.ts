@@ -23,8 +23,10 @@ import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
 import type { Impairment } from '../../state/impairments';
+import { LoneRounds } from '../../state/lone-rounds';
 import { isAnswered, type OperationEnd } from '../../../history/operation-span';
 import type {
+  Copy,
   Operation,
   OperationResponse,
   RequestId,
@@ -61,6 +63,8 @@ type Exit = Pick<EventView, 'node' | 'time'>;
 export interface FailedRequest extends Request, Period {
   readonly error: string;
   readonly contention: Contention;
+  /** The replica that alone had accepted a round, which repair spread during the request. */
+  readonly loneAcceptor: Address | undefined;
 }
 
 export class HealthyQuorumServes implements EventSink {
@@ -70,6 +74,7 @@ export class HealthyQuorumServes implements EventSink {
     'command',
     'sent',
     'completed',
+    'copied',
     'scanned',
     'startup',
     'crashed',
@@ -80,6 +85,7 @@ export class HealthyQuorumServes implements EventSink {
   private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
   /** When each operation in progress began, for the clients that do not use the library. */
   private readonly asked = new Map<ReturnType<typeof requestKey>, number>();
+  private readonly loneRounds = new LoneRounds();
   private errors = 0;
   /** The errors that no verdict has excused. Later events never withdraw an excuse. */
   private suspects: FailedRequest[] = [];
@@ -109,7 +115,9 @@ export class HealthyQuorumServes implements EventSink {
         this.begin(event, data as Operation, event.to);
       else if (data?.kind === 'answer' && isClient(event.to))
         this.end(event, data as OperationResponse, node);
-    } else if (kind === 'command') {
+      else if (data?.kind === 'copy') this.loneRounds.onCopySent(event, data as Copy);
+    } else if (kind === 'copied') this.loneRounds.onStored(data);
+    else if (kind === 'command') {
       if (data.kind === 'operation' && data.client === 0) this.begin(event, data, node);
     } else if (kind === 'completed') {
       const request = this.pending.get(nameOf(data, node));
@@ -181,7 +189,8 @@ export class HealthyQuorumServes implements EventSink {
         return health.healthDuring(all, request, contention).every(serves);
       if (health.hasFutureTimestamps(run, request)) return false;
       const tests = health.healthDuring(all, { from: request.askedAt, until }, contention);
-      return serves((host) => tests.every((isHealthy) => isHealthy(host)));
+      const staysHealthy = (host: Address) => tests.every((isHealthy) => isHealthy(host));
+      return serves(staysHealthy) && staysHealthy(request.loneAcceptor ?? client);
     });
   }
 
@@ -264,7 +273,8 @@ export class HealthyQuorumServes implements EventSink {
     const contention = isContended ? 'contended' : 'uncontended';
     if (this.errors === ERRORS_MAX) return;
     this.errors++;
-    this.suspects.push({ ...request, until, error, contention });
+    const loneAcceptor = this.loneRounds.senderSince(request.key, request.askedAt);
+    this.suspects.push({ ...request, until, error, contention, loneAcceptor });
   }
 }
 

@@ -58,6 +58,10 @@ export class AntiEntropyMonitor implements Monitor {
         this.unrequested.delete(key);
         this.requestedAt.set(key, this.node.context.host.monotonicNow());
       }
+      // The first requests for the keys of a list can make the node busy for its other keys.
+      if (!this.node.store.repairs.exchange.isBusy) return;
+      for (const key of this.unrequested)
+        if (this.requestedAt.has(key)) this.unrequested.delete(key);
     },
     syncKeys: (_, to) => this.waits.delete(to),
     syncDigests: ({ ranges }, to) => {
