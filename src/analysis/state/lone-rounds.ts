@@ -4,7 +4,7 @@
  */
 
 import { isSameVersion } from '../../hash-table/data/record';
-import type { Copy } from '../../hash-table/messages/store-messages';
+import type { Copy } from '../../hash-table/repair/send-window';
 import { isBallot } from '../../hash-table/requests/linearizable/ballot';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';

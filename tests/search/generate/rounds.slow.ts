@@ -49,7 +49,7 @@ test('each round has runs with only one or two faults, which outlast the timeout
   const timeout = PRODUCTION.cluster.store!.operationTimeoutTicks;
   const long = runsOf(PRODUCTION, 1, 200).filter(({ scenario: { faults }, kinds }) => {
     const ids = [...kinds.values()].flat();
-    const isLong = (step: (typeof faults)[number]) => 'for' in step && step.for! > timeout;
+    const isLong = (step: (typeof faults)[number]) => 'for' in step && step.for > timeout;
     return ids.length <= 2 && faults.length === ids.length && faults.every(isLong);
   });
   expect([...plannedIn(long)]).toEqual(

@@ -27,6 +27,7 @@ function operatorOf(
     status: () => ({ members, ring: node.ring }),
     facts: () =>
       ({
+        state: { owners: [{ first: 1, last: 3 }], moving: [] as number[] },
         isUp: (node: number) => members.includes(NAMES[node - 1]!),
         contactOf: () => ({ host: 'wrong', port: 7000 }),
         ...facts,

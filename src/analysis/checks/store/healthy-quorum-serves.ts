@@ -18,6 +18,7 @@ import { type Address, clientAddress, isClient, nodeName } from '../../../host/b
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
 import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
+import type { Copy } from '../../../hash-table/repair/send-window';
 import type { StoreAskedEvent } from '../../../hash-table/messages/store-events';
 import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -26,7 +27,6 @@ import type { Impairment } from '../../state/impairments';
 import { LoneRounds } from '../../state/lone-rounds';
 import { isAnswered, type OperationEnd } from '../../../history/operation-span';
 import type {
-  Copy,
   Operation,
   OperationResponse,
   RequestId,
