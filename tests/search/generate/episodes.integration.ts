@@ -12,8 +12,6 @@ import { shrinkSync } from '../../support/shrink-helpers';
 import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 
-/** Seeds that draw an episode run. */
-const SEEDS = ['2', '9', '18', '22'];
 const PRODUCTION = scenarioOf(`duration: 16s
 cluster: { nodes: 3, preset: production }
 workload:
@@ -22,6 +20,10 @@ workload:
   thinkTime: 200ms
   mix: { read: 50%, put: 30%, compareAndSet: 20% }
   operations: [{ at: 2s, operation: put, key: e1, value: mine }]`);
+/** Seeds that draw an episode run. */
+const SEEDS = Array.from({ length: 25 }, (_, seed) => String(seed)).filter(
+  (seed) => generate(PRODUCTION, seed).shape === 'episodes',
+);
 
 const operationsOf = ({ workload }: Scenario) => (workload as Script).operations;
 const runsOf = (scenario: Scenario, kinds?: FaultKindName[]) =>
@@ -41,7 +43,7 @@ test("episodes use the scenario's operations, and leave its keys alone", () => {
 });
 
 test('an episode run round-trips through YAML, and can be searched again', () => {
-  const { scenario } = generate(PRODUCTION, '22');
+  const { scenario } = generate(PRODUCTION, SEEDS.at(-1)!);
   expect(scenarioOf(toYaml(scenario))).toEqual(scenario);
   validateScenario(generate(scenario, '2').scenario);
 });

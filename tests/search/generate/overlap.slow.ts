@@ -8,7 +8,7 @@ import { GeneratedRun } from '../../../src/search/generated-run';
 import { scenarioOf } from '../../support/yaml-files';
 
 /** Draws an overlap run with crashes. */
-const SEED = '41';
+const SEED = '25';
 const WRITTEN = scenarioOf(`duration: 8s
 cluster: { nodes: 4, preset: production }
 network: { latency: 10ms }`);
@@ -45,7 +45,7 @@ test('purges and compactions overlap ring changes, and the resulting scenario re
 });
 
 test('a run replays exactly if a deferred fault starts in the tick at which another fault ends', () => {
-  const seed = '1';
+  const seed = '3';
   const written = scenarioOf(`duration: 4s
 cluster: { nodes: 4, preset: production }
 network: { latency: 2ms }`);
