@@ -88,5 +88,5 @@ test('the faults of a production cluster change only together with the generator
   expect([
     generatorVersionOf(PRODUCTION),
     digestOf(runs.map(({ scenario }) => scenario.faults)),
-  ]).toEqual([19, '7e77f4b7be1648f9']);
+  ]).toEqual([20, '3e02b87d4de0f0c5']);
 });
