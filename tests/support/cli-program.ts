@@ -147,14 +147,19 @@ export class Result {
   }
 }
 
-/** Creates a temporary directory before each test and removes it afterward. */
+/**
+ * Creates a temporary directory before each test. They are removed after the last test, because the
+ * suite's own `afterEach` hooks, which run later than ours would, may still have to stop their nodes.
+ */
 export function tempDirectoryPerTest(): { readonly here: TempDirectory } {
+  const directories: TempDirectory[] = [];
   let here: TempDirectory | undefined;
   beforeEach(() => {
     here = new TempDirectory();
+    directories.push(here);
   });
-  afterEach(() => {
-    here?.remove();
+  afterAll(() => {
+    for (const directory of directories) directory.remove();
   });
   return {
     get here(): TempDirectory {
