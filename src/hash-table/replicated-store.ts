@@ -18,7 +18,7 @@ import { Forwarder } from './requests/forwarder';
 import { LinearizableEngine } from './requests/linearizable/linearizable-engine';
 import type { AcceptorReply, AtomicMessage } from './requests/linearizable/messages';
 import { QuorumCalls } from './requests/quorum-call';
-import type { RequestContext } from './requests/request-context';
+import { type RequestContext, sweepTicksOf } from './requests/request-context';
 import { WriteBack } from './requests/write-back';
 import type { ForceCommand, RingCommand, RingMessage } from './ring/consensus/ring-messages';
 import type { RingPolicy } from './ring/ring-policy';
@@ -28,8 +28,6 @@ import { Store, type StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
 import { RoundTime } from './requests/round-time';
-
-const SWEEPS_PER_TIMEOUT = 20;
 
 export class ReplicatedStore {
   readonly store: Store;
@@ -89,7 +87,7 @@ export class ReplicatedStore {
       isRingOutdated: () => dependencies.isRingOutdated?.() ?? false,
       roundTime: new RoundTime(host, options.operationTimeoutTicks),
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
-      sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
+      sweepTicks: sweepTicksOf(options),
       nextRequestId: () => ({ client: FIRST_ROUTER_ID + host.self, request: nextRequest++ }),
       after: delayedActions(host, 'requestTimer'),
     };

@@ -50,3 +50,10 @@ export function stampFor(
   const stored = options.clockGuard === true ? replica.peek(key)?.version : undefined;
   return clock.stamp(laterVersion(above, stored));
 }
+
+const SWEEPS_PER_TIMEOUT = 20;
+
+/** Returns the interval at which a node checks the deadlines of its commands and rounds. */
+export function sweepTicksOf({ operationTimeoutTicks }: StoreOptions): number {
+  return Math.ceil(operationTimeoutTicks / SWEEPS_PER_TIMEOUT);
+}

@@ -31,6 +31,11 @@ export class RoundTime {
     return Math.min(this.ticks, Math.floor(this.timeoutTicks / 4));
   }
 
+  /** Whether a round would take longer than any command may wait. */
+  get isStalled(): boolean {
+    return this.ticks > this.timeoutTicks;
+  }
+
   get isTiming(): boolean {
     return this.writes.size > 0;
   }

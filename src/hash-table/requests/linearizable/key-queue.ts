@@ -64,10 +64,10 @@ const BATCH_MAX = knob('consensusBatchCommands', 1_024, 1, 'causesErrors');
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
 /**
- * A node with a backlog of scripts rejects them this many sweeps before their deadline. A script
- * may block it at the deadline itself, and the client would then get an unknown outcome.
+ * A node with a backlog of scripts rejects them this many sweeps before their deadline. That must
+ * precede the forwarder's last failover, which would spread the backlog and make the outcome unknown.
  */
-const SHED_SWEEPS = 5;
+const SHED_SWEEPS = 8;
 const BACKOFF_DOUBLINGS_MAX = 4;
 /** How often per round time a coordinator checks whether a competing round has finished. */
 const POLLS_PER_ROUND = 16;
@@ -86,10 +86,10 @@ export class KeyQueue {
   private found = NO_VERSION;
   private failures = 0;
   /**
-   * Whether a round has waited in vain for more evidence, and none has been chosen since. Competing
-   * coordinators that all kept waiting would interrupt each other's rounds forever.
+   * The replicas for whose evidence a round has waited in vain since the last chosen one. Competing
+   * coordinators that all kept waiting for them would interrupt each other's rounds forever.
    */
-  private hasWaitedInVain = false;
+  private awaitedInVain: readonly Address[] = [];
   private lastChosen = NO_VERSION;
   /** When the queue was created or last completed a round. */
   private progressAt: number;
@@ -150,7 +150,7 @@ export class KeyQueue {
     const ticks = context.roundTime.boundedTicks;
     if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
     // The request covers all keys, so with a stalled disk, each new key would delay every failover.
-    if (context.roundTime.ticks > context.options.operationTimeoutTicks) return;
+    if (context.roundTime.isStalled) return;
     const { replicas } = this;
     for (const node of this.senders)
       if (!replicas.includes(node) && context.peers.isNewerThan03(node))
@@ -308,9 +308,9 @@ export class KeyQueue {
     const own = context.replica.stateOf(key)?.version ?? NO_VERSION;
     const seen = [own, this.found, ...batch.map(({ command }) => command.stamp)];
     let output: BatchOutput | undefined;
-    let promisesBeforeWait: number | undefined;
+    let wait: { readonly promises: number; readonly nodes: readonly Address[] } | undefined;
     const round: Round = new Round(context, prepare, {
-      propose: (promises, mayWait) => {
+      propose: (promises, expected) => {
         const { lastChosen, replicas } = this;
         const { quorum } = round;
         const isRecent = (version: Version) => context.histories.isRecent(version);
@@ -322,10 +322,13 @@ export class KeyQueue {
         output = this.execute(prepare, batch, promises, state);
         // Prefer waiting to an unknown outcome: another replica may remember what this quorum
         // forgot.
-        this.hasWaitedInVain ||= promises.length === promisesBeforeWait;
-        promisesBeforeWait = promises.length;
-        if (mayWait && !this.hasWaitedInVain && (output.lacksEvidence || state.losesEvidence))
-          return undefined;
+        if (wait?.promises === promises.length)
+          this.awaitedInVain = [...this.awaitedInVain, ...wait.nodes];
+        if (output.lacksEvidence || state.losesEvidence) {
+          const nodes = expected.filter((node) => !this.awaitedInVain.includes(node));
+          wait = { promises: promises.length, nodes };
+          if (nodes.length > 0) return undefined;
+        }
         this.preparing = undefined;
         const { base, changes, effects, responses, record, receipts } = output;
         for (const [i, response] of responses.entries())
@@ -344,7 +347,8 @@ export class KeyQueue {
         recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
         else if (reason === 'contended') this.fallBack(batch, false);
-        else if (reason === 'stale' || reason === 'wrong epoch')
+        // While this node's ring is outdated, only another coordinator can succeed.
+        else if (reason === 'stale' || (reason === 'wrong epoch' && !context.isRingOutdated()))
           this.retry(batch, ballot, conflict);
         else this.abandon(batch, reason);
       },
@@ -432,7 +436,7 @@ export class KeyQueue {
     this.progressAt = this.now;
     this.needsRound = false;
     this.failures = 0;
-    this.hasWaitedInVain = false;
+    this.awaitedInVain = [];
     this.endStep(batch.filter((_, i) => output.responses[i] === undefined));
   }
 

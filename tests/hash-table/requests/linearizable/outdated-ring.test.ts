@@ -1,7 +1,9 @@
+import { runScenario } from '../../../../src';
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { Round, type RoundListener } from '../../../../src/hash-table/requests/linearizable/round';
 import { OperatorRing } from '../../../../src/hash-table/ring/operator-ring';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
+import { scenarioOf } from '../../../support/yaml-files';
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -19,3 +21,18 @@ test.each([
     expect(cluster.execute(1, commandOf('increment', 'k', '1'))).toMatchObject(result);
   },
 );
+
+test('a coordinator whose stalled disk cannot store the ring gives up its rounds', () => {
+  const scenario = scenarioOf(`duration: 14s
+cluster: { nodes: 5, preset: production }
+workload: { clients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
+faults:
+  - { at: 2s, disk: { nodes: n1, slowSync: 60min } }
+  - { at: 6s, removeOwner: { node: n5, by: n2 } }
+  - { at: 8s, burst: { clients: [c1], keys: [a, b, c, d, e, f, g, h] } }`);
+  const { events } = runScenario(scenario, { events: 'protocol' });
+  const reasons = events.flatMap((event) =>
+    event.kind === 'roundEnded' && event.node === 'n1' ? event.reason : [],
+  );
+  expect(new Set(reasons)).toEqual(new Set(['wrong epoch']));
+});
