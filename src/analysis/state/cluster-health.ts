@@ -187,7 +187,10 @@ export class ClusterHealth implements EventSink {
     );
   }
 
-  /** Whether most clocks were set back shortly before or during a period. */
+  /**
+   * Whether most clocks were set back shortly before or during a period. They may have been a majority
+   * only in an earlier ring, while they were ahead.
+   */
   hasFutureTimestamps({ plan }: RunRecord, { from, until }: Period): boolean {
     return plan.faults.some(
       (step) =>
@@ -195,7 +198,12 @@ export class ClusterHealth implements EventSink {
         (step.stepTicks ?? 0) < 0 &&
         step.at <= until &&
         step.at + this.recoveryTicks >= from &&
-        isMajority(this.owners, (node) => nodesIn(step.clock).includes(node)),
+        this.ringsDuring({ from: 0, until: step.at }).some(([ring]) =>
+          isMajority(
+            ring!.owners.map(({ address }) => address),
+            (node) => nodesIn(step.clock).includes(node),
+          ),
+        ),
     );
   }
 

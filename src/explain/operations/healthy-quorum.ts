@@ -45,7 +45,7 @@ export function* explainHealthyQuorum(scenario: Scenario): Task<Explanation> {
   });
   const faults = [...new Set(periods.map((each) => describeImpairment(each, scenario)))];
   const lines = [
-    `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${reason}.`,
+    `The ${request.what === 'round' ? 'round ran at most' : 'request ran'} from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${reason}.`,
     recent.length === 0
       ? 'No fault was active or had recently ended.'
       : 'Active and recent faults:',

@@ -106,6 +106,16 @@ function mustSucceed(
 export function healthyQuorumServes(log: Log): Answer {
   const patience = Math.max(20_000, 2 * log.scenario.cluster.store!.operationTimeoutTicks);
   const endOf = ({ from, end }: Request) => end?.time ?? from + patience;
+  const rounds = eventsOf(log, 'roundEnded')
+    .filter(({ data }) => data.reason === 'no quorum')
+    .map(({ node, time, data: { key } }) => {
+      // A node checks its deadlines 20 times per timeout.
+      const from = time - Math.ceil((21 / 20) * log.scenario.cluster.store!.operationTimeoutTicks);
+      const round = { hosts: [node], key, from, end: undefined };
+      const isOwed = (unhealthy: readonly number[]) => mustSucceed(log, round, time, unhealthy);
+      return from >= 1000 && unhealthyDuring(log, from, time, true).every(isOwed);
+    });
+  if (rounds.includes(true)) return 'fail';
   return allOf(
     requestsOf(log).map((request, _, all) => {
       const { key, from, firstAttempt, end } = request;

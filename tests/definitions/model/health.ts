@@ -1,5 +1,6 @@
 /** "Health" in docs/reference/generated-faults.md. The production preset has ticks of 1 ms. */
 
+import { ticksFrom } from './deadlines';
 import { allNodes, isClient } from '../../../src/host/base/address';
 import type { ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { eventsOf, type Log, memoized } from '../definition';
@@ -214,13 +215,15 @@ export const queuesOf = memoized((log: Log): Outage[] =>
 
 /** Whether most clocks were set back between two ticks, or in the recovery time before. */
 export function wereClocksSetBack(log: Log, from: number, to: number): boolean {
-  const owners = stateAt(log, log.end).ring.owners.map(({ address }) => address);
+  const ownersAt = (tick: number) => stateAt(log, tick).ring.owners.map(({ address }) => address);
   return clockStepsOf(log).some(
     ({ at, clock, stepTicks = 0 }) =>
       stepTicks < 0 &&
       from - recoveryTimeOf(log) <= at &&
       at <= to &&
-      isMajority(owners, (node) => nodesOf(clock).includes(node)),
+      ticksFrom(log, 0).some(
+        (tick) => tick <= at && isMajority(ownersAt(tick), (node) => nodesOf(clock).includes(node)),
+      ),
   );
 }
 

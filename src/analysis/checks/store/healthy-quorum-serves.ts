@@ -2,7 +2,8 @@
  * Liveness check: no request fails while its key has a healthy quorum, whatever the other nodes do.
  * A call of the client library is judged by its result. Any other client uses a single node, so its
  * request is judged by that node's response, and only if that node is healthy. So is a scripted
- * operation.
+ * operation. A failover can hide a stalled coordinator from the clients, so a round of consensus on a
+ * healthy node must not time out either.
  */
 
 import { requestKey } from '../../../history/request-key';
@@ -19,6 +20,7 @@ import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
 import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
 import type { Copy } from '../../../hash-table/repair/send-window';
+import { sweepTicksOf } from '../../../hash-table/requests/request-context';
 import type { StoreAskedEvent } from '../../../hash-table/messages/store-events';
 import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -47,7 +49,7 @@ interface Request {
   readonly client: Address;
   /** The node that received the request; undefined for a call of the client library. */
   readonly node: Address | undefined;
-  readonly what: 'read' | 'write' | 'scan';
+  readonly what: 'read' | 'write' | 'scan' | 'round';
   readonly key: string | undefined;
   readonly from: number;
   /** When the client made its first attempt, perhaps on another node. */
@@ -75,6 +77,7 @@ export class HealthyQuorumServes implements EventSink {
     'sent',
     'completed',
     'copied',
+    'roundEnded',
     'scanned',
     'startup',
     'crashed',
@@ -87,6 +90,7 @@ export class HealthyQuorumServes implements EventSink {
   private readonly asked = new Map<ReturnType<typeof requestKey>, number>();
   private readonly loneRounds = new LoneRounds();
   private errors = 0;
+  private stalledRounds = 0;
   /** The errors that no verdict has excused. Later events never withdraw an excuse. */
   private suspects: FailedRequest[] = [];
   /** The crashes in a node's own handler. An injected crash has no cause. */
@@ -99,13 +103,17 @@ export class HealthyQuorumServes implements EventSink {
   private readonly libraryCount: number;
   /** The time after which a request without a response has failed. */
   private readonly deadlineTicks: number;
+  /** The longest time from the start of a round to its timeout. */
+  private readonly roundTicks: number;
 
   constructor(
     { cluster, workload }: Scenario,
     private readonly health: ClusterHealth,
   ) {
     this.libraryCount = ('clients' in workload ? workload.clients.libraryCount : 0) ?? 0;
-    this.deadlineTicks = 2 * Math.max(CALL_TIMEOUT_TICKS, cluster.store!.operationTimeoutTicks);
+    const timeoutTicks = cluster.store!.operationTimeoutTicks;
+    this.deadlineTicks = 2 * Math.max(CALL_TIMEOUT_TICKS, timeoutTicks);
+    this.roundTicks = timeoutTicks + sweepTicksOf(cluster.store!);
   }
 
   on(event: ViewFor<HealthyQuorumServes>): void {
@@ -117,6 +125,7 @@ export class HealthyQuorumServes implements EventSink {
         this.end(event, data as OperationResponse, node);
       else if (data?.kind === 'copy') this.loneRounds.onCopySent(event, data as Copy);
     } else if (kind === 'copied') this.loneRounds.onStored(data);
+    else if (kind === 'roundEnded') this.onRoundEnded(event);
     else if (kind === 'command') {
       if (data.kind === 'operation' && data.client === 0) this.begin(event, data, node);
     } else if (kind === 'completed') {
@@ -137,9 +146,11 @@ export class HealthyQuorumServes implements EventSink {
   verdict(run: RunRecord, now: number): RawVerdict {
     const violations = this.violations(run, now);
     const tally = new Tally();
-    tally.examined = this.answered + violations.length;
-    tally.excuse('without a healthy quorum', this.errors - this.suspects.length);
-    tally.excuse('after a node exited by itself', this.suspects.length - violations.length);
+    const suspects = requestsIn(this.suspects).length;
+    const failed = requestsIn(violations).length;
+    tally.examined = this.answered + failed;
+    tally.excuse('without a healthy quorum', this.errors - suspects);
+    tally.excuse('after a node exited by itself', suspects - failed);
     tally.excuse('at a limit', this.limited);
     return tally.conclude(this.report(violations, run), 'requests were answered');
   }
@@ -154,7 +165,7 @@ export class HealthyQuorumServes implements EventSink {
         violations.map((each) => describe(each, run.scenario.tickMicros)),
         evidence,
       );
-    if (errors === ERRORS_MAX)
+    if (this.isFull)
       return reportProblem(
         CHECK,
         'unknown',
@@ -165,11 +176,17 @@ export class HealthyQuorumServes implements EventSink {
     return pass(CHECK, `${answered} requests were answered${failed}`);
   }
 
-  /** Returns the requests that failed although the cluster had to serve them. */
+  /** Returns the requests that failed although the cluster had to serve them, or else such rounds. */
   violations(run: RunRecord, now: number): FailedRequest[] {
     this.expire(now);
     this.suspects = this.unexcused(run, this.exits);
-    return this.unexcused(run, []);
+    const all = this.unexcused(run, []);
+    const requests = requestsIn(all);
+    return requests.length > 0 ? requests : all;
+  }
+
+  private get isFull(): boolean {
+    return this.errors + this.stalledRounds === ERRORS_MAX;
   }
 
   /** @param ignored the crashes that excuse nothing */
@@ -254,6 +271,26 @@ export class HealthyQuorumServes implements EventSink {
     else this.addError(scan, time, error);
   }
 
+  private onRoundEnded({ id, node, time, data }: EventView<'roundEnded'>): void {
+    if (data.reason !== 'no quorum' || this.isFull) return;
+    const from = Math.max(0, time - this.roundTicks);
+    this.stalledRounds++;
+    this.suspects.push({
+      client: node,
+      node,
+      what: 'round',
+      key: data.key,
+      from,
+      askedAt: from,
+      until: time,
+      start: id,
+      event: id,
+      error: data.reason,
+      contention: 'contended',
+      loneAcceptor: undefined,
+    });
+  }
+
   private expire(now: number): void {
     for (const [name, request] of this.pending) {
       const until = request.from + this.deadlineTicks;
@@ -271,11 +308,15 @@ export class HealthyQuorumServes implements EventSink {
   private addError(request: Request, until: number, error: string): void {
     const isContended = (this.keys.get(request.key)?.contendedAt ?? -1) >= request.from;
     const contention = isContended ? 'contended' : 'uncontended';
-    if (this.errors === ERRORS_MAX) return;
+    if (this.isFull) return;
     this.errors++;
     const loneAcceptor = this.loneRounds.senderSince(request.key, request.askedAt);
     this.suspects.push({ ...request, until, error, contention, loneAcceptor });
   }
+}
+
+function requestsIn(failures: readonly FailedRequest[]): FailedRequest[] {
+  return failures.filter(({ what }) => what !== 'round');
 }
 
 function nameOf(request: RequestId, node: Address | undefined): string {
@@ -287,7 +328,8 @@ function describe(
   tickMicros?: number,
 ): Problem {
   const whose = client === node ? 'a scripted' : `${nodeName(client)}'s`;
-  const subject = `${whose} ${what}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
+  const action = what === 'round' ? 'a round of consensus on' : `${whose} ${what} of`;
+  const subject = key === undefined ? `${whose} ${what}` : `${action} ${JSON.stringify(key)}`;
   const place = node === undefined ? 'in the client library' : `on ${nodeName(node)}`;
   const description = `${subject} failed ${place} at ${formatTime(until, tickMicros)} (${error}), though a quorum was healthy`;
   return { code: `${node === undefined ? 'client' : 'node'} ${what}: ${error}`, key, description };

@@ -3,6 +3,8 @@ import { ClusterClient } from '../../../../src/node/client/cluster-client';
 import { failure } from '../../../../src/hash-table/requests/command';
 import { Deployment } from '../../../../src/application/production/deployment';
 import { QuorumCalls } from '../../../../src/hash-table/requests/quorum-call';
+import { LoneRounds } from '../../../../src/analysis/state/lone-rounds';
+import { Round } from '../../../../src/hash-table/requests/linearizable/round';
 import { Timer } from '../../../../src/host/timer';
 import { scenarioOf } from '../../../support/yaml-files';
 
@@ -93,8 +95,56 @@ describe('if the client library fails every call on one key', () => {
     expect(verdictOf('', 'network: { latency: 230ms }')).toMatch(/^fail: /);
   });
 
+  test('the only acceptor of a repaired write excuses the error only if it is unhealthy', () => {
+    jest.spyOn(LoneRounds.prototype, 'senderSince').mockReturnValue(3);
+    expect(verdictOf('{ at: 14s, crash: n3 }')).toMatch(/^pass: /);
+    expect(verdictOf('{ at: 14s, crash: n2 }')).toMatch(/^fail: /);
+  });
+
+  test('clocks that were a majority before a join excuse the error', () => {
+    const verdictWith = (nodes: string) => {
+      const scenario = scenarioOf(`duration: 16s
+cluster: { nodes: 6, later: [n6], preset: production }
+workload: { clients: 1, libraryClients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
+faults:
+  - { at: 2s, start: n6 }
+  - { at: 10s, clock: { nodes: ${nodes}, step: -100ms } }
+  - { at: 15s, burst: { clients: [c1], keys: [bad, good], operations: [put] } }
+expect: [healthyQuorumServes]`);
+      return runScenario(scenario).expected[0]!.verdict.verdict;
+    };
+    expect([verdictWith('[n1, n2, n3]'), verdictWith('[n1, n2]')]).toEqual(['pass', 'fail']);
+  });
+
   test('background loss excuses the error', () => {
     expect(verdictOf('', 'network: { loss: 1% }')).toMatch(/^pass: /);
+  });
+});
+
+describe('if a failover hides a round that stalls', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  function verdictWith(faults: string): string {
+    jest.spyOn(Round.prototype, 'onReply').mockImplementation(function (this: Round, ...reply) {
+      if (this.prepare.key !== 'hot' || Reflect.get(this, 'startedAt') > 3_500)
+        onReply.apply(this, reply);
+    });
+    const scenario = scenarioOf(`duration: 10s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
+faults: [{ at: 3s, burst: { clients: [c1], keys: [hot] } }, ${faults}]
+expect: [healthyQuorumServes]`);
+    const { verdict, reason } = runScenario(scenario).expected[0]!.verdict;
+    return `${verdict}: ${reason}`;
+  }
+  const onReply = Reflect.get(Round.prototype, 'onReply');
+
+  test('the check fails', () => {
+    expect(verdictWith('')).toMatch(/^fail: a round of consensus on "hot" failed on n\d at 8/);
+  });
+
+  test('an outage excuses the round, which does not count as a request', () => {
+    expect(verdictWith('{ at: 6s, link: { loss: 1%, for: 1s } }')).toMatch(/, and none failed$/);
   });
 });
 
