@@ -47,13 +47,15 @@ test('any 88 seeds have the main fault of every availability run', () => {
 
 test('each round has runs with only one or two faults, which outlast the timeout', () => {
   const timeout = PRODUCTION.cluster.store!.operationTimeoutTicks;
-  const long = runsOf(PRODUCTION, 1, 200).filter(({ scenario: { faults }, kinds }) => {
-    const ids = [...kinds.values()].flat();
+  const long = runsOf(PRODUCTION, 1, 200).filter(({ scenario, kinds }) => {
+    const load = kinds.get('contention') ?? [];
+    const ids = [...kinds.values()].flat().filter((id) => !load.includes(id));
+    const faults = scenario.faults.filter(({ id }) => !load.includes(id));
     const isLong = (step: (typeof faults)[number]) => 'for' in step && step.for > timeout;
     return ids.length <= 2 && faults.length === ids.length && faults.every(isLong);
   });
   expect([...plannedIn(long)]).toEqual(
-    expect.arrayContaining(['partition', 'pause', 'hold', 'loss']),
+    expect.arrayContaining(['partition', 'pause', 'hold', 'loss', 'contention']),
   );
 });
 

@@ -32,7 +32,13 @@ import { ZONE_KINDS } from './zone-kinds';
 import { withinBounds } from '../plugins/stated-bounds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
-import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
+import {
+  CONTENTION,
+  LASTING_FAULTS,
+  SERVING_KINDS,
+  SINGLE_FAULT_LOADS,
+  SINGLE_FAULTS,
+} from './serving-kinds';
 import { type FaultTolerance, isTolerated } from '../../fault-tolerance';
 import { CALL_KINDS, withRestart } from '../plugins/call-kinds';
 
@@ -58,6 +64,7 @@ export const GENERATED_KINDS: FaultKinds = {
   ...SINGLE_FAULTS,
   ...SINGLE_FAULT_LOADS,
   ...LASTING_FAULTS,
+  ...CONTENTION,
   ...EPISODE_KINDS,
   ...ZONE_KINDS,
 };
@@ -240,8 +247,8 @@ function kindsFor(
   if (turn?.subject === 'long faults' && long.length > 0) {
     const names = [pick(long), ...someOf(draw, long, draw.below(2)), ...required];
     return {
-      table: Object.fromEntries(names.map((name) => [name, KINDS[name]!])),
-      required: names,
+      table: { ...Object.fromEntries(names.map((name) => [name, KINDS[name]!])), ...CONTENTION },
+      required: [...names, 'contention'],
     };
   }
   const ofZones = Object.entries(ZONE_KINDS).filter(([, kind]) =>
@@ -275,8 +282,8 @@ function kindsFor(
   const partner =
     name === 'distant node' ? ['hot key burst'] : draw.below(3) === 0 ? ['late join'] : [];
   return {
-    table: { [name]: kind, ...(isSingle ? SINGLE_FAULT_LOADS : KINDS) },
-    required: [name, ...partner],
+    table: { [name]: kind, ...(isSingle ? SINGLE_FAULT_LOADS : { ...KINDS, ...CONTENTION }) },
+    required: [name, ...partner, 'contention'],
   };
 }
 

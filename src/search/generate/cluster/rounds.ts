@@ -82,8 +82,8 @@ export function turnOf({ cluster }: Scenario, seed: string, random: RandomRoot):
 }
 
 export function shapeOfTurn({ subject }: Turn, random: RandomRoot): RunShape {
-  if (subject === 'isolated' || subject === 'join') return 'recovery';
-  if (subject === 'long faults' || subject === 'tour') return 'recovery';
+  if (subject === 'isolated' || subject === 'join' || subject === 'tour') return 'recovery';
+  if (subject === 'long faults') return 'single fault';
   if (subject !== 'zone') return subject;
   return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
 }

@@ -25,6 +25,10 @@ const OVERLOAD_REQUESTS = [700, 1_300];
 /** As many values as one connection reads ahead, which together take seconds to send. */
 const LARGE_VALUES = { count: 128, valueBytes: 262_144 };
 
+/** Few requests per key keep the search for a linearization short. */
+const CONTENTION_REQUESTS = 200;
+const CONTENDED_KEYS_MAX = 5;
+
 const WRITES = ['put', 'put', 'increment', 'increment', 'delete'] as const;
 
 const inProduction = ({ isProduction }: FaultTargets) => isProduction;
@@ -243,6 +247,31 @@ export const SINGLE_FAULT_LOADS: FaultKinds = {
     },
   },
   'client disconnect': clientDisconnect,
+};
+
+/**
+ * During a long fault, all clients compete for one key of each node. Ordinary clients rarely make
+ * two coordinators interrupt each other while a replica is silent.
+ */
+export const CONTENTION: FaultKinds = {
+  contention: {
+    needs: ['load'],
+    timing: 'once',
+    appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
+    steps: (_, { id }, { nodes, outsiders, clients, keyOn, firstTick, durationTicks }) => [
+      {
+        id,
+        at: firstTick,
+        burst: clients,
+        keys: [...outsiders, ...nodes]
+          .slice(0, CONTENDED_KEYS_MAX)
+          .map((node) => keyOn(node, `hot${node}-`)),
+        operations: ['put'],
+        count: CONTENTION_REQUESTS,
+        overTicks: durationTicks - firstTick,
+      },
+    ],
+  },
 };
 
 /** A liveness run has one of these kinds, on the nodes outside its healthy majority. */
