@@ -9,6 +9,7 @@ export class RoundTime {
   private current = 0;
   private previous = 0;
   private period = 0;
+  private lastWriteTicks = 0;
   /** The writes in progress, oldest first. */
   private readonly writes = new Set<{ readonly startedAt: number }>();
 
@@ -20,15 +21,17 @@ export class RoundTime {
   /** The longest recent round; 0 if there was none. */
   get ticks(): number {
     this.advance();
-    // A disk that has just become slow must count before its first write ends.
-    const [oldest] = this.writes;
-    const waited = oldest === undefined ? 0 : this.host.monotonicNow() - oldest.startedAt;
-    return Math.max(this.current, this.previous, WRITES_PER_ROUND * waited);
+    return Math.max(this.current, this.previous, WRITES_PER_ROUND * this.waitedTicks);
   }
 
   /** The same, but short enough that a command can wait that long and still meet its deadline. */
   get boundedTicks(): number {
     return Math.min(this.ticks, Math.floor(this.timeoutTicks / 4));
+  }
+
+  /** The time that a round would now spend on writes, if all disks were like this node's. */
+  get diskTicks(): number {
+    return WRITES_PER_ROUND * Math.max(this.lastWriteTicks, this.waitedTicks);
   }
 
   /** Whether a round would take longer than any command may wait. */
@@ -46,13 +49,20 @@ export class RoundTime {
     this.writes.add(write);
     return () => {
       this.writes.delete(write);
-      this.observe(WRITES_PER_ROUND * (this.host.monotonicNow() - write.startedAt));
+      this.lastWriteTicks = this.host.monotonicNow() - write.startedAt;
+      this.observe(WRITES_PER_ROUND * this.lastWriteTicks);
     };
   }
 
   observe(ticks: number): void {
     this.advance();
     this.current = Math.max(this.current, ticks);
+  }
+
+  /** A disk that has just become slow must count before its first write ends. */
+  private get waitedTicks(): number {
+    const [oldest] = this.writes;
+    return oldest === undefined ? 0 : this.host.monotonicNow() - oldest.startedAt;
   }
 
   private advance(): void {

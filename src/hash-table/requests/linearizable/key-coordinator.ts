@@ -7,7 +7,8 @@ import { knob } from '../../../host/knob';
 import { isProcedure } from '../../data/procedure';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
-import { deferral, type Done } from '../command';
+import { deferral, type Done, failure } from '../command';
+import { LAST_FAILOVER_SWEEPS } from '../forwarder';
 import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
@@ -124,8 +125,10 @@ export class KeyCoordinator {
       respond,
       (done) => {
         const excess = replica.sizeAbove(key, storedBytesMax);
-        if (excess === undefined) this.queueOf(key).add(from, command, done);
-        else done(deferral(excess));
+        if (excess !== undefined) done(deferral(excess));
+        else if (this.isTooLate(command))
+          this.context.after(command.timeoutTicks!, () => done(failure('fail', 'no quorum')));
+        else this.queueOf(key).add(from, command, done);
       },
       storedBytesMax,
     );
@@ -155,6 +158,16 @@ export class KeyCoordinator {
     if (this.isBusy || !this.acceptor.isIdle) return;
     for (const key of this.queues.keys())
       audit.requireEnd(limitTicks, 'idleKeyHasNoQueue', this.queues.get(key), key);
+  }
+
+  /**
+   * Whether a last failover leaves too little time for a round. Starting one would only interrupt the
+   * first coordinator, whose response may still come in time.
+   */
+  private isTooLate({ isRetry, timeoutTicks = Infinity }: KeyCommand): boolean {
+    const { roundTime, sweepTicks } = this.context;
+    const isLast = isRetry && timeoutTicks <= LAST_FAILOVER_SWEEPS * sweepTicks;
+    return isLast && timeoutTicks < roundTime.diskTicks;
   }
 
   private sweep(): void {
