@@ -187,24 +187,23 @@ export class ClusterHealth implements EventSink {
     );
   }
 
-  /**
-   * Whether most clocks were set back shortly before or during a period. They may have been a majority
-   * only in an earlier ring, while they were ahead.
-   */
+  /** Whether clocks were set back shortly before or during a period, and were a majority while ahead. */
   hasFutureTimestamps({ plan }: RunRecord, { from, until }: Period): boolean {
-    return plan.faults.some(
-      (step) =>
-        'clock' in step &&
-        (step.stepTicks ?? 0) < 0 &&
-        step.at <= until &&
-        step.at + this.recoveryTicks >= from &&
-        this.ringsDuring({ from: 0, until: step.at }).some(([ring]) =>
-          isMajority(
-            ring!.owners.map(({ address }) => address),
-            (node) => nodesIn(step.clock).includes(node),
-          ),
-        ),
+    const steps = plan.faults.flatMap((step) =>
+      'clock' in step ? { at: step.at, nodes: nodesIn(step.clock), by: step.stepTicks ?? 0 } : [],
     );
+    return steps.some(({ at, nodes, by }) => {
+      if (by >= 0 || at > until || at + this.recoveryTicks < from) return false;
+      const isStepped = (node: Address) => nodes.includes(node);
+      const forward = steps.filter((each) => each.by > 0 && each.nodes.some(isStepped));
+      const ahead = { from: Math.min(at, ...forward.map((each) => each.at)), until: at };
+      return this.ringsDuring(ahead).some(([ring]) =>
+        isMajority(
+          ring!.owners.map(({ address }) => address),
+          isStepped,
+        ),
+      );
+    });
   }
 
   /**

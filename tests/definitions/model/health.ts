@@ -216,15 +216,22 @@ export const queuesOf = memoized((log: Log): Outage[] =>
 /** Whether most clocks were set back between two ticks, or in the recovery time before. */
 export function wereClocksSetBack(log: Log, from: number, to: number): boolean {
   const ownersAt = (tick: number) => stateAt(log, tick).ring.owners.map(({ address }) => address);
-  return clockStepsOf(log).some(
-    ({ at, clock, stepTicks = 0 }) =>
+  const steps = clockStepsOf(log);
+  return steps.some(({ at, clock, stepTicks = 0 }) => {
+    const isStepped = (node: number) => nodesOf(clock).includes(node);
+    const wasAhead = (tick: number) =>
+      steps.some(
+        (each) =>
+          each.at <= tick && (each.stepTicks ?? 0) > 0 && nodesOf(each.clock).some(isStepped),
+      );
+    const ticks = [at, ...ticksFrom(log, 0).filter((tick) => tick < at && wasAhead(tick))];
+    return (
       stepTicks < 0 &&
       from - recoveryTimeOf(log) <= at &&
       at <= to &&
-      ticksFrom(log, 0).some(
-        (tick) => tick <= at && isMajority(ownersAt(tick), (node) => nodesOf(clock).includes(node)),
-      ),
-  );
+      ticks.some((tick) => isMajority(ownersAt(tick), isStepped))
+    );
+  });
 }
 
 /** Returns the hosts whose faults never end. */

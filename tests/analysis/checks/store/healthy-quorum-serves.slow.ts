@@ -101,19 +101,20 @@ describe('if the client library fails every call on one key', () => {
     expect(verdictOf('{ at: 14s, crash: n2 }')).toMatch(/^fail: /);
   });
 
-  test('clocks that were a majority before a join excuse the error', () => {
-    const verdictWith = (nodes: string) => {
+  test('clocks excuse the error only if they were a majority while they were ahead', () => {
+    const verdictWith = (aheadAt: string) => {
       const scenario = scenarioOf(`duration: 16s
 cluster: { nodes: 6, later: [n6], preset: production }
 workload: { clients: 1, libraryClients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults:
   - { at: 2s, start: n6 }
-  - { at: 10s, clock: { nodes: ${nodes}, step: -100ms } }
+  - { at: ${aheadAt}, clock: { nodes: [n1, n2, n3], step: 100ms } }
+  - { at: 10s, clock: { nodes: [n1, n2, n3], step: -100ms } }
   - { at: 15s, burst: { clients: [c1], keys: [bad, good], operations: [put] } }
 expect: [healthyQuorumServes]`);
       return runScenario(scenario).expected[0]!.verdict.verdict;
     };
-    expect([verdictWith('[n1, n2, n3]'), verdictWith('[n1, n2]')]).toEqual(['pass', 'fail']);
+    expect([verdictWith('1s'), verdictWith('9s')]).toEqual(['pass', 'fail']);
   });
 
   test('background loss excuses the error', () => {
