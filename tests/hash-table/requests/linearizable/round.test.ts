@@ -1,5 +1,9 @@
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import { KeyState } from '../../../../src/hash-table/requests/linearizable/key-state';
 import { Round, type RoundListener } from '../../../../src/hash-table/requests/linearizable/round';
+import { commandOf, ProductionCluster } from '../../../support/production-cluster';
+
+afterEach(() => jest.restoreAllMocks());
 
 /** Returns whether a round may wait for n3, once n1 and n2 have promised. */
 function mayWaitIf(reachable: readonly number[]): boolean {
@@ -29,4 +33,22 @@ test('a round may wait for more evidence only from a replica that can answer', (
 
 test('it also waits if a replica that counts as dead has answered', () => {
   expect(mayWaitIf([1])).toBe(true);
+});
+
+test('after a wait in vain, later rounds wait only for other replicas', () => {
+  const cluster = new ProductionCluster({ nodes: 3 }).wait(3);
+  const start = jest.spyOn(Round.prototype, 'start').mockImplementation();
+  jest.spyOn(KeyState.prototype, 'find').mockReturnValue('missing');
+  const promise = { ballot: NO_VERSION, receipts: { since: NO_VERSION, list: [] }, requests: [] };
+  const promises = [1, 2].map((from) => ({ from, promise: promise as never }));
+  const listener = () => Reflect.get(start.mock.contexts.at(-1)!, 'listener') as RoundListener;
+  const waitsFor = (...nodes: number[]) => listener().propose(promises, nodes) === undefined;
+
+  cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
+  cluster.wait(0.1);
+  expect([waitsFor(3), waitsFor()]).toEqual([true, false]);
+  listener().ended('stale', NO_VERSION);
+  cluster.wait(0.1);
+  expect(start).toHaveBeenCalledTimes(2);
+  expect([waitsFor(3), waitsFor(4)]).toEqual([false, true]);
 });
