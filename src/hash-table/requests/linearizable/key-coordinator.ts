@@ -127,7 +127,10 @@ export class KeyCoordinator {
         const excess = replica.sizeAbove(key, storedBytesMax);
         if (excess !== undefined) done(deferral(excess));
         else if (this.isTooLate(command))
-          this.context.after(command.timeoutTicks!, () => done(failure('fail', 'no quorum')));
+          this.context.after(
+            command.timeoutTicks!,
+            done.bind(undefined, failure('fail', 'no quorum')),
+          );
         else this.queueOf(key).add(from, command, done);
       },
       storedBytesMax,
