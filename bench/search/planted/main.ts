@@ -31,7 +31,11 @@ function patchedSource(bug: PlantedBug, path = resolve('src', bug.file)): string
     .flat()
     .filter(({ file }) => resolve('src', file) === path)
     .reduce(
-      (text, { right, wrong }) => text.replace(right, () => wrong),
+      (text, { right, wrong }) => {
+        // A false alarm on the correct code would otherwise count as finding the bug.
+        if (!text.includes(right)) throw new Error(`'${bug.name}' no longer matches ${path}`);
+        return text.replace(right, () => wrong);
+      },
       readFileSync(path, 'utf8'),
     );
 }
