@@ -114,7 +114,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'hash-table/data/record-size SMALL_BYTES',
     'hash-table/requests/cluster-scan RETRIES_MAX',
     'hash-table/requests/forwarder REJECTIONS_MAX',
-    'hash-table/requests/linearizable/key-queue BACKOFF_DOUBLINGS_MAX',
+    'hash-table/requests/linearizable/key-queue BACKOFF_DOUBLINGS_MAX LOSSES_BEFORE_HEAD_START',
     'hash-table/ring/consensus/ring-consensus BACKOFF_EXPONENT_MAX',
     'hash-table/store/make-storage SIMULATED_CACHE_BYTES',
     'node/client/cluster-client BACKOFF_DOUBLINGS_MAX',

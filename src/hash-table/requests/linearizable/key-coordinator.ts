@@ -170,7 +170,8 @@ export class KeyCoordinator {
   private isTooLate({ isRetry, timeoutTicks = Infinity }: KeyCommand): boolean {
     const { roundTime, sweepTicks } = this.context;
     const isLast = isRetry && timeoutTicks <= LAST_FAILOVER_SWEEPS * sweepTicks;
-    return isLast && timeoutTicks < roundTime.diskTicks;
+    // A disk that has stalled says nothing about those of the other replicas.
+    return isLast && timeoutTicks < roundTime.diskTicks && !roundTime.isStalled;
   }
 
   private sweep(): void {

@@ -69,6 +69,7 @@ const FAST_PATH_SWEEPS = 2;
  */
 const SHED_SWEEPS = 8;
 const BACKOFF_DOUBLINGS_MAX = 4;
+const LOSSES_BEFORE_HEAD_START = 4;
 /** How often per round time a coordinator checks whether a competing round has finished. */
 const POLLS_PER_ROUND = 16;
 
@@ -373,10 +374,8 @@ export class KeyQueue {
     const { context, key } = this;
     const writes = commands.filter(({ type }) => type !== 'read');
     const floor = laterVersion(this.conflict, context.floorOf(key));
-    const ballot = nextBallot(
-      context.clock,
-      writes.reduce((above, { stamp }) => laterVersion(above, stamp), floor),
-    );
+    const above = writes.reduce((latest, { stamp }) => laterVersion(latest, stamp), floor);
+    const ballot = nextBallot(context.clock, this.withHeadStart(above));
     const growth = writes.reduce(
       (most, { change }) => Math.max(most, recordBytes(key, { value: change.operand })),
       0,
@@ -396,6 +395,19 @@ export class KeyQueue {
         writes: writes.map(({ stamp, id }) => ({ stamp, id })),
       },
     };
+  }
+
+  /**
+   * The round that begins last has the highest ballot, so a coordinator whose prepares are slow to
+   * arrive could lose forever. After several losses, it also outbids the rounds that begin meanwhile.
+   */
+  private withHeadStart(above: Version): Version {
+    if (this.failures < LOSSES_BEFORE_HEAD_START) return above;
+    const { clock, options, roundTime } = this.context;
+    const { maxClockOffsetTicks = Infinity } = options;
+    const ticks = Math.min(roundTime.boundedTicks, Math.floor(maxClockOffsetTicks / 8));
+    const timestamp = Math.max(above.timestamp, clock.wall.now()) + ticks;
+    return laterVersion(above, versionAt({ timestamp }, 0, 0));
   }
 
   private execute(

@@ -1,48 +1,94 @@
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import type { AtomicContext } from '../../../../src/hash-table/requests/linearizable/context';
 import { KeyState } from '../../../../src/hash-table/requests/linearizable/key-state';
 import { Round, type RoundListener } from '../../../../src/hash-table/requests/linearizable/round';
+import { RoundTime } from '../../../../src/hash-table/requests/round-time';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
 
 afterEach(() => jest.restoreAllMocks());
 
-/** Returns a round for which n1 and n2 have promised, and which waits for the evidence of n3. */
-function waitingRound(reachable: readonly number[]) {
+/** Returns a round that n1 coordinates among three replicas, and ways to drive it. */
+function roundOf({ reachable = [1, 2, 3], isRingOutdated = false } = {}) {
   const quorum = {
     targets: [1, 2, 3].map((address) => ({ address })),
     isMetBy: (nodes: readonly number[]) => nodes.length >= 2,
   };
   const send = jest.fn();
+  let now = 0;
   const context = {
-    host: { monotonicNow: () => 0, send },
+    host: { self: 1, monotonicNow: () => now, send },
     calls: { quorumFor: () => quorum },
     options: { operationTimeoutTicks: 5_000 },
     roundTime: { boundedTicks: 0 },
     sweepTicks: 250,
-    peers: { isNewerThan03: () => true },
+    peers: { isNewerThan03: () => true, isCongested: () => false },
+    replica: { sizeAbove: () => undefined },
     ring: () => ({ requestTag: 1 }),
-    isRingOutdated: () => false,
+    isRingOutdated: () => isRingOutdated,
     onRingMismatch: jest.fn(),
     isReachable: (node: number) => reachable.includes(node),
   };
   const propose = jest.fn<undefined, Parameters<RoundListener['propose']>>();
+  const ended = jest.fn();
   const prepare = { kind: 'keyPrepare', key: 'k', ring: 1, ballot: NO_VERSION };
-  const round = new Round(context as never, prepare as never, { propose, ended: jest.fn() });
-  for (const node of [1, 2]) round.onReply(node, { kind: 'keyPromise' } as never);
-  return { round, send, expected: propose.mock.calls[0]![1] };
+  const round = new Round(context as never, prepare as never, { propose, ended });
+  return {
+    propose,
+    ended,
+    asked: () => send.mock.calls.map(([node]) => node as number),
+    promise: (node: number) => {
+      round.onReply(node, { kind: 'keyPromise' } as never);
+    },
+    refuse: (node: number, reason: string) => {
+      round.onReply(node, { kind: 'keyRefusal', refused: 'keyPrepare', reason } as never);
+    },
+    checkAt: (tick: number) => {
+      now = tick;
+      round.check();
+    },
+  };
 }
 
-const mayWaitIf = (reachable: readonly number[]) => waitingRound(reachable).expected.includes(3);
+function mayWaitIf(reachable: number[]): boolean {
+  const { promise, propose } = roundOf({ reachable });
+  promise(1);
+  promise(2);
+  return propose.mock.calls[0]![1].includes(3);
+}
 
-test('a waiting round asks a replica that had another ring once more', () => {
-  const { round, send } = waitingRound([1, 2, 3]);
-  const refusal = { kind: 'keyRefusal', refused: 'keyPrepare', reason: 'wrong epoch' };
-  round.check();
-  expect(send).not.toHaveBeenCalled();
-  for (let i = 0; i < 2; i++) {
-    round.onReply(3, refusal as never);
-    round.check();
+test('a round that waits for evidence asks a replica that had another ring once more', () => {
+  const { promise, refuse, checkAt, asked } = roundOf();
+  promise(1);
+  promise(2);
+  checkAt(1);
+  expect(asked()).toEqual([]);
+  for (const tick of [2, 3]) {
+    refuse(3, 'wrong epoch');
+    checkAt(tick);
   }
-  expect(send.mock.calls).toEqual([[3, round.prepare]]);
+  expect(asked()).toEqual([3]);
+});
+
+test.each([
+  ['full', [], [2, 3]],
+  ['clock ahead', ['clock ahead'], []],
+  ['out of memory', ['out of memory'], []],
+])('if one replica refuses as %s and one is silent, a round does not idle', (reason, ends, to) => {
+  const { promise, refuse, checkAt, asked, ended } = roundOf();
+  promise(1);
+  refuse(2, reason);
+  checkAt(250);
+  expect([ended.mock.calls.map(([each]) => each as string), asked()]).toEqual([ends, to]);
+});
+
+test('a round ends if its own replica keeps refusing its outdated ring', () => {
+  const { refuse, checkAt, ended } = roundOf({ isRingOutdated: true });
+  refuse(1, 'wrong epoch');
+  checkAt(250);
+  expect(ended).not.toHaveBeenCalled();
+  refuse(1, 'wrong epoch');
+  checkAt(251);
+  expect(ended).toHaveBeenCalledWith('wrong epoch', NO_VERSION);
 });
 
 test('a round may wait for more evidence only from a replica that can answer', () => {
@@ -70,4 +116,19 @@ test('after a wait in vain, later rounds wait only for other replicas', () => {
   cluster.wait(0.1);
   expect(start).toHaveBeenCalledTimes(2);
   expect([waitsFor(3), waitsFor(4)]).toEqual([false, true]);
+});
+
+test('a coordinator that keeps losing gets a head start of one round', () => {
+  const cluster = new ProductionCluster({ nodes: 3 }).wait(3);
+  jest.spyOn(RoundTime.prototype, 'boundedTicks', 'get').mockReturnValue(400);
+  const leads: number[] = [];
+  jest.spyOn(Round.prototype, 'start').mockImplementation(function (this: Round) {
+    const { clock } = Reflect.get(this, 'context') as AtomicContext;
+    leads.push(this.prepare.ballot.timestamp - clock.wall.now());
+    if (leads.length < 5)
+      (Reflect.get(this, 'listener') as RoundListener).ended('stale', NO_VERSION);
+  });
+  cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
+  cluster.wait(0.9);
+  expect(leads).toEqual([0, 0, 0, 0, 400]);
 });
