@@ -132,3 +132,15 @@ test('a coordinator that keeps losing gets a head start of one round', () => {
   cluster.wait(0.9);
   expect(leads).toEqual([0, 0, 0, 0, 400]);
 });
+
+test('a fast write ends the expectation of slow rounds, unless the disk is slow', () => {
+  let now = 0;
+  const roundTime = new RoundTime({ monotonicNow: () => now }, 5_000);
+  roundTime.observe(2_000);
+  expect(roundTime.expectedTicks).toBe(2_000);
+  roundTime.observeWrite(10);
+  expect(roundTime.expectedTicks).toBe(20);
+  roundTime.beginWrite();
+  now = 700;
+  expect(roundTime.expectedTicks).toBe(1_400);
+});
