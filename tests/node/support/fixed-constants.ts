@@ -115,6 +115,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'hash-table/requests/cluster-scan RETRIES_MAX',
     'hash-table/requests/forwarder REJECTIONS_MAX',
     'hash-table/requests/linearizable/key-queue BACKOFF_DOUBLINGS_MAX LOSSES_BEFORE_HEAD_START',
+    'hash-table/requests/linearizable/key-queue SHED_SWEEPS',
     'hash-table/ring/consensus/ring-consensus BACKOFF_EXPONENT_MAX',
     'hash-table/store/make-storage SIMULATED_CACHE_BYTES',
     'node/client/cluster-client BACKOFF_DOUBLINGS_MAX',
