@@ -26,6 +26,11 @@ export interface Write {
   readonly applies: Write[];
   /** For a round, the commands that it answers. */
   answers?: readonly Write[];
+  /**
+   * For a round, the one at which its lineage was cut off. The round builds on it if the lineage was
+   * only too large to send, but perhaps not if the replicas had forgotten it.
+   */
+  cutOff?: Write | undefined;
   base?: Version;
   /** When it was sent to the replicas to be stored. */
   proposed?: number;
@@ -94,10 +99,11 @@ export class KeyLemmas {
       this.checkConflicts(write);
       for (const each of write.ancestors) if (each.tookEffect === undefined) writes.add(each);
     }
-    for (const { answers = [], proposed } of writes)
+    for (const { answers = [], proposed, cutOff } of writes)
       for (const command of answers) {
         if (command.attempts.some(hasEffect) || this.isAbsorbed(command)) continue;
-        if (command.proposed !== undefined) this.takeEffect(command, event);
+        if (cutOff !== undefined && includes(cutOff, command)) this.takeEffect(cutOff, event);
+        else if (command.proposed !== undefined) this.takeEffect(command, event);
         else this.report('Once', 'confirmed a command that had no effect', proposed, command.began);
       }
   }
@@ -171,6 +177,11 @@ export class KeyLemmas {
 
 function hasEffect({ tookEffect }: Write): boolean {
   return tookEffect !== undefined;
+}
+
+/** Whether a command takes effect if a round does. */
+function includes(round: Write, { attempts }: Write): boolean {
+  return attempts.some((attempt) => attempt === round || round.ancestors.includes(attempt));
 }
 
 function inOrder(a: Write, b: Write): [Write, Write] {

@@ -220,6 +220,7 @@ export class LemmasHold implements EventSink {
     const chosen = lineage.chosen.at(-1);
     if (chosen !== undefined) key.complete(this.writeOf(key, chosen.ballot), this.event.id);
     for (const { ballot } of lineage.pending) round.ancestors.push(this.writeOf(key, ballot));
+    round.cutOff = this.proposalOf(lineage.since);
     // The receipt of a request ID does not name a stamp.
     const stamped = receipts.list.filter(({ id }) => id === '');
     round.answers = stamped.map(({ stamp }) => this.writeOf(key, stamp));

@@ -105,6 +105,14 @@ test('passes if replicas evict their evidence early', () => {
   expect(verdictsOf(RACING, '1')).toEqual(['lemmasHold: pass']);
 });
 
+test('a lineage that omits rounds does not excuse a command without an effect', () => {
+  const knobs = 'nodes: 3\n  knobs: { consensusPendingOverheadBytes: 0 }';
+  const scenario = scenarioOf(RACING.replace('nodes: 3', knobs));
+  expect(failureIn(scenario, '1')).toBeUndefined();
+  stub(KeyState, 'find', APPLIED)();
+  expect(failureIn(scenario, '1')?.reason).toContain('had no effect');
+});
+
 test.each([
   ['Base', 'pass over a write', ignorePromisedRecords],
   ['Once', 'repeat a write', stub(KeyState, 'find', 'new')],
