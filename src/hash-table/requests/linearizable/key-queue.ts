@@ -142,8 +142,8 @@ export class KeyQueue {
   }
 
   /**
-   * While rounds are slow but succeed, asks the forwarding nodes to keep waiting. A node that is
-   * not a replica cannot see the slow disks, and would fail over to a competing coordinator.
+   * While rounds are slow but succeed, asks the forwarding nodes to keep waiting. A node whose
+   * own disk is fast cannot see the slow ones, and would fail over to a competing coordinator.
    */
   private reportProgress(): void {
     const { context } = this;
@@ -153,9 +153,8 @@ export class KeyQueue {
     if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
     // The request covers all keys, so with a stalled disk, each new key would delay every failover.
     if (context.roundTime.isStalled) return;
-    const { replicas } = this;
     for (const node of this.senders)
-      if (!replicas.includes(node) && context.peers.isNewerThan03(node))
+      if (node !== context.host.self && context.peers.isNewerThan03(node))
         context.host.send(node, BUSY);
   }
 

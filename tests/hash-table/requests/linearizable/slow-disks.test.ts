@@ -11,3 +11,13 @@ faults: [{ at: 5s, disk: { nodes: [n1, n2, n3, n4, n5], slowSync: 900ms } }]`);
   expect(outcomes.length).toBeGreaterThan(40);
   expect(outcomes).not.toContain('unknown');
 });
+
+test('a replica with a fast disk does not compete with a coordinator that waits for slow ones', () => {
+  const scenario = scenarioOf(`duration: 12s
+cluster: { nodes: 3, preset: production }
+workload: { operations: [{ at: 4s, operation: increment, key: k, value: '1', coordinator: n1 }] }
+faults: [{ at: 3s, disk: { nodes: [n2, n3], slowSync: 700ms } }]`);
+  const { events } = runScenario(scenario, { events: 'outcomes' });
+  const rounds = events.flatMap((event) => (event.kind === 'proposed' ? event.node : []));
+  expect(rounds).toEqual(['n2']);
+});
