@@ -306,6 +306,15 @@ export class ClusterHealth implements EventSink {
     });
   }
 
+  /** Whether the same healthy nodes were a quorum of a key's replicas in every ring of a period. */
+  keepsQuorum(key: string, period: Period, isHealthy: (node: Address) => boolean): boolean {
+    const { replicas } = this.scenario.cluster.store!;
+    const lists = this.ringsDuring(period).map(([ring]) => ring!.preferenceList(key, replicas));
+    const stays = (node: Address) =>
+      lists.every((list) => list.some(({ address }) => address === node));
+    return hasQuorum(lists[0]!, this.quorum, (node) => isHealthy(node) && stays(node));
+  }
+
   /**
    * Whether all unhealthy owners are in one zone that the cluster promises to survive. This uses the
    * scenario's zones and no preference list, so that it also tests the placement.

@@ -205,8 +205,10 @@ export class HealthyQuorumServes implements EventSink {
       if (what !== 'write' || !UNCERTAIN_REASONS.includes(error))
         return health.healthDuring(all, request, contention).every(serves);
       if (health.hasFutureTimestamps(run, request)) return false;
-      const tests = health.healthDuring(all, { from: request.askedAt, until }, contention);
+      const attempts = { from: request.askedAt, until };
+      const tests = health.healthDuring(all, attempts, contention);
       const staysHealthy = (host: Address) => tests.every((isHealthy) => isHealthy(host));
+      if (!health.keepsQuorum(key!, attempts, staysHealthy)) return false;
       return serves(staysHealthy) && staysHealthy(request.loneAcceptor ?? client);
     });
   }
