@@ -70,6 +70,21 @@ test('a round that waits for evidence asks a replica that had another ring once 
 });
 
 test.each([
+  ['full', 1],
+  ['wrong epoch', 2],
+])('a wait for evidence ends once the last replica has refused as %s', (reason, refusals) => {
+  const { promise, refuse, checkAt, propose } = roundOf();
+  promise(1);
+  promise(2);
+  for (let tick = 1; tick <= refusals; tick++) {
+    expect(propose).toHaveBeenCalledTimes(1);
+    refuse(3, reason);
+    checkAt(tick);
+  }
+  expect(propose.mock.calls.map(([, expected]) => expected)).toEqual([[3], []]);
+});
+
+test.each([
   ['full', [], [2, 3]],
   ['clock ahead', ['clock ahead'], []],
   ['out of memory', ['out of memory'], []],
