@@ -182,7 +182,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'hint rollback crash',
     effect: 'Rolling back a hint on a full disk crashes the node if its replica has no hints left.',
     file: 'hash-table/repair/hinted-handoff.ts',
-    right: 'const records = this.hints.get(home)?.records;',
-    wrong: 'const { records } = this.hints.get(home)!;',
+    right: '--writes.count === 0 && this.writing.get(name) === writes',
+    wrong: '--writes.count === 0',
   },
 ];

@@ -259,6 +259,27 @@ describe('a hint', () => {
     expect(copies()).toEqual(['k of 5 to n9']);
   });
 
+  test.each([
+    [[5, 6], [false, false], []],
+    [[5, 6], [true, false], ['k of 5 to n9']],
+    [[5, 5], [false, true], ['k of 5 to n9']],
+  ])('is what the disk holds after the writes %j end as %j', (timestamps, results, expected) => {
+    const { host, hints, side, copies } = setUp();
+    for (const timestamp of timestamps) hints.onMissed(HOME, 'k', recordOf(timestamp));
+    for (const ok of results) side.onDone(host.submitted.shift()!.token, ok);
+    hints.onUp(HOME);
+    expect(copies()).toEqual(expected);
+  });
+
+  test('stays deleted if it is delivered before its write fails', () => {
+    const { host, hints, side, keep } = setUp();
+    keep(5);
+    hints.onMissed(HOME, 'k', recordOf(6));
+    hints.onHeld(HOME, [{ key: 'k', version: recordOf(6).version }]);
+    side.onDone(host.submitted.shift()!.token, false);
+    expect(hints.inspect()).toEqual([]);
+  });
+
   test('is not confused with unrelated keys', () => {
     const { hints } = setUp();
     expect(hints.onRecovered('hint 9 k', recordOf(1))).toBe(false);
