@@ -130,6 +130,17 @@ export function testCorruptFiles(numRuns: number): void {
     timeout,
   );
 
+  test('an event that lacks any one field is described or rejected', () => {
+    const views = [EVERY_ACTION, EVERY_STORE_SETTING].flatMap((each) => eventsOf(each, '3'));
+    const byKind = new Map(views.map((view) => [view.kind, toSimulationEvent(view)]));
+    const lines = [...byKind.values()].flatMap((event) =>
+      Object.keys(event).map((name) => JSON.stringify({ ...event, [name]: undefined })),
+    );
+    const events = lines.flatMap((line) => read(() => readEventLine('a file', line)) ?? []);
+    expect(events.length).toBeGreaterThan(byKind.size);
+    for (const event of events) expect(describeEventWithTime(event, { faults: [] })).not.toBe('');
+  });
+
   test(
     `${numRuns} corrupted event lines are either described or rejected with a one-line error`,
     () => {

@@ -1,7 +1,12 @@
 /** One-line descriptions of simulation events. */
 
 import { describeWork } from '../../analysis/checks/store/goes-quiet';
-import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../history/event';
+import type {
+  AnsweredEvent,
+  CopiedEvent,
+  OutcomeEvent,
+  SimulationEvent,
+} from '../../history/event';
 import { isInternalClient } from '../../history/internal-client';
 import type { DropReason } from '../../host/base/events';
 import type { DiskOperation } from '../../host/host';
@@ -193,8 +198,7 @@ function describeMemberOrOperationEvent(
 function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
   switch (event.kind) {
     case 'copied':
-      // No node has the storage ID 0, and no node sends a copy to itself.
-      return event.version.storageId === 0 && event.from === event.node
+      return isPlantedCopy(event)
         ? `stored the preloaded or planted record of ${quoteValue(event.key)}`
         : `stored a copy of ${quoteValue(event.key)} from ${event.from}`;
     case 'handedOff':
@@ -374,4 +378,12 @@ function describeDiskOperation(operation: DiskOperation['kind'], file: string): 
     return `sync ${file || 'the data directory'}`;
   if (operation === 'readFile' || operation === 'scan') return `read ${file || 'stored data'}`;
   return `write ${file || 'a record'}`;
+}
+
+/**
+ * No node has the storage ID 0, and no node sends a copy to itself. An event from a damaged log can
+ * lack fields.
+ */
+function isPlantedCopy({ version, from, node }: Partial<CopiedEvent>): boolean {
+  return version?.storageId === 0 && from === node;
 }
