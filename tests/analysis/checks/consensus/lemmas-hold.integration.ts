@@ -21,6 +21,8 @@ import { shrinkFailure } from '../../../support/shrink-helpers';
 import { scenarioOf } from '../../../support/yaml-files';
 
 const SEEDS = ['1', '2', '3', '4', '5'];
+/** About one seed in three exposes the rarest of the planted bugs. */
+const SEARCHED_SEEDS = Array.from({ length: 20 }, (_, i) => String(i + 1));
 const RACING = `duration: 2s
 cluster:
   nodes: 3
@@ -131,7 +133,7 @@ test.each([
     const [result] = checks.finish(runToEnd(scenario, seed, checks.sinks));
     return new RegExp(`the ${lemma} lemma [^;]*${problem}`).test(result!.verdict.reason);
   };
-  expect(SEEDS.some(isReported)).toBe(true);
+  expect(SEARCHED_SEEDS.some(isReported)).toBe(true);
 });
 
 test.each([
