@@ -6,14 +6,14 @@ import type { Scenario } from '../scenario/model/scenario';
 import { notApplicable } from '../analysis/checks/applicability';
 import type { Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, stepSections } from './cause/describe-cause';
-import { explainByCheck, explainEvidence } from './check-explainers';
+import { explainByCheck, explainEvidence } from './checks/check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
-import { fitFirstScreen } from './first-screen';
-import type { JudgedCheck } from './judge-check';
+import { fitFirstScreen } from './render/first-screen';
+import type { JudgedCheck } from './trace/judge-check';
 import { replay, withResults } from '../run/replay';
 import type { Task } from '../run/task';
 import { hasStory, tell, type Telling } from './story/story';
-import { type AnySection, type Explanation, headline } from './types';
+import { type AnySection, type Explanation, headline } from './model/types';
 
 /** A verdict together with its explanation. */
 export interface ExplainedVerdict {

@@ -8,8 +8,8 @@ import { failureOfCheck } from './cause/check-failure';
 import { findCure } from './cause/cures';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { type ExplainedVerdict, explainVerdict } from './explain-check';
-import { judgeCheck, type JudgedCheck } from './judge-check';
-import type { Explanation } from './types';
+import { judgeCheck, type JudgedCheck } from './trace/judge-check';
+import type { Explanation } from './model/types';
 
 export interface ExplainOptions {
   /** For a membership check, the node to explain. By default, that is the first affected node. */

@@ -6,10 +6,10 @@
 import type { SimulationEvent } from '../history/event';
 import type { EventLevel } from '../history/history';
 import type { RunRecord } from '../history/run';
-import { describeCausalChain } from './format/causal-chain';
-import type { TickLength } from './times';
+import { describeCausalChain } from './evidence/causal-chain';
+import type { TickLength } from './format/times';
 import { formatHeadline } from './format/describe-event';
-import { formatLine } from './format-explanation';
+import { formatLine } from './render/format-explanation';
 
 export interface SavedHistory extends TickLength {
   readonly events: Iterable<SimulationEvent>;

@@ -1,13 +1,13 @@
 /** Tells the story of a failed check, under a headline that says what was wrong. */
 
 import { explainVerdict } from './explain-check';
-import type { JudgedCheck } from './judge-check';
+import type { JudgedCheck } from './trace/judge-check';
 import { withResults } from '../run/replay';
 import type { Task } from '../run/task';
 import { PROPERTIES } from './story/ending';
 import { storyOf } from './story/story';
-import type { Story } from './story/types';
-import { sectionOf } from './types';
+import type { Story } from './model/story';
+import { sectionOf } from './model/types';
 
 export function* storyOfCheck(judged: JudgedCheck): Task<Story> {
   const { verdict, expectation } = judged;

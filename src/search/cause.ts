@@ -1,9 +1,9 @@
 /** Summarizes why a scenario fails. */
 
 import { explainJudged } from '../explain/explain-failure';
-import { judgeCheck, type JudgedCheck } from '../explain/judge-check';
-import { formatExplanation } from '../explain/format-explanation';
-import { formatStory, formatStoryInFull } from '../explain/story/format-story';
+import { judgeCheck, type JudgedCheck } from '../explain/trace/judge-check';
+import { formatExplanation } from '../explain/render/format-explanation';
+import { formatStory, formatStoryInFull } from '../explain/render/format-story';
 import { crashOf, hasStory, storyOf } from '../explain/story/story';
 import { storyOfCheck } from '../explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';

@@ -2,13 +2,13 @@
  * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
  */
 
-import { timedPlanOf } from '../explain/times';
+import { timedPlanOf } from '../explain/format/times';
 import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
-import { chainSteps } from '../explain/format/causal-chain';
+import { chainSteps } from '../explain/evidence/causal-chain';
 import { renamerOf, withHostNames } from '../explain/format/host-names';
 import { describeEvent } from '../explain/format/describe-event';
-import type { Story } from '../explain/story/types';
+import type { Story } from '../explain/model/story';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
@@ -58,7 +58,7 @@ import { attachPrograms } from '../scenario/builder/programs';
 import { asyncDefinition } from '../plugins/loading/async-module';
 import { evaluateModule } from '../plugins/loading/compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
-import { formatExplanation } from '../explain/format-explanation';
+import { formatExplanation } from '../explain/render/format-explanation';
 import type { EventSink } from '../host/base/events';
 import { drive } from '../run/drive';
 import { runAndCheck } from '../run/run-and-check';

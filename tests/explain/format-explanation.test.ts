@@ -1,4 +1,4 @@
-import { formatExplanation } from '../../src/explain/format-explanation';
+import { formatExplanation } from '../../src/explain/render/format-explanation';
 
 test('a variable replaces the flag, but not the same text in a key', () => {
   const lines = ['read "--event 1"', { before: 'read "--event 2": ', event: 3, after: '.' }];

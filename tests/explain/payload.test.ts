@@ -1,4 +1,4 @@
-import { formatSource } from '../../src/explain/story/format-source';
+import { formatSource } from '../../src/explain/render/format-source';
 import { decodePayload, excerpt, readable } from '../../src/explain/format/payload';
 
 test('text stays text, and other bytes are hex', () => {

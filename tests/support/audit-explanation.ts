@@ -2,20 +2,20 @@
 
 import type { ExplainedVerdict } from '../../src/explain/explain-check';
 import { explainCheck } from '../../src/explain/explain-failure';
-import { timeOf } from '../../src/explain/times';
+import { timeOf } from '../../src/explain/format/times';
 import { runPasses } from '../../src/explain/explain-run';
 import { runToEnd } from '../../src/run/run-to-end';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { formatExplanation, formatLine } from '../../src/explain/format-explanation';
+import { formatExplanation, formatLine } from '../../src/explain/render/format-explanation';
 import {
   type AnySection,
   type Diagram,
   type Explanation,
   listsOf,
   sectionOf,
-} from '../../src/explain/types';
+} from '../../src/explain/model/types';
 import { stepOf } from '../../src/analysis/state/fault-steps';
 import { unwrap } from './explained-runs';
 

@@ -1,5 +1,5 @@
 import type { ExplainedVerdict } from '../../src/explain/explain-check';
-import { explainEvent } from '../../src/explain/explain-event';
+import { explainEvent } from '../../src/explain/events/explain-event';
 import { explainCheck } from '../../src/explain/explain-failure';
 import { drive } from '../../src/run/drive';
 import { replaying } from '../../src/run/replay';
@@ -7,7 +7,7 @@ import type { Pass, PassResult, Task } from '../../src/run/task';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 import { scenarioOf } from './yaml-files';
-import { formatExplanation } from '../../src/explain/format-explanation';
+import { formatExplanation } from '../../src/explain/render/format-explanation';
 
 /** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {

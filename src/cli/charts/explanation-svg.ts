@@ -1,12 +1,12 @@
 /** Renders an explanation as SVG: a headline, a sequence diagram, and the evidence below it. */
 
 import columnsOf from 'string-width';
-import { type Explanation, type Line, listsOf, sectionOf } from '../../explain/types';
+import { type Explanation, type Line, listsOf, sectionOf } from '../../explain/model/types';
 import { escapeControlCharacters } from '../../common/input-error';
-import { withSource } from '../../explain/story/format-source';
-import { formatRead } from '../../explain/story/format-story';
-import { formatStuck } from '../../explain/story/stuck-text';
-import type { Story } from '../../explain/story/types';
+import { withSource } from '../../explain/render/format-source';
+import { formatRead } from '../../explain/render/format-story';
+import { formatStuck } from '../../explain/render/stuck-text';
+import type { Story } from '../../explain/model/story';
 import type { Task } from '../../run/task';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
 import {
@@ -17,8 +17,8 @@ import {
 } from '../../viewer/diagram/story-diagram';
 import { sequenceOf } from '../../viewer/worker/sequence';
 import { type Content, element, type Markup } from './markup';
-import { type TickLength, timeOf } from '../../explain/times';
-import { formatLine } from '../../explain/format-explanation';
+import { type TickLength, timeOf } from '../../explain/format/times';
+import { formatLine } from '../../explain/render/format-explanation';
 import { readViewerAsset } from '../../io/viewer-html';
 
 const WIDTH = 800;

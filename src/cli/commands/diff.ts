@@ -1,11 +1,11 @@
 /** `diff`: shows where two saved runs diverge, the cause, and the consequences. */
 
 import type { Argv } from 'yargs';
-import { timedPlanOf } from '../../explain/times';
+import { timedPlanOf } from '../../explain/format/times';
 import type { RunRecord } from '../../history/run';
 import { RunChecks } from '../../analysis/checks/run-checks';
 import { Ancestry } from '../../explain/trace/ancestry';
-import { describeCausalChain } from '../../explain/format/causal-chain';
+import { describeCausalChain } from '../../explain/evidence/causal-chain';
 import { findCheckpointDivergence } from '../../history/checkpoints';
 import { EventTrace } from '../../explain/trace/event-trace';
 import { formatRunDiff, type DivergencePoint } from '../../explain/diff/run-diff';
@@ -25,7 +25,7 @@ import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths } from '../../scenario/builder/plugins';
-import { formatLine } from '../../explain/format-explanation';
+import { formatLine } from '../../explain/render/format-explanation';
 import type { SeededScenario } from '../../scenario/model/seeding';
 
 export const diff = command({

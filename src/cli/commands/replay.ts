@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { timedPlanOf } from '../../explain/times';
+import { timedPlanOf } from '../../explain/format/times';
 import type { RunRecord } from '../../history/run';
 import type { ExpectationResult, Verdict } from '../../history/verdict';
 import { RunChecks } from '../../analysis/checks/run-checks';

@@ -6,7 +6,7 @@ import { mayWrite } from '../../node/redis/procedures/command-keys';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import { describeAction } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
-import type { TimedPlan } from '../times';
+import type { TimedPlan } from '../format/times';
 import { nodeName } from '../../host/base/address';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { joinWithAnd } from '../../common/join-with-and';
@@ -15,7 +15,7 @@ import { faultTimeline } from '../../analysis/state/fault-timeline';
 import { valuesIn } from '../format/payload';
 import type { Helpers } from '../story/helpers';
 import { parseSite, parseSource } from '../story/system-trace';
-import type { StoryStep } from '../story/types';
+import type { StoryStep } from '../model/story';
 import { describeAppEvent, formatCall, isAppEvent, shorten } from '../format/describe-app-event';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
 

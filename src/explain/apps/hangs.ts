@@ -1,11 +1,11 @@
 /** Finds what servers and clients were still waiting for when a story ended. */
 
 import { formatSite, NEAR_CALLERS, pathOf, type SourceSite } from '../../runtime/process-types';
-import { formatSource, withSource } from '../story/format-source';
+import { formatSource, withSource } from '../render/format-source';
 import { stackOf } from '../story/helpers';
 import { marksOf, type PassingRuns, waitMark } from '../story/passing-runs';
 import { isSameLine, type Turn } from '../story/system-trace';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 import { calleeOf, isReply, type ProgramContext } from './program-steps';
 
 /** Anything that began more recently may just be in progress. */

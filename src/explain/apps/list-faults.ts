@@ -2,10 +2,10 @@
 
 import { describeSteps } from './event-steps';
 import type { CallDescriber } from '../story/describe-calls';
-import { withSource } from '../story/format-source';
+import { withSource } from '../render/format-source';
 import type { PassingRuns } from '../story/passing-runs';
-import type { Story } from '../story/types';
-import { durationOf, type TimedPlan, timeOf } from '../times';
+import type { Story } from '../model/story';
+import { durationOf, type TimedPlan, timeOf } from '../format/times';
 import type { StoryRecorder } from './story-recorder';
 
 /** @param rename replaces addresses with host names */

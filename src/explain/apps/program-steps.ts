@@ -4,14 +4,14 @@ import type { Address } from '../../host/base/address';
 import { formatSite, type SourceSite } from '../../runtime/process-types';
 import { wordsIn } from '../format/payload';
 import type { CallDescriber, Fact } from '../story/describe-calls';
-import { formatSource, isInPackage } from '../story/format-source';
+import { formatSource, isInPackage } from '../render/format-source';
 import { type Marks, marksOf, mishapMark, mishapOf } from '../story/passing-runs';
 import type { Observation } from '../story/select-steps';
 import { stackOf } from '../story/helpers';
 import type { ProgramSources } from '../story/program-sources';
 import { type Act, isSameLine, type SystemTrace, type Turn } from '../story/system-trace';
-import type { Source, StoryStep } from '../story/types';
-import type { TickLength } from '../times';
+import type { Source, StoryStep } from '../model/story';
+import type { TickLength } from '../format/times';
 import { type EventStep, PLAIN_STEP } from './event-steps';
 
 /** A handler's result is sent by a line at most this far below the one that called the handler. */

@@ -5,7 +5,7 @@ import type { EventSink, ViewFor } from '../../host/base/events';
 import { appMachines } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { joinWithAnd } from '../../common/join-with-and';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 
 export class Versions implements EventSink {
   readonly kinds = ['appStarted'] as const;

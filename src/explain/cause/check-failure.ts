@@ -9,7 +9,7 @@ import { offerTrial, runTrial, type Trial } from '../../run/trial';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
 import type { Expectation } from '../../scenario/model/expectation';
 import { UnsupportedError } from '../../simulation/execution-context';
-import type { JudgedCheck } from '../judge-check';
+import type { JudgedCheck } from '../trace/judge-check';
 import { type Failure, type Rerun, THROWN } from './reruns';
 
 /** These checks compare a figure with a limit, and their reason states that figure. */

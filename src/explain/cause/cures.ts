@@ -9,7 +9,7 @@ import { validateScenario } from '../../scenario/builder/cluster';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import type { Section } from '../types';
+import type { Section } from '../model/types';
 import { type SaferSetting, saferSettings } from './safer-settings';
 
 /** Returns no section unless a rerun with the change has passed the check. */

@@ -3,7 +3,7 @@
 import { groupBy } from '../../common/group-by';
 import { wrapLine } from '../../analysis/wrap-line';
 import { joinAbridged } from '../../common/join-with-and';
-import type { Section } from '../types';
+import type { Section } from '../model/types';
 import type { Cause, CauseFinder, Outcome } from './cause-finder';
 import { describeStep } from './describe-step';
 import type { Ids } from './reruns';

@@ -16,7 +16,7 @@ import { nodesIn } from '../../analysis/state/fault-steps';
 import { describeFault } from '../format/describe-fault';
 import { renamerOf } from '../format/host-names';
 import { joinWithAnd } from '../../common/join-with-and';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 
 /**
  * Returns a text such as ` (from 9 s to 11 s: n3 crashed)`. It is empty for a step that waits for a

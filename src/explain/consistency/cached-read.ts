@@ -12,8 +12,8 @@ import {
 } from '../../analysis/trackers/invalidation-tracker';
 import { describeOperation } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
-import { durationOf, eventTimeOf, type Moment, timeOf } from '../times';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { durationOf, eventTimeOf, type Moment, timeOf } from '../format/times';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 import type { OperationEndEvent } from './stale-read';
 import type { DiagramMark } from '../diagram/model';
 

@@ -5,7 +5,7 @@ import { formatOrigin } from '../format/describe-event';
 import { formatStepName } from '../../analysis/state/fault-steps';
 import { groupsOf } from '../../common/group-by';
 import { joinWithAnd } from '../../common/join-with-and';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 
 export type Phrase = (context: ExplainContext) => string;
 

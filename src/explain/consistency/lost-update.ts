@@ -3,10 +3,10 @@
 import type { EventView } from '../../host/base/events';
 import { describeOperation } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
-import { eventTimeOf } from '../times';
+import { eventTimeOf } from '../format/times';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { OperationTrace } from '../operations/operation-trace';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 import type { OperationEndEvent } from './stale-read';
 import { resultMark } from '../diagram/marks';
 

@@ -8,19 +8,19 @@ import type { Version } from '../../host/stored-record';
 import { formatStepName } from '../../analysis/state/fault-steps';
 import type { KeyHistory, RecordChange } from '../../analysis/state/key-history';
 import { joinWithAnd } from '../../common/join-with-and';
-import { describeConditions } from '../format/node-condition';
+import { describeConditions } from '../evidence/node-condition';
 import { describeHintEnd } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import { describeFate, describeFateCause, summarizeFates } from '../network/message-fates';
 import { blamedStep, totalsOf } from '../network/obstacles';
 import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
-import { eventTimeOf, timeOf } from '../times';
+import { eventTimeOf, timeOf } from '../format/times';
 import type { References } from '../trace/message-references';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
-import type { Section, ExplainContext } from '../types';
+import type { Section, ExplainContext } from '../model/types';
 import { citesInnocent, type Finding, type Phrase } from './findings';
-import { describeLoss, describeNewDisk } from '../format/record-loss';
+import { describeLoss, describeNewDisk } from '../evidence/record-loss';
 
 export class MissedWrite {
   readonly operationTrace: OperationTrace;

@@ -1,10 +1,10 @@
 /** Describes which replicas a read used, and what each of them returned. */
 
 import type { Outcome } from '../../hash-table/messages/store-events';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 import { describeReplicaExchange } from '../operations/describe-attempt';
 import { type Attempt, hasAnswered, type OperationTrace } from '../operations/operation-trace';
-import type { ExplainContext, Section } from '../types';
+import type { ExplainContext, Section } from '../model/types';
 
 /** Returns the attempt whose result was returned to the client. */
 export function usedAttempt(

@@ -5,11 +5,11 @@
 
 import type { EventView } from '../../host/base/events';
 import { describeOperation, describeResult } from '../format/describe-event';
-import { eventTimeOf } from '../times';
+import { eventTimeOf } from '../format/times';
 import type { HintTracker } from '../hints/hint-tracker';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { OperationTrace } from '../operations/operation-trace';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 import { readPathSection, repliesUsedBy, usedAttempt } from './read-path';
 import type { OperationEndEvent } from './stale-read';
 

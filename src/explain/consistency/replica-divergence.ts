@@ -10,13 +10,13 @@ import type { Problem } from '../../history/verdict';
 import type { EventView } from '../../host/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { describeStuckRingChange } from '../operations/cluster-state';
-import type { EventAnalysis, Explainer, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../model/types';
 import { hintsSection } from '../hints/describe-hints';
 import { joinWithAnd } from '../../common/join-with-and';
 import { describeFindings, findOutages, withoutInnocent } from './findings';
 import type { MissedWrite } from './missed-write';
-import { describeValue } from '../format/record-loss';
-import { eventTimeOf, type Moment, timeOf } from '../times';
+import { describeValue } from '../evidence/record-loss';
+import { eventTimeOf, type Moment, timeOf } from '../format/times';
 import { quoteValue } from '../../common/quote-value';
 import type { DiagramMark } from '../diagram/model';
 

@@ -3,13 +3,13 @@
 import type { RingChangedEvent } from '../../history/event';
 import { nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import type { Section, ExplainContext } from '../types';
+import type { Section, ExplainContext } from '../model/types';
 import { describeMove } from '../../analysis/summary/describe-ring-change';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { Attempt } from '../operations/operation-trace';
 import { RingHistory } from '../operations/ring-history';
-import { lifecycleOf } from '../node-state';
-import { eventTimeOf, timeOf } from '../times';
+import { lifecycleOf } from '../evidence/node-state';
+import { eventTimeOf, timeOf } from '../format/times';
 import type { DiagramMark } from '../diagram/model';
 
 /** An operation name, such as `read`, and one of its attempts. */

@@ -8,8 +8,8 @@ import { abridge } from '../format/abridge';
 import { describeOperation } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
 import { joinWithAnd } from '../../common/join-with-and';
-import { eventTimeOf, type Moment, timeOf } from '../times';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { eventTimeOf, type Moment, timeOf } from '../format/times';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 import type { DiagramMark } from '../diagram/model';
 import { versionKey } from '../../history/version-key';
 

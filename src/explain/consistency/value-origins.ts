@@ -4,10 +4,10 @@ import { type Address, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import type { KeyHistory, RecordChange } from '../../analysis/state/key-history';
-import { eventTimeOf } from '../times';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { eventTimeOf } from '../format/times';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 import { describeFindings, type Finding } from './findings';
-import { describeRecovery } from '../format/record-loss';
+import { describeRecovery } from '../evidence/record-loss';
 import type { OperationEndEvent } from './stale-read';
 
 export class ValueOrigins implements Explainer {

@@ -5,8 +5,8 @@ import type { Version } from '../../host/stored-record';
 import { formatStepName, machinesOf } from '../../analysis/state/fault-steps';
 import type { KeyHistory } from '../../analysis/state/key-history';
 import { describeFault } from '../format/describe-fault';
-import { timeOf } from '../times';
-import type { ExplainContext } from '../types';
+import { timeOf } from '../format/times';
+import type { ExplainContext } from '../model/types';
 
 export function explainTimestamps(
   winner: Version,

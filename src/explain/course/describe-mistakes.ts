@@ -2,9 +2,9 @@
 
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { formatSource } from '../story/format-source';
+import { formatSource } from '../render/format-source';
 import { storyOf } from '../story/story';
-import type { Failure } from '../story/types';
+import type { Failure } from '../model/story';
 import { escapeControlCharacters } from '../../common/input-error';
 import { hasPlugins } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -1,7 +1,7 @@
 /** Arranges the most relevant marks in a grid of hosts and ticks, for a text diagram. */
 
 import type { DiagramMark, Drawing } from './model';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 
 /**
  * A diagram with fewer rows than this is padded with rows of routine events, such as normal

@@ -1,6 +1,6 @@
 /** The model of a space-time diagram. Explainers produce marks, which are drawn as text or as SVG. */
 
-import type { TickLength } from '../times';
+import type { TickLength } from '../format/times';
 import type { TrackedMessage } from '../trace/message-tracker';
 import type { HostState } from '../../analysis/state/lifecycles';
 

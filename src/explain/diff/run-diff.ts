@@ -3,7 +3,7 @@
 import type { SimulationEvent } from '../../history/event';
 import { escapeControlCharacters } from '../../common/input-error';
 import type { OutcomeDiff, Side } from './outcome-diff';
-import { type TimedPlan, timeOf } from '../times';
+import { type TimedPlan, timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import { truncateLine, wrapLine } from '../../analysis/wrap-line';
 

@@ -11,9 +11,9 @@ import { abridge } from '../format/abridge';
 import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../../analysis/summary/describe-ring-change';
-import { idSuffix, timeOf } from '../times';
+import { idSuffix, timeOf } from '../format/times';
 import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
-import type { Disruptions, ExplainContext } from '../types';
+import type { Disruptions, ExplainContext } from '../model/types';
 import type { Outage } from '../../analysis/state/lifecycles';
 import { HeldMessages } from './held-messages';
 

@@ -9,8 +9,8 @@ import { protocolOf } from '../../membership/protocols';
 import { formatStepName } from '../../analysis/state/fault-steps';
 import { joinWithAnd } from '../../common/join-with-and';
 import { blamedStep, isInnocent, totalsOf } from '../network/obstacles';
-import { durationOf } from '../times';
-import type { ExplainContext } from '../types';
+import { durationOf } from '../format/times';
+import type { ExplainContext } from '../model/types';
 
 interface InFlight {
   /** The message's key or, for a reply, the key of its request. */

@@ -2,7 +2,7 @@
 
 import type { AppCalledEvent, AppEvent, SimulationEvent } from '../../history/event';
 import { errorLineOf, formatAssertion } from '../../scenario/model/app-events';
-import { durationOf, type TickLength } from '../times';
+import { durationOf, type TickLength } from './times';
 import { CALLS_OF_FAULT } from '../../scenario/model/interrupts';
 
 const TEXT_MAX = 70;

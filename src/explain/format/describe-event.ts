@@ -14,7 +14,7 @@ import { describeAppEvent, isAppEvent } from './describe-app-event';
 import { describeFault } from './describe-fault';
 import { joinWithAnd } from '../../common/join-with-and';
 import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
-import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from '../times';
+import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from './times';
 import { pluralize } from '../../common/pluralize';
 import { describeMove, describeRejection } from '../../analysis/summary/describe-ring-change';
 import { isPlanted, isPreload } from '../../hash-table/messages/request-numbers';

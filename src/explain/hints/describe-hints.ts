@@ -1,10 +1,10 @@
 /** Describes hinted handoff in text and in the space-time diagram. */
 
-import type { Section, ExplainContext } from '../types';
+import type { Section, ExplainContext } from '../model/types';
 import type { TrackedHint } from './hint-tracker';
 import { parseAddress } from '../../host/base/address';
-import { describeNewDisk } from '../format/record-loss';
-import { eventTimeOf } from '../times';
+import { describeNewDisk } from '../evidence/record-loss';
+import { eventTimeOf } from '../format/times';
 import type { DiagramMark } from '../diagram/model';
 
 /**

@@ -6,13 +6,13 @@
 import { type HintedEvent, type HintEndedEvent, messageTypeOf } from '../../history/event';
 import { parseAddress } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import type { EventAnalysis, Explainer, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../model/types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { describeHintEnd } from './describe-hints';
 import type { TrackedHint } from './hint-tracker';
 import { MessageTracker } from '../trace/message-tracker';
-import { describeNodeState } from '../node-state';
-import { durationOf, eventTimeOf, timeOf } from '../times';
+import { describeNodeState } from '../evidence/node-state';
+import { durationOf, eventTimeOf, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
 import type { OperationResultEvent } from '../../analysis/state/write-versions';

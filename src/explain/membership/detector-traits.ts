@@ -4,7 +4,7 @@ import type { MembershipOptions } from '../../membership/core/parameters';
 import { asHeartbeat, type BuiltInMembershipOptions, protocolOf } from '../../membership/protocols';
 import type { AccrualOptions } from '../../membership/phi/accrual';
 import type { Scenario } from '../../scenario/model/scenario';
-import { durationOf } from '../times';
+import { durationOf } from '../format/times';
 
 export interface DetectorTraits {
   /** Whether the protocol sends heartbeats or refutations in a known format. */

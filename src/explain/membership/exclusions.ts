@@ -3,7 +3,7 @@
 import { type MemberEvent, toSimulationEvent } from '../../history/event';
 import { type NodeName, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import { eventTimeOf, type TickLength } from '../times';
+import { eventTimeOf, type TickLength } from '../format/times';
 
 export class Exclusions {
   /** Each such node's `removed` or `left` event. */

@@ -11,8 +11,8 @@ import {
 } from '../../membership/phi/accrual';
 import type { ArrivalWindow } from '../../membership/phi/arrival-window';
 import type { BeatMessage } from '../../membership/phi/phi-messages';
-import { durationOf } from '../times';
-import type { ExplainContext } from '../types';
+import { durationOf } from '../format/times';
+import type { ExplainContext } from '../model/types';
 
 const STATUS_KINDS = ['joined', 'returned', 'suspected', 'aliveAgain'] as const;
 

@@ -7,15 +7,15 @@ import type { LifecycleEvent, MemberEvent } from '../../history/event';
 import { type Address, type NodeName, nodeName, parseAddress } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { PROTOCOLS } from '../../membership/protocols';
-import type { EventAnalysis, Explainer, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../model/types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
-import { lastLifecycleMark } from '../node-state';
+import { lastLifecycleMark } from '../evidence/node-state';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { describeSetbacks, notableSetbacks, type Setback } from './setbacks';
 import { StaleRestart } from './stale-restart';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { DiagramMark } from '../diagram/model';
 

@@ -7,12 +7,12 @@ import { maxBy } from '../../common/max-by';
 import { messageTypeOf } from '../../history/event';
 import { type Address, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 import { describeFate } from '../network/message-fates';
 import { joinWithAnd } from '../../common/join-with-and';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { isInnocent } from '../network/obstacles';
-import { idSuffix, type Moment, timeOf } from '../times';
+import { idSuffix, type Moment, timeOf } from '../format/times';
 import { describeSetbacks, setbacksOf } from './setbacks';
 
 /** A sequence of messages, each sent in response to the previous one. */

@@ -7,8 +7,8 @@ import { ALIVE } from '../../membership/swim/table/members';
 import { UPDATE_WORDS, updateAt, type Updates } from '../../membership/swim/table/updates';
 import { describeEventWithTime } from '../format/describe-event';
 import { joinWithAnd } from '../../common/join-with-and';
-import { eventTimeOf, type Moment } from '../times';
-import type { Line, EventAnalysis, ExplainContext, Explainer } from '../types';
+import { eventTimeOf, type Moment } from '../format/times';
+import type { Line, EventAnalysis, ExplainContext, Explainer } from '../model/types';
 
 /** A change in one node's opinion of the member. */
 interface Opinion {

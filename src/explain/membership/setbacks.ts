@@ -11,10 +11,10 @@ import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../../common/join-with-and';
 import { describeFateCause, describeWait } from '../network/message-fates';
 import { isInnocent, lossOf, type Obstacle, totalsOf } from '../network/obstacles';
-import { lifecycleOf } from '../node-state';
-import { idSuffix } from '../times';
+import { lifecycleOf } from '../evidence/node-state';
+import { idSuffix } from '../format/times';
 import type { TrackedMessage } from '../trace/message-tracker';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 
 const CAUSES_MAX = 2;
 const NAMES_MAX = 3;

@@ -8,7 +8,7 @@ import type { EventView } from '../../host/base/events';
 import type { HeartbeatMessage } from '../../membership/heartbeat/heartbeat-messages';
 import { widen } from '../../membership/heartbeat/rows';
 import { stepOf } from '../../analysis/state/fault-steps';
-import { eventTimeOf, type Moment, type TimedPlan, timeOf } from '../times';
+import { eventTimeOf, type Moment, type TimedPlan, timeOf } from '../format/times';
 
 interface Heartbeat {
   readonly incarnation: number;

@@ -7,12 +7,12 @@ import type { MemberEvent, SuspicionEvent } from '../../history/event';
 import { type NodeName, parseAddress } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { LivenessTracker } from './heartbeat-timeout';
-import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, Section, ExplainContext } from '../model/types';
 import { marksOf } from '../network/message-fates';
 import type { DetectorTraits } from './detector-traits';
 import { describeDrift } from './setbacks';
 import { type SuspicionRecord, SuspicionTracker } from './suspicion-tracker';
-import { durationOf } from '../times';
+import { durationOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
 

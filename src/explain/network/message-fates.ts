@@ -3,13 +3,13 @@
 import { parseAddress } from '../../host/base/address';
 import { blamedStep, type Obstacle, obstacleOf, delaysOf } from './obstacles';
 import { LONG_SHARE, timeoutOf } from './timeouts';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
 import { stateAfter } from '../../analysis/state/lifecycles';
 import { markOf } from '../diagram/marks';
 import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
-import { durationOf, type Innocence, type TickLength, timeOf } from '../times';
+import { durationOf, type Innocence, type TickLength, timeOf } from '../format/times';
 import { describeEvent, describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
 import { pluralize } from '../../common/pluralize';

@@ -2,10 +2,10 @@
 
 import type { DroppedEvent, LostEvent } from '../../history/event';
 import { type EventView, hasKind } from '../../host/base/events';
-import type { EventAnalysis, Explainer, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../model/types';
 import { faultMarksOf, marksOf, describeFateCause } from './message-fates';
 import { MessageTracker } from '../trace/message-tracker';
-import { describeNodeState } from '../node-state';
+import { describeNodeState } from '../evidence/node-state';
 
 export class MessageLossExplainer implements Explainer {
   private readonly messages = new MessageTracker();

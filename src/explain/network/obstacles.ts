@@ -2,7 +2,7 @@
 
 import type { DropReason } from '../../host/base/events';
 import type { Place, Wait } from '../../host/base/transit';
-import type { Innocence } from '../times';
+import type { Innocence } from '../format/times';
 import type { TrackedMessage } from '../trace/message-tracker';
 
 export interface Obstacle {

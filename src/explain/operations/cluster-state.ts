@@ -10,9 +10,9 @@ import {
   describeRingChange,
   formatNodes,
 } from '../../analysis/summary/describe-ring-change';
-import { describeConditions } from '../format/node-condition';
-import { timeOf } from '../times';
-import type { ExplainContext, Section } from '../types';
+import { describeConditions } from '../evidence/node-condition';
+import { timeOf } from '../format/times';
+import type { ExplainContext, Section } from '../model/types';
 
 /** Returns a sentence about the unfinished ring change, if there is one, and what blocks it. */
 export function describeStuckRingChange(context: ExplainContext): string[] {

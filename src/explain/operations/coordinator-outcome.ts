@@ -11,7 +11,7 @@ import {
   describeReplicaExchange,
   explainAttemptOutcome,
 } from './describe-attempt';
-import type { EventAnalysis, Explainer, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../model/types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -10,12 +10,12 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
 import { describeEventWithTime } from '../format/describe-event';
 import { formatNodes } from '../../analysis/summary/describe-ring-change';
-import { describeConditions } from '../format/node-condition';
+import { describeConditions } from '../evidence/node-condition';
 import { describeFate, describeLongWait, nameOf } from '../network/message-fates';
 import { blamedStep, causeOf, isInnocent } from '../network/obstacles';
 import { LONG_SHARE, timeoutOf } from '../network/timeouts';
-import { durationOf, type TimedPlan, timeOf } from '../times';
-import type { ExplainContext } from '../types';
+import { durationOf, type TimedPlan, timeOf } from '../format/times';
+import type { ExplainContext } from '../model/types';
 import { type Blockage, type Blocker, Blockers } from './blockers';
 
 /** Maximum number of obstacles in the explanation of one operation. */

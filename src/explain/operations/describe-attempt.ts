@@ -1,16 +1,16 @@
 /** Describes one attempt at an operation: its outcome, and each replica's request and reply. */
 
 import type { Outcome } from '../../hash-table/messages/store-events';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/message-fates';
 import { joinWithAnd } from '../../common/join-with-and';
 import { marksOfHints } from '../hints/describe-hints';
 import { blamedStep, totalsOf } from '../network/obstacles';
 import { formatStepName } from '../../analysis/state/fault-steps';
 import { describeUnpairedReplies, requiredQuorumOf } from './required-quorum';
-import { describeConditions } from '../format/node-condition';
+import { describeConditions } from '../evidence/node-condition';
 import { describeStuckRingChange } from './cluster-state';
-import { describeNodeState } from '../node-state';
+import { describeNodeState } from '../evidence/node-state';
 import {
   type Attempt,
   hasAnswered,
@@ -18,7 +18,7 @@ import {
   type ReplicaExchange,
   type ReplicaResult,
 } from './operation-trace';
-import { eventTimeOf, timeOf } from '../times';
+import { eventTimeOf, timeOf } from '../format/times';
 import { quoteValue } from '../../common/quote-value';
 import type { OperationResultEvent } from '../../analysis/state/write-versions';
 import type { DiagramMark } from '../diagram/model';

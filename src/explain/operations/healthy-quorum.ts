@@ -9,9 +9,9 @@ import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../../common/join-with-and';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 import { faultTimeline } from '../../analysis/state/fault-timeline';
-import type { Explanation } from '../types';
+import type { Explanation } from '../model/types';
 import { wholeRun } from '../../run/sources/source';
 
 const FAULTS_MAX = 8;

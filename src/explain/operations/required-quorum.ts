@@ -3,7 +3,7 @@
  */
 
 import { joinWithAnd } from '../../common/join-with-and';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 import type { Attempt, OperationTrace } from './operation-trace';
 import type { PendingReplica } from './ring-history';
 

@@ -4,7 +4,7 @@ import { toSimulationEvent, type MemberEvent, type RingChangedEvent } from '../.
 import { nodeName } from '../../host/base/address';
 import type { Replacement } from '../../hash-table/ring/ring-version';
 import { type EventView, hasKind } from '../../host/base/events';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 
 /** A pending replica and the current replica that it replaces. */
 export interface PendingReplica {

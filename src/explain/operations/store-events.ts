@@ -4,7 +4,7 @@ import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { EventView } from '../../host/base/events';
 import { nameOfMessage } from '../format/message-fields';
 import { describeEvent, describeEventWithTime } from '../format/describe-event';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 import type { DiagramMark } from '../diagram/model';
 
 /** Events kept per name, so that frequent events do not crowd out rare ones. */

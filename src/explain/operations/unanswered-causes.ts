@@ -7,7 +7,7 @@ import { formatStepName } from '../../analysis/state/fault-steps';
 import type { Scenario } from '../../scenario/model/scenario';
 import { blamedStep } from '../network/obstacles';
 import { timeoutOf } from '../network/timeouts';
-import { durationOf, type TimedPlan } from '../times';
+import { durationOf, type TimedPlan } from '../format/times';
 import type { Blockage, Blocker } from './blockers';
 import { type Decider, decidersOf } from './deciding-blockers';
 import type { OpenOperation } from './operation-messages';

@@ -11,8 +11,8 @@ import { AvailabilityCheck } from '../../analysis/checks/store/availability';
 import { overdueAtEndOf } from '../../analysis/measures/overdue';
 import { joinWithAnd } from '../../common/join-with-and';
 import type { PassResult } from '../../run/task';
-import { durationOf, timedPlanOf, timeOf } from '../times';
-import type { Section } from '../types';
+import { durationOf, timedPlanOf, timeOf } from '../format/times';
+import type { Section } from '../model/types';
 import { Blockers } from './blockers';
 import { type Cause, causeOf, type Unanswered } from './unanswered-causes';
 

@@ -10,7 +10,7 @@ import {
 import type { EventView } from '../../host/base/events';
 import { describeOperation } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
-import { eventTimeOf, type TickLength } from '../times';
+import { eventTimeOf, type TickLength } from '../format/times';
 
 type End = AnsweredEvent | OutcomeEvent;
 

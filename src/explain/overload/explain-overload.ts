@@ -14,8 +14,8 @@ import { isInnocent } from '../network/obstacles';
 import { REPAIR_TYPES } from './message-purposes';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { durationOf, timeOf } from '../times';
-import type { ExplainContext, Section } from '../types';
+import { durationOf, timeOf } from '../format/times';
+import type { ExplainContext, Section } from '../model/types';
 import { type BusyQueue, Overloads } from './overloads';
 import { formatShortPercent } from '../../common/percent';
 

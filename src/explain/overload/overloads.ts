@@ -3,7 +3,7 @@
 import { type Address, isClient } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import { CLIENT_RETRY } from '../../node/client/retry-loop';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 import { MessagePurposes } from './message-purposes';
 import { type QueueWait, QueueWaits } from './queue-waits';
 import { LONG_SHARE, timeoutOf } from '../network/timeouts';

@@ -10,10 +10,10 @@ import { describeLongWait } from '../network/message-fates';
 import { blamedStep, delaysOf, isInnocent, type Obstacle, totalsOf } from '../network/obstacles';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { durationOf } from '../times';
+import { durationOf } from '../format/times';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import { isRingMessage } from '../trace/ring-traffic';
-import type { Section } from '../types';
+import type { Section } from '../model/types';
 
 /** A delay matters if it takes this share of the change's time. */
 const SHARE_MIN = 0.02;

@@ -2,7 +2,7 @@
 
 import type { LineObserver } from '../../plugins/async/loader';
 import { diffStates, snapshotOf } from '../format/state-diff';
-import type { Source } from './types';
+import type { Source } from '../model/story';
 
 /** Each line of a call costs a copy of the node's state. */
 const LINES_MAX = 500;

@@ -8,7 +8,7 @@ import type { CallObserver, LineObserver } from '../../plugins/async/loader';
 import type { HostWithMachine } from '../../plugins/running/plugin-machines';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { formatState, snapshotOf } from '../format/state-diff';
-import type { Call, CallGraph } from './call-graph';
+import type { Call, CallGraph } from '../trace/call-graph';
 import { CallRecord } from './call-record';
 import { isFault } from './select-calls';
 

@@ -13,11 +13,11 @@ import {
   valuesIn,
   wordsIn,
 } from '../format/payload';
-import { durationOf, type TickLength, timeOf } from '../times';
-import { withSource } from './format-source';
+import { durationOf, type TickLength, timeOf } from '../format/times';
+import { withSource } from '../render/format-source';
 import { stackOf } from './helpers';
 import { type Act, isSameLine, isTruncation, type Message, type SystemTrace } from './system-trace';
-import type { Detail, Source } from './types';
+import type { Detail, Source } from '../model/story';
 
 /** The number of characters for the body of a message, and for the content of a file. */
 const WIDTH = { message: 52, file: 32 };

@@ -9,9 +9,9 @@ import { describeAction, describeOperation, describeResult } from '../format/des
 import { quoteValue } from '../../common/quote-value';
 import { formatMessage } from '../format/message-fields';
 import { describeDelay, describeFateCause } from '../network/message-fates';
-import { timeOf } from '../times';
-import type { ExplainContext } from '../types';
-import type { Call, CallGraph, Message } from './call-graph';
+import { timeOf } from '../format/times';
+import type { ExplainContext } from '../model/types';
+import type { Call, CallGraph, Message } from '../trace/call-graph';
 
 const NODES_MAX = 7;
 

@@ -10,15 +10,15 @@ import { quoteValue } from '../../common/quote-value';
 import { describeFault } from '../format/describe-fault';
 import { formatMessage, formatValue } from '../format/message-fields';
 import type { Change } from '../format/state-diff';
-import type { Call, CallGraph, Message } from './call-graph';
-import type { ExplainContext } from '../types';
+import type { Call, CallGraph, Message } from '../trace/call-graph';
+import type { ExplainContext } from '../model/types';
 import { stepOf } from '../../analysis/state/fault-steps';
 import { CallDescriber } from './describe-calls';
 import type { Act, SystemTrace } from './system-trace';
 import { actionsOf, circumstancesOf } from './describe-details';
 import { isFault, type Selection } from './select-calls';
 import type { CallRecord } from './call-record';
-import type { Source, StoryStep } from './types';
+import type { Source, StoryStep } from '../model/story';
 
 /** These only open, maintain or close a connection. */
 const HANDSHAKE = /^tcp (connect|accept|window|probe|alive|end)$/;

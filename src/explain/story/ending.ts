@@ -7,11 +7,11 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { watchChanges } from './state-changes';
-import { findViolationEnd } from '../violation-end';
+import { findViolationEnd } from '../trace/violation-end';
 import { PropertyReader } from './property-reader';
 import type { Targets } from './select-calls';
 import { anchorsOf, isLiveness, StuckWatcher } from './stuck';
-import type { Failure, Read, Story } from './types';
+import type { Failure, Read, Story } from '../model/story';
 import { abbreviatePadding } from '../../scenario/parts/value-padding';
 
 export const PROPERTIES = ['invariants', 'eventually'];

@@ -5,9 +5,9 @@ import { describeOperation } from '../format/describe-event';
 import { formatMessage } from '../format/message-fields';
 import { describeFate, nameOf } from '../network/message-fates';
 import { isInnocent, lossOf } from '../network/obstacles';
-import { timeOf } from '../times';
-import type { ExplainContext } from '../types';
-import { type Call, type CallGraph, isSameOperation, type Message } from './call-graph';
+import { timeOf } from '../format/times';
+import type { ExplainContext } from '../model/types';
+import { type Call, type CallGraph, isSameOperation, type Message } from '../trace/call-graph';
 import type { Thread } from './threads';
 
 export interface Hazard {

@@ -1,7 +1,7 @@
 /** Finds the small functions that several lines call, such as `save`. Their callers say more. */
 
 import { formatSite, pathOf, type SourceSite } from '../../runtime/process-types';
-import type { Source } from './types';
+import type { Source } from '../model/story';
 
 const HELPER_LINES_MAX = 15;
 

@@ -8,7 +8,7 @@ import { RunChecks } from '../../analysis/checks/run-checks';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { type Act, SystemTrace, type Turn } from './system-trace';
-import type { Source } from './types';
+import type { Source } from '../model/story';
 
 /** What a step did, as keys that are equal across runs. Those that are code map to their place. */
 export type Marks = ReadonlyMap<string, Code | undefined>;

@@ -2,7 +2,7 @@
 
 import type { CompiledProgram } from '../../runtime/process-types';
 import type { Code } from './passing-runs';
-import type { Source } from './types';
+import type { Source } from '../model/story';
 
 /** A longer block does more than pass an error on. */
 const ERROR_BLOCK_LINES_MAX = 12;

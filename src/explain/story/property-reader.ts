@@ -9,7 +9,7 @@ import { nodeName } from '../../host/base/address';
 import { formatValue } from '../format/message-fields';
 import { formatState, snapshotOf } from '../format/state-diff';
 import { isObject, NestedReads } from './nested-reads';
-import type { Read, Story } from './types';
+import type { Read, Story } from '../model/story';
 
 /** About four lines. */
 const WHOLE_WIDTH_MAX = 280;

@@ -3,7 +3,7 @@
 import { isMessageName } from '../../host/base/segment';
 import { REPLY_SUFFIX } from '../../plugins/running/async-api';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
-import type { Call, CallGraph } from './call-graph';
+import type { Call, CallGraph } from '../trace/call-graph';
 import { type Facts, type Link, selectSteps } from './select-steps';
 import { settersOf, type Thread, threadOf, threadsAround } from './threads';
 

@@ -9,13 +9,13 @@ import { traitsOfCheck } from '../../scenario/model/check-traits';
 import { hasPlugins, hasPrograms } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { consoleOutput } from '../../simulation/leak-guard';
-import { contextOf } from '../explanation';
+import { contextOf } from '../model/context';
 import type { Change } from '../format/state-diff';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { EventTrace } from '../trace/event-trace';
-import type { Steps } from '../types';
-import { type Call, CallGraph } from './call-graph';
+import type { Steps } from '../model/types';
+import { type Call, CallGraph } from '../trace/call-graph';
 import { CallRecorder } from './call-recorder';
 import { describeSteps, type StepContext } from './describe-steps';
 import { type Ending, findEnding } from './ending';
@@ -26,7 +26,7 @@ import { isFault, selectCalls, type Selection } from './select-calls';
 import { watchChanges } from './state-changes';
 import { withSources } from './stuck';
 import { SystemTrace } from './system-trace';
-import type { Failure, Story } from './types';
+import type { Failure, Story } from '../model/story';
 
 /** A story as a section of an explanation, with the calls from which it was made. */
 export interface Telling {

@@ -10,16 +10,23 @@ import type { PluginSink, PropertyMonitor } from '../../plugins/running/property
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import { typicalLinkTicks } from '../../simulation/network/delay';
-import { contextOf } from '../explanation';
+import { contextOf } from '../model/context';
 import { formatValue } from '../format/message-fields';
 import { describeDelay, describeFateCause } from '../network/message-fates';
 import type { PassResult } from '../../run/task';
 import { EventTrace } from '../trace/event-trace';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
-import type { ExplainContext } from '../types';
+import type { ExplainContext } from '../model/types';
 import { QUALIFIER } from './describe-steps';
-import { ITEMS_MAX } from './stuck-text';
-import type { MissingMessages, NodeStep, OpenCall, StoryStep, Stuck, StuckNode } from './types';
+import { ITEMS_MAX } from '../render/stuck-text';
+import type {
+  MissingMessages,
+  NodeStep,
+  OpenCall,
+  StoryStep,
+  Stuck,
+  StuckNode,
+} from '../model/story';
 
 /** A message that takes more than this many typical latencies is late. */
 const LATE_FACTOR = 10;

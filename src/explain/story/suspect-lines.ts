@@ -1,10 +1,10 @@
 /** Lists the source lines that set a failing run apart from the runs that passed. */
 
 import { formatSite } from '../../runtime/process-types';
-import { isInPackage } from './format-source';
+import { isInPackage } from '../render/format-source';
 import type { Code, Marks, PassingRuns } from './passing-runs';
 import type { ProgramSources } from './program-sources';
-import type { Suspects } from './types';
+import type { Suspects } from '../model/story';
 
 /** The most lines of the user's files, and of all files. */
 const LINES_MAX = { own: 6, all: 10 };

@@ -14,7 +14,7 @@ import {
 } from '../../runtime/machine/system-calls';
 import { type Branch, formatSite, type SourceSite } from '../../runtime/process-types';
 import { type Framing, framingAfter } from '../format/payload';
-import { isInPackage } from './format-source';
+import { isInPackage } from '../render/format-source';
 import { Helpers } from './helpers';
 
 /** What a process did in response to one event. */

@@ -1,7 +1,7 @@
 /** Selects the handler calls behind an operation or an event, without knowing the protocol. */
 
 import type { SimulationEvent } from '../../history/event';
-import { type Call, type CallGraph, isSameOperation } from './call-graph';
+import { type Call, type CallGraph, isSameOperation } from '../trace/call-graph';
 
 export interface Thread {
   readonly subject: SimulationEvent;

@@ -4,10 +4,10 @@ import { pluralize } from '../../common/pluralize';
 import type { SimulationEvent } from '../../history/event';
 import { pluginMessagesOf } from '../../scenario/model/scenario';
 import { formatMessage } from '../format/message-fields';
-import { timeOf } from '../times';
+import { timeOf } from '../format/times';
 import { describeFateCause } from '../network/message-fates';
-import type { ExplainContext, Section } from '../types';
-import type { CallGraph, Message } from './call-graph';
+import type { ExplainContext, Section } from '../model/types';
+import type { CallGraph, Message } from '../trace/call-graph';
 import { isMessageName } from '../../host/base/segment';
 
 const LINES_MAX = 6;

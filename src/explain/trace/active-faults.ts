@@ -7,7 +7,7 @@ import { cutBetween, type LinkRule } from '../../simulation/network/links';
 import { filterOf } from '../../simulation/network/message-filter';
 import { machinesOf, nodesIn } from '../../analysis/state/fault-steps';
 import { faultTimeline } from '../../analysis/state/fault-timeline';
-import type { Moment } from '../times';
+import type { Moment } from '../format/times';
 
 interface StepSpan {
   readonly step: ResolvedFault;

@@ -10,7 +10,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { NodeConditions } from '../../analysis/state/node-conditions';
 import { RingProgress } from '../../analysis/state/ring-progress';
 import type { Lifecycles } from '../../analysis/state/lifecycles';
-import type { Moment } from '../times';
+import type { Moment } from '../format/times';
 import { RingTraffic } from './ring-traffic';
 
 /** Receives every event of the final replay of the run. */

@@ -3,10 +3,10 @@
  * each step a row.
  */
 
-import { timeOf, type TickLength } from '../../explain/times';
-import { formatSource } from '../../explain/story/format-source';
-import { outcomeOf } from '../../explain/story/format-story';
-import type { StoryStep } from '../../explain/story/types';
+import { timeOf, type TickLength } from '../../explain/format/times';
+import { formatSource } from '../../explain/render/format-source';
+import { outcomeOf } from '../../explain/render/format-story';
+import type { StoryStep } from '../../explain/model/story';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluralize } from '../../common/pluralize';
 import { wordsOf, wrapWords } from '../../common/word-wrap';

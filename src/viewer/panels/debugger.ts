@@ -1,6 +1,6 @@
 /** Steps through a failure of user code, with the state, the system calls and the source of each step. */
 
-import type { Source } from '../../explain/story/types';
+import type { Source } from '../../explain/model/story';
 import type { Shape } from '../diagram/story-diagram';
 import { element, svg } from '../ui/dom';
 import type { ViewerRun, ViewerStory } from '../worker/protocol';

@@ -1,6 +1,6 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
-import { formatSource } from '../../explain/story/format-source';
+import { formatSource } from '../../explain/render/format-source';
 import { Debugger, svgOf } from './debugger';
 import type { Shape } from '../diagram/story-diagram';
 import { drawSource, nameOfSite } from './source';

@@ -1,6 +1,6 @@
 /** Draws the state of a plug-in on each node. */
 
-import type { StoryStep } from '../../explain/story/types';
+import type { StoryStep } from '../../explain/model/story';
 import { element } from '../ui/dom';
 import type { StateTable } from '../worker/state-table';
 

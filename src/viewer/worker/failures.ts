@@ -3,16 +3,16 @@
 import { CauseFinder } from '../../explain/cause/cause-finder';
 import { failureOfCheck } from '../../explain/cause/check-failure';
 import { explainVerdict } from '../../explain/explain-check';
-import { judgeCheck } from '../../explain/judge-check';
-import { explainEvent } from '../../explain/explain-event';
+import { judgeCheck } from '../../explain/trace/judge-check';
+import { explainEvent } from '../../explain/events/explain-event';
 import type { Task } from '../../run/task';
-import { type Explanation, listsOf, type Section, sectionOf } from '../../explain/types';
+import { type Explanation, listsOf, type Section, sectionOf } from '../../explain/model/types';
 import { crashOf, hasStory, storyOf } from '../../explain/story/story';
-import { formatRead } from '../../explain/story/format-story';
-import { formatStuck } from '../../explain/story/stuck-text';
-import type { Failure, Story } from '../../explain/story/types';
+import { formatRead } from '../../explain/render/format-story';
+import { formatStuck } from '../../explain/render/stuck-text';
+import type { Failure, Story } from '../../explain/model/story';
 import { drawSequence, sequenceOfSteps } from '../diagram/story-diagram';
-import { explainTest } from '../../explain/course/explain-test';
+import { explainTest } from '../../explain/explain-test';
 import { failureOfTest } from '../../explain/course/describe-mistakes';
 import type { RunEvaluation } from '../../run/run-evaluator';
 import type { Expectation } from '../../scenario/model/expectation';
@@ -27,7 +27,7 @@ import type {
   ViewerStory,
 } from './protocol';
 import { sequenceOf } from './sequence';
-import { formatExplanation, formatLine } from '../../explain/format-explanation';
+import { formatExplanation, formatLine } from '../../explain/render/format-explanation';
 import { drive, driveInTurns } from '../../run/drive';
 import { analyze, type Source } from '../../run/sources/source';
 import { stored } from '../../run/sources/stored';

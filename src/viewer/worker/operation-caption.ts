@@ -13,7 +13,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { listOf } from '../data/describe-partition';
 import type { Conditions } from './conditions';
 import { nameOperation } from './plain-words';
-import { isSameOperation } from '../../explain/story/call-graph';
+import { isSameOperation } from '../../explain/trace/call-graph';
 
 type Start = AskedEvent | InvokedEvent;
 type End = AnsweredEvent | OutcomeEvent;

@@ -5,7 +5,7 @@ import { quoteValue } from '../../common/quote-value';
 import { describeEvent, describeResult } from '../../explain/format/describe-event';
 import { describeFault } from '../../explain/format/describe-fault';
 import { renamerOf, withHostNames } from '../../explain/format/host-names';
-import { timedPlanOf } from '../../explain/times';
+import { timedPlanOf } from '../../explain/format/times';
 import type { AnsweredEvent, EventOf, OutcomeEvent, SimulationEvent } from '../../history/event';
 import type { RunRecord } from '../../history/run';
 import { isHealable } from '../../scenario/model/fault-traits';

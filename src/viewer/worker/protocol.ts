@@ -10,7 +10,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
 import type { QueueLengths } from '../data/queue-lengths';
 import type { FaultBand } from '../data/fault-bands';
-import type { Story } from '../../explain/story/types';
+import type { Story } from '../../explain/model/story';
 import type { Shape } from '../diagram/story-diagram';
 import type { ScriptedResult } from './scripted-results';
 import type { StateTable } from './state-table';

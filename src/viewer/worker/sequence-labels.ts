@@ -5,7 +5,7 @@ import { quoteValue } from '../../common/quote-value';
 import { formatMessage, nameOfMessage } from '../../explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
-import type { TimedPlan } from '../../explain/times';
+import type { TimedPlan } from '../../explain/format/times';
 
 const MESSAGE_NAMES: Readonly<Record<string, string>> = {
   replicaReply: 'reply',

@@ -6,10 +6,10 @@
 
 import type { Outage } from '../../analysis/state/lifecycles';
 import { describeEvent } from '../../explain/format/describe-event';
-import { type Moment, type TimedPlan, timeOf, timedPlanOf } from '../../explain/times';
+import { type Moment, type TimedPlan, timeOf, timedPlanOf } from '../../explain/format/times';
 import { replay } from '../../run/replay';
 import type { Task, PassResult } from '../../run/task';
-import { type Explanation, type Diagram, sectionOf } from '../../explain/types';
+import { type Explanation, type Diagram, sectionOf } from '../../explain/model/types';
 import { type SentEvent, type SimulationEvent, toSimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { Arrow, Band, Row, Sequence } from '../diagram/story-diagram';

@@ -6,9 +6,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runScenario } from '../../../src';
 import { MECHANISMS } from '../../../src/application/production/audit/mechanisms';
-import { explainEvent } from '../../../src/explain/explain-event';
+import { explainEvent } from '../../../src/explain/events/explain-event';
 import { runPasses } from '../../../src/explain/explain-run';
-import { type EventLine, type Explanation, listsOf, sectionOf } from '../../../src/explain/types';
+import {
+  type EventLine,
+  type Explanation,
+  listsOf,
+  sectionOf,
+} from '../../../src/explain/model/types';
 import { RangeDigests } from '../../../src/hash-table/index/range-digests';
 import { AntiEntropy } from '../../../src/hash-table/repair/anti-entropy';
 import { HintedHandoff } from '../../../src/hash-table/repair/hinted-handoff';

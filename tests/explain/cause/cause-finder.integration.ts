@@ -2,7 +2,7 @@ import { CauseFinder } from '../../../src/explain/cause/cause-finder';
 import { failureOfCheck } from '../../../src/explain/cause/check-failure';
 import { causeSection, costSection, stepSections } from '../../../src/explain/cause/describe-cause';
 import { describeStep } from '../../../src/explain/cause/describe-step';
-import { judgeCheck } from '../../../src/explain/judge-check';
+import { judgeCheck } from '../../../src/explain/trace/judge-check';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { runPasses } from '../../../src/explain/explain-run';
 import { runToEnd } from '../../../src/run/run-to-end';

@@ -1,6 +1,6 @@
 /** The headline gives the mechanism of a failure, and ignores a decoy on the same nodes. */
 
-import { sectionOf } from '../../../src/explain/types';
+import { sectionOf } from '../../../src/explain/model/types';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck, explanationOf } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';

@@ -5,7 +5,7 @@
 import { runScenario } from '../../../src';
 import { explainCheck } from '../../../src/explain/explain-failure';
 import { runPasses } from '../../../src/explain/explain-run';
-import { sectionOf } from '../../../src/explain/types';
+import { sectionOf } from '../../../src/explain/model/types';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';

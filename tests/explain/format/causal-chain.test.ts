@@ -1,6 +1,6 @@
-import { describeCausalChain } from '../../../src/explain/format/causal-chain';
+import { describeCausalChain } from '../../../src/explain/evidence/causal-chain';
 import type { SimulationEvent } from '../../../src/index';
-import { formatLine } from '../../../src/explain/format-explanation';
+import { formatLine } from '../../../src/explain/render/format-explanation';
 
 function timer(id: number, name = 'period'): SimulationEvent {
   return { kind: 'timer', id, time: id, cause: id - 1, node: 'n1', timer: name, number: 0 };

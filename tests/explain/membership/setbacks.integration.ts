@@ -1,6 +1,6 @@
 /** The headline of a membership failure gives the mechanism, and leaves out a decoy on the same nodes. */
 
-import { sectionOf } from '../../../src/explain/types';
+import { sectionOf } from '../../../src/explain/model/types';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -1,9 +1,9 @@
 /** An unanswered operation is blamed on what happened to its own messages, and not on a nearby fault. */
 
-import { explainEvidence } from '../../../src/explain/check-explainers';
-import { formatLine } from '../../../src/explain/format-explanation';
+import { explainEvidence } from '../../../src/explain/checks/check-explainers';
+import { formatLine } from '../../../src/explain/render/format-explanation';
 import { UnansweredOperations } from '../../../src/explain/operations/unanswered-operations';
-import { listsOf, sectionOf } from '../../../src/explain/types';
+import { listsOf, sectionOf } from '../../../src/explain/model/types';
 import { explained, explanationOf, unwrap, withReplays } from '../../support/explained-runs';
 import { runWith } from '../../support/random-plans';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,4 +1,4 @@
-import { sectionOf } from '../../../src/explain/types';
+import { sectionOf } from '../../../src/explain/model/types';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -2,13 +2,13 @@ import {
   explainAttemptOutcome,
   describeRejection,
 } from '../../../src/explain/operations/describe-attempt';
-import type { ExplainContext } from '../../../src/explain/types';
+import type { ExplainContext } from '../../../src/explain/model/types';
 import {
   type Attempt,
   OperationTrace,
   type ReplicaExchange,
 } from '../../../src/explain/operations/operation-trace';
-import { NO_EXPLAINER } from '../../../src/explain/select-explainer';
+import { NO_EXPLAINER } from '../../../src/explain/events/select-explainer';
 import { EventTrace } from '../../../src/explain/trace/event-trace';
 import { cluster } from '../../../src/index';
 import { NO_VERSION } from '../../../src/hash-table/data/record';

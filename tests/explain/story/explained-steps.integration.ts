@@ -1,7 +1,7 @@
 import chord from '../../../examples/chord/chord';
 import gossip from '../../../examples/gossip-membership';
 import { formatMessage } from '../../../src/explain/format/message-fields';
-import { CallGraph } from '../../../src/explain/story/call-graph';
+import { CallGraph } from '../../../src/explain/trace/call-graph';
 import { EVENT_LEVELS, History } from '../../../src/history/history';
 import { fields, keyValueStore, membershipProtocol } from '../../../src/index';
 import { loadImported } from '../../../src/plugins/loading/load-plugin';

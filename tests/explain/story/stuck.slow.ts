@@ -1,8 +1,8 @@
 /** A liveness failure says where each node got stuck, and what it was waiting for. */
 
-import { formatExplanation } from '../../../src/explain/format-explanation';
-import { formatStory } from '../../../src/explain/story/format-story';
-import { judgeCheck } from '../../../src/explain/judge-check';
+import { formatExplanation } from '../../../src/explain/render/format-explanation';
+import { formatStory } from '../../../src/explain/render/format-story';
+import { judgeCheck } from '../../../src/explain/trace/judge-check';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { storyOfCheck } from '../../../src/explain/story-of-check';
 import { explanationOf, runPasses } from '../../../src/explain/explain-run';

@@ -1,6 +1,6 @@
 /** Prints a report of `explain` as text or as JSON, and writes its diagram. */
 
-import { formatExplanation, sectionsAsData } from '../../../explain/format-explanation';
+import { formatExplanation, sectionsAsData } from '../../../explain/render/format-explanation';
 import type { Task } from '../../../run/task';
 import { hasStory, storyOf } from '../../../explain/story/story';
 import { describeKnobs } from '../../../analysis/summary/describe-knobs';

@@ -3,7 +3,7 @@
 import { pluralize } from '../../../common/pluralize';
 import { CauseFinder } from '../../../explain/cause/cause-finder';
 import type { Failure } from '../../../explain/cause/reruns';
-import type { Explanation, Line, Section } from '../../../explain/types';
+import type { Explanation, Line, Section } from '../../../explain/model/types';
 import { describeNeeded } from '../../../io/reproducer-text';
 import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
 import { unlessAborted } from '../../../run/async/turns';

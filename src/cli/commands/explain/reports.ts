@@ -7,16 +7,16 @@ import {
   explainSiblings,
   explainVerdict,
 } from '../../../explain/explain-check';
-import { explainEvent } from '../../../explain/explain-event';
+import { explainEvent } from '../../../explain/events/explain-event';
 import { cureOf } from '../../../explain/explain-failure';
-import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/judge-check';
-import type { Moment } from '../../../explain/times';
+import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/trace/judge-check';
+import type { Moment } from '../../../explain/format/times';
 import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
 import { crashOf } from '../../../explain/story/story';
-import type { Failure } from '../../../explain/story/types';
+import type { Failure } from '../../../explain/model/story';
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
-import { explainTest } from '../../../explain/course/explain-test';
+import { explainTest } from '../../../explain/explain-test';
 import { describeMistakes, failureOfTest } from '../../../explain/course/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';

@@ -19,7 +19,7 @@ import { NO_LOGS } from '../../files/run-directory';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { warn } from '../../terminal/terminal';
-import { formatExplanation } from '../../../explain/format-explanation';
+import { formatExplanation } from '../../../explain/render/format-explanation';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 
 const SCENARIO = 'shrunk.yaml';

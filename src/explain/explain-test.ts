@@ -1,15 +1,15 @@
 /** Explains the result of one test of the course's rubric. */
 
-import { explainEvidence } from '../check-explainers';
-import { explainVerdict } from '../explain-check';
-import { judgeCheck } from '../judge-check';
-import { replay } from '../../run/replay';
-import type { Task } from '../../run/task';
-import { explainWholeRun } from '../explanation';
-import { type Explanation, headline } from '../types';
-import type { Scenario } from '../../scenario/model/scenario';
-import { StoreMistakes } from './store-mistakes';
-import { wholeRun } from '../../run/sources/source';
+import { explainEvidence } from './checks/check-explainers';
+import { explainVerdict } from './explain-check';
+import { judgeCheck } from './trace/judge-check';
+import { replay } from '../run/replay';
+import type { Task } from '../run/task';
+import { explainWholeRun } from './events/explanation';
+import { type Explanation, headline } from './model/types';
+import type { Scenario } from '../scenario/model/scenario';
+import { StoreMistakes } from './course/store-mistakes';
+import { wholeRun } from '../run/sources/source';
 
 /** The checks that find the same problems as each membership test, most specific first. */
 const CHECKS: Readonly<Record<string, readonly string[]>> = {

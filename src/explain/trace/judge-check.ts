@@ -1,16 +1,16 @@
 /** Evaluates the checks of one name, with the details that their explanations need. */
 
-import { EVENT_LEVELS } from '../history/history';
-import type { EventView } from '../host/base/events';
-import type { RunRecord } from '../history/run';
-import { NOTHING_TO_CHECK, type Problem, type Verdict } from '../history/verdict';
-import type { Expectation } from '../scenario/model/expectation';
-import type { Scenario } from '../scenario/model/scenario';
-import { Expectations } from '../analysis/checks/expectations';
-import { defaultChecksOf } from '../analysis/checks/run-checks';
-import { replay } from '../run/replay';
-import type { Task } from '../run/task';
-import { wholeRun } from '../run/sources/source';
+import { EVENT_LEVELS } from '../../history/history';
+import type { EventView } from '../../host/base/events';
+import type { RunRecord } from '../../history/run';
+import { NOTHING_TO_CHECK, type Problem, type Verdict } from '../../history/verdict';
+import type { Expectation } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
+import { Expectations } from '../../analysis/checks/expectations';
+import { defaultChecksOf } from '../../analysis/checks/run-checks';
+import { replay } from '../../run/replay';
+import type { Task } from '../../run/task';
+import { wholeRun } from '../../run/sources/source';
 
 export interface JudgedCheck {
   readonly run: RunRecord;

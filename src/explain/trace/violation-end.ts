@@ -1,9 +1,9 @@
 /** An eventual property fails because of where the nodes got stuck, not where it became false. */
 
-import type { EventView } from '../host/base/events';
-import { EVENT_LEVELS } from '../history/history';
-import { replay } from '../run/replay';
-import type { Task } from '../run/task';
+import type { EventView } from '../../host/base/events';
+import { EVENT_LEVELS } from '../../history/history';
+import { replay } from '../../run/replay';
+import type { Task } from '../../run/task';
 
 /**
  * Returns the ID of the last event before the tick in which a property held again, or Infinity if

@@ -6,11 +6,11 @@ import { wordsOf, wrapWords } from '../../common/word-wrap';
 import type { Scenario } from '../../scenario/model/scenario';
 import { abridge } from '../format/abridge';
 import { formatChange } from '../format/state-diff';
-import { type TickLength, timeOf } from '../times';
+import { type TickLength, timeOf } from '../format/times';
 import { BREAK, truncateLine, WIDTH, wrapLine } from '../../analysis/wrap-line';
 import { formatSource, withSource } from './format-source';
 import { formatStuck } from './stuck-text';
-import type { Read, Story, StoryStep } from './types';
+import type { Read, Story, StoryStep } from '../model/story';
 
 const ITEMS_MAX = 5;
 const READS_MAX = 3;

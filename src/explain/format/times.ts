@@ -3,9 +3,9 @@
  * and ticks otherwise.
  */
 
-import type { RunRecord } from '../history/run';
-import { formatTime, formatDuration } from '../common/time-format';
-import type { PassResult } from '../run/task';
+import type { RunRecord } from '../../history/run';
+import { formatTime, formatDuration } from '../../common/time-format';
+import type { PassResult } from '../../run/task';
 
 export interface TickLength {
   /**

@@ -1,14 +1,14 @@
 /** The value that explainers produce and renderers read. */
 
-import type { SimulationEvent } from '../history/event';
-import type { Scenario } from '../scenario/model/scenario';
-import type { EventTrace, TraceObserver } from './trace/event-trace';
-import type { ActiveFaults } from './trace/active-faults';
-import type { Outage } from '../analysis/state/lifecycles';
-import type { Moment, TimedPlan } from './times';
-import type { DiagramMark, Drawing } from './diagram/model';
-import type { Story } from './story/types';
-import type { ConflictTimeline } from '../analysis/linearizability/format-conflict';
+import type { SimulationEvent } from '../../history/event';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { EventTrace, TraceObserver } from '../trace/event-trace';
+import type { ActiveFaults } from '../trace/active-faults';
+import type { Outage } from '../../analysis/state/lifecycles';
+import type { Moment, TimedPlan } from '../format/times';
+import type { DiagramMark, Drawing } from '../diagram/model';
+import type { Story } from './story';
+import type { ConflictTimeline } from '../../analysis/linearizability/format-conflict';
 
 /** Why an event happened or a check failed. Each renderer selects its sections by their roles. */
 export type Explanation = readonly AnySection[];

@@ -1,14 +1,14 @@
 /** Describes whether a node was up, down or paused, and which fault step caused that. */
 
-import type { SimulationEvent } from '../history/event';
-import { parseAddress } from '../host/base/address';
-import type { ExplainContext } from './types';
-import { stepOf } from '../analysis/state/fault-steps';
-import { timeOf } from './times';
-import { describeEventWithTime } from './format/describe-event';
-import { stateAfter } from '../analysis/state/lifecycles';
-import type { DiagramMark } from './diagram/model';
-import { markOf } from './diagram/marks';
+import type { SimulationEvent } from '../../history/event';
+import { parseAddress } from '../../host/base/address';
+import type { ExplainContext } from '../model/types';
+import { stepOf } from '../../analysis/state/fault-steps';
+import { timeOf } from '../format/times';
+import { describeEventWithTime } from '../format/describe-event';
+import { stateAfter } from '../../analysis/state/lifecycles';
+import type { DiagramMark } from '../diagram/model';
+import { markOf } from '../diagram/marks';
 
 /** Maximum number of changes of state in one sentence. The disruptions list all of them. */
 const CHANGES_MAX = 3;

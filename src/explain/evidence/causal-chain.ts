@@ -1,9 +1,9 @@
 /** Describes a causal chain, merging related and repeated events into single lines. */
 
 import type { SimulationEvent } from '../../history/event';
-import { type TimedPlan, timeOf } from '../times';
-import { formatStepSuffix, describeEvent } from './describe-event';
-import type { EventLine, Line } from '../types';
+import { type TimedPlan, timeOf } from '../format/times';
+import { formatStepSuffix, describeEvent } from '../format/describe-event';
+import type { EventLine, Line } from '../model/types';
 
 /** Number of most recent steps to show when a causal chain is too long to print in full. */
 const LATEST_SHOWN = 10;

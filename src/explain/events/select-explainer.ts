@@ -1,23 +1,23 @@
 /** Selects the explainer for each kind of event. */
 
-import { MECHANISMS } from '../application/production/audit/mechanisms';
-import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../history/event';
-import { asHeartbeat } from '../membership/protocols';
-import { hasBuiltInInvariants } from '../scenario/model/under-test';
-import type { Scenario } from '../scenario/model/scenario';
-import type { Ancestry } from './trace/ancestry';
-import { ClientOutcomeExplainer } from './operations/client-outcome';
-import { HintExplainer } from './hints/hint-explainer';
-import { MessageLossExplainer } from './network/message-loss';
-import { HeartbeatTimeoutExplainer } from './membership/heartbeat-timeout';
-import { CoordinatorOutcomeExplainer } from './operations/coordinator-outcome';
-import { StoreEventExplainer } from './operations/store-events';
+import { MECHANISMS } from '../../application/production/audit/mechanisms';
+import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../../history/event';
+import { asHeartbeat } from '../../membership/protocols';
+import { hasBuiltInInvariants } from '../../scenario/model/under-test';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { Ancestry } from '../trace/ancestry';
+import { ClientOutcomeExplainer } from '../operations/client-outcome';
+import { HintExplainer } from '../hints/hint-explainer';
+import { MessageLossExplainer } from '../network/message-loss';
+import { HeartbeatTimeoutExplainer } from '../membership/heartbeat-timeout';
+import { CoordinatorOutcomeExplainer } from '../operations/coordinator-outcome';
+import { StoreEventExplainer } from '../operations/store-events';
 import { NodeInvariantExplainer } from './node-invariant';
-import { RumorExplainer } from './membership/rumor';
-import { SwimSuspicionExplainer } from './membership/swim-suspicion';
-import type { EventAnalysis, Explainer } from './types';
-import type { HintTracker } from './hints/hint-tracker';
-import { hasProbes, detectorTraitsOf } from './membership/detector-traits';
+import { RumorExplainer } from '../membership/rumor';
+import { SwimSuspicionExplainer } from '../membership/swim-suspicion';
+import type { EventAnalysis, Explainer } from '../model/types';
+import type { HintTracker } from '../hints/hint-tracker';
+import { hasProbes, detectorTraitsOf } from '../membership/detector-traits';
 
 const ROUNDS_MAX = 10_000;
 const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };

@@ -1,12 +1,12 @@
 /** Renders an explanation as text of 80 columns. */
 
-import { escapeControlCharacters } from '../common/input-error';
-import { formatTimeline } from '../analysis/linearizability/format-conflict';
-import { renderDiagram } from './diagram/text';
-import { formatStoryInFull } from './story/format-story';
-import { type AnySection, type Explanation, type Line, sectionOf } from './types';
-import { type TickLength, timeOf } from './times';
-import { wrapLine } from '../analysis/wrap-line';
+import { escapeControlCharacters } from '../../common/input-error';
+import { formatTimeline } from '../../analysis/linearizability/format-conflict';
+import { renderDiagram } from '../diagram/text';
+import { formatStoryInFull } from './format-story';
+import { type AnySection, type Explanation, type Line, sectionOf } from '../model/types';
+import { type TickLength, timeOf } from '../format/times';
+import { wrapLine } from '../../analysis/wrap-line';
 
 const EVENT_FLAG = '--event';
 

@@ -3,24 +3,24 @@
  * lists what the node last did with the key or member in question, and with the invariant's mechanism.
  */
 
-import type { Mechanism } from '../application/production/audit/mechanisms';
-import { groupsOf } from '../common/group-by';
-import { quoteValue } from '../common/quote-value';
+import type { Mechanism } from '../../application/production/audit/mechanisms';
+import { groupsOf } from '../../common/group-by';
+import { quoteValue } from '../../common/quote-value';
 import {
   type EventOf,
   messageTypeOf,
   type SimulationEvent,
   toSimulationEvent,
-} from '../history/event';
-import { nodeName, parseAddress } from '../host/base/address';
-import { type EventView, hasKind } from '../host/base/events';
-import { markOf } from './diagram/marks';
-import { describeEvent, describeEventWithTime } from './format/describe-event';
-import { describeFate, marksOf, nameOf } from './network/message-fates';
-import { describeTrigger } from './operations/store-events';
-import { keysOf, requestOf } from './trace/message-references';
-import { MessageTracker, type TrackedMessage } from './trace/message-tracker';
-import type { EventAnalysis, ExplainContext, Explainer } from './types';
+} from '../../history/event';
+import { nodeName, parseAddress } from '../../host/base/address';
+import { type EventView, hasKind } from '../../host/base/events';
+import { markOf } from '../diagram/marks';
+import { describeEvent, describeEventWithTime } from '../format/describe-event';
+import { describeFate, marksOf, nameOf } from '../network/message-fates';
+import { describeTrigger } from '../operations/store-events';
+import { keysOf, requestOf } from '../trace/message-references';
+import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
+import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 
 /** Maximum number of the subject's events, of its messages, and of other steps. */
 const SHOWN_MAX = 5;

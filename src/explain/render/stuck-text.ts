@@ -4,9 +4,9 @@ import { groupsOf } from '../../common/group-by';
 import { pluralize } from '../../common/pluralize';
 import { abridge } from '../format/abridge';
 import { cutText } from '../format/state-diff';
-import { durationOf, type TickLength, timeOf } from '../times';
+import { durationOf, type TickLength, timeOf } from '../format/times';
 import { withSource } from './format-source';
-import type { MissingMessages, NodeStep, OpenCall, Stuck, StuckNode } from './types';
+import type { MissingMessages, NodeStep, OpenCall, Stuck, StuckNode } from '../model/story';
 
 export const ITEMS_MAX = 3;
 const STATE_WIDTH = 70;

@@ -1,6 +1,6 @@
 /** Names a line of the user's code in a report. */
 
-import type { Source } from './types';
+import type { Source } from '../model/story';
 
 const PACKAGES = 'node_modules/';
 

@@ -2,13 +2,13 @@
  * Combines an event's causal chain, the active faults and an explainer's findings into a report.
  */
 
-import type { SimulationEvent } from '../history/event';
-import { type Address, parseAddress } from '../host/base/address';
-import type { EventView } from '../host/base/events';
-import type { Scenario } from '../scenario/model/scenario';
-import { chainSteps, describeCausalChain, isSameTimer } from './format/causal-chain';
-import { describeFault } from './format/describe-fault';
-import { EventTrace } from './trace/event-trace';
+import type { SimulationEvent } from '../../history/event';
+import { type Address, parseAddress } from '../../host/base/address';
+import type { EventView } from '../../host/base/events';
+import type { Scenario } from '../../scenario/model/scenario';
+import { chainSteps, describeCausalChain, isSameTimer } from '../evidence/causal-chain';
+import { describeFault } from '../format/describe-fault';
+import { EventTrace } from '../trace/event-trace';
 import {
   type EventAnalysis,
   type ExplainContext,
@@ -16,22 +16,22 @@ import {
   type Explanation,
   headline,
   type Line,
-} from './types';
-import { lifecycleOf } from './node-state';
-import { clusterStateSection } from './operations/cluster-state';
-import { ActiveFaults } from './trace/active-faults';
-import { formatStepName, stepOf } from '../analysis/state/fault-steps';
-import { eventTimeOf, idSuffix, timeOf } from './times';
-import { formatHeadline } from './format/describe-event';
-import { findDisruptions } from './disruptions/disruptions';
-import { explainOverload } from './overload/explain-overload';
-import { replay } from '../run/replay';
-import type { Task, PassResult } from '../run/task';
+} from '../model/types';
+import { lifecycleOf } from '../evidence/node-state';
+import { clusterStateSection } from '../operations/cluster-state';
+import { contextOf } from '../model/context';
+import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
+import { eventTimeOf, idSuffix, timeOf } from '../format/times';
+import { formatHeadline } from '../format/describe-event';
+import { findDisruptions } from '../disruptions/disruptions';
+import { explainOverload } from '../overload/explain-overload';
+import { replay } from '../../run/replay';
+import type { Task, PassResult } from '../../run/task';
 import { NO_EXPLAINER } from './select-explainer';
-import type { Drawing } from './diagram/model';
-import { SENTENCE_END } from './first-screen';
-import { markOf } from './diagram/marks';
-import { pluralize } from '../common/pluralize';
+import type { Drawing } from '../diagram/model';
+import { SENTENCE_END } from '../render/first-screen';
+import { markOf } from '../diagram/marks';
+import { pluralize } from '../../common/pluralize';
 
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
@@ -247,23 +247,6 @@ function withoutRepeats(sections: Explanation): Explanation {
 
 export function keyOf(event: object | undefined): string | undefined {
   return (event as { readonly key?: string } | undefined)?.key;
-}
-
-export function contextOf(
-  scenario: Scenario,
-  { plan, omitsIds, innocent }: PassResult,
-  trace: EventTrace,
-): ExplainContext {
-  const changes = new ActiveFaults(plan, trace.changes);
-  return {
-    scenario,
-    faults: plan.faults,
-    tickMicros: scenario.tickMicros,
-    trace,
-    changes,
-    omitsIds,
-    innocent,
-  };
 }
 
 /**

@@ -1,17 +1,17 @@
 /** Explains a failed `replicasAgree` check by replaying the run. */
 
-import { SinkRegistry } from '../analysis/checks/sink-registry';
-import { differingKeys } from '../analysis/checks/store/replicas-agree';
-import { KeyHistory } from '../analysis/state/key-history';
-import type { Version } from '../host/stored-record';
-import { laterVersion, NO_VERSION } from '../hash-table/data/record';
-import type { Scenario } from '../scenario/model/scenario';
-import type { Explanation } from './types';
-import { explainWith, findWrite, firstPass, traceWrite } from './explain-event';
-import { replay } from '../run/replay';
-import type { Task } from '../run/task';
-import { ReplicaDivergenceExplainer } from './consistency/replica-divergence';
-import { wholeRun } from '../run/sources/source';
+import { SinkRegistry } from '../../analysis/checks/sink-registry';
+import { differingKeys } from '../../analysis/checks/store/replicas-agree';
+import { KeyHistory } from '../../analysis/state/key-history';
+import type { Version } from '../../host/stored-record';
+import { laterVersion, NO_VERSION } from '../../hash-table/data/record';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { Explanation } from '../model/types';
+import { explainWith, findWrite, firstPass, traceWrite } from '../events/explain-event';
+import { replay } from '../../run/replay';
+import type { Task } from '../../run/task';
+import { ReplicaDivergenceExplainer } from '../consistency/replica-divergence';
+import { wholeRun } from '../../run/sources/source';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if

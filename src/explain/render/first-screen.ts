@@ -1,8 +1,8 @@
 /** Keeps the cause, what happened and how within the first screen of an explanation. */
 
 import { formatExplanation } from './format-explanation';
-import type { TickLength } from './times';
-import { type AnySection, type Explanation, headline } from './types';
+import type { TickLength } from '../format/times';
+import { type AnySection, type Explanation, headline } from '../model/types';
 
 const LINES_MAX = 15;
 export const SENTENCE_END = /(?<=\.) (?=\S)/;

@@ -7,7 +7,7 @@ import { joinWithAnd } from '../../common/join-with-and';
 import { MessageLoadCounter } from '../network/message-load';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { type Explanation, headline } from '../types';
+import { type Explanation, headline } from '../model/types';
 import { wholeRun } from '../../run/sources/source';
 
 /** The settings of `cluster.membership` that decide how often each type of message is sent. */

@@ -4,7 +4,7 @@ import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import { nodeName } from '../../host/base/address';
 import { type EventView, withoutMessage } from '../../host/base/events';
 import type { RequestId } from '../../hash-table/messages/store-messages';
-import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
+import { MessageTracker, type TrackedMessage } from './message-tracker';
 
 /** A call of a handler, together with the callbacks of the disk operations that it started. */
 export interface Call {

@@ -2,8 +2,8 @@
 
 import { parseAddress } from '../../host/base/address';
 import type { Condition } from '../../analysis/state/node-conditions';
-import type { ExplainContext } from '../types';
-import { eventTimeOf } from '../times';
+import type { ExplainContext } from '../model/types';
+import { eventTimeOf } from '../format/times';
 
 const DATA_LOSSES = {
   wiped: 'was wiped and restarted',

@@ -1,35 +1,35 @@
 /** Maps each check to its explainer. Most explain the first event that the check cites. */
 
-import { type Address, allNodes, nodeName } from '../host/base/address';
-import type { EventView } from '../host/base/events';
-import type { CheckOptions } from '../scenario/generated/validators';
-import type { Expectation } from '../scenario/model/expectation';
-import { traitsOfCheck } from '../scenario/model/check-traits';
-import type { Scenario } from '../scenario/model/scenario';
-import { explainAppEvent } from './apps/explain-apps';
-import { type Evidence, explainEvent, explainWith, firstPass } from './explain-event';
-import type { JudgedCheck } from './judge-check';
-import { replay } from '../run/replay';
-import type { Task } from '../run/task';
+import { type Address, allNodes, nodeName } from '../../host/base/address';
+import type { EventView } from '../../host/base/events';
+import type { CheckOptions } from '../../scenario/generated/validators';
+import type { Expectation } from '../../scenario/model/expectation';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
+import type { Scenario } from '../../scenario/model/scenario';
+import { explainAppEvent } from '../apps/explain-apps';
+import { type Evidence, explainEvent, explainWith, firstPass } from '../events/explain-event';
+import type { JudgedCheck } from '../trace/judge-check';
+import { replay } from '../../run/replay';
+import type { Task } from '../../run/task';
 import { explainReplicas } from './explain-replicas';
-import { explainWholeRun } from './explanation';
+import { explainWholeRun } from '../events/explanation';
 import {
   explainDetectionTime,
   explainUnjoinedReplica,
   explainViews,
   findFalseAlarm,
-} from './membership/explain-membership';
-import { explainLoad } from './membership/explain-load';
-import { explainHealthyQuorum } from './operations/healthy-quorum';
-import { explainOverdue } from './operations/overdue-operation';
-import { UnansweredOperations } from './operations/unanswered-operations';
-import { explainSlowRingChange } from './overload/slow-ring-change';
-import { NO_EXPLAINER } from './select-explainer';
-import type { Telling } from './story/story';
-import { type Explanation, headline } from './types';
-import { findViolationEnd } from './violation-end';
-import { LinearizableCheck } from '../analysis/checks/store/linearizable';
-import { wholeRun } from '../run/sources/source';
+} from './explain-membership';
+import { explainLoad } from './explain-load';
+import { explainHealthyQuorum } from '../operations/healthy-quorum';
+import { explainOverdue } from './overdue-operation';
+import { UnansweredOperations } from '../operations/unanswered-operations';
+import { explainSlowRingChange } from '../overload/slow-ring-change';
+import { NO_EXPLAINER } from '../events/select-explainer';
+import type { Telling } from '../story/story';
+import { type Explanation, headline } from '../model/types';
+import { findViolationEnd } from '../trace/violation-end';
+import { LinearizableCheck } from '../../analysis/checks/store/linearizable';
+import { wholeRun } from '../../run/sources/source';
 
 type Named<Check> = Extract<Expectation, { readonly check: Check }>;
 

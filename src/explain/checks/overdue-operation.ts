@@ -2,11 +2,11 @@
 
 import type { AnsweredEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
-import { explainWith, firstPass } from '../explain-event';
+import { explainWith, firstPass } from '../events/explain-event';
 import type { Task } from '../../run/task';
-import { timeOf } from '../times';
-import type { Explainer, Explanation } from '../types';
-import { OperationBlockers } from './deciding-blockers';
+import { timeOf } from '../format/times';
+import type { Explainer, Explanation } from '../model/types';
+import { OperationBlockers } from '../operations/deciding-blockers';
 
 /**
  * @param start ID of the event that began the operation

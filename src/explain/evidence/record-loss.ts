@@ -7,10 +7,10 @@ import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import { formatStepName, nodesIn, stepOf } from '../../analysis/state/fault-steps';
 import type { KeyHistory, RecordChange } from '../../analysis/state/key-history';
-import { describeAction, describeOperation, formatOrigin } from './describe-event';
+import { describeAction, describeOperation, formatOrigin } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
-import { eventTimeOf, type Moment } from '../times';
-import type { ExplainContext } from '../types';
+import { eventTimeOf, type Moment } from '../format/times';
+import type { ExplainContext } from '../model/types';
 
 /** Returns a predicate that fits one node or several: `purged the tombstone at 9 s (event 7)`. */
 export function describeLoss(
