@@ -231,6 +231,11 @@ export class ResultAccumulator {
     if (found.reads) this.reads = mergeReads([...this.reads, ...found.reads]);
   }
 
+  /** Returns the runs so far that failed in this way. */
+  groupOf(failure: Failure): FailureGroup | undefined {
+    return this.failures.get(identityKey(failure));
+  }
+
   results(): SearchResults {
     return {
       runs: this.runs,

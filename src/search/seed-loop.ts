@@ -2,7 +2,7 @@
 
 import { pause, showProgress, type Task } from '../run/task';
 import type { Scenario } from '../scenario/model/scenario';
-import type { SearchResults, SeedResult } from './outcomes';
+import type { FailureGroup, SearchResults, SeedResult } from './outcomes';
 import { NO_RESULTS, ResultAccumulator } from './results';
 
 export interface SeedPlan {
@@ -18,6 +18,15 @@ export interface SeedPlan {
    * Workers may then still return the results of later seeds.
    */
   readonly resultOf: (seed: number) => Task<FinishedSeed | undefined>;
+  /** Called after each seed that does not end the search. */
+  readonly onProgress?: (progress: SearchProgress) => void;
+}
+
+export interface SearchProgress {
+  /** Returns the results so far, which have no gaps. */
+  readonly results: () => SearchResults;
+  /** The failure of the latest seed, if no earlier seed failed in the same way. */
+  readonly newFailure: FailureGroup | undefined;
 }
 
 export interface FinishedSeed {
@@ -62,7 +71,12 @@ export function* runSeeds(plan: SeedPlan): Task<Findings> {
         return { found: results.results(), stoppedBy: 'hang', firstFailed };
       if (failure !== undefined && failsFast)
         return { found: results.results(), stoppedBy: 'failure', firstFailed };
-      yield* pause(bar, ++done);
+      if (++done < count) {
+        const group = failure && results.groupOf(failure);
+        const newFailure = group?.runs === 1 ? group : undefined;
+        plan.onProgress?.({ results: () => results.results(), newFailure });
+      }
+      yield* pause(bar, done);
     }
   } finally {
     bar.stop();

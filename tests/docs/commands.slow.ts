@@ -1,7 +1,12 @@
 /** Runs the commands of each page in order, in one directory, and compares the output shown. */
 
 import { runCliCommand } from '../support/run-cli';
-import { ROOT, tempDirectoryPerTest, type Result } from '../support/cli-program';
+import {
+  ROOT,
+  tempDirectoryPerTest,
+  withoutAnnouncements,
+  type Result,
+} from '../support/cli-program';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../support/documents';
@@ -70,7 +75,8 @@ test.each(PAGES)('the commands in %s work as documented', async (document) => {
       )
         ? 1
         : 0;
-      expect({ command, code, stderr, missing: missingExcerpts(output, stdout) }).toEqual({
+      const missing = missingExcerpts(output, stdout);
+      expect({ command, code, stderr: withoutAnnouncements(stderr), missing }).toEqual({
         command,
         code: expectedCode,
         stderr: '',

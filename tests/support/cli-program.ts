@@ -106,6 +106,11 @@ export class TempDirectory {
 
 type ProcessOutput = Pick<SpawnSyncReturns<string>, 'status' | 'stdout' | 'stderr'>;
 
+/** Removes from stderr the failures that a search printed while it was running. */
+export function withoutAnnouncements(stderr: string): string {
+  return stderr.replaceAll(/^Seed \d+ failed: .*\n {2}Replay: .*\n/gm, '');
+}
+
 /** The output and exit code of a command. */
 export class Result {
   readonly code: number | null;

@@ -1,4 +1,4 @@
-import { tempDirectoryPerTest } from '../../support/cli-program';
+import { tempDirectoryPerTest, withoutAnnouncements } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 import { JestProject } from '../../jest/support/jest-project';
 
@@ -59,7 +59,7 @@ async function output(code: string, yaml: string, command: string) {
   a.here.write('mine.js', code);
   a.here.write('mine.yaml', yaml);
   const { stdout, stderr } = await runCli(a.here, ...command.split(' '));
-  return (stdout + stderr).replaceAll(/ +/g, ' ');
+  return (stdout + withoutAnnouncements(stderr)).replaceAll(/ +/g, ' ');
 }
 
 test('a timed run shows the steps behind the values that the property read', async () => {

@@ -10,6 +10,7 @@ import {
   countOf,
   hasOtherGenerator,
   type MergedSearch,
+  type Search,
   type SeedRange,
 } from '../../../search/saved-search';
 import { skippedChecks } from '../../../search/generate/checks';
@@ -19,7 +20,7 @@ import { distinctStatesOf, exploredLines } from '../../../search/order/explored'
 import { formatJson } from '../../terminal/json';
 import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
-import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
+import { loadColors, print, printLine, printProse, warn } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
 import { describeNeeded, reproducerLines } from '../../../io/reproducer-text';
 import type { SearchReport } from '../../../search/search-report';
@@ -64,6 +65,14 @@ export function printSearchJson(
   const all = { runs, passed, unknown, excused, ...groups, ...tested, ...limits };
   const catches = found.catches && { unusedCatches: unusedCatches(found) };
   printLine(formatJson({ ...all, ...catches, coverage: { ...coverage, explored } }));
+}
+
+/** Prints a failure while the search goes on. It uses stderr, because stdout is for the report. */
+export function announceFailure(failure: FailureGroup, search: Search): void {
+  const { seed, check } = failure;
+  warn(escapeControlCharacters(`Seed ${seed} failed: ${check}: ${exampleOf(failure)}`));
+  const { replay } = replayOnly(failure, search);
+  if (replay !== undefined) warn(`  Replay: ${replay}`);
 }
 
 /** Prints a report as text. Shrinking takes a while, so a failure can be printed before it is shrunk. */
@@ -176,12 +185,13 @@ export function formatSeedRange(range: SeedRange): string {
 }
 
 function printGroup(title: string, group: FailureGroup, all: number): void {
-  const { reason, example = reason, runs, seed, crash } = group;
+  const where = `in ${formatShare(group.runs, all)} (first seed: ${group.seed})`;
+  printLine(escapeControlCharacters(`${title}, ${where}: ${exampleOf(group)}`));
+}
+
+function exampleOf({ reason, example = reason, crash }: FailureGroup): string {
   // The line of an exception says more than the event that the simulator was handling.
-  const text =
-    crash?.isHang === false ? example.replace(/(?<=:\d+\)), in event \d+: .*/, '') : example;
-  const where = `in ${formatShare(runs, all)} (first seed: ${seed})`;
-  printLine(escapeControlCharacters(`${title}, ${where}: ${text}`));
+  return crash?.isHang === false ? example.replace(/(?<=:\d+\)), in event \d+: .*/, '') : example;
 }
 
 function printCommands({ replay, explain, view, shrink }: Commands, isShrunk = false): void {

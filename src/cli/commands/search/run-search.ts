@@ -2,13 +2,7 @@
 
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
 import type { SearchResults } from '../../../search/outcomes';
-import {
-  countOf,
-  type Search,
-  mergeShards,
-  type SavedSearch,
-  searchFile,
-} from '../../../search/saved-search';
+import { countOf, type Search, mergeShards, type SavedSearch } from '../../../search/saved-search';
 import { formatLcov, validateCoverage } from '../../../search/lcov';
 import { describeSubject } from '../../../search/subject';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
@@ -19,12 +13,12 @@ import { requirePositionals } from '../../flags/command';
 import { interceptNextSignal } from '../../../os/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
 import { tuneForManyRuns } from '../../process/tune-engine';
-import { formatJson } from '../../terminal/json';
-import { SingleOutputFile } from '../../files/single-output-file';
+import type { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { formatCommand, formatFlag, printWarnings } from '../../files/scenario-file';
 import { readSearchFile, readUnchangedScenario, withCodeDigest } from './search-file';
-import { formatSeedRange } from './print-search';
+import { announceFailure, formatSeedRange, PRINTED_MAX } from './print-search';
+import { type ResultFile, SearchSaver } from './search-saver';
 import {
   parseSearchedFile,
   searchJob,
@@ -35,7 +29,7 @@ import {
 import { printLine } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
 import { wait } from '../../../run/task';
-import { type FinishedSeed, runSeeds } from '../../../search/seed-loop';
+import { type FinishedSeed, runSeeds, type SearchProgress } from '../../../search/seed-loop';
 import { driveCommand } from '../../runs/drive-command';
 import { formatSearchCommand, type Searched } from './search-commands';
 import { shrinkAndPrint } from './shrink-and-print';
@@ -55,8 +49,7 @@ interface SearchRunOptions {
   readonly shrinks: boolean;
   readonly failFast: boolean;
   readonly maxMs: number;
-  /** The result file. */
-  readonly kept: SingleOutputFile | undefined;
+  readonly kept: ResultFile | undefined;
   /** The file of `--coverage`. */
   readonly lcov: SingleOutputFile | undefined;
   /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
@@ -75,8 +68,7 @@ export async function searchSeeds(
   printWarnings(warnings);
   const scenario = scenarioFor(String(firstSeed));
   if (lcov !== undefined) requireMeasured(lcov, scenario, begun.found);
-  const saved =
-    kept === undefined ? search : withGenerator(begun, withCodeDigest(search, scenario), scenario);
+  const saver = kept && startSaving(kept, begun, scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
   if (!isJson) printTitle(scenario, formatSeedRange(part) + shard);
   const left = countOf(part) - begun.found.runs;
@@ -95,9 +87,10 @@ export async function searchSeeds(
   const answers = runTasks(searchJob, searched, left, threads, signals, triesFirst);
   const resultOf = () => wait(() => nextResult(answers, searched, scenarioFor));
   const plan = { firstSeed, count: left, before: begun.found, failsFast: failFast, resultOf };
-  const findings = await driveCommand(runSeeds(plan)).finally(() => answers.return(undefined));
+  const seeds = runSeeds({ ...plan, onProgress: (progress) => keepUp(progress, search, saver) });
+  const findings = await driveCommand(seeds).finally(() => answers.return(undefined));
   const found = findings.resumable ?? findings.found;
-  kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
+  saver?.save(found);
   lcov?.write(formatLcov(found.code?.counts ?? []));
   const seedsLeft = countOf(part) - found.runs;
   const isOutOfTime = seedsLeft > 0 && findings.stoppedBy === undefined && !signal.aborted;
@@ -115,6 +108,26 @@ export async function searchSeeds(
     seedsLeft,
   };
   return shrinkAndPrint(context, findings, { isJson, shrinks, signal, jobs, next });
+}
+
+/** Saves at once, so that a bad path is reported before any seed runs. */
+function startSaving(file: ResultFile, begun: SavedSearch, scenario: Scenario): SearchSaver {
+  const search = withGenerator(begun, withCodeDigest(begun.search, scenario), scenario);
+  const saver = new SearchSaver(file, { search, part: begun.part });
+  saver.save(begun.found);
+  return saver;
+}
+
+/** Saves and prints what would be lost if the search were killed. */
+function keepUp(
+  { results, newFailure }: SearchProgress,
+  search: Search,
+  saver: SearchSaver | undefined,
+): void {
+  // Every seed could fail in a new way, so this has the same limit as the report.
+  const isAnnounced = newFailure !== undefined && results().failures.length <= PRINTED_MAX;
+  if (isAnnounced || saver?.isDue === true) saver?.save(results());
+  if (isAnnounced) announceFailure(newFailure, search);
 }
 
 /** Waits for the next answer of a worker. */
@@ -148,7 +161,7 @@ function describeStop(search: Search, seed: number, faults: readonly string[]): 
 function formatResumeHint(
   { search, part }: SavedSearch,
   found: SearchResults,
-  kept: SingleOutputFile | undefined,
+  kept: ResultFile | undefined,
 ): string {
   const first = part.first + found.runs;
   const next =

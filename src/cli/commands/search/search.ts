@@ -121,30 +121,20 @@ async function searchOrMerge(
   const maxMs = parseMaxTime('--max-time', flags.maxTime);
   if (flags.merge === true) return mergeCommand(words, json, shrinks, lcov);
   const begun = resume === undefined ? createSearch(words, flags) : resumeSearch(words, resume);
-  const { file } = begun.search;
   const path = resume ?? out;
   // Every failure is shrunk if the output is a directory.
   const directory = path?.endsWith('.json') === false ? path : undefined;
-  const kept =
-    path === undefined
-      ? undefined
-      : new SingleOutputFile(resume === undefined ? '--out' : '--resume', resolveSearchFile(path), [
-          file,
-        ]);
-  try {
-    return await searchSeeds(begun, {
-      jobs: parseJobs(flags.jobs),
-      isJson: json,
-      kept,
-      lcov,
-      directory,
-      shrinks,
-      failFast,
-      maxMs,
-    });
-  } finally {
-    kept?.discard();
-  }
+  const flag = resume === undefined ? '--out' : '--resume';
+  return searchSeeds(begun, {
+    jobs: parseJobs(flags.jobs),
+    isJson: json,
+    kept: path === undefined ? undefined : { flag, path: resolveSearchFile(path) },
+    lcov,
+    directory,
+    shrinks,
+    failFast,
+    maxMs,
+  });
 }
 
 /** Creates a search with no completed runs. */

@@ -1,7 +1,7 @@
 import type { Reproducer } from '../../../../src/io/reproducer';
 import type { FailureGroup } from '../../../../src/search/outcomes';
 import type { SavedSearch } from '../../../../src/search/saved-search';
-import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { tempDirectoryPerTest, withoutAnnouncements } from '../../../support/cli-program';
 import { patchedProtocol, withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli } from '../../../support/run-cli';
 import { sweep } from '../../../support/trials';
@@ -14,7 +14,7 @@ interface Report {
 
 async function search(...args: string[]) {
   const { stdout, stderr } = await runCli(a.here, 'search', '--json', ...args);
-  expect(stderr).toBe('');
+  expect(withoutAnnouncements(stderr)).toBe('');
   return (JSON.parse(stdout) as Report).failures;
 }
 

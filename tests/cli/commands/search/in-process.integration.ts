@@ -23,7 +23,7 @@ function search(...args: string[]): Promise<Result> {
 
 test('groups identical failures and prints commands for the first seed of each', async () => {
   const { code, stderr, lines, lastLine, stdout } = await search('flaky.yaml', '--seeds', '12');
-  expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
+  expect(code).toBe(1);
   expect(lines[0]).toBe(
     'five nodes: 12 seeds, 1 to 12; built-in protocol heartbeat, no store, 5 nodes',
   );
@@ -36,6 +36,9 @@ test('groups identical failures and prints commands for the first seed of each',
   expect(lastLine).toMatch(`${runs} of 12 runs failed.`);
   const commandAfter = (words: string) =>
     new RegExp(`^ {2}${words}: (.+ --seed ${seed}\\b.*)$`, 'm').exec(stdout)?.[1] ?? '';
+  expect(stderr).toBe(
+    `Seed ${seed} failed: noFalseRemovals: ${line.split('): ')[1]}\n  Replay: ${commandAfter('Replay')}\n`,
+  );
   expect((await runCliCommand(a.here, commandAfter('Replay'))).code).toBe(1);
   const explained = await runCliCommand(a.here, commandAfter('Explain'));
   expect(explained.stdout).toContain('noFalseRemovals');
@@ -65,7 +68,8 @@ test('merging shards in any order gives the same report as a single search', asy
     const flags = ['--shard', `${shard}/4`, '--out', `${shard}.json`];
     await search('flaky.yaml', '--seeds', '3..13', ...flags);
   }
-  expect(await search('--merge', '3.json', '1.json', '4.json', '2.json')).toEqual(whole);
+  const merged = await search('--merge', '3.json', '1.json', '4.json', '2.json');
+  expect(merged).toMatchObject({ code: whole.code, stdout: whole.stdout, stderr: '' });
 
   const partly = await search('--merge', '4.json', '1.json');
   expect(partly.lines.filter((line) => line.startsWith('Not run'))).toEqual([
