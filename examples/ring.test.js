@@ -5,7 +5,9 @@ const { cluster, simulation } = require('ringsim');
 
 /** Starts a cluster and waits until it has formed. Returns the simulation, and then its nodes. */
 function start(seed, options) {
-  const sim = simulation(cluster({ duration: '10min', ...options }), { seed }).settle();
+  // With `strict`, a wait throws if an invariant is violated or a step is refused.
+  const sim = simulation(cluster({ duration: '10min', ...options }), { seed, strict: true });
+  sim.settle();
   return [sim, ...Array.from({ length: options.nodes }, (_, i) => sim.node(`n${i + 1}`))];
 }
 

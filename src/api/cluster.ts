@@ -2,7 +2,7 @@
 
 import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/builder/cluster';
 import { type FluentScenario, type Steps, withHiddenMethods } from '../scenario/fluent/fluent';
-import { InputErrors } from '../common/input-error';
+import { InputError, InputErrors } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import {
   FILE_SYNTAX_EQUIVALENTS,
@@ -66,6 +66,12 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
 /** The extra fields of the steps in a run's `plan`, which may be passed back as options. */
 const PLAN_FIELDS = ['asked', 'request', 'rule'];
 
+/** The options that take the plug-ins which replace these settings. */
+const PLUGIN_HOMES: Readonly<Record<string, string>> = {
+  membership: 'protocol',
+  replication: 'store',
+};
+
 type Common = (typeof COMMON)[number];
 type FileKeys = Exclude<keyof ScenarioSpec, Common>;
 type TickKeys = Exclude<keyof ClusterOptions, Common>;
@@ -127,6 +133,7 @@ export function cluster(
   building: BuildOptions = {},
 ): FluentScenario {
   requireKnownOptions('cluster', building, ['seed', ...PLUGIN_OPTIONS]);
+  rejectMisplaced(options);
   const { seed: option, ...given } = building;
   const seed = seedOf(option);
   const plugins = { ...importedPlugins(given), loadProgram: programLoader('.') };
@@ -140,6 +147,23 @@ export function cluster(
     when: (...step) => inTime().when(...step),
   };
   return withHiddenMethods(withSeeding(scenario, { seed }), steps);
+}
+
+/** A scenario file has its seed and plug-ins among its keys, and two of those keys also take settings. */
+function rejectMisplaced(options: object): void {
+  for (const [key, value] of Object.entries(Object(options) as object) as [string, unknown][]) {
+    // `require` returns the whole module if a plug-in is its default export.
+    const { default: definition = value } = Object(value) as { default?: unknown };
+    const isPlugin = 'create' in Object(definition);
+    const isSetting = key === 'store' && !isPlugin && typeof value !== 'string';
+    const option = isPlugin ? (PLUGIN_HOMES[key] ?? key) : key;
+    if (value === undefined || isSetting || !['seed', ...PLUGIN_OPTIONS].includes(option)) continue;
+    const what = typeof value === 'string' && key !== 'seed' ? 'import it, and pass it' : 'pass it';
+    throw new InputError(
+      key,
+      `${what} in the second argument, as in cluster({ ... }, { ${option} })`,
+    );
+  }
 }
 
 /** Builds a scenario from options in ticks, and rejects those that the builder would not use. */

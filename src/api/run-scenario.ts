@@ -3,6 +3,9 @@
 import { requireKnownOptions } from '../common/options';
 import type { Run } from '../application/run';
 import { runAsWritten, simulation } from './simulation/create-simulation';
+import { failedChecks } from './simulation/failed-checks';
+import { Failures } from './simulation/failures';
+import { noteSeedOfRun } from './simulation/test-seed';
 import { noteUntriggeredSteps } from './simulation/notes';
 import type { SimulationOptions } from './simulation/simulation';
 import { drive } from '../run/drive';
@@ -23,10 +26,11 @@ export interface RunOptions extends SimulationOptions, FaultOptions {}
  * @throws InputError if an option is invalid
  */
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
-  requireKnownOptions('runScenario', options, ['seed', 'events', 'faults', 'beyond']);
+  requireKnownOptions('runScenario', options, ['seed', 'events', 'strict', 'faults', 'beyond']);
   const { faults: _faults, beyond: _beyond, ...others } = options;
   const mode = faultModeOf(options, scenario);
   if (mode === 'none') return simulation(scenario, others).finish();
+  noteSeedOfRun(scenario, others);
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   // The first run finds out when the cluster converges, which decides the length and the final reads.
   const generated = drive(runSeed({ scenario: written, seed }, mode)).scenario;
@@ -34,9 +38,17 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
     generated: describeGenerated(written, generated),
   });
   noteUntriggeredSteps(written, run);
+  const expected = [...run.expected, ...unmetOmittedChecks(written, generated, seed)];
+  Object.assign(run, { expected });
+  Failures.of(run)!.afterFinish(run, failedChecks(expected));
+  return run;
+}
+
+/** Evaluates, without the generated faults, the listed checks that those would invalidate. */
+function unmetOmittedChecks(written: Scenario, generated: Scenario, seed: string) {
   const omitted = withOmittedChecks(written, generated);
-  if (omitted === undefined) return run;
-  const unmet = runAsWritten(omitted, { seed }).expected.flatMap((each) => {
+  if (omitted === undefined) return [];
+  return runAsWritten(omitted, { seed }).expected.flatMap((each) => {
     const { result, verdict, expectation, isToFail } = each;
     if (
       result === 'pass' ||
@@ -47,5 +59,4 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
     const reason = `without generated faults, ${verdict.reason}`;
     return { ...each, verdict: { ...verdict, reason, evidence: [] } };
   });
-  return Object.assign(run, { expected: [...run.expected, ...unmet] });
 }

@@ -30,6 +30,12 @@ export function sourceOfCaller() {
   return sourceOf(usersOf(locationsIn(new Error().stack ?? ''))[0]);
 }
 
+/** Returns the site in the user's files of a call, which may still be running. Empty if it has none. */
+export function siteOfTrace({ stack = '' }: Error): string {
+  const users = usersOf(locationsIn(stack), locationsIn(new Error().stack ?? '')[0]);
+  return siteOf(users.map((frame) => frame.replace(/:\d+$/, '')));
+}
+
 function sourceOf(frame = ''): { file: string; line: number } | undefined {
   const [, file, line] = /^(.+):(\d+):\d+$/.exec(frame) ?? [];
   return file === undefined ? undefined : { file, line: Number(line) };

@@ -61,8 +61,14 @@ const QUERIES = [
   ...(['findIndex', 'findLastIndex', 'some', 'every'] as const),
 ];
 
-/** Returns an array that unpacks events as they are read, and grows with the history. */
-export function eventListOf(history: History): EventList {
+/**
+ * Returns an array that unpacks events as they are read, and grows with the history.
+ * @param onQuery receives the kinds of event that each query names
+ */
+export function eventListOf(
+  history: History,
+  onQuery?: (kinds: readonly unknown[]) => void,
+): EventList {
   // `indexOf` and `toContain` compare by identity, so a second read must return the same object.
   const retained = new Map<number, SimulationEvent>();
   const intern = (event: SimulationEvent, selected: number): SimulationEvent => {
@@ -78,6 +84,7 @@ export function eventListOf(history: History): EventList {
   const query =
     (name: (typeof QUERIES)[number]) =>
     (...args: unknown[]): unknown => {
+      onQuery?.(kindsIn(args[0], name));
       // eslint-disable-next-line @typescript-eslint/unbound-method -- applied to `list`
       const found: unknown = Reflect.apply(Array.prototype[name], list, args);
       if (Array.isArray(found) && found.length > 0) return internAll(found as SimulationEvent[]);
@@ -90,10 +97,17 @@ export function eventListOf(history: History): EventList {
 
   const members = {
     ...Object.fromEntries(QUERIES.map((name) => [name, query(name)])),
-    where: (filter: EventFilter) => internAll(history.where(filter)),
+    where: (filter: EventFilter) => {
+      const found = internAll(history.where(filter));
+      onQuery?.([filter.kind].flat());
+      return found;
+    },
     kinds: history.kinds,
     replayInto: history.replayInto.bind(history),
-    resolveKinds: history.resolveKinds.bind(history),
+    resolveKinds: (kinds: readonly unknown[]) => {
+      onQuery?.(kinds);
+      return history.resolveKinds(kinds);
+    },
     resolvePattern: history.resolvePattern.bind(history),
     // Node.js bypasses a proxy's traps when it prints. It only counts the events beyond its limit.
     [Symbol.for('nodejs.util.inspect.custom')]: (_: number, shown: { maxArrayLength?: number }) =>

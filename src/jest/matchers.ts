@@ -9,6 +9,8 @@ import { toHaveOutcome, toReplicate } from './store-matchers';
 import type { Expectation } from '../scenario/model/expectation';
 import { checks } from '../scenario/generated/validators';
 import { requireRun } from './observation';
+import { requireNoPendingCall } from './pending-calls';
+import { Failures } from '../api/simulation/failures';
 import { buildResult } from './result';
 import { expectationOf, findCheckToExplain, evaluateCheck } from './evaluate-check';
 
@@ -62,7 +64,13 @@ export const matchers = Object.fromEntries(
   Object.entries(ALL).map(([name, [matcher, most]]) => [name, asRegistered(name, matcher, most)]),
 );
 
-/** Rejects extra arguments, and lets a failed matcher evaluate itself on reruns. */
+/** The checks behind the matchers that have other names. */
+const CHECKS: Readonly<Record<string, string>> = {
+  toHaveFalseRemovals: 'noFalseRemovals',
+  toBeLinearizable: 'linearizable',
+};
+
+/** Rejects extra arguments, notes what the test has looked at, and lets a failed matcher evaluate itself on reruns. */
 function asRegistered(name: string, matcher: Matcher, most: number) {
   return function (this: MatcherContext, received: unknown, ...args: unknown[]): MatcherResult {
     const rejudge: Rejudge = (rerun) => matcher.call(this, rerun, ...(args as never[])).judgment!;
@@ -72,6 +80,8 @@ function asRegistered(name: string, matcher: Matcher, most: number) {
       const limit = ['no arguments', 'one argument'][most] ?? `${most} arguments`;
       throw new TypeError(`${name} takes ${limit}, but got ${args.length}`);
     }
+    Failures.of(Object(received) as object)?.lookAt([CHECKS[name] ?? name]);
+    if (this.isNot !== true) requireNoPendingCall(received, name, args[0]);
     return result;
   };
 }

@@ -38,6 +38,11 @@ export class RunEvaluator {
     return this.course === undefined && this.expectations.areSettled(run, now);
   }
 
+  /** Evaluates the scenario's expectations as if the run ended just before tick `now`. */
+  expectedSoFar(run: RunRecord, now: number): ExpectationResult[] {
+    return this.expectations.finish(run, now);
+  }
+
   /**
    * Grades the run, or evaluates its expectations.
    * @param run the finished run

@@ -19,7 +19,7 @@ const CHECK = 'invariants';
 
 export class Invariants implements EventSink {
   readonly kinds = ['invariantViolated'] as const;
-  private readonly problems: Problem[] = [];
+  readonly problems: Problem[] = [];
   private readonly evidence: number[] = [];
 
   constructor(private readonly scenario: Scenario) {}

@@ -15,6 +15,7 @@ const REJECTIONS: Readonly<Record<string, string>> = {
   'a movement is under way': 'another ring change is in progress',
   'it is on the ring': 'the node is already on the ring',
   'it is not on the ring': 'the node is not on the ring',
+  'it is already leaving': 'the node is already leaving the ring',
   'too few owners would be left': 'too few owners would remain',
   'the ring would not fit a message': 'the ring would exceed the message size limit',
   'it was down for too long': 'the node was down for too long',

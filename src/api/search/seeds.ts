@@ -5,6 +5,7 @@ import { inspect, types } from 'node:util';
 import { OWN_DIRECTORY } from '../../common/bundle';
 import { detectShell } from '../../io/detect-shell';
 import type { Task } from '../../run/task';
+import { callWithSeed } from '../simulation/test-seed';
 import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
@@ -65,7 +66,7 @@ export function withReplay(
   };
   executing = test;
   try {
-    const done = body({ seed });
+    const done = callWithSeed(body, seed);
     return isThenable(done) ? Promise.resolve(done).catch(fail) : done;
   } catch (error) {
     return fail(error);

@@ -1,5 +1,6 @@
 /** Converts the arguments of a fault method of `Simulation` to the value of its step in a file. */
 
+import { InputError } from '../../common/input-error';
 import { requireKnownOptions } from '../../common/options';
 
 /** The long forms of the targets that are words. Only a long form can stand beside options. */
@@ -33,4 +34,15 @@ export function stepValueOf(
   for (const key of DURATIONS)
     if (typeof fields[key] === 'number') fields[key] = `${fields[key]} ticks`;
   return fields;
+}
+
+/** Returns the argument of `inject` as a file would write it. */
+export function withFileKeys(step: unknown): unknown {
+  const { plant, restart } = Object(step) as { plant?: unknown; restart?: unknown };
+  if (restart !== undefined)
+    throw new InputError('inject', 'a restart is a `crash` and a `start` step; call sim.restart()');
+  const { deleted, ...others } = Object(plant) as { deleted?: unknown };
+  if (deleted === undefined) return step;
+  if ('tombstone' in others) throw new InputError('plant', 'give either `deleted` or `tombstone`');
+  return { ...(step as object), plant: { ...others, tombstone: deleted } };
 }

@@ -23,9 +23,13 @@ export class CallSites {
     this.traces.set(id, new Error());
   }
 
+  traceOf(id: string): Error | undefined {
+    return this.traces.get(id) ?? this.traces.get(withoutRepetition(id));
+  }
+
   /** Returns the place of a step, or of the step that it is a part of, as in `ring.test.ts:17`. */
   find(id: string): string | undefined {
-    const trace = this.traces.get(id) ?? this.traces.get(withoutRepetition(id));
+    const trace = this.traceOf(id);
     const source = trace && sourceOfError(trace);
     return source && siteOf([`${source.file}:${source.line}`]);
   }

@@ -3,6 +3,7 @@
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Run } from '../../application/run';
 import { Simulation, type SimulationOptions } from './simulation';
+import { noteSeedOfRun } from './test-seed';
 
 /**
  * Creates a simulation at tick 0 that you can advance step by step.
@@ -18,10 +19,12 @@ import { Simulation, type SimulationOptions } from './simulation';
  * @throws InputError if the seed is neither a string nor an integer
  */
 export function simulation(scenario: Scenario, options: SimulationOptions = {}): Simulation {
-  return new Simulation(scenario, options);
+  const sim = new Simulation(scenario, options);
+  noteSeedOfRun(scenario, options);
+  return sim;
 }
 
-/** Runs a scenario from its first tick to its last. */
+/** Runs a scenario from its first tick to its last, and leaves its failures to the caller. */
 export function runAsWritten(scenario: Scenario, options: SimulationOptions = {}): Run {
-  return simulation(scenario, options).finishSilently();
+  return new Simulation(scenario, options).finishSilently();
 }

@@ -35,7 +35,7 @@ const TRANSITIONS: Readonly<Record<string, { from: readonly NodeState[]; to?: No
 export class InjectedFaults {
   readonly sites = new CallSites();
   /** By ID, in the order of injection. */
-  readonly steps = new Map<string, FaultStep>();
+  readonly steps = new Map<string, FaultStep & { readonly at: number }>();
   /** The faults of links and loads that have not been healed, with the ticks at which they end by themselves. */
   private readonly healable = new Map<string, number>();
   /** What the steps of the current tick will do, once it runs. */
@@ -81,6 +81,11 @@ export class InjectedFaults {
     throw new InputError('heal', `no such partition or other fault at tick ${run.now}`);
   }
 
+  /** Returns the steps of the ticks from `first` to just before `end`. */
+  stepsBetween(first: number, end: number) {
+    return [...this.steps.values()].filter(({ at }) => at >= first && at < end);
+  }
+
   /** Returns the state that a node has once the steps of the current tick have run. */
   stateOf(node: Address): NodeState {
     const { kernel } = this.run.application;
@@ -104,7 +109,7 @@ export class InjectedFaults {
     run.requireRunning(call);
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- A static import would load zod for every scenario.
     const { readStep } = require('../../scenario/formats/yaml/read-step') as typeof Reader;
-    const step = readStep(given, run.scenario, `${run.seed} ${run.nextStep}`);
+    const step = readStep(given, run.scenario, `${run.seed} ${run.nextStep}`, call);
     run.application.faults.trackEvents(step.action, run.events);
     return step;
   }

@@ -37,6 +37,7 @@ export class ScriptedOperations implements EventSink {
   readonly kinds = ['completed', 'crashed', 'stopped', 'clientCrashed'] as const;
   /** Every operation that the scenario lists or the test has requested, by ID. */
   private readonly steps = new Map<string, OperationStep>();
+  private readonly requested: OperationStep[] = [];
   /** The operations that have started but not ended, by request number. */
   private readonly running = new Map<number, ResolvedOperation>();
   private readonly ended = new Map<string, ClientOperation>();
@@ -73,6 +74,7 @@ export class ScriptedOperations implements EventSink {
     const step = { id, at: run.now, ...request };
     run.application.addOperation(step);
     this.steps.set(id, step);
+    this.requested.push(step);
     const handle = Object.defineProperty({ id }, 'step', { value: step });
     for (const field of RESULT_FIELDS)
       Object.defineProperty(handle, field, { get: () => this.requireResult(step, field) });
@@ -95,6 +97,11 @@ export class ScriptedOperations implements EventSink {
     this.catchUp();
     const result = this.ended.get(id);
     return result && { ...result };
+  }
+
+  /** Returns the operations that the test has requested in a tick. */
+  requestedAt(tick: number): OperationStep[] {
+    return this.requested.slice(this.requested.findLastIndex(({ at }) => at < tick) + 1);
   }
 
   /** Returns the operations that have started but not ended. */

@@ -1,3 +1,4 @@
+import { Invariants } from '../../analysis/checks/invariants';
 import { DefaultChecks } from '../../analysis/checks/run-checks';
 import { withKeyValueMeasures } from '../../analysis/measures/replayed-measures';
 import { currentReplicas } from '../../analysis/state/current-replicas';
@@ -16,20 +17,26 @@ import { Assessment } from '../../run/assessment';
 import { RunEvaluator } from '../../run/run-evaluator';
 import type { OneOf } from '../../scenario/fluent/input-types';
 import type { ActionSpec } from '../../scenario/generated/input-types';
+import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import { resolveSeed } from '../../scenario/model/seeding';
 import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { ticksOf, type TicksOrDuration } from '../../scenario/parts/ticks';
 import type { TargetSpec } from '../../scenario/parts/value-input-types';
-import { stepValueOf } from './call-arguments';
+import type { OperationStep } from '../../scenario/parts/workload';
+import { stepValueOf, withFileKeys } from './call-arguments';
+import { describeCondition } from './conditions';
+import { failedChecks, failingChecks, violatedInvariants } from './failed-checks';
+import { Failures } from './failures';
 import { InjectedFaults } from './injected-faults';
 import { noteUntriggeredSteps, warnOnce } from './notes';
 import { describeOperation, type OperationHandle, ScriptedOperations } from './operations';
 import { presentAsHandle } from './printing';
+import { RefusedSteps } from './refused-steps';
 import { RunState } from './run-state';
 import { SimulatedNode } from './simulated-node';
 import { unsettled } from './unsettled';
-import { describeCondition, type Wait, Waiter, type WaitOptions } from './wait';
+import { type Wait, Waiter, type WaitOptions } from './wait';
 
 /** Options for running a scenario. */
 export interface SimulationOptions {
@@ -40,6 +47,12 @@ export interface SimulationOptions {
   readonly seed?: string | number;
   /** Which events to record. This does not affect the run. Default: `outcomes`. */
   readonly events?: EventLevel;
+  /**
+   * Makes a wait or `finish` throw if an invariant is violated, a check under `expect` fails or a step
+   * is refused, and the run throw if it ignores the seed of `test.seeds`. By default, each only prints
+   * a warning, unless the test looks at the failure.
+   */
+  readonly strict?: boolean;
 }
 
 /** Refers to a fault that was injected from code. */
@@ -59,13 +72,28 @@ export type WithAnyNames<T> = T extends NodeName
     : T;
 
 /** A fault step of a scenario file without its trigger, such as `{ crash: 'n3' }`. */
-export type InjectedStep = OneOf<WithAnyNames<ActionSpec>> & {
+export type InjectedStep = OneOf<
+  WithAnyNames<
+    Omit<ActionSpec, 'plant'> & {
+      /** It also takes `deleted`, which is the name of `tombstone` in a stored record. */
+      readonly plant:
+        | ActionSpec['plant']
+        | (Extract<ActionSpec['plant'], object> & { readonly deleted: boolean });
+    }
+  >
+> & {
   /** The ID of the step in the run's plan. Default: `step 1`, `step 2` and so on. */
   readonly id?: string;
 };
 
 /** A node, a list of nodes, or any other target of a fault step, such as `{ zone: 'a' }`. */
 export type FaultTarget = string | readonly string[] | Exclude<TargetSpec, string>;
+
+/** @internal */
+export interface PendingCalls {
+  readonly steps: readonly FaultStep[];
+  readonly operations: readonly OperationStep[];
+}
 
 /** Options for `Simulation.crash`. */
 export interface CrashOptions {
@@ -96,25 +124,38 @@ export class Simulation implements Observation {
   private readonly waiter: Waiter;
   private readonly defaultChecks: DefaultChecks;
   private readonly assessment: Assessment;
+  private readonly failures: Failures;
   private readonly nodesByName = new Map<string, SimulatedNode>();
 
   /** @internal Use `simulation`. */
   constructor(built: Scenario, options: SimulationOptions) {
-    requireKnownOptions('simulation', options, ['seed', 'events']);
-    const { events = 'outcomes' } = options;
+    requireKnownOptions('simulation', options, ['seed', 'events', 'strict']);
+    const { events = 'outcomes', strict = false } = options;
+    if (typeof strict !== 'boolean') throw new InputError('strict', 'must be true or false');
     const { scenario, seed = '1' } = resolveSeed(built, options.seed);
     this.scenario = scenario;
     this.seed = seed;
     const history = new History(events, undefined, scenario);
-    this.events = eventListOf(history);
+    this.events = eventListOf(history, (kinds) => {
+      this.failures.lookAt(kinds);
+    });
     this.defaultChecks = new DefaultChecks(scenario);
-    this.assessment = new Assessment(scenario, new RunEvaluator(scenario), false);
-    const sinks = [history, ...this.defaultChecks.sinks, ...this.assessment.sinks];
+    const evaluator = new RunEvaluator(scenario);
+    this.assessment = new Assessment(scenario, evaluator, false);
+    const invariants = new Invariants(scenario);
+    const sinks = [history, invariants, ...this.defaultChecks.sinks, ...this.assessment.sinks];
     const application = createApplication(scenario, seed, sinks);
     this.run = new RunState(scenario, seed, application, this.events);
     this.faults = new InjectedFaults(this.run);
     this.scripted = new ScriptedOperations(this.run);
     this.waiter = new Waiter(this.run, this, this.unsettled.bind(this));
+    const refused = new RefusedSteps(this.run, this.faults);
+    const sources = {
+      isWaiting: () => this.run.isLooking,
+      recorded: () => [...violatedInvariants(invariants, scenario), ...refused.take()],
+      checks: () => failingChecks(evaluator.expectedSoFar(application.run(), this.now)),
+    };
+    this.failures = new Failures(this, sources, strict);
     this.faults.sites.attachTo(this);
     presentAsHandle(this, ['seed']);
     // Two simulations are equal only if their runs are.
@@ -134,6 +175,7 @@ export class Simulation implements Observation {
 
   /** Fault steps that have had no effect so far or have not finished, with the reasons. */
   get idleSteps(): readonly IdleStep[] {
+    this.failures.lookAt(['idleSteps']);
     return this.run.application.idleSteps();
   }
 
@@ -145,8 +187,9 @@ export class Simulation implements Observation {
   runUntil(time: TicksOrDuration): this;
   /**
    * Runs at least one tick, and then until the condition holds. It is evaluated after each tick in
-   * which something happened. It does not hold if it returns an empty list or object, or looks at something
-   * that does not exist yet, such as the view of a node that is down.
+   * which something happened, and at the deadline. It does not hold if it returns an empty collection or a
+   * list with an item that is false or missing, or if it looks at something that does not exist yet, such
+   * as the view of a node that is down.
    * @throws WaitError if the condition does not hold in time
    */
   runUntil(condition: () => unknown, options?: WaitOptions): this;
@@ -166,10 +209,9 @@ export class Simulation implements Observation {
       const advice = tick < this.now ? '; to run for a time, use runFor' : '';
       throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}${advice}`);
     }
-    this.run.requireNotLooking('runUntil');
-    this.run.application.advanceTo(tick);
-    this.run.now = tick;
-    return this.printWarnings();
+    this.advanceTo('runUntil', tick);
+    this.failures.afterWait();
+    return this;
   }
 
   /**
@@ -251,7 +293,7 @@ export class Simulation implements Observation {
    * @throws InputError if the step is invalid, none of its nodes can take it, or the run has ended
    */
   inject(step: InjectedStep): FaultHandle {
-    return { id: this.faults.inject('inject', step) };
+    return { id: this.faults.inject('inject', withFileKeys(step)) };
   }
 
   /**
@@ -360,6 +402,7 @@ export class Simulation implements Observation {
   finish(): Run {
     const run = this.finishSilently();
     noteUntriggeredSteps(this.scenario, run);
+    this.failures.afterFinish(run, failedChecks(run.expected));
     return run;
   }
 
@@ -367,7 +410,7 @@ export class Simulation implements Observation {
   finishSilently(): Run {
     const { scenario, events, faults } = this;
     const { application } = this.run;
-    this.runUntil(scenario.durationTicks);
+    this.advanceTo('finish', scenario.durationTicks);
     const { run: record, evaluation, idleSteps, ...assessed } = this.assessment.finish(application);
     // The plan alone does not show which of its steps form a rolling restart.
     const allSteps = { ...scenario, faults: [...scenario.faults, ...faults.steps.values()] };
@@ -381,7 +424,17 @@ export class Simulation implements Observation {
     const verdicts = this.defaultChecks.finish(record);
     const run = new Run(record, events, verdicts, expected, grade, measures, idleSteps);
     faults.sites.attachTo(run);
+    this.failures.attachTo(run);
     return run;
+  }
+
+  /** @internal The steps and operations that the test has requested since the last tick ran. */
+  pendingCalls(): PendingCalls {
+    const { now } = this;
+    return {
+      steps: this.faults.stepsBetween(now, now + 1),
+      operations: this.scripted.requestedAt(now),
+    };
   }
 
   /** Returns the short form in which the simulation is printed. */
@@ -399,12 +452,22 @@ export class Simulation implements Observation {
   }
 
   private wait(wait: Wait, options: WaitOptions | undefined): this {
-    this.waiter.until(wait, options);
-    return this.printWarnings();
+    const error = this.waiter.until(wait, options);
+    this.printWarnings();
+    // A failure may be the reason why the wait gave up.
+    this.failures.afterWait();
+    if (error !== undefined) throw error;
+    return this;
   }
 
-  private printWarnings(): this {
+  private advanceTo(call: string, tick: number): void {
+    this.run.requireNotLooking(call);
+    this.run.application.advanceTo(tick);
+    this.run.now = tick;
+    this.printWarnings();
+  }
+
+  private printWarnings(): void {
     for (const warning of this.run.application.takeWarnings()) warnOnce(this.scenario, warning);
-    return this;
   }
 }

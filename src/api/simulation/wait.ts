@@ -13,8 +13,8 @@ import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import { ticksOf, type TicksOrDuration } from '../../scenario/parts/ticks';
 import { type ViewedRun, viewLines } from '../view-run';
 import { CallSites } from './call-sites';
+import { describeFalse, findMistake, holds } from './conditions';
 import { NotYetError } from './not-yet-error';
-import type { OperationHandle } from './operations';
 import type { RunState } from './run-state';
 
 /** Options of the methods that wait. */
@@ -39,7 +39,6 @@ export interface Wait {
 }
 
 const LISTED_MAX = 4;
-const CONDITION_LENGTH_MAX = 200;
 
 export class Waiter {
   /** @param unsettled lists what the cluster has yet to do */
@@ -49,8 +48,11 @@ export class Waiter {
     private readonly unsettled: () => Iterable<string>,
   ) {}
 
-  /** Runs at least one tick, so that the calls of the current one take effect. */
-  until(wait: Wait, options: WaitOptions = {}): void {
+  /**
+   * Runs at least one tick, so that the calls of the current one take effect. Returns an error if it
+   * gives up.
+   */
+  until(wait: Wait, options: WaitOptions = {}): WaitError | undefined {
     const { run } = this;
     const { application, now: from } = run;
     const { log } = application.kernel;
@@ -59,13 +61,14 @@ export class Waiter {
     while (run.now < limit) {
       const events = log.count;
       run.now = application.advanceOneTick(last === undefined ? from + 1 : limit);
-      if (last !== undefined && log.count === events) continue;
+      // A condition may also depend on the time.
+      if (last !== undefined && log.count === events && run.now < limit) continue;
       last = this.evaluate(wait);
-      if ('value' in last && last.value && !isEmpty(last.value)) return;
+      if ('value' in last && holds(last.value)) return undefined;
     }
     const result =
       'value' in last! ? `returned ${describeFalse(last.value)}` : `threw ${String(last!.error)}`;
-    throw new WaitError(this.describeFailure(wait, from, result).join('\n'));
+    return new WaitError(this.describeFailure(wait, from, result).join('\n'));
   }
 
   private limitOf(call: string, options: WaitOptions): number {
@@ -91,14 +94,8 @@ export class Waiter {
     } finally {
       this.run.isLooking = false;
     }
-    const { then, step } = Object(value) as Partial<PromiseLike<unknown> & OperationHandle>;
-    if (typeof then === 'function')
-      throw new InputError(call, 'the condition must not be async, because time is virtual');
-    if (step !== undefined && Object.keys(value!).join() === 'id')
-      throw new InputError(
-        call,
-        'the condition returned an operation; wait for it with sim.result',
-      );
+    const mistake = findMistake(value);
+    if (mistake !== undefined) throw new InputError(call, `the condition ${mistake}`);
     return { value };
   }
 
@@ -140,25 +137,6 @@ export class Waiter {
       if (endedBy === undefined)
         yield `${describeFault(step, scenario.tickMicros)}, ${since(step)}`;
   }
-}
-
-/** Returns the source of a test's condition, on one line. */
-export function describeCondition(condition: () => unknown): string {
-  const source = String(condition).replace(/\s+/g, ' ');
-  return source.length > CONDITION_LENGTH_MAX
-    ? `${source.slice(0, CONDITION_LENGTH_MAX)}...`
-    : source;
-}
-
-/** An empty selection of events or records is not what a test waits for. */
-function isEmpty(value: unknown): boolean {
-  const isCollection = /^\[object (Array|Object)\]$/.test(Object.prototype.toString.call(value));
-  return isCollection && (Array.isArray(value) ? value : Object.keys(value!)).length === 0;
-}
-
-function describeFalse(value: unknown): string {
-  if (value === undefined) return 'undefined';
-  return Array.isArray(value) ? 'an empty list' : JSON.stringify(value);
 }
 
 function listLines(title: string, items: Iterable<string>, ifEmpty: string): string[] {

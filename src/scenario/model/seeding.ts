@@ -34,6 +34,11 @@ export function resolveSeed(scenario: Scenario, option: string | number | undefi
   return { scenario: isSampled ? sample(given) : scenario, seed: given ?? seed };
 }
 
+/** Whether the scenario was built with a seed. */
+export function isSeeded(scenario: Scenario): boolean {
+  return (scenario as { readonly [SEEDING]?: Seeding })[SEEDING]?.seed !== undefined;
+}
+
 /** Validates a `seed` option. An integer gives the same run as it does on the command line. */
 export function seedOf(option: string | number | undefined): string | undefined {
   if (option === undefined || typeof option === 'string') return option;

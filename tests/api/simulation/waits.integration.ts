@@ -1,4 +1,6 @@
 import { inspect } from 'node:util';
+import gossip from '../../../examples/gossip-membership';
+import quorumStore from '../../../examples/quorum-store';
 import {
   cluster,
   type InjectedStep,
@@ -53,10 +55,31 @@ describe('runUntil with a condition', () => {
     );
   });
 
+  test.each<[unknown, string]>([
+    [[true, false], '[ true, false ]'],
+    [[undefined], '[ undefined ]'],
+    [[[], []], '[ [], [] ]'],
+    [new Set(), 'Set(0) {}'],
+    [new Map(), 'Map(0) {}'],
+    [0n, '0n'],
+  ])('does not take %p for true', (value, shown) => {
+    const sim = simulation(THREE);
+    expect(() => sim.runUntil(() => value, { within: 1 })).toThrow(`it returned ${shown}`);
+    expect(sim.runUntil(() => [true, 0, {}]).now).toBe(2);
+  });
+
+  test('evaluates it at the deadline, even if nothing has happened', () => {
+    const sim = simulation(cluster({ duration: '1min', nodes: 1 })).settle();
+    const from = sim.now;
+    expect(sim.runUntil(() => sim.now > from + 1, { within: 5 }).now).toBe(from + 5);
+  });
+
   test('rejects a condition that acts, is async or names no node', () => {
     const sim = simulation(THREE).settle();
     expect(() => sim.runUntil(() => sim.node('n1').read('k'))).toThrow('a condition may only look');
     expect(() => sim.runUntil(() => Promise.resolve(false))).toThrow('must not be async');
+    expect(() => sim.runUntil(() => () => false)).toThrow('returned a function');
+    expect(() => sim.runUntil(() => [].values())).toThrow('returned an iterator');
     expect(() => sim.runUntil(() => sim.node('n9'))).toThrow('unknown node');
     const put = sim.node('n1').put('k', 'v');
     expect(() => sim.runUntil(() => put)).toThrow('wait for it with sim.result');
@@ -166,9 +189,31 @@ test('inject rejects what a scenario file would', () => {
   expect(() => sim.inject({ addOwner: 'n1' })).toThrow('n1 is already an owner');
   expect(() => sim.inject({ removeOwner: 'n4' })).toThrow('n4 is not an owner');
   expect(() => sim.inject({ crash: 'n9' })).toThrow('n9');
+  expect(() => sim.inject({} as never)).toThrow(/^inject: /);
+  expect(() => sim.inject({ restart: 'n1' } as never)).toThrow('call sim.restart()');
   sim.inject({ addOwner: 'n4', id: 'grow' });
   expect(() => sim.inject({ removeOwner: 'n4', id: 'grow' })).toThrow('another step has the id');
   expect(sim.inject({ removeOwner: 'n4' })).toEqual({ id: 'step 2' });
+});
+
+test('plant takes the name that a stored record has for a tombstone', () => {
+  const sim = simulation(THREE).settle();
+  sim.inject({ plant: { nodes: 'n1', key: 'k', deleted: true } });
+  expect(sim.settle().node('n1').stored('k')!.deleted).toBe(true);
+});
+
+test.each<[object, string]>([
+  [{ duration: '1s', store: quorumStore }, 'store'],
+  [{ durationTicks: 10, store: quorumStore }, 'store'],
+  [{ duration: '1s', store: './store.js' }, 'store'],
+  [{ duration: '1s', replication: quorumStore }, 'store'],
+  [{ duration: '1s', membership: { default: gossip } }, 'protocol'],
+  [{ duration: '1s', protocol: gossip }, 'protocol'],
+  [{ duration: '1s', seed: 7 }, 'seed'],
+])('misplaced option %# of cluster() is sent to the second argument', (options, option) => {
+  expect(() => cluster({ nodes: 3, ...options })).toThrow(
+    `second argument, as in cluster({ ... }, { ${option} })`,
+  );
 });
 
 test('a heal keeps its ID, and a step with a taken ID has no effect', () => {

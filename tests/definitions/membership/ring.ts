@@ -67,6 +67,7 @@ function appliesTo(step: Step, { member, reason }: EventView<'moveRefused'>['dat
     case 'it was down for too long':
       return 'addOwner' in step && isNamed;
     case 'it is not on the ring':
+    case 'it is already leaving':
       return 'addOwner' in step ? step.replaces === member : isNamed;
     case 'too few owners would be left':
       return 'removeOwner' in step ? isNamed : 'forceRemove' in step && isNamed;

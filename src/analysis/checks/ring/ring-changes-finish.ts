@@ -60,7 +60,7 @@ export class RingChangesFinish implements EventSink {
    * startup checks.
    */
   private readonly rings = new Map<Address, Moment & { readonly ring: AdoptedRing }>();
-  private readonly requests: RingRequests;
+  readonly requests: RingRequests;
   private readonly hosts = new Hosts();
   /** The tick of the latest fault or command. */
   private lastChange = 0;

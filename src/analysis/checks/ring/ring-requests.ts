@@ -159,6 +159,7 @@ function mayReject(
     case 'it was down for too long':
       return isNamed && !isRemoval(command);
     case 'it is not on the ring':
+    case 'it is already leaving':
       return command.kind === 'replaceOwner'
         ? command.replaced === member
         : isNamed && isRemoval(command);

@@ -82,7 +82,8 @@ export class ChangeQueue {
     }
     const leaving = kind === 'replaceOwner' ? command.replaced : member;
     if (kind !== 'addOwner' && !isOwner(last, leaving)) {
-      return { member: leaving, reason: 'it is not on the ring' };
+      const reason = isOwner(state, leaving) ? 'it is already leaving' : 'it is not on the ring';
+      return { member: leaving, reason };
     }
     const isTooFew = kind === 'removeOwner' && countOwners(last) <= this.replicas;
     return isTooFew ? { member, reason: 'too few owners would be left' } : undefined;

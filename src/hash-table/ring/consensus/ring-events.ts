@@ -35,6 +35,7 @@ export type RingRejectionReason =
   | 'it is up'
   | 'it is down and was not named'
   | 'it did not agree in time'
+  | 'it is already leaving'
   // The reasons below are no longer produced. They appear only in runs saved by older releases.
   | 'too many have come and gone'
   | 'another version was newer'
@@ -61,6 +62,7 @@ const refusals = oneOf<RingRejectionReason>(
   'it is up',
   'it is down and was not named',
   'it did not agree in time',
+  'it is already leaving',
 );
 
 export const ringEvents = Catalog.of<RingEvent>({

@@ -21,20 +21,22 @@ const TIMING_KEYS = ['at', 'every', 'when', 'during', 'from', 'to', 'after', 'ti
 /**
  * @param given a step without a trigger, in the syntax of a scenario file
  * @param seed samples the step's ranges
+ * @param call the place of a problem that belongs to no key of the step
  * @throws InputError for the first problem
  */
 export function readStep(
   given: unknown,
   scenario: Scenario,
   seed: string,
+  call = 'inject',
 ): { readonly id: string | undefined; readonly action: Action } {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw new InputError('step', "must be an object such as { crash: 'db-1' }");
+    throw new InputError(call, "the step must be an object such as { crash: 'db-1' }");
   const timing = TIMING_KEYS.find((key) => key in given);
   if (timing !== undefined)
     throw new InputError(timing, 'does not apply, because the step runs now');
   const parsed = stepSchema.safeParse(withHostNames(treeOf({ ...given, at: '0s' }, [])));
-  rejectAny(problemsOf(parsed.error?.issues ?? []));
+  rejectAny(call, problemsOf(parsed.error?.issues ?? []));
   const { cluster, durationTicks, tickMicros } = scenario;
   const values = new ValueResolver(tickMicros, seededSampler(seed));
   const machines = appMachines(scenario);
@@ -51,17 +53,17 @@ export function readStep(
     programs: machines.filter(({ app }) => isProgram(app)),
   });
   // A file only warns of a step that cannot have an effect.
-  rejectAny([...values.problems, ...values.warnings]);
+  rejectAny(call, [...values.problems, ...values.warnings]);
   try {
     validateScenario({ ...scenario, faults: [{ id: 'step', at: 0, ...action }] });
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     const { path, text } = toFileProblem(error);
-    rejectAny([{ path: path.slice(2), text }]);
+    rejectAny(call, [{ path: path.slice(2), text }]);
   }
   return { id: parsed.data!.id, action };
 }
 
-function rejectAny([first]: readonly Problem[]): void {
-  if (first !== undefined) throw new InputError(formatKeyPath(first.path) || 'step', first.text);
+function rejectAny(call: string, [first]: readonly Problem[]): void {
+  if (first !== undefined) throw new InputError(formatKeyPath(first.path) || call, first.text);
 }

@@ -1,0 +1,53 @@
+/** Presents violated invariants and the scenario's failed checks as failures of a test's run. */
+
+import type { Invariants } from '../../analysis/checks/invariants';
+import type { ExpectationResult } from '../../history/verdict';
+import { describeResult } from '../../run/run-evaluator';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { Failure, FailureSources } from './failures';
+
+/** Besides the safety checks, those that no later event can make pass again. */
+const IRREVERSIBLE = ['noFalseRemovals', 'falseSuspicions', 'outcome'];
+
+export function violatedInvariants(invariants: Invariants, scenario: Scenario): Failure[] {
+  if (scenario.expectFailure.some(({ check }) => check === 'invariants')) return [];
+  return invariants.problems.map(({ site, description }) => ({
+    subject: `invariant ${site!}`,
+    shownBy: ['invariants', 'invariantViolated'],
+    description: `An invariant failed: ${description}`,
+    assertion: 'expect(run).not.invariants()',
+  }));
+}
+
+/** Returns the failures of a finished run. Those of `invariants` are reported as they occur. */
+export function failedChecks(results: readonly ExpectationResult[]): Failure[] {
+  return results.filter(isUnreported).map(failureOf);
+}
+
+/** Like `failedChecks`, for an unfinished run, in which an expected failure may be yet to come. */
+export function failingChecks(
+  results: readonly ExpectationResult[],
+): ReturnType<FailureSources['checks']> {
+  return results.filter(isUnreported).flatMap((result) => {
+    const { check, evidence } = result.verdict;
+    const isOperationPending = check === 'outcome' && evidence.length === 0;
+    if (result.isToFail || isOperationPending) return [];
+    const isFinal = traitsOfCheck(check)?.property === 'safety' || IRREVERSIBLE.includes(check);
+    return { ...failureOf(result), isFinal };
+  });
+}
+
+function isUnreported({ result, isToFail, verdict }: ExpectationResult): boolean {
+  return result === 'fail' && (isToFail || verdict.check !== 'invariants');
+}
+
+function failureOf(result: ExpectationResult): Failure {
+  const { expectation, isToFail } = result;
+  return {
+    subject: JSON.stringify(expectation),
+    shownBy: [expectation.check],
+    description: `The scenario's \`${isToFail ? 'expectFailure' : 'expect'}\` is not met: ${describeResult(result)}`,
+    assertion: `the matcher ${expectation.check}`,
+  };
+}

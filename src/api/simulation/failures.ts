@@ -1,0 +1,140 @@
+/** Brings the failures of a run to the author of its test: as warnings, or with `strict` as errors. */
+
+import type { Run } from '../../application/run';
+import { viewLines, type ViewedRun } from '../view-run';
+import { formatLines, judgeLater, warnLater } from './deferred-warnings';
+
+export interface Failure {
+  /** Identifies the failure within a run, and across seeds. */
+  readonly subject: string;
+  /** The checks, kinds of event and fields of a run that show it. A test looks at one of them. */
+  readonly shownBy: readonly string[];
+  readonly description: string;
+  /** The assertion with which a test says that it expects the failure, if there is one. */
+  readonly assertion: string | undefined;
+  /** The call that caused it, if that is not the wait. */
+  readonly trace?: Error | undefined;
+}
+
+/** Finds the failures so far. It may repeat those that it has returned before. */
+export interface FailureSources {
+  /** Whether the condition of a wait is running, which sees failures before the wait has ended. */
+  isWaiting(): boolean;
+  /** Must be cheap, because it is called after every wait. */
+  recorded(): Failure[];
+  /** Evaluates the scenario's checks. Some fail now, and could still pass in a longer run. */
+  checks(): (Failure & { readonly isFinal: boolean })[];
+}
+
+/** Registered globally, because `jest.resetModules` loads a second copy of the library. */
+const FAILURES = Symbol.for('ringsim.failures');
+
+export class Failures {
+  private readonly subjects = new Set<string>();
+  /** The failures that the test has not looked at, each with the way to withdraw its warning. */
+  private readonly unseen = new Map<Failure, () => void>();
+  /** The stack of the last wait, until the checks have been evaluated. */
+  private unjudged: Error | undefined;
+
+  constructor(
+    private readonly run: ViewedRun,
+    private readonly sources: FailureSources,
+    private readonly isStrict: boolean,
+  ) {
+    this.attachTo(run);
+  }
+
+  /** Returns the failures of a `Simulation`, or of the `Run` that it has returned. */
+  static of(run: object): Failures | undefined {
+    return Reflect.get(run, FAILURES) as Failures | undefined;
+  }
+
+  attachTo(run: object): void {
+    Object.defineProperty(run, FAILURES, { value: this });
+  }
+
+  /** @throws Error with `strict`, if the run has a failure that the test has not looked at */
+  afterWait(): void {
+    const { run, sources } = this;
+    this.add(sources.recorded());
+    if (run.scenario.expect.length > 0) {
+      // A check may read the whole history, which would make a test with many waits quadratic.
+      if (this.isStrict) this.add(sources.checks().filter(({ isFinal }) => isFinal));
+      this.unjudged = new Error();
+      judgeLater(this.judge);
+    }
+    this.throwIfStrict();
+  }
+
+  /** Like `afterWait`, for the run that has just finished with these failed checks. */
+  afterFinish(run: Run, checks: readonly Failure[]): void {
+    this.unjudged = undefined;
+    // Generated faults may ask for a ring change that must be refused.
+    const isOwn = ({ shownBy }: Failure) =>
+      run.generated.length === 0 || shownBy.includes('invariants');
+    this.add([...this.sources.recorded().filter(isOwn), ...checks]);
+    this.throwIfStrict();
+    if (this.unseen.size === 0) return;
+    const { expected, verdicts, measures } = run;
+    const checksOf = (all: Run['verdicts']) => all.map(({ check }) => check);
+    this.watch(run, 'expected', checksOf(expected.map(({ verdict }) => verdict)));
+    this.watch(run, 'verdicts', checksOf(verdicts));
+    this.watch(run, 'idleSteps', ['idleSteps']);
+    if (measures.store !== undefined) this.watch(measures.store, 'refusedMoves', ['moveRefused']);
+  }
+
+  /** Notes that the test has looked at these checks, kinds of event or fields. */
+  lookAt(names: readonly unknown[]): void {
+    if (this.sources.isWaiting()) this.add(this.sources.recorded());
+    if (this.run.scenario.expect.some(({ check }) => names.includes(check))) this.judge();
+    for (const failure of this.unseen.keys())
+      if (failure.shownBy.some((name) => names.includes(name))) this.withdraw(failure);
+  }
+
+  private readonly judge = (): void => {
+    if (this.unjudged !== undefined) this.add(this.sources.checks(), this.unjudged);
+    this.unjudged = undefined;
+  };
+
+  private add(failures: readonly Failure[], wait?: Error): void {
+    for (const failure of failures) {
+      const { subject, description, assertion, trace = wait ?? new Error() } = failure;
+      if (this.subjects.has(subject)) continue;
+      this.subjects.add(subject);
+      const lines = [
+        description,
+        this.describeRun(),
+        ...(this.isStrict ? [] : ['To fail the test, pass { strict: true } with the scenario.']),
+        ...(assertion === undefined ? [] : [`If you expect this, assert it with ${assertion}.`]),
+      ];
+      this.unseen.set(failure, warnLater(subject, lines, trace));
+    }
+  }
+
+  private withdraw(failure: Failure): void {
+    this.unseen.get(failure)!();
+    this.unseen.delete(failure);
+  }
+
+  private throwIfStrict(): void {
+    if (!this.isStrict || this.unseen.size === 0) return;
+    const failures = [...this.unseen.keys()];
+    for (const failure of failures) this.withdraw(failure);
+    const lines = [...failures.map(({ description }) => description), this.describeRun()];
+    throw new Error([formatLines(lines), ...viewLines(this.run)].join('\n'));
+  }
+
+  private describeRun(): string {
+    return `Run: ${this.run.scenario.name}, seed ${this.run.seed}`;
+  }
+
+  /** Makes reading a field count as a look at `names`. */
+  private watch<T extends object>(object: T, field: keyof T, names: readonly string[]): void {
+    const value = object[field];
+    const get = () => {
+      this.lookAt(names);
+      return value;
+    };
+    Object.defineProperty(object, field, { get, enumerable: true });
+  }
+}
