@@ -61,6 +61,20 @@ const CALLS = [
 const MACHINE = ['exit', 'nextTick', 'hrtime', 'uptime', 'cwd', 'memoryUsage', 'cpuUsage'];
 const LOCALE = ['localeCompare', 'toLocaleLowerCase', 'toLocaleUpperCase'];
 
+/** What synchronous code uses instead of a global. For the others, only an async plug-in helps. */
+const REPLACEMENTS: Readonly<Record<string, string>> = {
+  'Math.random': 'host.random',
+  crypto: 'host.random',
+  Date: 'host.wallNow()',
+  'Date.now': 'host.wallNow(), or host.monotonicNow() for a duration',
+  performance: 'host.monotonicNow()',
+  'process.hrtime': 'host.monotonicNow()',
+  'process.uptime': 'host.monotonicNow()',
+  setTimeout: 'host.setTimer',
+  setInterval: 'host.setTimer',
+  setImmediate: 'host.setTimer',
+};
+
 /** In Jest's sandbox, every use of a global is slow. */
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor } = Reflect;
 
@@ -241,7 +255,9 @@ function forbidStatics(stub: () => never, original: object, shown: string): void
 function throwingStub(shown: string): () => never {
   // Not an arrow function, so that it also works with `new`.
   const stub = function (): never {
-    throw new LeakError(`${shown} was used inside the simulation${caller(stub)}; ${ASYNC_ADVICE}`);
+    const replacement = REPLACEMENTS[shown];
+    const advice = replacement === undefined ? ASYNC_ADVICE : `use ${replacement}`;
+    throw new LeakError(`${shown} was used inside the simulation${caller(stub)}; ${advice}`);
   };
   return stub;
 }

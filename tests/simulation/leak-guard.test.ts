@@ -105,6 +105,14 @@ function leakOf(action: () => unknown): LeakError {
   throw new Error('nothing was thrown');
 }
 
+test.each([
+  [() => Math.random(), 'use host.random'],
+  [() => setTimeout(String, 1), 'use host.setTimer'],
+  [() => Promise.resolve(), 'a plug-in needs `async: true`'],
+])('the error for %s says what to use instead', (use, advice) => {
+  expect(leakOf(use).message).toContain(`; ${advice}`);
+});
+
 test.each(all)('%s throws an error that names it and its caller', (name, use) => {
   const { message } = leakOf(function theCaller() {
     return use();
