@@ -14,6 +14,7 @@ import {
   withScenarioFlags,
   collectPositionals,
 } from '../../flags/command';
+import { readCourseFile } from '../../../io/load-scenario';
 import { gradeLogCommand } from './grade-log';
 import { gradeProgramCommand } from './grade-program';
 import { formatJson } from '../../terminal/json';
@@ -209,12 +210,10 @@ interface LostPoints {
  */
 async function gradeCommand(flags: GradeFlags): Promise<number> {
   const plugins = await loadPlugins(flags.paths);
-  const scenarios = flags.files
-    .flatMap((file) => readGraded(file, flags.part, plugins))
-    .map(({ file, scenario }) => ({
-      file,
-      scenarioFor: () => scenario,
-    }));
+  const scenarios = readWithPlugins(flags, plugins).map(({ file, scenario }) => ({
+    file,
+    scenarioFor: () => scenario,
+  }));
   const { seeds } = flags;
   const count = pluralize(scenarios.length, 'scenario');
   if (!flags.json) printLine(`Grading ${count}, seeds ${seeds[0]} to ${seeds.at(-1)}`);
@@ -246,6 +245,19 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
   }
   if (crash !== undefined) throw crash;
   return passed === runs ? 0 : 1;
+}
+
+/** Given a protocol and a store, the membership scenarios run only the protocol. */
+function readWithPlugins({ files, part }: GradeFlags, plugins: Plugins) {
+  if (plugins.protocol === undefined || plugins.store === undefined)
+    return files.flatMap((file) => readGraded(file, part, plugins));
+  const plain = files.flatMap((file) => readGraded(file, part, { ...plugins, store: undefined }));
+  const hasStore = ({ scenario }: (typeof plain)[number]) => scenario.cluster.store !== undefined;
+  // If no scenario would run the store, reading one with it reports that.
+  const isUnused = !plain.some(hasStore);
+  return plain.map((each) =>
+    isUnused || hasStore(each) ? { ...each, ...readCourseFile(each.file, part, plugins) } : each,
+  );
 }
 
 /** Reads a scenario, and names the right flag if the argument is a log or a directory instead. */

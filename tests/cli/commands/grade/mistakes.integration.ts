@@ -298,3 +298,17 @@ describe('an async protocol', () => {
     expect(stdout).not.toContain('ringsim-replace');
   });
 });
+
+test('a protocol and a store are graded together, each in the scenarios that run it', async () => {
+  const flags = ['--protocol', './protocol.ts', '--store', './store.ts', '--seeds', '1'];
+  const grade = (...names: string[]) =>
+    runCli(a.here, 'grade', ...names.map((name) => join(ROOT, 'testcases', name)), ...flags);
+  a.here.write('protocol.ts', GOSSIP);
+  a.here.write('store.ts', QUORUM);
+  const both = await grade('singlefailure.conf', 'create.conf');
+  expect([both.code, both.stdout]).toEqual([0, expect.stringContaining('score: 33 of 33')]);
+  const unused = await grade('singlefailure.conf');
+  expect([unused.code, unused.stderr]).toEqual([2, expect.stringContaining('would not run')]);
+  a.here.write('store.ts', QUORUM.replace('onOperation(', 'onOperation() {}\n  unused('));
+  expect((await grade('singlefailure.conf', 'create.conf')).stdout).toContain('score: 30 of 33');
+});
