@@ -12,6 +12,7 @@
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { type Detection, MemberStanding } from '../state/member-standing';
+import { RestartRaces } from '../state/restart-races';
 import { Hosts } from '../state/hosts';
 import type { NodeSet } from '../state/node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
@@ -115,6 +116,7 @@ export class DetectionTracker implements EventSink {
   private readonly missed = new Map<Address, number>();
   /** Failures that some observers have not detected yet. */
   private readonly open = new Set<TrackedFailure>();
+  private readonly races: RestartRaces;
 
   /**
    * @param lateTicks how long after a restart a detection may still concern the earlier boot
@@ -124,7 +126,9 @@ export class DetectionTracker implements EventSink {
     private readonly lateTicks = Infinity,
     private readonly trackedMax = TRACKED_MAX,
     private readonly isRecorded = false,
-  ) {}
+  ) {
+    this.races = new RestartRaces(lateTicks);
+  }
 
   on(event: ViewFor<DetectionTracker>): void {
     const { kind, node, time, data } = event;
@@ -136,6 +140,7 @@ export class DetectionTracker implements EventSink {
     else if (kind === 'joined' && this.standing.hasDetected(node, data.member, 'removal'))
       this.onAddedBack(node, data.member);
     this.standing.on(event);
+    this.races.on(event);
   }
 
   /**
@@ -193,9 +198,9 @@ export class DetectionTracker implements EventSink {
     } else if (this.up.has(member)) {
       const since = time - this.lateTicks;
       if (kind === 'left' && (this.isRecorded || this.standing.hasRestarted(member, since))) return;
-      if (this.standing.hasMissedRestart(observer, member, since))
-        this[kind === 'suspected' ? 'lateSuspicions' : 'lateRemovals']++;
-      else if (kind === 'suspected') this.falseSuspicions++;
+      const isUnaware = this.standing.hasMissedRestart(observer, member, since);
+      if (kind === 'suspected') this[isUnaware ? 'lateSuspicions' : 'falseSuspicions']++;
+      else if (isUnaware && this.races.excuses(member, time)) this.lateRemovals++;
       else this.falseRemovals++;
     }
   }

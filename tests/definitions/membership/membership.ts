@@ -27,7 +27,17 @@ function falseReports(log: Log, ...kinds: ('suspected' | 'removed' | 'left')[]) 
       ({ id, node, data }) =>
         node === report.node && data.member === member && id > boot.start.id && id < report.id,
     );
-    return hasLearned && report.kind !== 'left';
+    if (report.kind === 'left') return false;
+    if (hasLearned || report.kind === 'suspected') return hasLearned;
+    // Unless the first removal since the failure came before the news could, all were avoidable.
+    const failure = boots[boots.indexOf(boot) - 1]!.end!;
+    const first = eventsOf(log, 'removed', 'left').find(
+      ({ id, data }) => data.member === member && id > failure.id,
+    )!;
+    const rejoined = eventsOf(log, 'joined').find(
+      ({ id, node, data }) => node === member && data.member !== member && id > boot.start.id,
+    );
+    return rejoined !== undefined && first.time - rejoined.time > settleTimeOf(log) / 8;
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { EVIDENCE_MAX } from '../../../history/verdict';
 import type { EventView, ViewFor } from '../../../host/base/events';
+import { RestartRaces } from '../../state/restart-races';
 import { type NodeBoot, Views } from '../../state/views';
 import { isBackup } from '../last-fault';
 
@@ -48,6 +49,7 @@ export class ViewTracker extends Views {
   /** The tick of the latest start, failure, pause, resume, false removal or other fault. */
   lastChange = 0;
   private readonly talliesByMember = new Map<number, FalseRemovalTally>();
+  private readonly races: RestartRaces;
 
   /**
    * @param lateTicks how long after a restart a removal may still concern the earlier boot
@@ -58,6 +60,7 @@ export class ViewTracker extends Views {
     private readonly isRecorded = false,
   ) {
     super();
+    this.races = new RestartRaces(lateTicks);
   }
 
   override on(event: ViewFor<Views>): void {
@@ -70,6 +73,7 @@ export class ViewTracker extends Views {
     if (kind === 'started')
       for (const observer of this.up()) this.recordRemovalTime(event, observer, node);
     super.on(event);
+    if (kind !== 'changed' && kind !== 'paused' && kind !== 'resumed') this.races.on(event);
     if (kind === 'crashed' || kind === 'stopped') this.onFailure(event);
   }
 
@@ -111,7 +115,9 @@ export class ViewTracker extends Views {
     const addedAt = view.get(member);
     if (boot === undefined || boot.failedAt !== undefined || addedAt === undefined) return;
     const isSoon = boot.isRestart && event.time - boot.startedAt <= this.lateTicks;
-    if (isSoon && addedAt < boot.startedAt) this.excusedRemovals.afterRestart++;
+    const isUnaware = addedAt < boot.startedAt;
+    if (isSoon && isUnaware && this.races.excuses(member, event.time))
+      this.excusedRemovals.afterRestart++;
     else if (event.kind === 'left' && (isSoon || this.isRecorded)) this.excusedRemovals.onLeave++;
     else this.addFalseRemoval(event, member);
   }

@@ -119,6 +119,37 @@ describe('a removal is correct', () => {
   });
 });
 
+describe('a removal by an observer that has missed a restart', () => {
+  /** The news of the restart needs an eighth of this time. */
+  const SETTLE_TICKS = 800;
+  const restarted = () =>
+    new HistoryBuilder(new ViewTracker(SETTLE_TICKS))
+      .startsTogether(1, 2, 3)
+      .at(40)
+      .crashes(2)
+      .at(50)
+      .starts(2);
+
+  test.each([
+    [160, 0],
+    [161, 1],
+  ])('is false once the news has had time to arrive: tick %i', (tick, count) => {
+    const story = restarted().at(60).joins(2, 3);
+    expect(story.at(tick).removes(1, 2).sink.falseRemovalCount).toBe(count);
+  });
+
+  test('is correct while the member has nobody to tell', () => {
+    expect(restarted().at(500).removes(1, 2).sink.falseRemovalCount).toBe(0);
+  });
+
+  test('is correct if it may follow an unavoidable removal, but not a false one', () => {
+    const countAfter = (tick: number) =>
+      restarted().at(60).joins(2, 3).at(tick).removes(3, 2).at(500).removes(1, 2).sink
+        .falseRemovalCount;
+    expect([countAfter(100), countAfter(400)]).toEqual([0, 2]);
+  });
+});
+
 test('keeps the first 1,000 false removals and counts all of them', () => {
   const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 2; tick < 1203; tick++) story.at(tick).removes(1, 2).joins(1, 2);
