@@ -66,5 +66,7 @@ module.exports = ({ fields }) => ({
   noticeTicks: ({ periodTicks, removeTicks }) => removeTicks + 2 * periodTicks,
   pauseToleranceTicks: ({ failTicks }) => failTicks,
   lossTolerance: 0.1,
+  maxNodes: 1000,
+  maxClockStepTicks: 60_000,
   create: (host, options) => new Beats(host, options),
 });

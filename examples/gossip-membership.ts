@@ -101,5 +101,9 @@ export default membershipProtocol({
   parameters,
   // The last heartbeat of a failed node spreads for up to half of the removal timeout.
   noticeTicks: ({ removeTicks }) => 2 * removeTicks,
+  pauseToleranceTicks: ({ removeTicks }) => Math.floor(removeTicks / 4),
+  lossTolerance: 0.1,
+  maxNodes: 100,
+  maxClockStepTicks: 60_000,
   create: (host, options) => new Gossip(host, options),
 });

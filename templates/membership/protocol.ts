@@ -13,6 +13,11 @@ export default membershipProtocol({
   },
   // The time for every node to remove a failed member. The checks allow about twice as long.
   noticeTicks: ({ removeTicks }) => 2 * removeTicks,
+  // What the protocol must survive without removing a live node. `conformance` tests each claim.
+  pauseToleranceTicks: ({ removeTicks }) => Math.floor(removeTicks / 4),
+  lossTolerance: 0.1,
+  maxNodes: 30,
+  maxClockStepTicks: 60_000,
 
   // Runs each time a node boots.
   create(host, { introducers, periodTicks }) {
@@ -35,6 +40,9 @@ export default membershipProtocol({
     return {
       onMessage(_from, _message) {
         // TODO: Call host.updateView(from, 'alive'), and spread what you know about other members.
+      },
+      onLeave() {
+        // TODO: Tell the members, so that they call host.updateView(member, 'left').
       },
       inspect: () => ({ beat, members: host.members() }),
     };

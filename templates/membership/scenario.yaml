@@ -4,5 +4,5 @@ protocol: ./protocol.ts
 duration: 90s
 cluster: { nodes: 5 }
 network: { latency: 10ms, loss: 1% }
-faults: [{ at: 20s, crash: { random: 1 } }]
+faults: [{ at: 20s, crash: n3 }]
 expect: [viewsAgree, failedRemoved, noFalseRemovals]

@@ -7,6 +7,7 @@ import { patchedProtocol } from './custom-protocol';
 
 const read = (name: string) => readFileSync(join(ROOT, 'examples', name), 'utf8');
 
+export const BEATS_EXAMPLE = read('beats.js');
 export const GOSSIP = read('gossip-membership.ts');
 export const QUORUM = read('quorum-store.ts');
 

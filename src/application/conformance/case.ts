@@ -15,14 +15,28 @@ export interface ProtocolTiming {
   readonly settle: number;
   /** An outage duration short enough that no node is removed from the membership because of it. */
   readonly blink: number;
+  /** The largest step of a wall clock that the protocol must survive. */
+  readonly clockStep: number;
+  /** The size of the cluster, for which the other times hold. */
+  readonly nodes: number;
+}
+
+/** When two periods without faults begin, in milliseconds. Each lasts twice the time `settle`. */
+export interface QuietPeriods {
+  readonly before: number;
+  readonly after: number;
 }
 
 export interface ConformanceCase {
   readonly name: string;
   /** The behavior under test, shown to the user. */
   readonly what: string;
-  /** Cluster size; five by default. */
-  readonly nodes?: number;
+  /** Cluster size; five by default. `many` is 30, or the protocol's `maxNodes` if that is smaller. */
+  readonly nodes?: number | 'many';
+  /** Whether a failure is only a warning, unless the protocol declares `maxNodes`. */
+  readonly isExtended?: true;
+  /** Set if the case is skipped for a protocol that does not tolerate `clock` faults. */
+  readonly stepsClocks?: true;
   readonly introducers?: readonly NodeSpec[];
   readonly later?: readonly NodeSpec[];
   readonly network?: NetworkSpec;
@@ -41,6 +55,12 @@ export interface ConformanceCase {
   readonly requires?: 'patience' | 'loss';
   /** A node that other nodes must never suspect of having failed. */
   readonly unsuspected?: number;
+  /** A node that can reach all others as soon as it restarts or resumes. */
+  readonly returns?: number;
+  /** A node that resumes as soon as it is suspected, and must avoid its removal at least once. */
+  readonly refutes?: { readonly node: number; readonly times: number };
+  /** The periods whose traffic must be alike. */
+  readonly quiet?: (pace: ProtocolTiming) => QuietPeriods;
 }
 
 /** Formats a duration for a scenario file. */

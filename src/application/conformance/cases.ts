@@ -1,6 +1,7 @@
-/** The conformance cases that every membership protocol must pass. */
+/** The conformance cases for membership protocols. */
 
 import { type ConformanceCase, ms } from './case';
+import { EXTENDED_CASES } from './extended-cases';
 
 const OTHERS = ['n1', 'n2', 'n4', 'n5'] as const;
 const NEWCOMERS = ['n4', 'n5', 'n6', 'n7', 'n8'] as const;
@@ -106,6 +107,7 @@ export const CASES: readonly ConformanceCase[] = [
     name: 'restart-unnoticed',
     what: 'a node restarts before it is suspected',
     removals: 'none',
+    returns: 3,
     faults: ({ notice, blink }) => [
       { at: ms(notice), crash: { nodes: 'n3', restartAfter: ms(blink) } },
     ],
@@ -143,6 +145,7 @@ export const CASES: readonly ConformanceCase[] = [
     name: 'restarts',
     what: 'three restarts in a row',
     removals: 'none',
+    returns: 3,
     faults: ({ notice, blink }) =>
       [0, 2, 4].map((after) => ({
         at: ms(notice + after * blink),
@@ -252,4 +255,5 @@ export const CASES: readonly ConformanceCase[] = [
     ],
     last: ({ notice }) => 3 * notice,
   },
+  ...EXTENDED_CASES,
 ];

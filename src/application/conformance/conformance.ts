@@ -3,9 +3,13 @@
 import type { RunRecord } from '../../history/run';
 import { Expectations } from '../../analysis/checks/expectations';
 import { mergeTicksOf, settleTicksOf } from '../../analysis/measures/settle-time';
-import type { Verdict } from '../../history/verdict';
+import type { RawVerdict, Verdict } from '../../history/verdict';
 import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
-import { protocolOf, type Protocols } from '../../membership/protocols';
+import { newsTicksOf } from '../../analysis/state/restart-races';
+import { faultBoundsOf } from '../../scenario/model/cluster-plugins';
+import { QuietTraffic } from './quiet-traffic';
+import { KeptOnReturn, SuspicionsEnd } from './recovery-checks';
+import { type AnyProtocol, protocolOf, type Protocols } from '../../membership/protocols';
 import type { Expectation } from '../../scenario/model/expectation';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -18,6 +22,9 @@ import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { InputError } from '../../common/input-error';
 
 const NODES = 5;
+const MANY_NODES = 30;
+/** If a protocol declares no largest clock step, it is this many of its failure detection times. */
+const NOTICES_PER_CLOCK_STEP = 10;
 /** The fraction of messages dropped in the conformance case that tests message loss. */
 const LOSS = 0.1;
 /**
@@ -33,12 +40,26 @@ const FIXES: Readonly<Record<string, string>> = {
   newerIncarnations: 'Remember removed members, and readmit one only with a higher incarnation',
   presentLives: 'Raise the incarnation in each boot, and pass a higher one to host.updateView',
   unsuspected: "Notify the peers in onLeave(), so that they pass 'left' to host.updateView",
+  keptOnReturn: 'Let a new boot or a refutation override all that peers knew about the node',
+  suspicionsEnd: "Pass 'alive' to host.updateView when a suspected member answers",
+  quietTraffic: 'Look for a timer, a loop or a list that each failure or rejoin adds to',
 };
 
 export interface CaseResult {
   readonly result: 'pass' | 'fail' | 'unknown';
   /** The checks that did not pass. */
   readonly unmet: readonly Verdict[];
+}
+
+/** Returns why a case does not apply to a protocol, if it does not. */
+export function reasonToSkip(
+  { nodes = NODES, stepsClocks }: ConformanceCase,
+  { maxNodes = Infinity, tolerates }: AnyProtocol,
+): string | undefined {
+  if (nodes !== 'many' && nodes > maxNodes) return `its ${nodes} nodes exceed \`maxNodes\``;
+  return stepsClocks && tolerates?.includes('clock') === false
+    ? '`tolerates` omits clock'
+    : undefined;
 }
 
 /**
@@ -51,7 +72,9 @@ export function scenarioOfCase(
   protocols: Protocols,
   seed: string,
 ): Scenario {
-  const { nodes = NODES, introducers, later, network, name } = conformanceCase;
+  const { nodes: size = NODES, introducers, later, network, name } = conformanceCase;
+  const { maxNodes = Infinity } = protocols.get(protocol)!;
+  const nodes = size === 'many' ? Math.min(MANY_NODES, maxNodes) : size;
   const cluster = { nodes, ...(later === undefined ? {} : { later }), ring: 'auto' };
   const membership = { protocol, ...(introducers === undefined ? {} : { introducers }) };
   const common = { ...cluster, membership, name: `${name} of ${protocol}` };
@@ -90,6 +113,8 @@ function timingOf(scenario: Scenario): {
       notice,
       settle: settleTicksOf(scenario) + mergeTicksOf(scenario),
       blink: patience > 0 ? patience / 2 : notice / BLINKS_TO_NOTICE,
+      clockStep: faultBoundsOf(scenario).clockStepTicks ?? NOTICES_PER_CLOCK_STEP * notice,
+      nodes,
     },
   };
 }
@@ -116,13 +141,25 @@ export class CaseChecker {
   readonly sinks: readonly EventSink[];
   private readonly expectations: Expectations;
   private readonly views = new ViewTracker();
-  private readonly incarnations = new NewerIncarnations();
-  private readonly unsuspected: readonly Unsuspected[];
+  private readonly checks: (EventSink & { verdict(): RawVerdict })[] = [new NewerIncarnations()];
 
-  constructor({ unsuspected }: ConformanceCase, scenario: Scenario) {
+  constructor(
+    { unsuspected, returns, refutes, quiet, isExtended }: ConformanceCase,
+    scenario: Scenario,
+  ) {
+    const { checks } = this;
+    const { durationTicks, tickMicros } = scenario;
+    const { pace } = timingOf(scenario);
+    if (unsuspected !== undefined) checks.push(new Unsuspected(unsuspected));
+    const newsTicks = newsTicksOf(settleTicksOf(scenario));
+    if (returns !== undefined) checks.push(new KeptOnReturn(returns, newsTicks, 0, tickMicros));
+    // One success is enough, so the time need not cover the slowest news.
+    if (refutes !== undefined)
+      checks.push(new KeptOnReturn(refutes.node, newsTicks / 2, refutes.times - 1, tickMicros));
+    if (quiet !== undefined) checks.push(new QuietTraffic(quiet(pace), pace.settle));
+    if (isExtended) checks.push(new SuspicionsEnd(durationTicks - pace.settle, tickMicros));
     this.expectations = new Expectations(scenario);
-    this.unsuspected = unsuspected === undefined ? [] : [new Unsuspected(unsuspected)];
-    this.sinks = [...this.expectations.sinks, this.views, this.incarnations, ...this.unsuspected];
+    this.sinks = [...this.expectations.sinks, this.views, ...checks];
   }
 
   /** Evaluates the case's checks on the finished run. */
@@ -134,13 +171,11 @@ export class CaseChecker {
         ({ result, verdict }) =>
           !(verdict.check === 'failedRemoved' && result === 'unknown' && verdict.examined === 0),
       );
-    const own = [
+    const failing = [
       checkSelfJoined(this.views),
-      this.incarnations.verdict(),
       checkRestartsKnown(this.views),
-    ];
-    const more = [...own, ...this.unsuspected.map((fold) => fold.verdict())];
-    const failing = more.filter(({ verdict }) => verdict === 'fail');
+      ...this.checks.map((check) => check.verdict()),
+    ].filter(({ verdict }) => verdict === 'fail');
     const results = [...expected.map(({ result }) => result), ...failing.map((v) => v.verdict)];
     const unmet = expected.flatMap(({ result, verdict }) => (result === 'pass' ? [] : [verdict]));
     return {

@@ -18,6 +18,7 @@ import { loadColors, printLine, Progress } from '../terminal/terminal';
 import { RESULT_LABELS } from '../terminal/verdict-line';
 import { withProtocolFlag } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { Plugins } from '../../scenario/builder/plugins';
 import { pluralize } from '../../common/pluralize';
 import { yieldToEventLoop } from '../../os/event-loop';
@@ -66,6 +67,10 @@ interface CaseSummary {
   readonly result: CaseResult['result'];
   readonly runs: number;
   readonly failing: readonly FailingRun[];
+  /** The runs that would fail the case if the protocol declared `maxNodes`. */
+  readonly warnings: readonly FailingRun[];
+  /** Why the case does not apply to the protocol. */
+  readonly skipped?: string | undefined;
 }
 
 interface FailingRun {
@@ -80,6 +85,8 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
   const cases = selectCases(flags.case);
   const { protocols, protocol } = await loadPlugins(flags);
   const name = selectProtocol(flags, { protocols, protocol });
+  const declared = protocols.get(name)!;
+  const { reasonToSkip } = await importSuite();
   const isShown = !flags.json;
   const span = pluralize(seeds.length, 'seed');
   if (isShown)
@@ -93,13 +100,16 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
       const replay = (seed: string) =>
         `${suite} ${formatFlag('case', each.name)} --seeds ${seed}..${seed}`;
       const failing: FailingRun[] = [];
-      for (const [i, seed] of seeds.entries()) {
+      const skipped = reasonToSkip(each, declared);
+      const tried = skipped === undefined ? seeds : [];
+      for (const [i, seed] of tried.entries()) {
         const found = await runCase(each, name, protocols, seed);
         if (found.result !== 'pass') failing.push({ seed, ...found, replay: replay(seed) });
         await progress.update(summaries.length * seeds.length + i + 1);
         await yieldToEventLoop();
       }
-      summaries.push(summarizeCase(each, seeds.length, failing));
+      const onlyWarns = each.isExtended === true && declared.maxNodes === undefined;
+      summaries.push({ ...summarizeCase(each, tried.length, failing, onlyWarns), skipped });
       if (isShown) printCase(summaries.at(-1)!);
     }
   } finally {
@@ -151,6 +161,11 @@ function selectProtocol(
   throw new InputError(given, `unknown protocol: ${suggestName(given, names)}`);
 }
 
+/** Imported lazily because it loads the YAML parser. */
+function importSuite() {
+  return import('../../application/conformance/conformance.js');
+}
+
 /**
  * Runs one conformance test case with one seed. The test case fails if a custom protocol violates
  * the rules of the protocol API.
@@ -161,21 +176,24 @@ async function runCase(
   protocols: Protocols,
   seed: string,
 ): Promise<CaseResult> {
-  // Imported lazily because it loads the YAML parser.
-  const { CaseChecker, scenarioOfCase } =
-    await import('../../application/conformance/conformance.js');
-  const scenario = scenarioOfCase(each, name, protocols, seed);
+  const { CaseChecker, scenarioOfCase } = await importSuite();
+  let scenario: Scenario;
+  try {
+    scenario = scenarioOfCase(each, name, protocols, seed);
+  } catch (error) {
+    // The protocol's `problem` may reject a large cluster.
+    if (each.nodes === 'many' && error instanceof InputError) return brokenContract(error);
+    throw error;
+  }
   const evaluator = new CaseChecker(each, scenario);
   const survives = (error: unknown) => error instanceof InputError && protocols !== PROTOCOLS;
   const source = simulated({ scenario, seed }, { survives });
   const { run, error } = await driveCommand(source(wholeRun(evaluator.sinks)));
-  if (!(error instanceof InputError)) return evaluator.finish(run);
-  const broken = {
-    check: 'contract',
-    verdict: 'fail',
-    reason: error.message,
-    evidence: [],
-  } as const;
+  return error instanceof InputError ? brokenContract(error) : evaluator.finish(run);
+}
+
+function brokenContract({ message }: InputError): CaseResult {
+  const broken = { check: 'contract', verdict: 'fail', reason: message, evidence: [] } as const;
   return { result: 'fail', unmet: [broken] };
 }
 
@@ -183,15 +201,23 @@ function summarizeCase(
   { name, what }: ConformanceCase,
   runs: number,
   failing: readonly FailingRun[],
+  onlyWarns: boolean,
 ): CaseSummary {
+  if (onlyWarns) return { name, what, result: 'pass', runs, failing: [], warnings: failing };
   const [first] = failing;
   const worst = failing.some(({ result }) => result === 'fail') ? 'fail' : first?.result;
-  return { name, what, result: worst ?? 'pass', runs, failing };
+  return { name, what, result: worst ?? 'pass', runs, failing, warnings: [] };
 }
 
-function printCase({ name, what, result, runs, failing }: CaseSummary): void {
+function printCase({ name, what, result, runs, skipped, warnings, ...summary }: CaseSummary): void {
+  if (skipped !== undefined) {
+    printLine(`skipped   ${name}: ${skipped}`);
+    return;
+  }
+  const failing = [...summary.failing, ...warnings];
   const [first] = failing;
-  const head = `${RESULT_LABELS[result].padEnd(9)} ${name}: ${what}`;
+  const label = warnings.length > 0 ? 'warning' : RESULT_LABELS[result];
+  const head = `${label.padEnd(9)} ${name}: ${what}`;
   if (first === undefined) {
     printLine(escapeControlCharacters(head));
     return;
@@ -209,8 +235,16 @@ async function printVerdict(
   const color = await loadColors();
   const wrong = summaries.filter(({ result }) => result !== 'pass');
   if (wrong.length === 0) {
-    const all = summaries.length === 1 ? 'the case' : `all ${pluralize(summaries.length, 'case')}`;
-    printLine(`${color.green(`${name} passes ${all}.`)} Rerun: ${again}`);
+    const warned = summaries.filter(({ warnings }) => warnings.length > 0).length;
+    const ran = summaries.filter(({ runs }) => runs > 0).length;
+    const all = summaries.length === 1 ? 'the case' : `all ${pluralize(ran, 'case')}`;
+    const verdict =
+      warned > 0
+        ? `${name} passes ${ran - warned} of ${pluralize(ran, 'case')}, with ${pluralize(warned, 'warning')}. If it declared \`maxNodes\`, each warning would be a failure.`
+        : ran === 0
+          ? `No case applies to ${name}.`
+          : color.green(`${name} passes ${all}.`);
+    printLine(`${verdict} Rerun: ${again}`);
     return;
   }
   const words = `${name} fails ${wrong.length} of ${pluralize(summaries.length, 'case')}.`;

@@ -31,6 +31,8 @@ export interface Guarantees<Options> {
   mergeTicks?(options: Options, nodes: number): number;
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossStood?: number;
+  /** The largest cluster that the protocol is built for. If omitted, nothing is guaranteed. */
+  readonly maxNodes?: number;
   /** The faults that `search --faults` injects. Default: all kinds. */
   readonly tolerates?: readonly FaultKindName[];
 }

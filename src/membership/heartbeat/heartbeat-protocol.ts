@@ -66,6 +66,7 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   patienceTicks: ({ failTicks }) => failTicks,
   // The automatic gossip fan-out is designed to tolerate 10% message loss.
   lossStood: 0.1,
+  maxNodes: Infinity,
   noticeTicks: ({ removeTicks, periodTicks }) => removeTicks + periodTicks,
   // Without an introducer, a node may need one period per member to reach a live one. The standard
   // allowance already covers `removeTicks`, the interval between attempts to reach an introducer.

@@ -78,6 +78,7 @@ export const phi: MembershipProtocol<PhiOptions> = {
     const { periodTicks, removeTicks } = options;
     return periodTicks + suspicionTimeout(options)(initialWindow(options)) + removeTicks;
   },
+  maxNodes: Infinity,
   // A member is removed only after it has been suspected for `removeTicks`.
   patienceTicks: ({ removeTicks }) => removeTicks,
   // A node contacts one random removed member per period, so the time to merge grows with the

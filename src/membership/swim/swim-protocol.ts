@@ -50,6 +50,7 @@ function protocol(
     presets,
     problem,
     noticeTicks,
+    maxNodes: Infinity,
     // A paused node is sure to stay in the cluster only if it resumes before a probe of it fails.
     // Once it is suspected, it may learn of the suspicion too late to refute it.
     patienceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>

@@ -3,6 +3,7 @@
 import type { Parameter } from '../../membership/core/parameters';
 import { type AnyProtocol, PROTOCOLS, type CustomProtocolName } from '../../membership/protocols';
 import { InputError } from '../../common/input-error';
+import { optional, whole } from '../../common/validators';
 import { fileKeyOf } from '../../membership/core/parameter-values';
 import {
   type CustomMessages,
@@ -83,6 +84,11 @@ export interface ProtocolDefinition<
   pauseToleranceTicks?(options: OptionsOf<Declared>, nodes: number): number;
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossTolerance?: number;
+  /**
+   * The largest cluster that the protocol is built for, at least 2. With it, the protocol must pass
+   * the extended cases of the conformance suite, which otherwise only warn.
+   */
+  readonly maxNodes?: number;
   /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
   readonly minMessageBytes?: number;
   /** Starts the protocol on a node. Called on every boot, after the records have been recovered. */
@@ -130,7 +136,7 @@ const FORMER_NAMES = {
   lossTolerance: 'lossStood',
   minMessageBytes: 'leastMessageBytes',
 };
-const GUARANTEES = ['mergeTicks', ...Object.entries(FORMER_NAMES).flat()];
+const GUARANTEES = ['mergeTicks', 'maxNodes', ...Object.entries(FORMER_NAMES).flat()];
 const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), ...GUARANTEES, 'actions'];
 const PLAIN_KEYS = [...SHARED_KEYS, ...Object.values(TIME_NAMES), 'minMessageBytes', 'actions'];
 const FIRST_NUMBER = 224;
@@ -190,6 +196,7 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
   for (const [parameter, declared] of Object.entries(parameters))
     requireCompatibleKind(`${origin}: parameters.${parameter}`, parameter, declared);
   const protocol = given as CustomProtocol<unknown>;
+  optional(whole(2))(protocol.maxNodes, `${origin}: maxNodes`);
   const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
   const known = {
     parameters,
@@ -202,6 +209,7 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     messages: messages.catalog,
     patienceTicks: ticksOf(given, origin, pauseTolerance),
     mergeTicks: ticksOf(given, origin, 'mergeTicks'),
+    maxNodes: protocol.maxNodes,
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
     create: withPluginHost(

@@ -33,6 +33,9 @@ The guide is \`node_modules/ringsim/docs/guides/redis-applications.md\`, and
 \`node_modules/ringsim/examples/apps/rate-limit/fix.mjs\` has the fix.
 `;
 
+const CONFORMANCE_ROW =
+  '\n| `npm run conformance` | Runs fixed cases of joins, restarts, partitions and 30 nodes |';
+
 /** Each template's own files are in the directory of the same name under `templates`. */
 const TEMPLATES = {
   membership: pluginTemplate({
@@ -118,7 +121,9 @@ function pluginTemplate({
 }): Template {
   const flag = `--${plugin} ${plugin}.ts`;
   const scenarios = graded.map((name) => `testcases/${name}.conf`).join(' ');
+  const isProtocol = plugin === 'protocol';
   const scripts = {
+    ...(isProtocol && { conformance: `ringsim conformance ${flag}` }),
     grade: `ringsim grade ${scenarios} --seeds 5 ${flag}`,
     search: `ringsim search ${SCENARIO} --faults --seeds 100`,
   };
@@ -131,7 +136,7 @@ Complete the TODO comments in \`${plugin}.ts\`. Until you do, \`test\`, \`grade\
 | \`npm install\` | Installs ringsim, TypeScript and Jest |
 | \`npm run check\` | Checks types |
 | \`npm test\` | Runs \`${plugin}.test.ts\` |
-| \`npm run grade\` | Runs the course's scenarios, which are worth 90 points |
+| \`npm run grade\` | Runs the course's scenarios, which are worth 90 points |${isProtocol ? CONFORMANCE_ROW : ''}
 | \`npm run search\` | Runs \`${SCENARIO}\` with many seeds and random faults |
 
 The guide is \`node_modules/ringsim/docs/guides/${guide}\`, and
