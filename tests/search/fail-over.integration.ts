@@ -186,13 +186,15 @@ await (globalThis.queue = Promise.resolve(globalThis.queue).then(ask)); response
     expect(search(scenario, 20, ['power-failure']).failure).toContain('TimeoutError');
   });
 
-  test('clocks step only if the user names that kind, and a pass says so if it matters', () => {
+  test('clocks step only if the user asks for it, and a pass says so if it matters', () => {
     const rising = `call('store').then((stamp) => always(+stamp >= (globalThis.last ?? 0), 'rises', (globalThis.last = +stamp)), () => {})`;
     const stamps = cluster({
       apps: [serving('response.end(String(Date.now()));'), working(2, rising)],
     });
     expect(search(stamps, 20, ['clock']).failure).toContain('always(rises)');
     expect(search(stamps, 2).lines.join()).toContain('clock steps');
+    const hasClock = (beyond: boolean) => generate(stamps, '1', { beyond }).kinds.has('clock');
+    expect([hasClock(false), hasClock(true)]).toEqual([false, true]);
     const plain = cluster({ apps: [serving('response.end();'), working(2)] });
     expect(search(plain, 2).lines.join()).not.toContain('clock');
   });

@@ -109,7 +109,8 @@ export function generate(
   const scenario = withFileOrder(written, random);
   if (hasPrograms(scenario)) {
     const prefix = prefixFor(scenario.faults);
-    const programs = generateProgramFaults(written, seed, random, prefix, named);
+    const selected = beyond ? FAULT_KINDS : named;
+    const programs = generateProgramFaults(written, seed, random, prefix, selected);
     const durationTicks = scenario.durationTicks + programs.extraTicks;
     const expect = checks ?? checksOf(scenario);
     const generated = withFaults({ ...scenario, durationTicks }, programs.steps, expect);

@@ -12,11 +12,19 @@ export const GENERATOR_VERSION = 10;
  * Libraries change the explorer's budget, and system calls add faults. Programs and the built-in
  * production node have faults of their own.
  */
-const VERSIONS = { libraries: 11, programs: 16, upgrades: 17, systemCalls: 18, builtInNode: 20 };
+const VERSIONS = {
+  libraries: 11,
+  programs: 16,
+  upgrades: 17,
+  systemCalls: 18,
+  builtInNode: 20,
+  programsBeyond: 21,
+};
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 
-export function generatorVersionOf(scenario: Scenario): number {
+export function generatorVersionOf(scenario: Scenario, isBeyond = false): number {
+  if (isBeyond && hasPrograms(scenario)) return VERSIONS.programsBeyond;
   if (scenario.apps?.some((app) => app.upgrade !== undefined)) return VERSIONS.upgrades;
   if (hasPrograms(scenario)) return VERSIONS.programs;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;

@@ -173,7 +173,7 @@ function formatResumeHint(
 
 /** @throws InputError if seeds have already run with other faults, or another budget for the explorer */
 function withGenerator({ found }: SavedSearch, search: Search, scenario: Scenario): Search {
-  const generator = generatorVersionOf(scenario);
+  const generator = generatorVersionOf(scenario, search.faults === 'beyond');
   if (search.faults === 'none' || generator === GENERATOR_VERSION) return search;
   if (found.runs === 0 || search.generator === generator) return { ...search, generator };
   throw new InputError(
@@ -201,7 +201,7 @@ export async function mergeCommand(
   // A generator that still serves other scenarios may have been replaced for this one.
   const isReplaced =
     (makesSystemCalls(scenario) || testsBuiltInNode(scenario)) &&
-    whole.search.generator !== generatorVersionOf(scenario);
+    whole.search.generator !== generatorVersionOf(scenario, whole.search.faults === 'beyond');
   const search = isReplaced ? { ...whole.search, generator: undefined } : whole.search;
   const { found, missing } = whole;
   const context = { search, missing, scenarioFor, seedsLeft: countOf(seeds) - found.runs };
