@@ -13,6 +13,7 @@ import {
   toSimulationEvent,
 } from '../../history/event';
 import { nodeName, parseAddress } from '../../host/base/address';
+import type { AuditSubject } from '../../host/base/audit';
 import { type EventView, hasKind } from '../../host/base/events';
 import { markOf } from '../diagram/marks';
 import { describeEvent, describeEventWithTime } from '../format/describe-event';
@@ -24,8 +25,6 @@ import type { EventAnalysis, ExplainContext, Explainer } from '../model/types';
 
 /** Maximum number of the subject's events, of its messages, and of other steps. */
 const SHOWN_MAX = 5;
-/** A violation's detail is empty, `n1`, `key`, `key for n1, n2`, `key from n1`, or names a hint or promise. */
-const DETAIL = /^(?:hint \d+ |promise\/)?(.*?)(?:(?:^| for | from )(n\d+(?:, n\d+)*))?$/s;
 /** The fields in which an event names the other node that it is about. */
 const PEER_FIELDS = ['member', 'with', 'home'];
 const AUDITED = 'An audit found this, so the bug may have acted seconds earlier.';
@@ -49,11 +48,11 @@ export class NodeInvariantExplainer implements Explainer {
   constructor(
     private readonly event: EventOf<'invariantViolated'>,
     private readonly mechanism: Mechanism,
+    { key = '', members = [] }: AuditSubject,
   ) {
-    const [, key, members] = DETAIL.exec(event.detail)!;
     this.node = parseAddress(event.node)!;
-    this.key = key!;
-    this.members = members?.split(', ') ?? [];
+    this.key = key;
+    this.members = members.map(nodeName);
     this.activity = mechanism.activity.split(' ');
   }
 

@@ -1,9 +1,9 @@
 /** Selects the explainer for each kind of event. */
 
 import { MECHANISMS } from '../../application/production/audit/mechanisms';
+import type { Violation } from '../../application/production/audit/violation';
 import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../../history/event';
 import { asHeartbeat } from '../../membership/protocols';
-import { hasBuiltInInvariants } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Ancestry } from '../trace/ancestry';
 import { ClientOutcomeExplainer } from '../operations/client-outcome';
@@ -78,8 +78,10 @@ export function explainerFor(
     }
     case 'invariantViolated': {
       const mechanism = MECHANISMS.find(({ statements }) => event.name in statements);
-      return mechanism && hasBuiltInInvariants(scenario.cluster)
-        ? new NodeInvariantExplainer(event, mechanism)
+      // The invariants of a plug-in have no subject.
+      const { subject } = ancestry.data as Partial<Violation>;
+      return mechanism && subject
+        ? new NodeInvariantExplainer(event, mechanism, subject)
         : new StoreEventExplainer(event);
     }
     case 'storeEvent':

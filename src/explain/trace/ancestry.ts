@@ -20,6 +20,8 @@ export class Ancestry implements EventSink {
   readonly kinds = EVENT_LEVELS.messages;
   /** The target event, once it has occurred. */
   event: SimulationEvent | undefined;
+  /** The data that the target event was recorded with, which can say more than its fields. */
+  data: unknown;
   /** Number of events seen so far. */
   count = 0;
   private readonly pages: Int32Array[] = [];
@@ -45,6 +47,7 @@ export class Ancestry implements EventSink {
     if (event.kind === 'timer' && event.data === PERIOD) this.addRound(event);
     if (id !== this.id) return;
     this.event = toSimulationEvent(event);
+    this.data = event.data;
     this.roundsOfNode = this.rounds.get(event.node) ?? [];
     this.rounds.clear();
   }

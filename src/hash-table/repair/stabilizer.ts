@@ -210,7 +210,7 @@ export class Stabilizer {
       if (this.isOwnedHere(key)) continue;
       const awaited = offers.awaitedOwners(key);
       const isLeaving = awaited !== undefined && (awaited.length > 0 || isWriting);
-      audit.require(isLeaving, 'unownedKeysAreHandedOff', key);
+      audit.require(isLeaving, 'unownedKeysAreHandedOff', { key });
     }
   }
 

@@ -18,13 +18,13 @@ import { knob } from '../../host/knob';
 import type { Replica } from './replica';
 import type { StoredCallback, SystemRecords } from '../storage/system-records';
 
-const PREFIX = `${INTERNAL_KEY_PREFIX}promise/`;
+export const PROMISE_PREFIX = `${INTERNAL_KEY_PREFIX}promise/`;
 /** The number of overdue promises at which a replica stops making promises for further keys. */
 const OVERDUE_MAX = knob('consensusOverduePromises', 10_000, 1, 'causesErrors');
 
 /** The key that a promise's system record refers to; undefined for any other record. */
 export function promisedKeyOf(name: string): string | undefined {
-  return name.startsWith(PREFIX) ? name.slice(PREFIX.length) : undefined;
+  return name.startsWith(PROMISE_PREFIX) ? name.slice(PROMISE_PREFIX.length) : undefined;
 }
 
 interface HeldPromise {
@@ -95,7 +95,7 @@ export class Promises {
   list(): KeyVersion[] {
     return [...this.byKey.keys()].flatMap((key) => {
       const version = this.openOf(key);
-      return version === undefined ? [] : [{ key: PREFIX + key, version }];
+      return version === undefined ? [] : [{ key: PROMISE_PREFIX + key, version }];
     });
   }
 
@@ -119,7 +119,7 @@ export class Promises {
     const version = laterVersion(promise.ballot, ballot);
     promise.ballot = version;
     promise.writes++;
-    this.systemRecords.put(PREFIX + key, { version, deleted: false, value: '' }, (ok) => {
+    this.systemRecords.put(PROMISE_PREFIX + key, { version, deleted: false, value: '' }, (ok) => {
       if (ok) promise.stored = version;
       // A promise that could not be stored must not block reads while the disk is full.
       if (--promise.writes === 0) promise.ballot = promise.stored;
@@ -144,7 +144,7 @@ export class Promises {
       const isOld = now - promise.touchedAt >= ticks;
       if (this.openOf(key) === undefined || (isOld && !isOwned(key))) {
         this.byKey.delete(key);
-        this.systemRecords.remove(PREFIX + key);
+        this.systemRecords.remove(PROMISE_PREFIX + key);
       } else if (isOld && settle(key)) {
         promise.touchedAt = now;
         this.byKey.delete(key);

@@ -1,4 +1,13 @@
 import type { TimerId } from '../host';
+import type { Address } from './address';
+
+/** The key and the members that an invariant is about, if any. */
+export interface AuditSubject {
+  readonly key?: string;
+  readonly members?: readonly Address[];
+  /** The text for messages. Default: such as `k1`, `n2` or `k1 for n2, n3`. */
+  readonly detail?: string;
+}
 
 /**
  * Receives the invariants that a component states about itself. Only the simulator asks for them,
@@ -8,14 +17,13 @@ import type { TimerId } from '../host';
  * Each `name` is a constant that docs/internals/invariants.md lists.
  */
 export interface Audit {
-  /** @param detail the key or the member in question */
-  require(holds: boolean, name: string, detail?: string): void;
+  require(holds: boolean, name: string, subject?: AuditSubject): void;
   /** Requires that a timer has been set, and has neither fired nor been canceled. */
   requireTimer(timer: TimerId | undefined, name: string): void;
   /**
    * Reports something that is in progress. It must not be reported at every audit for longer than
    * `ticks`, unless the node is paused meanwhile.
-   * @param subject tells it from others of its name, and from its successor
+   * @param identity tells it from others of its name, and from its successor
    */
-  requireEnd(ticks: number, name: string, subject: unknown, detail?: string): void;
+  requireEnd(ticks: number, name: string, identity: unknown, subject?: AuditSubject): void;
 }

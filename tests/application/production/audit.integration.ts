@@ -505,6 +505,19 @@ test('a violation names its node and key, and can be explained', () => {
   expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
 });
 
+test.each(['n2', 'order for n2', 'hint 1 a'])('the key "%s" is explained as a key', (key) => {
+  after(KeyCoordinator, 'queueOf', ({ context }) => (context.onIdle = () => undefined))();
+  const put = `{ at: 1s, operation: put, key: ${key}, value: v }`;
+  const scenario = scenarioOf(
+    `duration: 7s\n${cluster()}\nworkload: { operations: [${put}] }\nexpect: [invariants]`,
+  );
+  const [id] = runScenario(scenario, { seed: '1' }).expected[0]!.verdict.evidence;
+  const found = runPasses({ scenario, seed: '1' }, explainEvent(scenario, id!)) as Explanation;
+  expect(listsOf(found, undefined).map(({ title }) => title)).toContainEqual(
+    expect.stringContaining(`last did about "${key}"`),
+  );
+});
+
 const TOLD = ['missedWriteGetsHint', 'probesContinue', 'suspicionEndsByDeadline'];
 const isTold = ([invariant]: (typeof BUGS)[number]) => TOLD.includes(invariant);
 

@@ -10,7 +10,7 @@ import {
   type TokenRange,
 } from '../../../hash-table/ring/placement/token-range';
 import type { RingVersion } from '../../../hash-table/ring/ring-version';
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import type { Audit } from '../../../host/base/audit';
 import type { Monitor } from './monitor';
 
@@ -78,7 +78,7 @@ export class AntiEntropyMonitor implements Monitor {
     const { context, repairs } = this.node;
     repairs.antiEntropy?.audit(audit);
     for (const key of [...this.unoffered, ...this.unrequested])
-      audit.require(false, 'syncRepairsEveryDifference', key);
+      audit.require(false, 'syncRepairsEveryDifference', { key });
     this.followRing();
     this.verifyRanges();
     if (!this.isSyncing || context.peers.isCongested()) return;
@@ -91,7 +91,7 @@ export class AntiEntropyMonitor implements Monitor {
     const ticks = CYCLES_MAX * cycleTicks + offerRetryTicks;
     for (const partner of this.partners.filter((each) => context.isUp(each))) {
       if (!waits.has(partner)) waits.set(partner, {});
-      audit.requireEnd(ticks, 'syncReachesEveryPeer', waits.get(partner), nodeName(partner));
+      audit.requireEnd(ticks, 'syncReachesEveryPeer', waits.get(partner), { members: [partner] });
     }
   }
 
@@ -120,7 +120,7 @@ export class AntiEntropyMonitor implements Monitor {
       );
       const covered = intersectRanges(shared, mergeRanges(ranges));
       const isWhole = countPositions(covered) === countPositions(shared);
-      this.audit.require(isWhole, 'syncCoversSharedRanges', nodeName(peer));
+      this.audit.require(isWhole, 'syncCoversSharedRanges', { members: [peer] });
       this.verified.add(peer);
     }
     this.compared.clear();

@@ -2,7 +2,7 @@
 
 import { covers, laterVersion } from '../../../hash-table/data/record';
 import type { ReplicatedStore } from '../../../hash-table/replicated-store';
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import type { Audit } from '../../../host/base/audit';
 import type { Version } from '../../../host/stored-record';
 import type { Monitor } from './monitor';
@@ -68,11 +68,11 @@ export class HintMonitor implements Monitor {
     const kept = repairs.hints!.hintOf(home, key);
     if (kept !== undefined && covers(kept.version, version)) return;
     const isObsolete = mayBePastGrace(this.node, version) || !context.ring().hasOwner(home);
-    this.audit.require(isObsolete, 'hintStaysUntilAcknowledged', nameOf(home, key));
+    this.audit.require(isObsolete, 'hintStaysUntilAcknowledged', { key, members: [home] });
     this.owed.delete(nameOf(home, key));
   }
 }
 
 function nameOf(home: Address, key: string): string {
-  return `${key} for ${nodeName(home)}`;
+  return `${home} ${key}`;
 }

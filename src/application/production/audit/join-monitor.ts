@@ -1,7 +1,7 @@
 /** The invariants of a node that adds itself to the ring. */
 
 import { isOwner, type RingState, votersOf } from '../../../hash-table/ring/consensus/ring-state';
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import type { Audit } from '../../../host/base/audit';
 import type { ActiveNode } from '../../../node/cluster/active-node';
 import type { Kernel } from '../../../simulation/kernel';
@@ -51,8 +51,8 @@ export class JoinHistory {
       this.commands.set(node, commands - 1);
       return;
     }
-    audit.require(this.reachable.has(node), 'joinerIsReachable', nodeName(node));
-    audit.require(!wasCanceled, 'canceledJoinStaysCanceled', nodeName(node));
+    audit.require(this.reachable.has(node), 'joinerIsReachable', { members: [node] });
+    audit.require(!wasCanceled, 'canceledJoinStaysCanceled', { members: [node] });
   }
 }
 

@@ -1,6 +1,6 @@
 /** The invariants of SWIM and Lifeguard. */
 
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import type { Audit } from '../../../host/base/audit';
 import type { Swim } from '../../../membership/swim/swim';
 import { ALIVE, SUSPECT, UNKNOWN, updateOf } from '../../../membership/swim/table/members';
@@ -64,17 +64,22 @@ export class MembershipMonitor implements Monitor {
     for (let index = 0; index < members.size; index++) {
       if (index === selfIndex || members.stateAt(index) === UNKNOWN) continue;
       const { member, state, incarnation } = this.observe(index);
-      const name = nodeName(member);
-      audit.require(this.node.isUp(member) === (state === ALIVE), 'storeFollowsView', name);
+      const subject = { members: [member] };
+      audit.require(this.node.isUp(member) === (state === ALIVE), 'storeFollowsView', subject);
       if (state === SUSPECT)
-        audit.requireEnd(longestTicks, 'suspicionEndsByDeadline', `${member} ${incarnation}`, name);
+        audit.requireEnd(
+          longestTicks,
+          'suspicionEndsByDeadline',
+          `${member} ${incarnation}`,
+          subject,
+        );
     }
     audit.require(members.incarnationAt(selfIndex) > this.accusedAt, 'accusationIsRefuted');
     swim.audit(audit);
     if (members.viewSize < 2) return;
     const gossipTicks = 2 * options.awarenessMax * probeIntervalTicks;
     for (const change of this.unsent.values())
-      audit.requireEnd(gossipTicks, 'changeIsGossiped', change, nodeName(change.member));
+      audit.requireEnd(gossipTicks, 'changeIsGossiped', change, { members: [change.member] });
   }
 
   private onChanged({ member }: { member: Address }): Update {
@@ -91,14 +96,16 @@ export class MembershipMonitor implements Monitor {
     this.deaths.add(death);
     const ticks = host.monotonicNow() - (this.suspectedAt.get(member) ?? Infinity);
     const isLate = ticks >= options.suspicionMult * options.probeIntervalTicks;
-    this.audit.require(isLate, 'deathFollowsSuspicionTimeout', nodeName(member));
+    this.audit.require(isLate, 'deathFollowsSuspicionTimeout', { members: [member] });
   }
 
   private observe(index: number): Update {
     const update = updateOf(this.swim.members, index, 0);
     const { member } = update;
     const before = this.known.get(member) ?? update;
-    this.audit.require(overrides(update, before), 'memberStateNeverRegresses', nodeName(member));
+    this.audit.require(overrides(update, before), 'memberStateNeverRegresses', {
+      members: [member],
+    });
     this.known.set(member, update);
     return update;
   }

@@ -3,7 +3,7 @@
 import { covers } from '../../../hash-table/data/record';
 import type { RequestId } from '../../../hash-table/messages/store-messages';
 import type { ReplicatedStore } from '../../../hash-table/replicated-store';
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import type { Audit } from '../../../host/base/audit';
 import type { Version } from '../../../host/stored-record';
 import type { SimulatedDisk } from '../../../simulation/disk';
@@ -82,13 +82,7 @@ export class MissedWriteMonitor implements Monitor {
       }
       if (this.now() <= write.endsAt) continue;
       if (silent.size === 0 || !write.isApplied || this.mayDropHints()) this.writes.delete(id);
-      else
-        this.audit.requireEnd(
-          0,
-          'missedWriteGetsHint',
-          write,
-          `${key} for ${[...silent].map(nodeName).join(', ')}`,
-        );
+      else this.audit.requireEnd(0, 'missedWriteGetsHint', write, { key, members: [...silent] });
     }
   }
 

@@ -1,9 +1,10 @@
 /** Judges the invariants of one boot of a node, and records the first violation of each. */
 
-import type { Audit } from '../../../host/base/audit';
+import type { Audit, AuditSubject } from '../../../host/base/audit';
 import { recordEvent } from '../../../host/base/events';
 import type { Host, TimerId } from '../../../host/host';
 import type { Kernel } from '../../../simulation/kernel';
+import { Violation } from './violation';
 
 /** When something in progress was first and last reported. */
 interface Sighting {
@@ -31,33 +32,39 @@ export class NodeAudit implements Audit {
     private readonly host: Host,
   ) {}
 
-  require(holds: boolean, name: string, detail = ''): void {
+  require(holds: boolean, name: string, subject: AuditSubject = {}): void {
     if (holds || this.violated.has(name)) return;
     this.violated.add(name);
-    recordEvent(this.host, { kind: 'invariantViolated', name, detail });
+    recordEvent(this.host, new Violation(name, subject));
   }
 
   requireTimer(timer: TimerId | undefined, name: string): void {
     this.require(timer !== undefined && this.kernel.isPending(this.host.self, timer), name);
   }
 
-  requireEnd(ticks: number, name: string, subject: unknown, detail?: string): void {
+  requireEnd(ticks: number, name: string, identity: unknown, subject?: AuditSubject): void {
     const { round } = this;
     const [now, nowOnNode] = [this.kernel.now, this.host.monotonicNow()];
-    const subjects = this.sightings.get(name) ?? new Map<unknown, Sighting>();
-    const seen = subjects.get(subject) ?? { since: now, sinceOnNode: nowOnNode, round, count: 0 };
+    const byIdentity = this.sightings.get(name) ?? new Map<unknown, Sighting>();
+    const seen = byIdentity.get(identity) ?? {
+      since: now,
+      sinceOnNode: nowOnNode,
+      round,
+      count: 0,
+    };
     seen.round = round;
     seen.count++;
-    this.sightings.set(name, subjects.set(subject, seen));
+    this.sightings.set(name, byIdentity.set(identity, seen));
     // A timer keeps the speed that the node's clock had when it was set.
     const age = Math.min(now - seen.since, nowOnNode - seen.sinceOnNode);
-    this.require(age <= LIMIT_FACTOR * ticks || seen.count < SIGHTINGS_MIN, name, detail);
+    this.require(age <= LIMIT_FACTOR * ticks || seen.count < SIGHTINGS_MIN, name, subject);
   }
 
   /** Forgets whatever the audit that has just run no longer reported. */
   endRound(): void {
-    for (const subjects of this.sightings.values())
-      for (const [subject, { round }] of subjects) if (round < this.round) subjects.delete(subject);
+    for (const byIdentity of this.sightings.values())
+      for (const [identity, { round }] of byIdentity)
+        if (round < this.round) byIdentity.delete(identity);
     this.round++;
   }
 

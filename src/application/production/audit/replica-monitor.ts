@@ -61,7 +61,7 @@ export class ReplicaMonitor implements Monitor {
   private judgeDropped(): void {
     if (this.node.context.ring().epoch < this.node.store.guard.oldestEpoch) return;
     for (const key of this.dropped.splice(0))
-      this.audit.require(!this.isReplicaOf(key), 'replicaKeepsItsKeys', key);
+      this.audit.require(!this.isReplicaOf(key), 'replicaKeepsItsKeys', { key });
   }
 
   private onAcknowledged({ key, version }: KeyVersion): void {
@@ -71,7 +71,7 @@ export class ReplicaMonitor implements Monitor {
     const mayBePurged =
       stored?.deleted !== false &&
       (purgeMark.covers(version) || mayBePastGrace(this.node, version));
-    this.audit.require(mayBePurged || !this.isReplicaOf(key), 'acknowledgedCopyIsStored', key);
+    this.audit.require(mayBePurged || !this.isReplicaOf(key), 'acknowledgedCopyIsStored', { key });
   }
 
   private isSummed(range: TokenRange, keys: readonly string[]): boolean {

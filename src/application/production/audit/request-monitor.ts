@@ -33,7 +33,7 @@ export class RequestMonitor implements Monitor {
     const { audit, active, unanswered } = this;
     const { store, scan, clients } = active;
     for (const [command, limitTicks] of unanswered)
-      audit.requireEnd(limitTicks, 'commandEndsByDeadline', command, command.key);
+      audit.requireEnd(limitTicks, 'commandEndsByDeadline', command, { key: command.key });
     for (const part of [store.calls, store.forwarder, scan, active.readers]) part.audit(audit);
     store.linearizable?.coordinator.audit(audit);
     if (unanswered.size > 0 || scan.isBusy) return;

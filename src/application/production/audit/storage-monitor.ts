@@ -5,7 +5,8 @@ import type { ReplicatedStore } from '../../../hash-table/replicated-store';
 import { type DiskTask, RESUME } from '../../../hash-table/storage/disk-task';
 import { openFiles, recoverRecords } from '../../../hash-table/storage/recovery';
 import type { WalOptions } from '../../../hash-table/storage/storage-options';
-import { HINT_PREFIX } from '../../../hash-table/storage/system-records';
+import { PROMISE_PREFIX } from '../../../hash-table/replica/promises';
+import { collectionOf, HINT_PREFIX } from '../../../hash-table/storage/system-records';
 import { WalStorage } from '../../../hash-table/storage/wal-storage';
 import type { Audit } from '../../../host/base/audit';
 import type { HashTrie } from '../../../host/base/hash-trie';
@@ -46,7 +47,7 @@ export class StorageMonitor implements Monitor {
     this.performed = disk.performed;
     this.dueAt = now + bytes * TICKS_PER_BYTE;
     const found = readOnly(recoverRecords(readOnly(openFiles(), files), options.checksum), files);
-    if ('file' in found) this.audit.require(false, 'filesMatchMemory', found.file);
+    if ('file' in found) this.audit.require(false, 'filesMatchMemory', { key: found.file });
     else this.compare(found.records);
   }
 
@@ -61,8 +62,9 @@ export class StorageMonitor implements Monitor {
     const held = new Map(Object.entries(replica.inspect()));
     for (const [home, key, hint] of repairs.hints?.all() ?? [])
       held.set(`${HINT_PREFIX}${home} ${key}`, hint);
-    const require = (holds: boolean, name: string) => {
-      this.audit.require(holds, 'filesMatchMemory', name.replace(INTERNAL_KEY_PREFIX, ''));
+    const require = (holds: boolean, name: string, prefix = collectionOf(name) ?? '') => {
+      const detail = name.replace(INTERNAL_KEY_PREFIX, '');
+      this.audit.require(holds, 'filesMatchMemory', { key: name.slice(prefix.length), detail });
     };
     for (const [name, record] of held) require(isSameRecord(record, recovered.get(name)), name);
     for (const name of recovered.keys())
@@ -70,7 +72,7 @@ export class StorageMonitor implements Monitor {
         require(held.has(name), name);
     for (const { key, version } of promises?.list() ?? []) {
       const promise = recovered.get(key);
-      require(promise !== undefined && covers(promise.version, version), key);
+      require(promise !== undefined && covers(promise.version, version), key, PROMISE_PREFIX);
     }
   }
 }

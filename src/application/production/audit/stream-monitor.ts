@@ -87,7 +87,9 @@ export class StreamMonitor implements Monitor {
     const times = sessions.get(number) ?? new Set();
     times.add(this.node.context.host.monotonicNow());
     this.unanswered.set(source, sessions.set(number, times));
-    this.audit.require(times.size <= UNANSWERED_MAX, 'streamAwaitsItsSource', nodeName(source));
+    this.audit.require(times.size <= UNANSWERED_MAX, 'streamAwaitsItsSource', {
+      members: [source],
+    });
   }
 
   private onListed(receiver: StreamMonitor, number: number): void {
@@ -120,7 +122,11 @@ export class StreamMonitor implements Monitor {
     const { replica, promises } = this.node.store;
     const require = (holds: boolean, key: string) => {
       const detail = `${key} from ${nodeName(source)}`;
-      this.audit.require(holds || removed.has(key), 'streamCopiesItsSource', detail);
+      this.audit.require(holds || removed.has(key), 'streamCopiesItsSource', {
+        key,
+        members: [source],
+        detail,
+      });
     };
     for (const [key, version] of held.records) {
       const stored = replica.get(key);

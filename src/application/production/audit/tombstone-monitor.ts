@@ -59,8 +59,8 @@ export class TombstoneMonitor implements Monitor {
     const isHeld = store.guard
       .replicasOf(key)
       .every((node) => hasAcknowledged(node) || context.peers.lacks(node, 'purgeScope'));
-    this.audit.require(isHeld, 'purgeWaitsForEveryReplica', key);
+    this.audit.require(isHeld, 'purgeWaitsForEveryReplica', { key });
     const isOld = mayBePastGrace(this.node, version, this.latestTime);
-    this.audit.require(isOld, 'purgeWaitsForGrace', key);
+    this.audit.require(isOld, 'purgeWaitsForGrace', { key });
   }
 }

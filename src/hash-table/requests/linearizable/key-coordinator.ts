@@ -160,7 +160,7 @@ export class KeyCoordinator {
     for (const round of rounds.values()) audit.requireEnd(limitTicks, 'roundsEnd', round);
     if (this.isBusy || !this.acceptor.isIdle) return;
     for (const key of this.queues.keys())
-      audit.requireEnd(limitTicks, 'idleKeyHasNoQueue', this.queues.get(key), key);
+      audit.requireEnd(limitTicks, 'idleKeyHasNoQueue', this.queues.get(key), { key });
   }
 
   /**
