@@ -80,16 +80,19 @@ export function describeSetbacks(
 function describeGroup(group: readonly Setback[], context: ExplainContext): string {
   const longest = maxBy(group, ({ ticks }) => ticks)!;
   const { message } = longest;
-  const namesOf = (end: 'from' | 'to') => {
-    const names = [...new Set(group.map((each) => each.message[end]))];
-    names.sort((a, b) => parseAddress(a)! - parseAddress(b)!);
-    return names.length > NAMES_MAX ? `${names.length} nodes` : joinWithAnd(names);
-  };
+  const nodesAt = (end: 'from' | 'to') =>
+    [...new Set(group.map((each) => each.message[end]))].sort(
+      (a, b) => parseAddress(a)! - parseAddress(b)!,
+    );
+  const namesOf = (nodes: readonly string[]) =>
+    nodes.length > NAMES_MAX ? `${nodes.length} nodes` : joinWithAnd(nodes);
   const isUniform = group.every((each) => each.message.type === message.type);
   const noun = isUniform && ['ping', 'ack'].includes(message.type) ? message.type : 'message';
-  const [from, to] = [namesOf('from'), namesOf('to')];
+  const senders = nodesAt('from');
+  const from = namesOf(senders);
+  const to = namesOf(nodesAt('to'));
   const route =
-    from === to && !from.endsWith('nodes') ? `between ${from}` : `from ${from} to ${to}`;
+    from === to && senders.length <= NAMES_MAX ? `between ${from}` : `from ${from} to ${to}`;
   const subject =
     group.length === 1
       ? `${message.from}'s ${message.type} to ${message.to} was`

@@ -36,6 +36,8 @@ const FILE_VERBS: Partial<Record<Act['name'], string>> = {
 export interface Fact {
   readonly act: Act;
   readonly text: string;
+  /** Whether it says that a message was sent. */
+  readonly isSend?: boolean;
 }
 
 export class CallDescriber {
@@ -172,7 +174,8 @@ export class CallDescriber {
       const [, sent, to] = /^(sent .* to )(\S+)$/s.exec(text ?? '') ?? [];
       if (sent !== undefined && last?.text.startsWith(sent))
         facts[facts.length - 1] = { ...last, text: `${last.text}, ${to!}` };
-      else if (text !== undefined && text !== last?.text) facts.push({ act, text });
+      else if (text !== undefined && text !== last?.text)
+        facts.push({ act, text, isSend: isSent(act) });
       // An error and a short write speak for themselves.
       if (act.fault && act.fault.fault !== 'short-write' && act.result?.code === undefined)
         facts.push({ act, text: this.describeFault(act) });
@@ -276,10 +279,9 @@ export class CallDescriber {
       const status = /^\d+/.exec(title)?.[0];
       const isAsked = acts.some((each) => each.message === message.request);
       const request = isAsked ? '' : `to${title.slice(status?.length)}`;
-      const isSent = act.fault?.fault !== 'reset' || act.fault.before !== 'call';
       const words = status
-        ? [isSent ? 'replied' : 'tried to reply', status, content, request]
-        : [isSent ? 'sent' : 'tried to send', title, content, 'to', peer];
+        ? [isSent(act) ? 'replied' : 'tried to reply', status, content, request]
+        : [isSent(act) ? 'sent' : 'tried to send', title, content, 'to', peer];
       return words.filter(Boolean).join(' ');
     }
     const request = message && `${this.payloadOf(message).name} to ${peer}`;
@@ -362,4 +364,9 @@ export class CallDescriber {
 /** An error is printed in brackets, because it has no stack trace. */
 export function firstLineOf(output: string): string {
   return output.split('\n')[0]!.replace(/\[(\w*Error\b.*)\]( \{)?$/, '$1');
+}
+
+function isSent({ name, message, fault }: Act): boolean {
+  const isPrevented = fault?.fault === 'reset' && fault.before === 'call';
+  return name === 'send' && message !== undefined && !isPrevented;
 }

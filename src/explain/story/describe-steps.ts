@@ -60,7 +60,7 @@ export function describeSteps(selection: Selection, context: StepContext): Story
     const local = parts.filter((each) => each.trigger.node === trigger.node);
     const acts = local.flatMap(actsOf);
     // The step's messages have its sends already.
-    const facts = describer.factsOf(acts).filter(({ text }) => !/^(sent|replied) /.test(text));
+    const facts = describer.factsOf(acts).filter(({ isSend }) => isSend !== true);
     const source = sourceOf(call, records) ?? context.system.helpers.lineOf(facts[0]?.act.site);
     const remarks = [...(records.get(call)?.remarks ?? []), ...describer.locate(facts, source)];
     const read =
