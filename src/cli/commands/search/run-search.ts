@@ -87,7 +87,7 @@ export async function searchSeeds(
   const answers = runTasks(searchJob, searched, left, threads, signals, triesFirst);
   const resultOf = () => wait(() => nextResult(answers, searched, scenarioFor));
   const plan = { firstSeed, count: left, before: begun.found, failsFast: failFast, resultOf };
-  const seeds = runSeeds({ ...plan, onProgress: (progress) => keepUp(progress, search, saver) });
+  const seeds = runSeeds({ ...plan, onProgress: keepUp.bind(undefined, search, saver) });
   const findings = await driveCommand(seeds).finally(() => answers.return(undefined));
   const found = findings.resumable ?? findings.found;
   saver?.save(found);
@@ -120,9 +120,9 @@ function startSaving(file: ResultFile, begun: SavedSearch, scenario: Scenario): 
 
 /** Saves and prints what would be lost if the search were killed. */
 function keepUp(
-  { results, newFailure }: SearchProgress,
   search: Search,
   saver: SearchSaver | undefined,
+  { results, newFailure }: SearchProgress,
 ): void {
   // Every seed could fail in a new way, so this has the same limit as the report.
   const isAnnounced = newFailure !== undefined && results().failures.length <= PRINTED_MAX;
