@@ -4,8 +4,8 @@ import { wrapWords } from '../common/word-wrap';
 
 export const WIDTH = 80;
 
-/** Matches after each space, except for one between a digit and a time unit, as in `5 ms`. */
-export const BREAK = /(?<= )(?!(?<=\d )(?:s|ms|us)\b)/;
+/** Matches after each space, except within a time such as `5 ms` or a setting such as `workload.keys: 1`. */
+export const BREAK = /(?<= )(?<!`(?:cluster|workload)\.[\w.]+: )(?!(?<=\d )(?:s|ms|us)\b)/;
 
 /**
  * Wraps a line with a hanging indent. Splits words that do not fit on a line, and keeps a number

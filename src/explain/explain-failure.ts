@@ -1,11 +1,10 @@
-/** Explains a failed check with the help of reruns: its cause, and the setting that avoids it. */
+/** Explains a failed check with the help of reruns, which find its cause. */
 
 import type { Address } from '../host/base/address';
 import type { Task } from '../run/task';
 import type { Scenario } from '../scenario/model/scenario';
 import { CauseFinder } from './cause/cause-finder';
 import { failureOfCheck } from './cause/check-failure';
-import { findCure } from './cause/cures';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { type ExplainedVerdict, explainVerdict } from './explain-check';
 import { judgeCheck, type JudgedCheck } from './trace/judge-check';
@@ -38,19 +37,11 @@ export function* explainJudged(
   if (failure === undefined) return yield* explainVerdict(judged, { about });
   const finder = new CauseFinder(failure);
   yield* finder.rerun();
-  return yield* explainVerdict(judged, { finder, cure: yield* cureOf(judged), about });
+  return yield* explainVerdict(judged, { finder, about });
 }
 
-/**
- * Returns only the sections that reruns confirm.
- * @param judged the check that has failed, if the failure is that of a check
- */
-export function* explainCause(finder: CauseFinder, judged?: JudgedCheck): Task<Explanation> {
+/** Returns only the sections that reruns confirm. */
+export function* explainCause(finder: CauseFinder): Task<Explanation> {
   yield* finder.rerun();
-  const cure = judged ? yield* cureOf(judged) : [];
-  return [causeSection(finder), ...cure, ...stepSections(finder)];
-}
-
-export function* cureOf({ run, verdict, expectation }: JudgedCheck): Task<Explanation> {
-  return verdict.verdict === 'fail' ? yield* findCure(run, expectation) : [];
+  return [causeSection(finder), ...stepSections(finder)];
 }

@@ -96,7 +96,7 @@ function causeLines(run: ObservedRun, failed: FailedMatcher): string[] {
       const finder = new CauseFinder({ ...failure, siteOf: sites?.find.bind(sites) });
       // It is no news that a test without faults does not fail because of one.
       if (judged === undefined && finder.all.length === 0 && !finder.steps.hasPremise) return [];
-      const explanation = runPasses(failure.run, explainCause(finder, judged));
+      const explanation = runPasses(failure.run, explainCause(finder));
       return formatExplanation(explanation, failure.run.scenario);
     });
   } catch (error) {

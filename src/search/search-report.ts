@@ -48,6 +48,8 @@ export interface Reproducing<Reproducer> extends Pick<SeedOptions, 'isHang'> {
 export interface FailedRun extends SeededScenario {
   readonly written: Scenario;
   readonly failure: FailureIdentity;
+  /** The search that needs advice. Only its first failure has one, because advice covers them all. */
+  readonly search?: Pick<Reproducing<unknown>, 'scenarioFor' | 'mode' | 'isHang'> | undefined;
 }
 
 export function* reportSearch<Reproducer>(
@@ -68,8 +70,9 @@ export function* reportSearch<Reproducer>(
       firstFailed?.seed === failure.seed
         ? firstFailed.scenario
         : yield* regenerate({ scenario: written, seed }, failure, reproducing);
+    const search = reproducers.size === 0 ? reproducing : undefined;
     const reproducer = yield* muted(
-      reproducing.reproduce({ scenario, seed, written, failure }, index),
+      reproducing.reproduce({ scenario, seed, written, failure, search }, index),
     );
     if (reproducer !== undefined) reproducers.set(failure, reproducer);
   }

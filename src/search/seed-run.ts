@@ -52,7 +52,10 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
   longerRun,
 ];
 
-/** Returns the seed's result, with the run that explains it. Stops at the first failure. */
+/**
+ * Returns the seed's result, with the run that explains it and the events of all its runs. Stops at
+ * the first failure.
+ */
 export function* runSeed(
   seeded: SeededScenario,
   mode: FaultMode,
@@ -73,9 +76,10 @@ export function* runSeed(
   const decisive = runs.find(
     (run) => run.result.failure === result.failure && run.result.undecided === result.undecided,
   );
-  if (properties === undefined) return { ...decisive!, result };
+  const events = runs.reduce((sum, run) => sum + (run.events ?? 0), 0);
+  if (properties === undefined) return { ...decisive!, events, result };
   const goals = [...result.goals, ...properties.goals()];
-  return { ...decisive!, result: { ...result, goals, reads: properties.propertyReads() } };
+  return { ...decisive!, events, result: { ...result, goals, reads: properties.propertyReads() } };
 }
 
 /** A plug-in's reads are split in every run, unless the user names kinds of fault and omits that one. */

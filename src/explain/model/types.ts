@@ -21,7 +21,7 @@ export interface Section {
     | 'needs' // the fault steps that the failure needs, as reruns have shown
     | 'costs' // what those steps did, or a figure of the check without each of them
     | 'cause' // how the failure came about
-    | 'cure' // the settings with which a rerun has passed
+    | 'cure' // the settings with which a search has passed
     | 'origin' // the earlier events that started it
     | 'faults' // the faults and other disruptions at the time
     | 'state' // the ring and the nodes at the time

@@ -59,6 +59,29 @@ export function settingsOf(scenario: Scenario): Settings {
   return { explicit: paths, without };
 }
 
+/**
+ * Returns a function that sets keys such as `cluster.replication.r`, as an edit of the file would.
+ * Omitted keys get their defaults again, because those may depend on the edited ones.
+ * @param typical has the same keys as the scenarios to edit
+ */
+export function editorOf(typical: Scenario): (scenario: Scenario, values: Fields) => Scenario {
+  const { paths, needed } = findDefaults(typical, toFileObject(typical));
+  return (scenario, values) => {
+    const input = withoutPaths(toFileObject(scenario), paths, needed);
+    const edits = Object.entries(values);
+    return read(
+      edits.reduce((file, [key, value]) => withValue(file, key.split('.'), value), input),
+      scenario,
+    );
+  };
+}
+
+/** A short form such as `hints: none` gives way to a map. */
+function withValue(map: unknown, [key, ...rest]: Path, value: unknown): object {
+  const fields = (typeof map === 'object' ? map : {}) as Fields;
+  return { ...fields, [key!]: rest.length === 0 ? value : withValue(fields[key!], rest, value) };
+}
+
 function isSetting(path: Path): boolean {
   const [part, key] = path;
   if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
@@ -85,6 +108,12 @@ function mayBeDefault(path: Path): boolean {
 /** @param stated keys to keep even if they have their default values */
 function minimalInput(scenario: Scenario, stated: readonly string[] = []): object {
   const input = toFileObject(scenario);
+  const { paths, needed } = findDefaults(scenario, input, stated);
+  return withoutPaths(input, paths, needed);
+}
+
+/** Returns the keys of a scenario's file that might have their default values, and those that do not. */
+function findDefaults(scenario: Scenario, input: object, stated: readonly string[] = []) {
   const wanted = canonicalJson(read(input, scenario));
   const paths = pathsIn(input)
     .filter((path) => mayBeDefault(path) || (path[0] === 'duration' && hasClient(scenario)))
@@ -94,7 +123,7 @@ function minimalInput(scenario: Scenario, stated: readonly string[] = []): objec
   while (asked.done !== true) {
     asked = search.next(isEquivalent(withoutPaths(input, paths, asked.value)));
   }
-  return withoutPaths(input, paths, asked.value);
+  return { paths, needed: asked.value };
 
   function isEquivalent(shorter: object): boolean {
     try {

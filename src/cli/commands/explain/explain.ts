@@ -14,20 +14,13 @@ import { isReproducible, explainSavedCheck, describeSavedEvent } from './explain
 import { SingleOutputFile } from '../../files/single-output-file';
 import { isSavedRunPath, type SavedRunFile, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
-import {
-  formatCommand,
-  formatFlag,
-  readScenarios,
-  formatPluginFlags,
-} from '../../files/scenario-file';
+import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
-import { parseSeed } from '../../flags/seeds';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
-import type { Plugins } from '../../../scenario/builder/plugins';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
-import { withGeneratedFaults } from '../../runs/with-generated-faults';
+import { failedRunOf, searchOfFile, searchOfSaved } from '../../runs/user-search';
 import {
   areRecordings,
   rejectOtherDirectories,
@@ -129,10 +122,8 @@ export const explain = command({
       printReport(reportSavedEvents(kept, event, check), styleOf(seededReplay(kept.saved)));
       return 0;
     }
-    const whole =
-      kept === undefined
-        ? await withGeneratedFaults(loadScenarioFile(file!, seed, plugins), faults)
-        : seededReplay(kept.saved);
+    const written = kept ? searchOfSaved(kept.saved) : searchOfFile(file!, seed, faults, plugins);
+    const whole = await failedRunOf(written);
     const { seeded, only } = await withOnlySteps(whole, onlySteps);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
@@ -145,6 +136,7 @@ export const explain = command({
         return passes++ === 0 ? task : muted(task);
       },
       reruns: !noReruns,
+      search: written,
       only,
       picture: picture && { file: picture, about: describeRun(seeded) },
     };
@@ -166,16 +158,6 @@ export const explain = command({
     }
   },
 });
-
-function loadScenarioFile(
-  file: string,
-  seed: string | undefined,
-  plugins: Plugins,
-): SeededScenario {
-  const [named] = readScenarios([file], undefined, plugins);
-  const given = seed === undefined ? named!.seed : parseSeed(seed);
-  return { scenario: named!.scenarioFor(given), seed: given };
-}
 
 /** Explains a saved run that this version cannot reproduce, using only its saved events. */
 function reportSavedEvents(

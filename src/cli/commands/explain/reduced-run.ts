@@ -4,6 +4,7 @@ import { pluralize } from '../../../common/pluralize';
 import { CauseFinder } from '../../../explain/cause/cause-finder';
 import type { Failure } from '../../../explain/cause/reruns';
 import type { Explanation, Line, Section } from '../../../explain/model/types';
+import type { JudgedCheck } from '../../../explain/trace/judge-check';
 import { describeNeeded } from '../../../io/reproducer-text';
 import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
 import { unlessAborted } from '../../../run/async/turns';
@@ -14,6 +15,7 @@ import type { SeededScenario } from '../../../scenario/model/seeding';
 import { neededFaults } from '../../../search/needed-faults';
 import { driveCommand, withProgress } from '../../runs/drive-command';
 import { formatOnlySteps } from '../../runs/only-steps';
+import { adviseOn } from '../../runs/user-search';
 import type { ExplainRequest } from './request';
 
 export interface ReducedRun {
@@ -25,14 +27,19 @@ export interface ReducedRun {
 export interface Reruns {
   readonly finder: CauseFinder;
   readonly reduced: ReducedRun | undefined;
+  readonly advice?: Explanation | undefined;
   /** The exit code of the signal that has stopped the reruns, if one has. */
   readonly exitCode: number | undefined;
 }
 
-/** @param exitCode that of a signal that has stopped earlier reruns, so that these do not begin */
+/**
+ * @param judged the check that has failed, if the failure is that of a check
+ * @param exitCode that of a signal that has stopped earlier reruns, so that these do not begin
+ */
 export async function rerun(
   request: ExplainRequest,
   failure: Failure,
+  judged?: JudgedCheck,
   exitCode?: number,
 ): Promise<Reruns> {
   const finder = new CauseFinder(failure, request.only?.steps, request.only?.ids);
@@ -44,7 +51,11 @@ export async function rerun(
       finder.steps.ids.length === 0
         ? await withShrunkSchedule(request, failure, signal)
         : withFewerSteps(request, finder);
-    return { finder, reduced, exitCode: signal.reason as number | undefined };
+    const needsAdvice = judged?.verdict.verdict === 'fail' && !signal.aborted;
+    const advice = needsAdvice
+      ? request.search && (await adviseOn(request.search, judged.expectation, signal))
+      : undefined;
+    return { finder, reduced, advice, exitCode: signal.reason as number | undefined };
   } finally {
     stopIntercepting();
   }

@@ -8,7 +8,6 @@ import {
   explainVerdict,
 } from '../../../explain/explain-check';
 import { explainEvent } from '../../../explain/events/explain-event';
-import { cureOf } from '../../../explain/explain-failure';
 import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/trace/judge-check';
 import type { Moment } from '../../../explain/format/times';
 import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
@@ -103,7 +102,7 @@ export async function reportCheck(request: ExplainRequest, name: string): Promis
   let exitCode: number | undefined;
   for (const judged of all) {
     const failure = request.reruns ? failureOfCheck(judged) : undefined;
-    const reruns = failure && (await rerun(request, failure, exitCode));
+    const reruns = failure && (await rerun(request, failure, judged, exitCode));
     exitCode ??= reruns?.exitCode;
     parts.push(await explainPart(request, judged, reruns));
   }
@@ -119,9 +118,11 @@ async function explainPart(
   const confirmed = reruns && (await judgeReduced(original, reruns));
   const reduced = confirmed && reruns.reduced;
   const [request, judged] = [reduced?.request ?? whole, confirmed ?? original];
-  const mayRerun = reruns !== undefined && reruns.exitCode === undefined;
-  const cure = mayRerun ? await driveCommand(muted(cureOf(judged))) : [];
-  const options = { finder: reruns?.finder, cure, isReduced: reduced !== undefined };
+  const options = {
+    finder: reruns?.finder,
+    cure: reruns?.advice ?? [],
+    isReduced: reduced !== undefined,
+  };
   const hasNoLimit = check === 'availability' && !checkNamesOf(whole.scenario).includes(check);
   const { explanation, cause } = await runPasses(request, explainVerdict(judged, options));
   return {

@@ -9,6 +9,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../run/failure-identity';
 import type { ShrunkFailure } from '../../../search/needed-faults';
+import type { ExplainedFailure } from '../../../search/shrink/explain-shrunk';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';
@@ -30,6 +31,8 @@ const TEST = 'shrunk.test.js';
 
 const ALL = [SCENARIO, EXPLANATION, PICTURE, PAGE, TEST];
 
+type Advised = Pick<ExplainedFailure, 'advice'>;
+
 export class ShrinkDirectory {
   /**
    * Creates the output directory immediately, so that a bad path is reported before anything runs.
@@ -49,7 +52,7 @@ export class ShrinkDirectory {
    * @param text the scenario as YAML
    * @returns the path of the scenario file, and the command that runs it
    */
-  async write(seeded: ShrunkFailure, failure: FailureIdentity, text: string) {
+  async write(seeded: ShrunkFailure & Advised, failure: FailureIdentity, text: string) {
     const texts = new Map([
       [SCENARIO, text],
       [TEST, generateTest(seeded)],
@@ -85,7 +88,7 @@ async function renderPage(
 
 /** Explains the failure as text and, if a diagram is available, as SVG. */
 async function explainFailure(
-  seeded: SeededScenario,
+  { advice = [], ...seeded }: SeededScenario & Advised,
   { check }: FailureIdentity,
 ): Promise<(readonly [name: string, content: string])[]> {
   const title = escapeControlCharacters(`${formatTitle(seeded.scenario)}, seed ${seeded.seed}`);
@@ -106,7 +109,7 @@ async function explainFailure(
       analyzeRun(seeded, renderExplanationSvg(explanation, seeded.scenario, title, verdict.reason)),
     );
   return [
-    [EXPLANATION, wrapText([title, ...paragraphs])],
+    [EXPLANATION, wrapText([title, ...paragraphs, ...(advice.length > 0 ? ['', ...advice] : [])])],
     ...(svg === undefined ? [] : [[PICTURE, svg] as const]),
   ];
 }

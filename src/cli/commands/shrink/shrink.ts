@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { FailureIdentity } from '../../../run/failure-identity';
@@ -15,16 +14,23 @@ import { isYaml } from '../../../io/load-scenario';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
-import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
-import { parseSeed } from '../../flags/seeds';
 import { ShrinkDirectory } from './shrink-directory';
 import { print, printLine, printProse } from '../../terminal/terminal';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
-import { withGeneratedFaults } from '../../runs/with-generated-faults';
+import {
+  adviseOn,
+  failedRunOf,
+  searchOfFile,
+  searchOfSaved,
+  type UserSearch,
+} from '../../runs/user-search';
+import { formatExplanation } from '../../../explain/render/format-explanation';
+import type { FaultMode } from '../../../search/saved-search';
+import { JOBS_FLAG, parseJobs } from '../../flags/jobs-flag';
 import { hasStory } from '../../../explain/story/story';
 import { neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
@@ -51,6 +57,7 @@ export const shrink = command({
         seed: textFlag(
           `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
         ),
+        jobs: JOBS_FLAG,
         out: textFlag(
           'Output directory for the minimal scenario, its explanation and a regression test',
           { default: DEFAULT_OUT },
@@ -61,35 +68,40 @@ export const shrink = command({
         '$0 shrink testcases/twins/minority.yaml --seed 7',
         'Shrink a scenario that fails with seed 7',
       ),
-  run: async ({ run: word, _: rest, seed, out, ...paths }) => {
+  run: async ({ run: word, _: rest, seed, out, jobs, ...paths }) => {
     const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
     const [file, ...more] = requirePositionals(words, 'run', `${CLI_NAME} shrink saved`);
     if (more.length > 0) throw new InputError(CLI_NAME, 'the shrink command accepts only one run');
+    const threads = parseJobs(jobs);
     const plugins = await loadPlugins(paths);
     const faults = parseFaultMode(paths, [file!]);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
-    const { seeded, inputs } = given(file!, seed, plugins);
+    const { search, inputs } = given(file!, seed, plugins, faults);
     const directory = new ShrinkDirectory(out, inputs);
-    const generated = await withGeneratedFaults(seeded, faults);
-    const work = () => shrinkAndReport(generated, file!, directory);
+    const generated = await failedRunOf(search);
+    const work = () => shrinkAndReport(generated, search, { file: file!, directory, threads });
     // The user sees none of the runs, including those that write the files.
     return driveCommand(muted(wait(work)));
   },
 });
 
 interface ShrinkInput {
-  readonly seeded: SeededScenario;
+  readonly search: UserSearch;
   readonly inputs: readonly string[];
 }
 
-function loadScenarioInput(file: string, given: string | undefined, plugins: Plugins): ShrinkInput {
+function loadScenarioInput(
+  file: string,
+  seed: string | undefined,
+  plugins: Plugins,
+  mode: FaultMode,
+): ShrinkInput {
   // Read the file first, so that a missing file is not reported as having the wrong extension.
-  const [named] = readScenarios([file], undefined, plugins);
-  const seed = given === undefined ? named!.seed : parseSeed(given);
+  const search = searchOfFile(file, seed, mode, plugins);
   if (!isYaml(file)) {
     throw new InputError(file, 'the shrink command requires a .yaml scenario, not a .conf file');
   }
-  return { seeded: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
+  return { search, inputs: [file] };
 }
 
 function loadSavedInput(given: string, seed: string | undefined, plugins: Plugins): ShrinkInput {
@@ -99,14 +111,19 @@ function loadSavedInput(given: string, seed: string | undefined, plugins: Plugin
       'this flag cannot be used with a saved run, which has its own seed',
     );
   const { file, directory, saved } = readSavedRunFile(given, plugins);
-  const seeded = seededReplay(saved);
-  return { seeded, inputs: [file, join(directory, EVENTS_FILE)] };
+  return { search: searchOfSaved(saved), inputs: [file, join(directory, EVENTS_FILE)] };
+}
+
+interface ShrinkOptions {
+  readonly file: string;
+  readonly directory: ShrinkDirectory;
+  readonly threads: number;
 }
 
 async function shrinkAndReport(
   seeded: SeededScenario,
-  file: string,
-  directory: ShrinkDirectory,
+  search: UserSearch,
+  { file, directory, threads }: ShrinkOptions,
 ): Promise<number> {
   const { scenario, seed } = seeded;
   printLine(escapeControlCharacters(`Shrinking ${formatTitle(scenario)}, seed ${seed}`));
@@ -121,14 +138,21 @@ async function shrinkAndReport(
   const { describeTimeouts, reproducerYaml } = await import('../../../io/reproducer.js');
   const unshrunk: ShrunkFailure = { ...seeded, isMinimal: false, neededSteps: [] };
   const shrinker = await import('../../../search/shrink/shrink.js');
-  const shrunk = (await driveCommand(shrinker.shrink(seeded, failure, { signal }))) ?? unshrunk;
+  const shrunk =
+    (await driveCommand(shrinker.shrink(seeded, failure, { signal }), { threads })) ?? unshrunk;
   const text = reproducerYaml(shrunk, directory.path);
-  const { again } = await directory.write(shrunk, failure, text);
+  const check = [...scenario.expect, ...scenario.expectFailure].find(
+    (each) => each.check === failure.check,
+  );
+  const found = check && !signal.aborted ? await adviseOn(search, check, signal) : [];
+  const advice = formatExplanation(found, scenario);
+  const { again } = await directory.write({ ...shrunk, advice }, failure, text);
   const isOfPlugin = hasStory(scenario, failure.check);
   if (isOfPlugin && shrunk.isUrgent !== true) {
     const { causeOf } = await import('../../../search/cause.js');
     print(`\n${causeOf(shrunk, { check: failure.check }).join('\n')}\n\n`);
   } else if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
+  if (advice.length > 0) print(`${advice.join('\n')}\n\n`);
   for (const note of describeTimeouts(shrunk)) printProse(note);
   const end = signal.aborted ? 'Interrupted' : 'Done';
   const [before, after] = [describeSize(scenario), describeSize(shrunk.scenario)];
