@@ -11,8 +11,9 @@ const { address, counter } = fields;
 const entry = fields.struct({ member: address, incarnation: counter, beat: counter });
 // `removed` is the incarnation at which the sender removed the receiver, or 0 if it has not.
 const table = { entries: fields.listOf(entry, 1000), removed: counter };
-const messages = { table: { fields: table } };
-type Table = MessageOf<typeof messages>;
+const messages = { table: { fields: table }, bye: { fields: { incarnation: counter } } };
+type Message = MessageOf<typeof messages>;
+type Table = Extract<Message, { kind: 'table' }>;
 type Entry = Table['entries'][number];
 
 const parameters = {
@@ -23,7 +24,7 @@ const parameters = {
 const FAN_OUT = 3;
 const INCARNATIONS_PER_BOOT = 65536;
 
-class Gossip implements PluginNode<Table> {
+class Gossip implements PluginNode<Message> {
   /** The newest heartbeat of each node. Removed nodes stay here, so old gossip cannot revive them. */
   private readonly newest = new Map<Address, Entry>();
   /** The current members, each with the time at which its newest heartbeat arrived. */
@@ -32,7 +33,7 @@ class Gossip implements PluginNode<Table> {
   private incarnation: number;
 
   constructor(
-    private readonly host: PluginHost<Table>,
+    private readonly host: PluginHost<Message>,
     private readonly options: OptionsOf<typeof parameters>,
   ) {
     this.incarnation = host.boot * INCARNATIONS_PER_BOOT;
@@ -56,14 +57,25 @@ class Gossip implements PluginNode<Table> {
     }
   }
 
-  onMessage(_from: Address, { entries, removed }: Table): void {
-    // A node that was removed can rejoin only with a higher incarnation.
-    this.incarnation = Math.max(this.incarnation, removed + 1);
-    for (const each of entries) this.merge(each);
+  onMessage(from: Address, message: Message): void {
+    if (message.kind === 'table') this.onTable(message);
+    else if (message.incarnation === this.newest.get(from)?.incarnation) this.remove(from, 'left');
+  }
+
+  onLeave(): void {
+    const { host, incarnation } = this;
+    for (const peer of host.members())
+      if (peer !== host.self) host.send(peer, { kind: 'bye', incarnation });
   }
 
   inspect(): unknown {
     return [...this.newest.values()];
+  }
+
+  private onTable({ entries, removed }: Table): void {
+    // A node that was removed can rejoin only with a higher incarnation.
+    this.incarnation = Math.max(this.incarnation, removed + 1);
+    for (const each of entries) this.merge(each);
   }
 
   private merge(received: Entry): void {
@@ -76,9 +88,9 @@ class Gossip implements PluginNode<Table> {
     this.host.updateView(member, 'alive', incarnation);
   }
 
-  private remove(member: Address): void {
+  private remove(member: Address, state: 'removed' | 'left' = 'removed'): void {
     this.heardAt.delete(member);
-    this.host.updateView(member, 'removed');
+    this.host.updateView(member, state);
   }
 
   /** Picks a few members, and one node outside the view, which joins groups and heals partitions. */

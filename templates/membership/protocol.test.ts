@@ -1,10 +1,11 @@
 import 'ringsim/jest';
-import { cluster, loadScenario, runScenario } from 'ringsim';
+import { cluster, loadScenario, simulation } from 'ringsim';
 import protocol from './protocol';
 
 test('a single node joins its own group', () => {
-  const run = runScenario(cluster({ nodes: 1, duration: '10s' }, { protocol }));
-  expect(run).toHaveJoined();
+  // Time is virtual, so a long `duration` costs nothing. `settle` waits until the views agree.
+  const sim = simulation(cluster({ nodes: 1, duration: '10min' }, { protocol })).settle();
+  expect(sim).toHaveJoined();
 });
 
 test.todo('five nodes all join');
