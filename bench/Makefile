@@ -70,7 +70,7 @@ search-programs: bundles ## Searches two clusters of programs for their bugs
 	$(BUNDLE) bench/search/programs/main.ts --outfile=.build/search-programs.js
 	node .build/search-programs.js
 
-# SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
+# SEEDS=40 limits each search, SAMPLE=2 selects other mutants, and SUBJECT is production or ring.
 search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
 	$(BUNDLE) bench/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
 	node $(V8_FLAGS) .build/search-mutants.js

@@ -1,13 +1,11 @@
-/** Samples mutants of the node's background work, and compiles them behind switches. */
+/** Samples mutants of the node's code, and compiles them behind switches. */
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
+import type { Area } from './subjects';
 
-const FOLDERS = ['repair', 'streaming', 'ring', 'storage', 'membership'];
-const PER_FOLDER = 6;
-/** Other protocols and engines, and offline tools, which the production preset never runs. */
-const OTHER_MODES = /heartbeat\/|phi\/|lsm\/|salvage|auto-ring|course-hash|memory-storage/;
+const SAMPLE_SIZE = 30;
 /** Deleting these would break the syntax, or change only what the checks can observe. */
 const KEPT_CALLS = /^(super|invariant|recordEvent)\(/;
 
@@ -40,22 +38,21 @@ export function mutantsOf(file: string, text: string): Mutant[] {
 }
 
 /** Ranks mutants by a hash of their text, so that edits elsewhere leave a sample as it is. */
-export function sampleMutants(seed: string): Mutant[] {
-  return FOLDERS.flatMap((folder) => {
+export function sampleMutants(areas: readonly Area[], seed: string): Mutant[] {
+  return areas.flatMap(({ name: area, directory, includes }) => {
     const ranked = new Map<string, Mutant>();
-    const directory = folder === 'membership' ? 'src/membership' : `src/hash-table/${folder}`;
     for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
-      if (!name.endsWith('.ts') || OTHER_MODES.test(name)) continue;
+      if (!name.endsWith('.ts') || !includes(name)) continue;
       const file = `${directory}/${name}`;
       for (const mutant of mutantsOf(file, readFileSync(file, 'utf8'))) {
         // The published samples were ranked with this prefix.
-        let rank = `${seed} src/node/${folder}/${name} ${mutant.code}`;
+        let rank = `${seed} src/node/${area}/${name} ${mutant.code}`;
         do rank = createHash('sha256').update(rank).digest('hex');
         while (ranked.has(rank));
         ranked.set(rank, mutant);
       }
     }
-    const first = [...ranked.keys()].sort().slice(0, PER_FOLDER);
+    const first = [...ranked.keys()].sort().slice(0, SAMPLE_SIZE / areas.length);
     return first.map((rank) => ranked.get(rank)!);
   });
 }

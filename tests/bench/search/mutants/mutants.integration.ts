@@ -1,5 +1,6 @@
 import { runInNewContext } from 'node:vm';
-import { mutantsOf, withSwitches } from '../../../../bench/search/mutants/mutants';
+import { mutantsOf, sampleMutants, withSwitches } from '../../../../bench/search/mutants/mutants';
+import { SUBJECTS } from '../../../../bench/search/mutants/subjects';
 
 const SOURCE = `function f(x) {
   let y = 0;
@@ -8,6 +9,10 @@ const SOURCE = `function f(x) {
   return y;
 }
 [f(1), f(0)].join();`;
+
+test.each(Object.keys(SUBJECTS))('every area of %s fills its share of a sample', (name) => {
+  expect(sampleMutants(SUBJECTS[name]!.areas, '1')).toHaveLength(30);
+});
 
 test('each switch changes one statement, and the program is unchanged without one', () => {
   const mutants = mutantsOf('a.ts', SOURCE);
