@@ -85,6 +85,7 @@ export const HALF_OPEN = 'halfOpen';
 export const EVIDENCE_MAX = 10;
 /** Maximum number of problems that a verdict describes. It reports any others as "and N more". */
 export const PROBLEMS_MAX = 3;
+const TIME = / at (tick \d+|[\d.]+ [mu]?s)\b/g;
 
 export function pass(check: string, reason: string): RawVerdict {
   return { check, verdict: 'pass', reason, evidence: [], problems: [] };
@@ -119,8 +120,11 @@ export function reportProblems(
   evidence: readonly number[],
   count = problems.length,
 ): RawVerdict {
-  const named = problems.slice(0, PROBLEMS_MAX).map(({ description }) => description);
-  const more = count - PROBLEMS_MAX;
+  const first = problems.slice(0, PROBLEMS_MAX).map(({ description }) => description);
+  const timeless = first.map((text) => text.replace(TIME, ''));
+  // A problem that only recurs is counted, and not described again.
+  const named = first.filter((_, i) => timeless.indexOf(timeless[i]!) === i);
+  const more = count - named.length;
   const reason = named.join('; ') + (more > 0 ? `; and ${more} more` : '');
   return { check, verdict, reason, evidence: evidence.slice(0, EVIDENCE_MAX), problems };
 }

@@ -70,6 +70,6 @@ test('many violations with one code do not hide another code', () => {
   const violations = new Violations();
   for (const code of 'aaaaabb') violations.add({ code, description: code });
   const { reason, problems } = violations.verdict('check', '', '');
-  expect(reason).toBe('a; a; a; and 4 more');
+  expect(reason).toBe('a; and 6 more');
   expect(problems.map(({ code }) => code).join('')).toBe('aaab');
 });

@@ -331,7 +331,7 @@ describe('memory', () => {
     for (let i = 0; i < 1200; i++) trace.reads(5, 6, 'k', 'a');
     trace.deletes(7, 8, 'k').reads(9, 10, 'k', 'b');
     expect(trace.sink.staleCounts).toEqual({ byWrite: 1200, byDelete: 1 });
-    expect(acknowledgedWritesSurvive(trace.sink).reason).toMatch(/; and 1197 more$/);
+    expect(acknowledgedWritesSurvive(trace.sink).reason).toMatch(/; and 1199 more$/);
     // 1,000 missed a write, and one missed a delete.
     expect(trace.sink.staleReads).toHaveLength(1001);
     expect(trace.sink.staleReads.at(-1)).toMatchObject({ value: 'b', byDelete: true });

@@ -44,14 +44,11 @@ test('tolerates the removals allowed by except and atMost', () => {
   );
 });
 
-test('describes three removals and cites ten events', () => {
+test('describes a recurring removal once and cites ten events', () => {
   const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 20; tick < 35; tick++) story.at(tick).removes(1, 2).joins(1, 2);
   const { reason, evidence } = noFalseRemovals(story.sink);
-  expect(reason).toBe(
-    [20, 21, 22].map((tick) => `n1 removed the live node n2 at tick ${tick}; `).join('') +
-      'and 12 more',
-  );
+  expect(reason).toBe('n1 removed the live node n2 at tick 20; and 14 more');
   expect(evidence).toHaveLength(10);
 });
 
@@ -67,7 +64,7 @@ describe('with more than 1,000 false removals', () => {
     const { sink } = flapping();
     expect(noFalseRemovals(sink, { atMost: 1199 })).toMatchObject({
       verdict: 'fail',
-      reason: expect.stringMatching(/; and 1197 more$/) as string,
+      reason: expect.stringMatching(/; and 1199 more$/) as string,
     });
     expect(noFalseRemovals(sink, { atMost: 1200 })).toMatchObject({
       verdict: 'pass',
@@ -89,7 +86,7 @@ describe('with more than 1,000 false removals', () => {
       reason: [
         'n1 removed the live node n3 at tick 2000',
         'n1 removed the live node n4 at tick 2001',
-        'n1 removed the live node n3 at tick 2002',
+        'and 1 more',
       ].join('; '),
     });
   });

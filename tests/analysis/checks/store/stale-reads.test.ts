@@ -77,12 +77,12 @@ test('a value for a key that was never written cites only the read', () => {
   expect([verdict, evidence]).toEqual(['fail', [trace.id]]);
 });
 
-test('describes three stale reads and counts the rest', () => {
+test('describes a recurring stale read once and counts the rest', () => {
   const trace = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
   for (let tick = 5; tick < 15; tick++) trace.reads(tick, tick, 'k', 'a');
   const { reason, evidence } = acknowledgedWritesSurvive(trace.sink);
-  expect(reason.split('; ')).toHaveLength(4);
-  expect(reason).toMatch(/; and 7 more$/);
+  expect(reason.split('; ')).toHaveLength(2);
+  expect(reason).toMatch(/; and 9 more$/);
   expect(evidence).toHaveLength(10);
 });
 
