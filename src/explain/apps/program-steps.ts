@@ -54,7 +54,7 @@ export interface Candidate extends Omit<Observation<never>, 'step'> {
 
 /**
  * Returns the steps of a run, oldest first, without those in which nothing can be seen.
- * @param stuck the turns in which a hang began
+ * @param stuck the turns in which a hang or a race began
  */
 export function candidatesOf(
   events: readonly EventStep[],

@@ -19,6 +19,7 @@ import { timeOf } from '../format/times';
 import type { EventStep } from './event-steps';
 import { hangsOf } from './hangs';
 import { type Candidate, candidatesOf, describeEpisode, replySitesOf } from './program-steps';
+import { findRace } from './races';
 
 const STEPS_MAX = 13;
 /** A step that is farther away is left out, even if there is room. */
@@ -69,7 +70,8 @@ export function tellPrograms(
     (isTest ? code.file === check?.file : event.kind === 'appAsserted' && isSameLine(code, check));
   const unusualOf = (marks: Marks): Marks =>
     new Map([...marks].filter(([key, code]) => passing.rarityOf(key) && !isCheck(code)));
-  const stuck = hangs.map(({ turn }) => turn);
+  const race = findRace(context, passing, message);
+  const stuck = [...hangs.map(({ turn }) => turn), ...(race?.turns ?? [])];
   const { all, repeats } = fold(candidatesOf(events, context, unusualOf, stuck), scenario);
 
   const faults = all
@@ -94,8 +96,13 @@ export function tellPrograms(
       ? UNSEEN
       : (selected.distances.get(step) ?? UNSEEN);
   const nearest = all.toSorted((a, b) => distanceOf(a) - distanceOf(b));
+  // What other machines do after a race only follows from it.
+  const follows = ({ episode }: Candidate) =>
+    race !== undefined &&
+    episode?.turns.some(({ id, node }) => id > race.turns[1].id && node !== race.turns[1].node) ===
+      true;
   const suspects = suspectLines(
-    nearest.map(({ marks }) => marks),
+    nearest.filter((step) => !follows(step)).map(({ marks }) => marks),
     passing,
     context.sources,
   );
@@ -128,7 +135,7 @@ export function tellPrograms(
       details: episode && describer.detailsOf(episode.acts, step.lastEvent),
     };
   });
-  return { steps, suspects, notes: hangs.map(({ text }) => text) };
+  return { steps, suspects, notes: [...hangs, ...(race ? [race] : [])].map(({ text }) => text) };
 }
 
 /** Returns what led to a step and, for a fault, what it led to. */

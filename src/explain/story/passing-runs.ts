@@ -71,7 +71,10 @@ export class PassingRuns {
         this.needsNoFault ||= isHealthy;
         continue;
       }
-      const marks = marksOf([...trace.turns.values()]);
+      const turns = [...trace.turns.values()];
+      const marks = marksOf(turns);
+      for (const { site, rival } of turns.flatMap(({ waits }) => waits))
+        if (rival) this.inAny.add(overlapMark(site));
       for (const mark of marks.keys()) this.inAny.add(mark);
       if (isHealthy) this.healthy = new Set(marks.keys());
       passed.push(variant);
@@ -106,6 +109,7 @@ export function marksOf(turns: readonly Turn[]): Marks {
 
 export const mishapMark = (what: string): string => MISHAP + what;
 export const waitMark = (site: Source): string => `wait ${formatSite(site)}`;
+export const overlapMark = (site: Source): string => `overlap ${formatSite(site)}`;
 
 /** Names the error that an act shows, if any. */
 export function mishapOf({ name, message, result }: Act): string | undefined {

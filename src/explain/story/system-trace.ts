@@ -25,10 +25,17 @@ export interface Turn extends Pick<EventView, 'id' | 'time' | 'node' | 'kind' | 
   /** The branches that the user's code took, in the order of their first execution. */
   readonly branches: Set<Branch>;
   /** For an app, the `await`s at which its functions stopped. */
-  readonly waits: { readonly site: SourceSite; readonly isWaiting: () => boolean }[];
+  readonly waits: Wait[];
   isRestart?: boolean;
   /** For an app's boot, what a power failure had discarded. */
   losses?: readonly string[];
+}
+
+interface Wait {
+  readonly site: SourceSite;
+  readonly isWaiting: () => boolean;
+  /** An earlier turn that was still waiting at the same line. */
+  readonly rival: Turn | undefined;
 }
 
 /** A system call, a change of a socket, or a line on the console. */
@@ -148,6 +155,7 @@ export class SystemTrace implements PluginSink, Tracer {
     let previous: SourceSite | undefined;
     const seen = new Set<SourceSite>();
     const awaiting = new Set<SourceSite | undefined>();
+    const waiters = new Map<string, { turn: Turn; isWaiting: () => boolean }>();
     caller.followLines((site, isWaiting) => {
       const turn = this.keepTurn();
       if (turn === undefined) return;
@@ -160,7 +168,11 @@ export class SystemTrace implements PluginSink, Tracer {
       seen.add((previous = site));
       turn.lines.delete(site);
       turn.lines.add(site);
-      if (isWaiting) turn.waits.push({ site, isWaiting });
+      if (!isWaiting) return;
+      const last = waiters.get(formatSite(site));
+      const rival = last?.turn !== turn && last?.isWaiting() === true ? last.turn : undefined;
+      turn.waits.push({ site, isWaiting, rival });
+      waiters.set(formatSite(site), { turn, isWaiting });
     });
   }
 
