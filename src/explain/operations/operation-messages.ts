@@ -16,6 +16,9 @@ class Conversation {
   readonly replies = new Map<string, number>();
   /** The events and requests that lead to further messages of this conversation. */
   readonly leads: (number | string)[] = [];
+  /** For rounds, the node that leads the latest one, and the ID of the event that last ended one. */
+  leader: Address | undefined;
+  ended = 0;
 }
 
 export interface OpenOperation {
@@ -30,6 +33,8 @@ export interface OpenOperation {
   /** Why each replica that refused the latest attempt of a write did so. Undefined for a read. */
   readonly refusals: Map<Address, Reason> | undefined;
   readonly own: Conversation;
+  /** The rounds on its key that had ended by this event belong to earlier operations. */
+  readonly roundsAfter: number;
 }
 
 const ROUTE_TYPES = ['operation', 'answer', 'keyCommand', 'keyResponse'];
@@ -47,9 +52,16 @@ export function isRoundRequest(type: string | undefined): boolean {
   return type === 'keyPrepare' || type === 'keyAccept';
 }
 
+function endRound(rounds: Conversation | undefined, { id, node }: EventView): void {
+  if (rounds?.leader !== node) return;
+  rounds.leader = undefined;
+  rounds.ended = id;
+}
+
 export class OperationMessages {
   readonly kinds = [
     ...['asked', 'invoked', 'sent', 'delivered', 'lost', 'dropped', 'stored', 'timer'],
+    ...['roundEnded', 'crashed', 'stopped'],
   ] as const;
   readonly open = new Map<RequestKey, OpenOperation>();
   private readonly rounds = new Map<string, Conversation>();
@@ -70,6 +82,9 @@ export class OperationMessages {
     else if (kind === 'sent') this.onSent(event);
     else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
       this.tracker.recordFate(event);
+    else if (kind === 'roundEnded') endRound(this.rounds.get(event.data.key), event);
+    else if (kind === 'crashed' || kind === 'stopped')
+      for (const rounds of this.rounds.values()) endRound(rounds, event);
     if (kind === 'stored') this.lastStored = id;
     // A node's timers serve all of its work.
     if (kind === 'delivered' || kind === 'stored' || (kind === 'timer' && isClient(node)))
@@ -77,8 +92,10 @@ export class OperationMessages {
   }
 
   /** Returns the copies of each message that an operation has depended on. */
-  of({ own, key, start }: OpenOperation): TrackedMessage[][] {
-    const rounds = [...(this.rounds.get(key)?.copies.values() ?? [])];
+  of({ own, key, start, roundsAfter }: OpenOperation): TrackedMessage[][] {
+    const rounds = Array.from(this.rounds.get(key)?.copies.values() ?? [], (copies) =>
+      copies.filter(({ id }) => id > roundsAfter),
+    );
     // It may have waited for a round that had begun earlier.
     const sends = rounds.flat().flatMap((each) => (isRoundRequest(each.type) ? each.sentAt : []));
     const since = Math.min(start, Math.max(...sends));
@@ -138,6 +155,7 @@ export class OperationMessages {
         coordinator: undefined,
         refusals: data.operation === 'read' ? undefined : new Map(),
         own: new Conversation(),
+        roundsAfter: this.rounds.get(data.key)?.ended ?? 0,
       });
     }
     const operation = this.open.get(id);
@@ -167,6 +185,7 @@ export class OperationMessages {
       ? this.roundsOf(data.key!)
       : (named?.own ?? known ?? (isShared ? undefined : this.owners.get(cause)));
     if (conversation === undefined) return;
+    if (isRoundRequest(data.kind)) conversation.leader = node;
     this.assign(id, conversation);
     if (request !== undefined) this.assign(request, conversation);
     const message = this.tracker.track(event)!;

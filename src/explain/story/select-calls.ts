@@ -48,7 +48,7 @@ export interface Dependencies extends Pick<Facts<Call>, 'observations' | 'messag
 export function selectCalls(
   graph: CallGraph,
   { anchors, near, idle, subjects, origin, isShallow, isBuiltIn }: Targets,
-  { hasChanged, sourcesOf, ...observed }: Dependencies,
+  { hasChanged: hasAnyChange, sourcesOf, ...observed }: Dependencies,
   { schedule, cluster }: Scenario,
 ): Selection {
   const starts: Link<Call>[] = [];
@@ -57,6 +57,12 @@ export function selectCalls(
   const add = (some: readonly (Call | undefined)[], distance: number) =>
     starts.push(...at(some, distance));
   const { calls } = graph;
+  const [key] = subjects.slice(0, 1).flatMap((id) => keysOf(graph.callOf.get(id)));
+  // What a node did with other keys is not the state that the failure depends on.
+  const hasChanged = (call: Call) => {
+    const keys = key === undefined ? [] : keysOf(call);
+    return (keys.length === 0 || keys.includes(key!)) && hasAnyChange(call);
+  };
   const before = ({ trigger }: Call) =>
     calls.filter((each) => each.trigger.id < trigger.id && each.trigger.node === trigger.node);
   for (const id of anchors) {
@@ -118,6 +124,15 @@ export function selectCalls(
   const kept = [...found].filter(([call]) => !isBuiltIn || essential.has(call));
   const distances = new Map(kept.sort(([a], [b]) => a.trigger.id - b.trigger.id));
   return { distances, essential, threads };
+}
+
+/** Returns the keys of a call's operations or, if it has none, of the call that sent its input. */
+function keysOf(call: Call | undefined): string[] {
+  for (; call !== undefined; call = call.input?.sender) {
+    const keys = call.effects.flatMap((each) => ('key' in each ? (each.key ?? []) : []));
+    if (keys.length > 0) return keys;
+  }
+  return [];
 }
 
 function repliesTo({ outputs }: Call): Call[] {
