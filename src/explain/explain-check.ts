@@ -8,7 +8,6 @@ import type { Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './checks/check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
-import { fitFirstScreen } from './render/first-screen';
 import type { JudgedCheck } from './trace/judge-check';
 import { replay, withResults } from '../run/replay';
 import type { Task } from '../run/task';
@@ -54,7 +53,8 @@ export function* explainVerdict(
     : { role: 'needs', lines: isRecorded ? [NOT_RERUN] : [] };
   if (summary.length === 0) summary.push(headline(`${verdict.check}: ${verdict.reason}.`, ''));
   const explanation: Explanation = [
-    ...fitFirstScreen(needs, summary, run.scenario),
+    needs,
+    ...summary,
     ...cure,
     ...(finder ? stepSections(finder, isReduced) : []),
     ...found.filter((section) => !isSummary(section)),

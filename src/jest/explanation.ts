@@ -7,6 +7,7 @@ import { CauseFinder } from '../explain/cause/cause-finder';
 import { failureOfCheck } from '../explain/cause/check-failure';
 import type { Failure } from '../explain/cause/reruns';
 import { explainCause } from '../explain/explain-failure';
+import { formatBrief, SCREEN_LINES } from '../explain/render/brief';
 import { formatExplanation } from '../explain/render/format-explanation';
 import { judgeCheck, type JudgedCheck } from '../explain/trace/judge-check';
 import { hasStory } from '../explain/story/story';
@@ -32,6 +33,8 @@ import type { ObservedRun } from './observation';
 
 /** If this variable is `no`, a message does not rerun the seed to find the cause. */
 const RERUNS_VARIABLE = 'RINGSIM_RERUNS';
+/** The value of `RINGSIM_EXPLAIN` that does what `explain --full` does. */
+const FULL = 'full';
 
 interface FailedMatcher {
   /** The event id or the check to explain, or undefined if there is nothing to explain. */
@@ -63,7 +66,8 @@ export function explanationLines(
     const story = expectation ? storyLines(run, expectation, cause.length) : [];
     return [...paragraphs(cause, story), ...commandsFor(running, run, what !== undefined)];
   }
-  const explained = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : what;
+  const isEvent = /^[0-9]{1,9}$/.test(setting);
+  const explained = isEvent ? Number(setting) : what;
   // The explanation of a check begins with its cause.
   const cause = reruns && typeof explained !== 'object' ? causeLines(run, failed) : [];
   if (explained === undefined) return cause;
@@ -71,7 +75,17 @@ export function explanationLines(
   const explanation = history
     ? drive(analyze(recorded(history), explanationOf(run.scenario, explained)))
     : withoutConsole(() => explainRun(run.record(), run.now, explained, reruns));
-  return [...paragraphs(cause), ...formatExplanation(explanation, run.scenario, EXPLAIN_VARIABLE)];
+  if (setting === FULL || isEvent)
+    return [
+      ...paragraphs(cause),
+      ...formatExplanation(explanation, run.scenario, EXPLAIN_VARIABLE),
+    ];
+  const hint = `${EXPLAIN_VARIABLE}=${FULL} prints all the evidence.`;
+  const room = SCREEN_LINES - paragraphs(cause, [hint]).length;
+  return [
+    ...paragraphs(cause, formatBrief(explanation, run.scenario, room, EXPLAIN_VARIABLE)),
+    hint,
+  ];
 }
 
 function paragraphs(...all: (readonly string[])[]): string[] {

@@ -2,8 +2,8 @@
 
 import { explainJudged } from '../explain/explain-failure';
 import { judgeCheck, type JudgedCheck } from '../explain/trace/judge-check';
-import { formatExplanation } from '../explain/render/format-explanation';
-import { formatStory, formatStoryInFull } from '../explain/render/format-story';
+import { formatBrief } from '../explain/render/brief';
+import { formatStory } from '../explain/render/format-story';
 import { crashOf, hasStory, storyOf } from '../explain/story/story';
 import { storyOfCheck } from '../explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';
@@ -18,8 +18,7 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { CRASH } from '../run/failure-identity';
 
-/** After this many lines, only the reason is added. */
-const ENOUGH_LINES = 35;
+const EXPLANATION_LINES = 35;
 const FRAMES_MAX = 3;
 /** With the usual lines around the longest story, a report has at most 45. */
 const STORY_LINES = { min: 12, max: 30, ofPrograms: 36 };
@@ -53,21 +52,7 @@ function explanationOf(seeded: SeededScenario, judged: JudgedCheck): string[] {
   // The shrinker has already spent its effort on a scenario that still has many steps.
   const reruns = scenario.faults.length <= FEW_STEPS;
   const { explanation } = runPasses(seeded, explainJudged(judged, { reruns }));
-  // The viewer shows these better.
-  const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
-  const steps: string[] = [];
-  const cause: string[] = [];
-  for (const section of explanation) {
-    const lines =
-      section.role === 'steps' && section.code === 'apps'
-        ? formatStoryInFull(section.story, scenario, true)
-        : formatExplanation([section], scenario);
-    if (lines.length === 0 || omitted.some((role) => role === section.role)) continue;
-    if (section.role === 'steps' && section.code !== 'apps') steps.push('', ...lines);
-    else if (cause.length < ENOUGH_LINES || section.role === 'cause' || section.role === 'cure')
-      cause.push('', ...lines);
-  }
-  return [...cause, ...steps].slice(1);
+  return formatBrief(explanation, scenario, EXPLANATION_LINES);
 }
 
 function exceptionOf(seeded: SeededScenario, linesMax: number): readonly string[] {

@@ -49,7 +49,7 @@ test('search finds a lost write, and explain names it', async () => {
   const [, explain = ''] = /Explain: (.*)\n/.exec(stdout)!;
   const told = (await runCliCommand(a.here, explain)).stdout.replaceAll(/\s+/g, ' ');
   expect(told).toMatch(/The read is stale: client \d's update of "k\d" \(request \d+\) succeeded/);
-  expect(told).toContain('Latest results for this key');
+  expect(told).toContain('applied that write');
 });
 
 test('a resumed search uses the store of the saved search', async () => {

@@ -227,8 +227,8 @@ faults: [{ at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]] } }]
 expect: [acknowledgedWritesSurvive]`,
     'acknowledgedWritesSurvive',
   );
-  expect(text).toContain('n2 (fallback): received the request');
-  expect(text).toContain('answered in place of an unreachable replica');
+  expect(text).toContain('n2 answered in place of n4, which n2 suspected or had removed');
+  expect(text).toContain('n2 (fallback for n4): received the request');
   expect(text).not.toMatch(/n1 (\(fallback|answered as)/);
 });
 

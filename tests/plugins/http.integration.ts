@@ -60,7 +60,7 @@ test.each([
   ['Buffer.from([0, 255])', 'POST /vote 2 bytes'],
 ])('an explanation shows a short form of the body %s', async (body, expected) => {
   run(`fetch('http://n2/vote?id=7', { method: 'POST', body: ${body} }).then(String)`, '');
-  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed', '1');
+  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed', '1', '--full');
   // A long word may be wrapped within its column.
   expect(stdout.replace(/\s+/g, '')).toContain(expected.replaceAll(' ', ''));
 });

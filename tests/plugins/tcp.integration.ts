@@ -204,7 +204,14 @@ test('an explanation follows a lost segment to the handler that wrote it', async
     kind: 'storeEvent',
     node: 'n2',
   });
-  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed=1', `--event=${note!.id}`);
+  const { stdout } = await runCli(
+    a.here,
+    'explain',
+    'x.yaml',
+    '--seed=1',
+    `--event=${note!.id}`,
+    '--full',
+  );
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
     /received tcp data from n1.*sent tcp data "x\\n" to n2 \(not received[^)]*\), n2/,
   );

@@ -198,7 +198,7 @@ describe('a stale read', () => {
     const { code, text } = await cli('check', 'rec');
     expect(text).toContain('There is no recording of node3. Operations saw 1 write whose success');
     expect(code).toBe(1);
-    expect((await cli('explain', 'rec', '--key', 'cart')).text).toContain(
+    expect((await cli('explain', 'rec', '--key', 'cart', '--full')).text).toContain(
       'n3: the request has no recorded arrival (the recordings of n3 are incomplete)',
     );
   });

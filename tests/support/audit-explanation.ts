@@ -8,6 +8,7 @@ import { runToEnd } from '../../src/run/run-to-end';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
+import { formatBrief, SCREEN_LINES } from '../../src/explain/render/brief';
 import { formatExplanation, formatLine } from '../../src/explain/render/format-explanation';
 import {
   type AnySection,
@@ -36,7 +37,8 @@ const VERBS: Readonly<Record<string, string>> = {
   removed: 'removed|left',
 };
 
-const FIRST_SCREEN_LINES = 15;
+/** What is left of a screen beside a command's title and verdict. */
+const BRIEF_LINES = SCREEN_LINES - 9;
 const COLUMNS = 80;
 /** A point in time. It is not the end of an interval, which may follow the interval's effect. */
 const MOMENT = /\b(?:[Aa]t|since|from) (?:tick (\d+)|([\d.]+) ([mu]?s)\b)/g;
@@ -124,16 +126,22 @@ function gaps({ verdict, explanation }: ExplainedVerdict, history: History, scen
   ];
 }
 
-/** Finds out whether the cause, what happened and how exceed the first screen. */
+/** Finds out whether one screen lacks the cause, the advice, what happened or the main reason. */
 function overflow(explanation: Explanation, scenario: Scenario): string[] {
-  const summary = explanation.find(({ role }) => role === 'headline' || role === 'cause');
-  const hasWhy = summary?.role === 'headline' && summary.why !== '';
-  const how = hasWhy ? undefined : explanation.find(({ role }) => role === 'cause');
-  const screen = explanation.filter(
-    (section) => section.role === 'needs' || section === summary || section === how,
-  );
-  const { length } = formatExplanation(screen, scenario);
-  return length > FIRST_SCREEN_LINES ? [`the first screen has ${length} lines`] : [];
+  const brief = formatBrief(explanation, scenario, BRIEF_LINES);
+  const squeeze = (text: string) => text.replace(/\s/g, '');
+  const headline = explanation.filter(({ role }) => role === 'headline').slice(0, 1);
+  const due = [
+    ...sentencesOf(listsOf(explanation, 'needs', 'cure'), scenario),
+    ...sentencesOf(headline, scenario).slice(0, 2),
+  ];
+  return [
+    ...(brief.length > BRIEF_LINES ? [`the default explanation has ${brief.length} lines`] : []),
+    ...brief.flatMap((line) => (line.length > COLUMNS ? `too wide: ${line}` : [])),
+    ...due.flatMap((each) =>
+      squeeze(brief.join('')).includes(squeeze(each)) ? [] : `cuts: ${each}`,
+    ),
+  ];
 }
 
 /** Finds the reasons that are later than what they explain. */

@@ -16,7 +16,7 @@ const LISTED_MAX = 10;
 
 const RESULTS: Readonly<Record<Outcome['verdict'], (subject: string) => string>> = {
   pass: (subject) => (subject === 'run' ? 'nothing throws' : `the ${subject} passes`),
-  unknown: (subject) => `the ${subject} is undecided and does not find this problem`,
+  unknown: (subject) => `the ${subject} finds no such problem`,
   fail: () => 'the run fails only later or in another way',
 };
 

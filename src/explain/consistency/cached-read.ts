@@ -105,7 +105,13 @@ export class CachedReadExplainer implements Explainer {
     const marks = this.marks();
     return {
       why: `${client} served the read from its cache without contacting a node.${this.staleness(context)}`,
-      parts: [{ title: 'Cache entry', lines: [this.origin(context), ...this.policy(context)] }],
+      parts: [
+        {
+          isPicture: true,
+          title: 'Cache entry',
+          lines: [this.origin(context), ...this.policy(context)],
+        },
+      ],
       marks,
       nodes: [client, nodeName(entry.from), ...marks.map(({ node }) => node)],
     };

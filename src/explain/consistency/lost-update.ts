@@ -37,13 +37,7 @@ export class LostUpdateExplainer implements Explainer {
     return {
       why: `An update was lost: ${quoteValue(winner.value)} overwrote ${quoteValue(lost.value)}, but was based on a read that had not returned it.`,
       parts: [
-        { title: 'Conflicting writes', lines: [lost, winner].map(describe) },
-        {
-          title: 'How to keep both',
-          lines: [
-            'Last-write-wins keeps only the write with the higher timestamp. With `replication.clock: vector`, the read returns both values as siblings.',
-          ],
-        },
+        { isPicture: true, title: 'Conflicting writes', lines: [lost, winner].map(describe) },
       ],
       marks: [
         ...ends.map((end) => resultMark({ ...end, outcome: 'ok' })),

@@ -33,7 +33,10 @@ export function readPathSection(
   return {
     title: `${name} (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)})`,
     lines: order.map((part) => {
-      const notes = [part.isFallback && 'fallback', !hasAnswered(part, used) && 'not used'];
+      const notes = [
+        part.home && `fallback for ${part.home}`,
+        !hasAnswered(part, used) && 'not used',
+      ];
       const note = notes.filter(Boolean).join(', ') || undefined;
       return describeReplicaExchange(part, used, read, context, note);
     }),

@@ -15,6 +15,7 @@ import { hintsSection } from '../hints/describe-hints';
 import { joinWithAnd } from '../../common/join-with-and';
 import { describeFindings, findOutages, withoutInnocent } from './findings';
 import type { MissedWrite } from './missed-write';
+import { describeConditions } from '../evidence/node-condition';
 import { describeValue } from '../evidence/record-loss';
 import { eventTimeOf, type Moment, timeOf } from '../format/times';
 import { quoteValue } from '../../common/quote-value';
@@ -51,6 +52,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
       why: this.reason(behind, keys === undefined ? [] : strays, context).join(' '),
       parts: [
         {
+          isPicture: true,
           title:
             tick === undefined
               ? `Final state of ${quoteValue(key)}${first}`
@@ -124,7 +126,13 @@ export class ReplicaDivergenceExplainer implements Explainer {
         missed.explainFailedRepairs(node, Math.min(until(node), last), context),
       ),
     ];
-    const reasons = describeFindings(findings, context);
+    const states = skipped.flatMap((node) =>
+      describeConditions(node, this.acknowledged.id, context),
+    );
+    const reasons = [
+      ...describeFindings(findings, context),
+      ...withoutInnocent(() => states, context),
+    ];
     const [latest] = nodes
       .flatMap((node) => this.heldSince(node) ?? [])
       .sort((a, b) => b.id - a.id);

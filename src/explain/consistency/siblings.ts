@@ -78,7 +78,9 @@ export class SiblingsExplainer implements Explainer {
     );
     return {
       why: [...this.describeValues(), ...writes.flatMap(describeRetries)].join(' '),
-      parts: [{ title: 'Origin of the siblings', lines: abridge(lines, LINES_MAX) }],
+      parts: [
+        { isPicture: true, title: 'Origin of the siblings', lines: abridge(lines, LINES_MAX) },
+      ],
       marks: [
         ...attempts.map(({ time, node }): DiagramMark => ({
           time,

@@ -32,8 +32,6 @@ import { isPreload } from '../../hash-table/messages/request-numbers';
  */
 export type OperationEndEvent = AnsweredEvent | OutcomeEvent;
 
-const FALLBACK = 'answered in place of an unreachable replica, which a sloppy quorum allows';
-
 export class StaleReadExplainer implements Explainer {
   private readonly read: OperationTrace;
   private readonly rings = new RingMismatch();
@@ -145,9 +143,11 @@ export class StaleReadExplainer implements Explainer {
     if (used === undefined) return [];
     const { read, write } = this;
     const answered = used.exchanges.filter((part) => hasAnswered(part, used));
+    const homes = joinWithAnd(answered.flatMap(({ home }) => home ?? []));
+    const standIn = `answered in place of ${homes}, which ${used.coordinator} suspected or had removed, as a sloppy quorum allows`;
     const lacks = answered.flatMap((part): Finding[] => {
       const node = part.request.to;
-      if (part.isFallback) return [{ node, predicate: () => FALLBACK }];
+      if (part.home) return [{ node, predicate: () => standIn }];
       return write.explainLack(node, read.resultOf(part)?.id ?? Infinity, context);
     });
     const repairs = answered.flatMap(({ request }) =>
@@ -169,7 +169,7 @@ export class StaleReadExplainer implements Explainer {
     });
     const written = isPreload(this.newer) ? undefined : write.finalAttempt;
     const neverHad = answered
-      .filter((part) => !part.isFallback)
+      .filter((part) => part.home === undefined)
       .filter((part) => !write.tenureOf(part.request.to, read.resultOf(part)?.id))
       .map(({ request }) => request.to);
     const heard = joinWithAnd(repliesUsedBy(used));

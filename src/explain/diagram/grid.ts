@@ -38,7 +38,9 @@ export function gridOf(
   const columns = [...new Set(nodes)].slice(0, NODES_MAX).sort(byNumber);
   const shown = deduplicateMarks(marks.filter(({ node }) => columns.includes(node)));
   const rows = chosenTicks(shown, rowsFor(shown)).map((tick) => {
-    const here = shown.filter(({ time }) => time === tick).sort((a, b) => b.weight - a.weight);
+    const here = shown
+      .filter(({ time }) => time === tick)
+      .sort((a, b) => b.weight - a.weight || isArrival(a) - isArrival(b));
     const time = tickMicros === undefined ? String(tick) : timeOf(tick, { tickMicros });
     return { tick, time, cells: columns.map((node) => here.filter((mark) => mark.node === node)) };
   });
@@ -75,6 +77,11 @@ function chosenTicks(marks: readonly DiagramMark[], rows: number): number[] {
     .slice(0, shown)
     .map(([time]) => time)
     .sort((a, b) => a - b);
+}
+
+/** A message that did not arrive says more than one that did. */
+function isArrival({ sign }: DiagramMark): number {
+  return Number(sign === 'received');
 }
 
 function byNumber(a: string, b: string): number {

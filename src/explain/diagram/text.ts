@@ -5,21 +5,24 @@ import { WIDTH } from '../../analysis/wrap-line';
 import { type DiagramMark, type Drawing, abbreviate, SIGNS } from './model';
 import { pluralize } from '../../common/pluralize';
 
-/** Maximum height of a diagram, including its header and legend. */
 const LINES_MAX = 25;
-const CELL_MAX = 14;
+/** A column is as wide as the widest cell, within these limits. */
+const CELL = { min: 14, max: 26 };
 const TIME_WIDTH_MIN = 8;
 
 const LIFELINES = { up: '|', paused: ':', down: '' };
 /** Marker appended to a diagram cell whose text was truncated. */
 const MORE = ' ..';
 
-export function renderDiagram(drawing: Drawing): string[] {
+/** @param linesMax includes the header and the legend */
+export function renderDiagram(drawing: Drawing, linesMax = LINES_MAX): string[] {
   const rowsFor = (all: readonly DiagramMark[]) =>
-    LINES_MAX - 1 - legendOf(all, true, all.length).length;
+    linesMax - 1 - legendOf(all, true, all.length).length;
   const { nodes, unit, rows, omitted } = gridOf(drawing, rowsFor);
   const timeWidth = Math.max(TIME_WIDTH_MIN, ...rows.map(({ time }) => time.length + 2));
-  const width = Math.min(CELL_MAX, Math.floor((WIDTH - timeWidth) / nodes.length));
+  const all = rows.flatMap(({ cells }) => cells);
+  const widest = Math.max(CELL.min, ...all.map((marks) => textOf(marks).length + 2));
+  const width = Math.min(widest, CELL.max, Math.floor((WIDTH - timeWidth) / nodes.length));
   const table = rows.map(({ tick, time, cells }) => [
     time,
     ...cells.map(
@@ -28,24 +31,26 @@ export function renderDiagram(drawing: Drawing): string[] {
   ]);
   const pad = (cell: string, i: number) => cell.padEnd(i === 0 ? timeWidth : width);
   const lines = [[unit, ...nodes], ...table].map((cells) => cells.map(pad).join('').trimEnd());
-  const drawn = rows.flatMap(({ cells }) => cells.flat());
-  const isTruncated = rows.some(({ cells }) =>
-    cells.some((marks) => marks.map(abbreviate).join(' ').length >= width),
-  );
+  const drawn = all.flatMap((marks) => fitting(marks, width - 1));
+  const isTruncated = all.some((marks) => textOf(marks).length >= width);
   return [...lines, ...legendOf(drawn, isTruncated, omitted)];
 }
 
+function textOf(marks: readonly DiagramMark[]): string {
+  return marks.map(abbreviate).join(' ');
+}
+
+/** Returns the marks that a cell shows, which is at least the first. */
+function fitting(marks: readonly DiagramMark[], width: number): readonly DiagramMark[] {
+  if (textOf(marks).length <= width) return marks;
+  return marks.filter(
+    (_, i) => i === 0 || textOf(marks.slice(0, i + 1)).length <= width - MORE.length,
+  );
+}
+
 function cellOf(marks: readonly DiagramMark[], width: number): string {
-  const texts = marks.map(abbreviate);
-  const whole = texts.join(' ');
-  if (whole.length <= width) return whole;
-  const room = width - MORE.length;
-  let cell = texts[0]!.slice(0, room);
-  for (const text of texts.slice(1)) {
-    if (cell.length + 1 + text.length > room) break;
-    cell += ` ${text}`;
-  }
-  return `${cell}${MORE}`;
+  const text = textOf(fitting(marks, width));
+  return textOf(marks).length <= width ? text : text.slice(0, width - MORE.length) + MORE;
 }
 
 function legendOf(marks: readonly DiagramMark[], isTruncated: boolean, omitted: number): string[] {

@@ -98,7 +98,7 @@ export function* explainEvent(
     explainers.push(new SiblingsExplainer(event));
   if (specific === undefined && (earlier.length > 0 || last !== undefined)) {
     const history = key === undefined ? undefined : new KeyHistory(key, scenario.cluster);
-    explainers.push(new KeyStory(history, earlier, earlier[0]?.id ?? id));
+    explainers.push(new KeyStory(history, earlier, id));
   }
   const explainer = new CombinedExplainer(explainers);
   const write = main instanceof CustomStoreExplainer ? main.write : undefined;

@@ -15,10 +15,10 @@ import {
   type Explainer,
   type Explanation,
   headline,
-  type Line,
 } from '../model/types';
 import { lifecycleOf } from '../evidence/node-state';
 import { clusterStateSection } from '../operations/cluster-state';
+import { withoutRepeats } from '../model/repeats';
 import { contextOf } from '../model/context';
 import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
 import { eventTimeOf, idSuffix, timeOf } from '../format/times';
@@ -29,7 +29,6 @@ import { replay } from '../../run/replay';
 import type { Task, PassResult } from '../../run/task';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Drawing } from '../diagram/model';
-import { SENTENCE_END } from '../render/first-screen';
 import { markOf } from '../diagram/marks';
 import { pluralize } from '../../common/pluralize';
 
@@ -222,27 +221,6 @@ export function* explainWholeRun(scenario: Scenario, events: number): Task<Expla
     { role: 'faults', title: 'Disruptions during the run', lines: found.lines },
     { role: 'faults', title: 'Active faults', lines: active },
   ];
-}
-
-/** Omits each line and each later sentence of the evidence that the headline or an earlier line has stated. */
-function withoutRepeats(sections: Explanation): Explanation {
-  let stated = '';
-  return sections.map((section) => {
-    if (section.role === 'headline') stated += ` ${section.text}`;
-    if (!('lines' in section)) return section;
-    const isNew = (sentence: string) =>
-      !/[^.]\.$/.test(sentence) || !stated.includes(` ${sentence}`);
-    const lines = section.lines.flatMap((line): Line | Line[] => {
-      if (typeof line !== 'string') return line;
-      // A line's first sentence says what the line is about.
-      const [first = '', ...rest] = line.split(SENTENCE_END);
-      if (!isNew(line)) return [];
-      const shortened = [first, ...rest.filter(isNew)].join(' ');
-      stated += ` ${shortened}`;
-      return shortened;
-    });
-    return { ...section, lines };
-  });
 }
 
 export function keyOf(event: object | undefined): string | undefined {

@@ -4,5 +4,5 @@ export function abridge<T>(lines: readonly T[], max: number): (T | string)[] {
   const first = Math.floor(max / 2);
   const last = max - first - 1;
   const omitted = `... ${lines.length - first - last} more`;
-  return [...lines.slice(0, first), omitted, ...lines.slice(-last)];
+  return [...lines.slice(0, first), omitted, ...lines.slice(lines.length - last)];
 }

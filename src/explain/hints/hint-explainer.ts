@@ -52,6 +52,7 @@ export class HintExplainer implements Explainer {
       why: this.reason(context),
       parts: [
         {
+          isPicture: true,
           title: 'Hinted handoff',
           lines: [
             ...this.describeWrite(),

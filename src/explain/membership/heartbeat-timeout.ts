@@ -190,7 +190,7 @@ export class HeartbeatTimeoutExplainer implements Explainer {
   constructor(
     private readonly event: SuspicionEvent | MemberEvent,
     since: number,
-    traits: DetectorTraits,
+    private readonly traits: DetectorTraits,
   ) {
     this.liveness = new LivenessTracker(event.node, event.member, since, traits);
     this.exclusions = new Exclusions(event.node);
@@ -208,7 +208,8 @@ export class HeartbeatTimeoutExplainer implements Explainer {
     const { liveness } = this;
     const { since, signs } = liveness;
     const { node, member } = this.event;
-    const silentSince = Math.max(since, signs.newest?.fateAt ?? 0);
+    // Gossip counts its timeout from the round that follows a heartbeat's arrival.
+    const silentSince = this.traits.usesDirectHeartbeats ? since : (signs.newest?.fateAt ?? since);
     const restarts = this.restarts.flatMap((restart) => restart.describe(since, context));
     // A removal during the silence is more likely its effect than its cause.
     const exclusions = [...this.exclusions.byNode.values()]
@@ -227,7 +228,8 @@ export class HeartbeatTimeoutExplainer implements Explainer {
     ];
     const why = [
       `${node} had seen no new heartbeat from ${member} since ${timeOf(silentSince, context)}.`,
-      ...(causes.length > 0 ? causes : liveness.describeTimeouts(context)),
+      ...causes,
+      ...liveness.describeTimeouts(context),
     ];
     return { why: why.join(' '), ...liveness.report(context, why) };
   }

@@ -111,6 +111,7 @@ export class MissingMemberExplainer implements Explainer {
       parts: [
         {
           role: 'origin',
+          isPicture: true,
           title: 'The removal',
           lines: isBlocked && this.removalReason ? [this.removalReason] : [],
         },

@@ -72,7 +72,10 @@ export class RumorExplainer implements Explainer {
     return {
       ...found,
       why: why.join(' ').trim(),
-      parts: [{ role: 'origin', title: 'Source of the rumor', lines }, ...found.parts],
+      parts: [
+        { role: 'origin', isPicture: true, title: 'Source of the rumor', lines },
+        ...found.parts,
+      ],
     };
   }
 

@@ -132,7 +132,7 @@ export function probeSections(
         `${describeEventWithTime(event, context)}, after its own probe failed. This is the oldest unrefuted suspicion.`,
       ];
   const title = isOwn ? 'Failed probe' : 'Origin of the suspicion';
-  return [{ title, lines: [...found, ...probe.lines(member, context)] }];
+  return [{ isPicture: true, title, lines: [...found, ...probe.lines(member, context)] }];
 }
 
 /** Returns the diagram entries and the nodes of the failed probe. */

@@ -32,7 +32,7 @@ export interface Story {
   /** The lines of a failed assertion's message after the first. */
   readonly evidence?: readonly string[];
   /** For apps, the faults that came before the failure. */
-  readonly faults?: { readonly title: string; readonly lines: readonly string[] };
+  readonly faults?: { readonly title: string; readonly lines: readonly string[] } | undefined;
   readonly suspects?: Suspects | undefined;
   /** Sentences to follow the steps, such as what a program still waits for. */
   readonly notes?: readonly string[];

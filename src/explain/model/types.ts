@@ -27,6 +27,8 @@ export interface Section {
     | 'state' // the ring and the nodes at the time
     | 'chain' // the causal chain
     | 'detail'; // omitted from summaries
+  /** Whether this list shows the failure better than a diagram does. */
+  readonly isPicture?: boolean;
   readonly title?: string;
   readonly lines: readonly Line[];
 }

@@ -9,7 +9,7 @@ import { endEventKind } from '../../history/operation-span';
 import { parseAddress } from '../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import type { StaleRead } from '../../analysis/trackers/stale-read-detector';
-import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
+import { describeEvent, describeResult } from '../format/describe-event';
 import { formatNodes } from '../../analysis/summary/describe-ring-change';
 import { eventTimeOf } from '../format/times';
 import { isSameOperation } from '../trace/call-graph';
@@ -20,13 +20,9 @@ import { RepeatedReplies } from './repeated-replies';
 import { StoreEventLog } from './store-events';
 import { resultMark } from '../diagram/marks';
 
-/** Maximum number of earlier events to list. */
-const LISTED_MAX = 12;
-
 type ResultEvent = AnsweredEvent | OutcomeEvent;
 
 export class CustomStoreExplainer implements Explainer {
-  private readonly recent: ResultEvent[] = [];
   /** The replicas' results for the explained operation, and for the write. */
   private readonly served: OutcomeEvent[] = [];
   private readonly applied: OutcomeEvent[] = [];
@@ -64,12 +60,8 @@ export class CustomStoreExplainer implements Explainer {
     if ((view.kind === 'asked' || view.kind === 'invoked') && isOwn(view.data))
       this.since ??= view.time;
     this.storeEvents.on(view);
-    if (view.kind !== 'served' && view.kind !== 'completed' && view.kind !== 'answered') return;
-    if (view.data.key !== this.event.key) return;
-    if (view.kind !== 'served' && view.kind !== endEventKind(view.data)) return;
+    if (view.kind !== 'served' || view.data.key !== this.event.key) return;
     const event = toSimulationEvent(view);
-    if (this.recent.push(event) > LISTED_MAX) this.recent.shift();
-    if (event.kind !== 'served') return;
     if (isSameOperation(event, this.event)) this.served.push(event);
     else if (isSameOperation(event, this.write) && event.outcome === 'ok') this.applied.push(event);
   }
@@ -77,7 +69,6 @@ export class CustomStoreExplainer implements Explainer {
   analyze(context: ExplainContext): EventAnalysis {
     const { event, write, served, applied } = this;
     const ends = write === undefined ? [event] : [write, event];
-    const lines = this.recent.map((each) => describeEventWithTime(each, context));
     const recorded = this.storeEvents.report(this.since ?? ends[0]!.time, context);
     const why = [
       ...this.blockers.describe(context),
@@ -88,10 +79,7 @@ export class CustomStoreExplainer implements Explainer {
     ];
     return {
       why: why.join(' '),
-      parts: [
-        ...recorded.parts,
-        { role: 'detail', title: 'Latest results for this key, oldest first', lines },
-      ],
+      parts: recorded.parts,
       marks: [...recorded.marks, ...ends.map(resultMark)],
       nodes: [...[...ends, ...served, ...applied].map(({ node }) => node), ...recorded.nodes],
       events: [...[...ends, ...served, ...applied].map(({ id }) => id), ...recorded.events],

@@ -49,8 +49,8 @@ export interface ClientExchange {
 export interface ReplicaExchange {
   /** The latest copy, if the request was sent again. */
   request: TrackedMessage;
-  /** Whether the receiver stands in for a replica that is down, in a sloppy quorum. */
-  readonly isFallback: boolean;
+  /** In a sloppy quorum, the replica for which the receiver stands in, if any. */
+  readonly home: string | undefined;
   reply: TrackedMessage | undefined;
 }
 
@@ -132,8 +132,8 @@ export class OperationTrace {
    * node. For a write, this is the hint that stores the write. For a read, it is the hint that the
    * node held when the request arrived.
    */
-  hintAt({ request: { to, fate, fateId }, isFallback }: ReplicaExchange): TrackedHint | undefined {
-    if (!isFallback || fate !== 'arrived' || this.resultAt(to)) return undefined;
+  hintAt({ request: { to, fate, fateId }, home }: ReplicaExchange): TrackedHint | undefined {
+    if (home === undefined || fate !== 'arrived' || this.resultAt(to)) return undefined;
     if (this.of.operation === 'read') return this.hintTracker?.heldAt(to, fateId);
     return this.hints().find(({ node, end }) => node === to && (end?.id ?? Infinity) > fateId);
   }
@@ -277,8 +277,8 @@ export class OperationTrace {
     const request = this.messages.track(event);
     if (request === undefined) return;
     const earlier = attempt.exchanges.find((each) => each.request.to === request.to);
-    const isFallback = (options?.home ?? 0) !== 0;
-    if (earlier === undefined) attempt.exchanges.push({ request, isFallback, reply: undefined });
+    const home = options?.home ? nodeName(options.home) : undefined;
+    if (earlier === undefined) attempt.exchanges.push({ request, home, reply: undefined });
     else if (earlier.reply?.fate !== 'arrived') earlier.request = request;
   }
 

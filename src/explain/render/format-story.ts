@@ -34,10 +34,20 @@ const MARKS = { fault: '!', failure: 'X', timer: ' ' };
 
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
-  const { headline, source, reads, steps, stuck, notes = [] } = story;
+  const title = wrapHead(withSource(story.headline, story.source));
+  return formatStoryBody(story, scenario, linesMax, title);
+}
+
+/** Renders what follows the headline. */
+export function formatStoryBody(
+  story: Story,
+  scenario: Scenario,
+  linesMax: number,
+  title: readonly string[] = [],
+): string[] {
+  const { reads, steps, stuck, notes = [] } = story;
   const values = reads.map((read) => `  ${formatRead(read)}`);
-  const title = withSource(headline, source);
-  const head = [title, ...abridge(values, READS_MAX)].flatMap(wrapHead).concat(openingOf(story));
+  const head = [...title, ...abridge(values, READS_MAX).flatMap(wrapHead), ...openingOf(story)];
   const tails = [3, 2, 1].map((nodesMax) => {
     const end = stuck ? ['', ...formatStuck(stuck, scenario, nodesMax)] : notes;
     return end.map(escapeControlCharacters).flatMap(wrapLine);
@@ -49,12 +59,11 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   for (const nearest = byRelevance(story); ; nearest.pop()) {
     const rows = formatSteps(steps, nearest, isOfPrograms ? 0 : INPUT_COLUMN_MAX, (step) => ({
       isCompact: isOfPrograms,
-      isLimited: isOfPrograms,
       time: hasTimes ? timeOf(step.time, scenario) : '',
       input: inputOf(step, nearest.includes(steps[step.cause ?? -1]!)),
       outcome: outcomeOf(step),
     }));
-    const lines = [...head, '', ...rows, ...tail];
+    const lines = [...head, ...(head.length > 0 ? [''] : []), ...rows, ...tail];
     if (lines.length <= linesMax || nearest.length === 1) return lines;
   }
 }
@@ -83,15 +92,11 @@ function openingOf({ evidence = [], faults, suspects }: Story): string[] {
   ].flatMap(wrapHead);
 }
 
-/**
- * Renders the steps for `explain`: more of them, with all their details and the same numbers.
- * @param isLimited whether a step may take only as many lines as in a report
- */
-export function formatStoryInFull(story: Story, ticks: TickLength, isLimited = false): string[] {
+/** Renders the steps for `explain --full`: more of them, with all their details and the same numbers. */
+export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
   const { reads, steps, stuck, programs, notes: more = [] } = story;
   const shown = byRelevance(story).filter((step, i) => i < EXPLAINED_STEPS || step.isEssential);
   const rows = formatSteps(steps, shown, 0, ({ time, role, input, circumstances, ...step }) => ({
-    isLimited,
     mark: role && MARKS[role],
     time: timeOf(time, ticks),
     input: circumstances.length === 0 ? input : `${input} (${circumstances.join('; ')})`,
@@ -149,7 +154,6 @@ export function outcomeOf({ changes, effects, sent }: StoryStep): string {
 interface Cells extends Record<'time' | 'input' | 'outcome', string> {
   readonly mark?: string | undefined;
   readonly isCompact?: boolean;
-  readonly isLimited: boolean;
 }
 
 /**
@@ -185,8 +189,8 @@ function formatSteps(
         Math.min(widthOf(column), column === 'source' ? SOURCE_COLUMN_MAX : WIDTH),
       );
     const right = (column: Column) => row[column].padStart(widthOf(column));
-    const { isCompact = false, isLimited } = cellsOf(steps[i]!);
-    const linesMax = isLimited ? PROGRAM_STEP_LINES : Infinity;
+    const { isCompact = false } = cellsOf(steps[i]!);
+    const linesMax = isCompact ? PROGRAM_STEP_LINES : Infinity;
     const cells = [left('node'), isNarrow ? left('input') : '', left('source')];
     // The report of programs has no room for numbers, nor for the blank cells of a fault.
     const used = isCompact

@@ -34,7 +34,7 @@ async function explainAsJson(...args: string[]): Promise<Document> {
 
 test('the text begins with the cause, and --json has it with the same sentences', async () => {
   a.here.write('x.yaml', WIPE);
-  const text = await explain('x.yaml');
+  const text = await explain('x.yaml', '--full');
   expect(text).toMatch(
     /^Explaining [^]*?\n\nCause, confirmed by reruns of this seed:\n {2}step "wipe"/,
   );

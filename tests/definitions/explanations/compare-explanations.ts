@@ -25,7 +25,7 @@ function wrongClaims(
   const listed = [...new Set([steps, ...others].flat()), ...notNeeded, ...untested];
   const verdictWithout = (id: string) => subsets.resultWithout(id)?.verdict ?? 'fail';
   const results = /Without (?:it|any one of them), (.*?)\./.exec(text)?.[1];
-  const phrases = { pass: 'check passes', unknown: 'is undecided', fail: 'in another way' };
+  const phrases = { pass: 'check passes', unknown: 'no such problem', fail: 'in another way' };
   const [cited = history.length] = subsets.resultWith(subsets.ids)!.evidence;
   // Only a check that fails at one moment can fail later.
   const isMomentary =

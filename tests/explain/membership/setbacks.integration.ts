@@ -51,7 +51,7 @@ test.each([
 test('a slow clock, which no message shows, is named once reruns have confirmed it', () => {
   const slow = '{ id: real, at: 10s, clock: { nodes: n4, drift: -900000ppm } }';
   expect(headlineOf('heartbeat', 'falseSuspicions', 'atMost: 0', `${DECOY}, ${slow}`)).toMatch(
-    /Timers ran at the wrong speed: .*n4.* \(step "real"\)\.$/,
+    /Timers ran at the wrong speed: .*n4.* \(step "real"\)\. A member is suspected after/,
   );
 });
 

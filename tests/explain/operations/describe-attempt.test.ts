@@ -39,7 +39,7 @@ function reason(
     }
     return {
       request: { ...base, id: i, from: 'n1', to: node, type: 'replicaRequest' },
-      isFallback: false,
+      home: undefined,
       reply: { ...base, id: 100 + i, from: node, to: 'n1', type: 'replicaReply' },
     };
   });

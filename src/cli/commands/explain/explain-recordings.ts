@@ -10,16 +10,17 @@ import { CLI_NAME } from '../../terminal/cli-name';
 import { describeHistory, loadHistory } from '../recordings/load-history';
 import { parseMoment } from '../recordings/moments';
 import { selectReply } from '../recordings/select-reply';
-import { printReport, writeDiagram } from './print-report';
+import { printReport, type ReportStyle, writeDiagram } from './print-report';
 import { parseEventId, reportCheck, reportEvent } from './reports';
 import { type ExplainRequest, runPasses } from './request';
 
 type Selection = Readonly<Record<'event' | 'check' | 'key' | 'at', string | undefined>>;
+type Output = Pick<ReportStyle, 'isJson' | 'isFull'> & { readonly svg: string | undefined };
 
 export async function explainRecordings(
   paths: readonly string[],
   { event, check, key, at }: Selection,
-  { svg, isJson }: { readonly svg: string | undefined; readonly isJson: boolean },
+  { svg, isJson, isFull }: Output,
 ): Promise<void> {
   if ((event ?? check ?? key ?? at) === undefined)
     throw new InputError(
@@ -47,6 +48,7 @@ export async function explainRecordings(
     const style = {
       scenario,
       isJson,
+      isFull,
       run: scenario.name,
       again: formatCommand('explain', ...paths),
     };

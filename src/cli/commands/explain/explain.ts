@@ -61,6 +61,7 @@ export const explain = command({
         svg: textFlag('Also write a diagram of the explanation to this SVG file'),
         'no-reruns': switchFlag('Do not rerun the seed to find the faults that a failure needs'),
         'only-steps': ONLY_STEPS_FLAG,
+        full: switchFlag('Print all the evidence, and not only what fits on one screen'),
         json: switchFlag('Print the explanation as one JSON document'),
       })
       .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
@@ -79,6 +80,7 @@ export const explain = command({
     seed,
     svg,
     json: isJson,
+    full: isFull,
     noReruns,
     onlySteps,
     ...paths
@@ -86,7 +88,7 @@ export const explain = command({
     const given = collectPositionals(runs, rest, 'explain');
     if (areRecordings(given, { key, at })) {
       rejectSimulationFlags({ ...paths, seed, 'only-steps': onlySteps });
-      await explainRecordings(given, { event, check, key, at }, { svg, isJson });
+      await explainRecordings(given, { event, check, key, at }, { svg, isJson, isFull });
       return 0;
     }
     rejectOtherDirectories(given);
@@ -108,6 +110,7 @@ export const explain = command({
     const styleOf = (seeded: SeededScenario) => ({
       scenario: seeded.scenario,
       isJson,
+      isFull,
       run: describeFile(file!, seeded),
       again: commandFor('explain'),
       shrink: commandFor('shrink'),

@@ -1,5 +1,7 @@
 /** Prints a report of `explain` as text or as JSON, and writes its diagram. */
 
+import { wrapLine } from '../../../analysis/wrap-line';
+import { cutSentence, formatBrief, SCREEN_LINES } from '../../../explain/render/brief';
 import { formatExplanation, sectionsAsData } from '../../../explain/render/format-explanation';
 import type { Task } from '../../../run/task';
 import { hasStory, storyOf } from '../../../explain/story/story';
@@ -14,10 +16,12 @@ import type { Report, ReportPart } from './reports';
 import { type ExplainRequest, runPasses } from './request';
 
 const JSON_VERSION = 1;
+const FULL_HINT = 'Add --full for all the evidence.';
 
 export interface ReportStyle {
   readonly scenario: Scenario;
   readonly isJson: boolean;
+  readonly isFull: boolean;
   /** Completes the title "Explaining ... of". */
   readonly run: string;
   /** The command line that repeats this invocation, without `--event`, `--check` or `--only-steps`. */
@@ -29,7 +33,7 @@ export interface ReportStyle {
 
 /** @param diagram the path of the diagram that has been written, if any */
 export function printReport(report: Report, style: ReportStyle, diagram?: string): void {
-  const { scenario, isJson, run } = style;
+  const { scenario, isJson, isFull, run } = style;
   const { what, parts } = report;
   const opening = [...(report.opening ?? []), ...describeKnobs(scenario)];
   const again = style.again + formatOnlySteps(style.only) + report.flag;
@@ -49,29 +53,38 @@ export function printReport(report: Report, style: ReportStyle, diagram?: string
     printLine(formatJson({ version: JSON_VERSION, ...document }));
     return;
   }
+  const head = [`Explaining ${what} of ${run}`, ...opening];
+  const wrote = diagram === undefined ? [] : [`Wrote the diagram to ${diagram}.`, ''];
+  const ends = parts.map((part) => {
+    const result = isFull ? part.result : cutSentence(part.result);
+    if (part.reduced !== undefined)
+      return { text: `${result}. ${offerReduced(part)}:`, command: reducedAgain(part) };
+    return part === parts.at(-1)
+      ? { text: `${result}. Rerun:`, command: again }
+      : { text: `${result}.`, command: '' };
+  });
+  // The empty strings stand for two blank lines, and for a command that a terminal wraps.
+  const around = [...head, '', '', FULL_HINT, ...wrote, ...ends.map(({ text }) => text), ''];
+  const room = SCREEN_LINES - around.map(escapeControlCharacters).flatMap(wrapLine).length;
   const say = (text: string, command?: string) => {
     printProse(escapeControlCharacters(text), command);
   };
-  for (const paragraph of [`Explaining ${what} of ${run}`, ...opening]) say(paragraph);
-  for (const part of parts) {
-    const lines = formatExplanation(part.explanation, scenario);
+  for (const paragraph of head) say(paragraph);
+  for (const [i, { explanation }] of parts.entries()) {
+    const full = formatExplanation(explanation, scenario);
+    // One screen has room for one explanation.
+    const lines = isFull ? full : i === 0 ? formatBrief(explanation, scenario, room) : [];
     if (lines.length > 0) for (const line of ['', ...lines, '']) printLine(line);
-    const isLast = part === parts.at(-1);
-    if (isLast && diagram !== undefined)
-      printLine(`${escapeControlCharacters(`Wrote the diagram to ${diagram}.`)}\n`);
-    if (part.reduced === undefined)
-      say(`${part.result}.${isLast ? ' Rerun:' : ''}`, isLast ? again : '');
-    else if (part.reduced.shrunk)
-      say(
-        `${part.result}. Save the smaller run, to which the event IDs refer:`,
-        reducedAgain(part),
-      );
-    else {
-      const purpose =
-        part.cause!.untested.length > 0 ? ', to continue the search for the cause' : '';
-      say(`${part.result}. Rerun with only these steps${purpose}:`, reducedAgain(part));
-    }
+    if (i === 0 && (lines.length < full.length || (!isFull && parts.length > 1))) say(FULL_HINT);
+    if (i === parts.length - 1) for (const line of wrote) printLine(escapeControlCharacters(line));
+    say(ends[i]!.text, ends[i]!.command);
   }
+}
+
+function offerReduced({ reduced, cause }: ReportPart): string {
+  if (reduced!.shrunk) return 'Save the smaller run, to which the event IDs refer';
+  const purpose = cause!.untested.length > 0 ? ', to continue the search for the cause' : '';
+  return `Rerun with only these steps${purpose}`;
 }
 
 /** Writes the `--svg` file, if one was requested, and returns its path. */

@@ -8,6 +8,7 @@ import {
   explainVerdict,
 } from '../../../explain/explain-check';
 import { explainEvent } from '../../../explain/events/explain-event';
+import { withoutRepeats } from '../../../explain/model/repeats';
 import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/trace/judge-check';
 import type { Moment } from '../../../explain/format/times';
 import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
@@ -83,7 +84,7 @@ export async function reportEvent(
     what: `event ${id}`,
     flag: ` --event ${id}`,
     event: id,
-    parts: [{ explanation: [{ lines }, ...found], result: `Explained event ${id}` }],
+    parts: [{ explanation: [{ role: 'cause', lines }, ...found], result: `Explained event ${id}` }],
     failure: isLast && crash ? crashOf(crash, id) : undefined,
   };
 }
@@ -195,7 +196,7 @@ async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Repo
     what: test,
     flag: ` ${formatFlag('check', test)}`,
     opening: [`This test verifies that ${purpose}.`, ...mistake],
-    parts: [{ explanation, result }],
+    parts: [{ explanation: withoutRepeats(explanation, mistake.join(' ')), result }],
     failure: isDrawn ? await runPasses(request, failureOfTest(scenario, test)) : undefined,
   };
 }

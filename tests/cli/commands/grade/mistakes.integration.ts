@@ -172,10 +172,8 @@ test('a late response is blamed on its deadline, and not on the crashes of the t
   const flags = plant(QUORUM, [['this.options.timeoutTicks,', 'this.options.timeoutTicks * 6,']]);
   const args = ['explain', 'testcases/read.conf', '--check', 'T3 part 1', ...flags];
   const [opening, headline] = (await runCli(a.here, ...args)).stdout.split('\n\n').map(unwrapped);
-  for (const text of [opening, headline]) {
-    expect(text).toMatch(/too late .* from tick 225: at tick 285\. .* before tick 275/);
-    expect(text).not.toContain('crashed');
-  }
+  expect(opening).toMatch(/too late .* from tick 225: at tick 285\. .* before tick 275/);
+  expect(opening! + headline!).not.toContain('crashed');
 });
 
 test('explain points out a repeated reply in any scenario', async () => {
