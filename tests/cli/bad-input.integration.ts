@@ -189,9 +189,13 @@ const WRONG_FLAGS: [string, string[], string][] = [
   [
     '--seed with --seeds',
     ['--seed', '1', '--seeds', '3'],
-    '--seed and --seeds: cannot be combined',
+    '--seed: this flag cannot be used with --seeds',
   ],
-  ['--out with --seeds', ['--out', 'a', '--seeds', '3'], '--out and --seeds: cannot be combined'],
+  [
+    '--out with --seeds',
+    ['--out', 'a', '--seeds', '3'],
+    '--out: this flag cannot be used with --seeds',
+  ],
   ['a flag with a dot', ['--out.x', 'y'], '--out'],
 ];
 

@@ -47,12 +47,9 @@ describe('the flag is rejected if the protocol would not run', () => {
     [['search', 'swim.yaml'], NOT_RUN],
     [['compare', 'x.yaml', '--vary', 'cluster.membership=swim,phi'], NOT_RUN],
     [['conformance', 'swim'], 'swim: this name differs from the protocol loaded by --protocol'],
-    [['grade', '--log', 'dbg.log'], '--protocol: this flag cannot be combined with --log'],
-    [
-      ['grade', '--program', '.'],
-      '--protocol: this flag cannot be combined with --log or --program',
-    ],
-    [['view'], '--protocol: this flag can be used only with a scenario file'],
+    [['grade', '--log', 'dbg.log'], '--protocol: this flag cannot be used with --log'],
+    [['grade', '--program', '.'], '--protocol: this flag cannot be used with --program'],
+    [['view'], '--protocol: this flag cannot be used with the scenario editor'],
   ])('%j', async (args, problem) => {
     a.here.write('swim.yaml', SCENARIO.replace('nodes: 3', 'nodes: 3, membership: swim'));
     const { code, stderr } = await runCli(a.here, ...args, ...MINE);

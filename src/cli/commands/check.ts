@@ -22,7 +22,7 @@ import { CLI_NAME } from '../terminal/cli-name';
 import { formatJson } from '../terminal/json';
 import { loadColors, printLine, printProse, warn } from '../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from '../flags/command';
-import { areRecordings, rejectFlags } from './recordings/arguments';
+import { areRecordings } from './recordings/arguments';
 import { checkRecordings } from './recordings/check-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
 import { pluralize } from '../../common/pluralize';
@@ -89,7 +89,20 @@ export const check = command({
         '$0 check --model cas-register --initial 0 *.edn',
         'Check histories of a register whose initial value is 0',
       ),
-  run: ({ files, _: rest, model, initial, 'failed-cas': failedCas, budget, json }) => {
+  modes: {
+    names: { histories: 'history files', recordings: 'recordings' },
+    select: ({ files, _: rest }) =>
+      areRecordings(collectPositionals(files, rest, 'check')) ? 'recordings' : 'histories',
+    accepting: {
+      files: 'all',
+      budget: 'all',
+      json: 'all',
+      model: ['histories'],
+      initial: ['histories'],
+      'failed-cas': ['histories'],
+    },
+  },
+  run: ({ files, _: rest, model, initial, 'failed-cas': failedCas, budget, json }, mode) => {
     const example = `${CLI_NAME} check history.edn`;
     const given = requirePositionals(collectPositionals(files, rest, 'check'), 'history', example);
     const options = {
@@ -99,8 +112,7 @@ export const check = command({
       budget:
         budget === undefined ? undefined : parseIntegerFlag('--budget', budget, 1, BUDGET_MAX),
     };
-    if (!areRecordings(given)) return checkFiles(given, options, json);
-    rejectFlags({ model, initial, 'failed-cas': failedCas });
+    if (mode === 'histories') return checkFiles(given, options, json);
     return checkRecordings(given, options.budget, json);
   },
 });

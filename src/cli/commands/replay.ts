@@ -35,11 +35,7 @@ import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import type { PluginPaths } from '../../scenario/builder/plugins';
 import { parseIntegerFlag } from '../flags/integer-flag';
-import {
-  areRecordings,
-  rejectOtherDirectories,
-  rejectSimulationFlags,
-} from './recordings/arguments';
+import { areRecordings, rejectOtherDirectories } from './recordings/arguments';
 import { replayRecordings } from './recordings/replay-recordings';
 import { replayUntil } from './recordings/replay-until';
 import { pluralize } from '../../common/pluralize';
@@ -73,10 +69,20 @@ export const replay = command({
         '$0 replay saved/run.json',
         'Replay an edited run.json and list the checks whose results changed',
       ),
-  run: async ({ runs, _: rest, until, ...paths }) => {
+  modes: {
+    names: { saved: 'a saved run', recordings: 'recordings' },
+    select: ({ runs, _: rest, until }) =>
+      areRecordings(collectPositionals(runs, rest, 'replay'), { until }) ? 'recordings' : 'saved',
+    accepting: {
+      runs: 'all',
+      protocol: ['saved'],
+      store: ['saved'],
+      until: ['recordings'],
+    },
+  },
+  run: async ({ runs, _: rest, until, ...paths }, mode) => {
     const given = collectPositionals(runs, rest, 'replay');
-    if (areRecordings(given, { until })) {
-      rejectSimulationFlags(paths);
+    if (mode === 'recordings') {
       const isSame =
         until === undefined
           ? await replayRecordings(given)

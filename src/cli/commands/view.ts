@@ -30,18 +30,14 @@ import { parseSeed } from '../flags/seeds';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
-import { PLUGIN_KINDS, type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
+import { type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
 import { hasPlugins } from '../../scenario/model/under-test';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../runs/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
 import { ONLY_STEPS_FLAG, withOnlySteps } from '../runs/only-steps';
 import { withException } from '../runs/viewer-exception';
-import {
-  areRecordings,
-  rejectOtherDirectories,
-  rejectSimulationFlags,
-} from './recordings/arguments';
+import { areRecordings, rejectOtherDirectories } from './recordings/arguments';
 import { MOMENT_FORMS } from './recordings/moments';
 import { loadRecordedWindow } from './recordings/view-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
@@ -51,10 +47,38 @@ export const view = command({
   words: '[runs..]',
   describe: 'Open a run or the scenario editor in a browser',
   flags: viewFlags,
-  run: async ({ runs, _: rest, seed, out, noOpen, from, to, onlySteps, ...paths }) => {
+  modes: {
+    names: {
+      scenario: 'a scenario file',
+      saved: 'a saved run',
+      recordings: 'recordings',
+      editor: 'the scenario editor',
+    },
+    select: ({ runs, _: rest, from, to }) => {
+      const given = collectPositionals(runs, rest, 'view');
+      if (areRecordings(given, { from, to })) return 'recordings';
+      if (given.length === 0) return 'editor';
+      return given.every(isSavedRunPath) ? 'saved' : 'scenario';
+    },
+    accepting: {
+      runs: 'all',
+      out: 'all',
+      'no-open': 'all',
+      seed: ['scenario'],
+      faults: ['scenario'],
+      'fault-kinds': ['scenario'],
+      beyond: ['scenario'],
+      protocol: ['scenario', 'saved'],
+      store: ['scenario', 'saved'],
+      'only-steps': ['scenario', 'saved'],
+      from: ['recordings'],
+      to: ['recordings'],
+    },
+  },
+  run: async ({ runs, _: rest, seed, out, noOpen, from, to, onlySteps, ...paths }, mode) => {
+    if (mode === 'editor') return viewPlayground(out, !noOpen);
     const given = collectPositionals(runs, rest, 'view');
-    if (areRecordings(given, { from, to })) {
-      rejectSimulationFlags({ ...paths, seed, 'only-steps': onlySteps });
+    if (mode === 'recordings') {
       const { run, notes, files } = await loadRecordedWindow(given, { from, to });
       const path = out ?? `${basename(resolve(given[0]!))}.run.html`;
       const text = renderViewerHtml(run);
@@ -67,15 +91,8 @@ export const view = command({
     const faults = parseFaultMode(paths, given);
     if (onlySteps !== undefined && given.length !== 1)
       throw new InputError('--only-steps', 'this flag needs exactly one run');
-    if (given.length > 0) {
-      const options = { seed, faults, onlySteps, plugins: await loadPlugins(paths) };
-      return viewCommand(given, options, out, !noOpen);
-    }
-    const unused =
-      seed === undefined ? PLUGIN_KINDS.find((kind) => paths[kind] !== undefined) : 'seed';
-    if (unused !== undefined)
-      throw new InputError(`--${unused}`, 'this flag can be used only with a scenario file');
-    return viewPlayground(out, !noOpen);
+    const options = { seed, faults, onlySteps, plugins: await loadPlugins(paths) };
+    return viewCommand(given, options, out, !noOpen);
   },
 });
 
@@ -131,17 +148,12 @@ async function viewCommand(
   out: string | undefined,
   shouldOpen: boolean,
 ): Promise<number> {
-  const { seed, plugins } = options;
-  if (seed !== undefined && given.every(isSavedRunPath)) {
-    throw new InputError(
-      '--seed',
-      'this flag cannot be used with a saved run, which has its own seed',
-    );
-  }
   const found: GivenRun[] = [];
   for (const each of given)
     found.push(
-      isSavedRunPath(each) ? loadSavedRun(each, plugins) : await loadScenarioRun(each, options),
+      isSavedRunPath(each)
+        ? loadSavedRun(each, options.plugins)
+        : await loadScenarioRun(each, options),
     );
   if (options.onlySteps !== undefined) {
     const { seeded } = await withOnlySteps(found[0]!.run, options.onlySteps);

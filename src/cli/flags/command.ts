@@ -5,17 +5,21 @@ import { PARTS } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
 import { expandScenarioPattern } from '../../io/bundled-scenarios';
 import { CLI_NAME } from '../terminal/cli-name';
-import { switchFlag } from '../flags/flag-types';
+import { readDeclarations } from './declared-flags';
+import { switchFlag } from './flag-types';
+import { type Modes, selectMode } from './modes';
 
-interface CommandDefinition<Flags> {
+interface CommandDefinition<Flags, Mode extends string> {
   readonly name: string;
   /** The positional arguments in yargs syntax, such as `[files..]`. */
   readonly words: string;
   readonly describe: string;
   /** Declares the positional arguments, the flags and at least two examples. */
   readonly flags: (flags: Argv) => Argv<Flags>;
+  /** Required if some flag applies only to some uses of the command. */
+  readonly modes?: Modes<Flags, Mode>;
   /** Runs the command and returns its exit code. */
-  readonly run: (flags: ArgumentsCamelCase<Flags>) => number | Promise<number>;
+  readonly run: (flags: ArgumentsCamelCase<Flags>, mode: NoInfer<Mode>) => number | Promise<number>;
 }
 
 /** A CLI command. It has no type parameter for its flags, so that all commands fit in one list. */
@@ -24,6 +28,7 @@ export interface Command {
   readonly words: string;
   readonly describe: string;
   readonly flags: (flags: Argv) => unknown;
+  readonly modes?: Pick<Modes<Record<string, unknown>, string>, 'names' | 'accepting'>;
   /**
    * Registers the command with yargs under `names`. `onEnd` is called with the command's exit code.
    */
@@ -36,14 +41,17 @@ export interface CommandGroup {
   readonly commands: readonly Command[];
 }
 
-export function command<Flags>(definition: CommandDefinition<Flags>): Command {
-  const { describe, flags, run, words } = definition;
+export function command<Flags, Mode extends string = never>(
+  definition: CommandDefinition<Flags, Mode>,
+): Command {
+  const { describe, flags, modes, run, words } = definition;
   return {
     ...definition,
     addTo: (parser, names, onEnd) => {
       const spellings = names.map((name) => `${name} ${words}`.trim());
       parser.command(spellings, describe, flags, async (found) => {
-        onEnd(await run(found));
+        const mode = modes && selectMode(modes, readDeclarations(definition).flags, found);
+        onEnd(await run(found, mode!));
       });
     },
   };

@@ -1,7 +1,6 @@
 /** Reads a command's flags, positional arguments and examples from its yargs declarations. */
 
 import type { Argv, Options } from 'yargs';
-import type { Command } from './command';
 
 /** A flag or a positional argument. */
 export interface DeclaredOption {
@@ -31,7 +30,11 @@ const COMMON: readonly DeclaredOption[] = [
   toDeclaredOption('version', { type: 'boolean', describe: 'Show the version number' }),
 ];
 
-export function readDeclarations({ flags: declare }: Command): Declarations {
+export function readDeclarations({
+  flags: declare,
+}: {
+  readonly flags: (flags: Argv) => unknown;
+}): Declarations {
   const flags: DeclaredOption[] = [];
   const positionals: DeclaredOption[] = [];
   const examples: [string, string][] = [];

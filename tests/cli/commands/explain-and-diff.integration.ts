@@ -108,7 +108,7 @@ describe('a saved run', () => {
     [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30080'],
     [
       ['kept', '--event', '7', '--seed', '1'],
-      '--seed: this flag cannot be used with a saved run, which has its own seed',
+      '--seed: this flag cannot be used with a saved run; use it with a scenario file',
     ],
     [
       ['kept', '--check', 'x'],

@@ -86,7 +86,7 @@ test('compare writes each run', async () => {
 });
 
 test.each([
-  ['run s.yaml --operations-csv o.csv --seeds 2', /only with a single run/],
+  ['run s.yaml --operations-csv o.csv --seeds 2', /--seeds; use it with a single run/],
   ['run s.yaml --operations-csv o --events o', /also used for another output/],
   ['run s.yaml --operations-csv s.yaml', /--operations-csv s.yaml/],
   ['compare s.yaml --vary duration=9s --runs-csv o --svg o', /also the file of --svg/],

@@ -100,7 +100,7 @@ test('a failed run prints the view command, unless --page writes the page', asyn
 });
 
 test.each([
-  [['view', '--seed', '7'], /--seed: this flag can be used only with a scenario file/],
+  [['view', '--seed', '7'], /--seed: this flag cannot be used with the scenario editor/],
   [['view', 'x.conf', 'x.conf', 'x.conf'], /at most two runs/],
   [['view', 'x.conf', '--out', 'x.conf'], /would overwrite the input file x.conf/],
   [['view', 'x.conf', '--out', 'testcases'], /testcases is a directory/],
@@ -116,10 +116,7 @@ test.each([
     ['run', 'x.conf', '--page', 'dbg.log'],
     /is also used for another output of this run; choose a different path/,
   ],
-  [
-    ['run', 'x.conf', '--page', 'x.html', '--seeds', '2'],
-    /--page: this flag can be used only with a single run/,
-  ],
+  [['run', 'x.conf', '--page', 'x.html', '--seeds', '2'], /--page: this flag cannot be used with/],
 ])('%j is rejected in one line', async (args, why) => {
   const { here } = a;
   here.write('x.conf', QUICK);

@@ -21,11 +21,7 @@ import { loadPlugins } from '../../files/plugin-modules';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { failedRunOf, searchOfFile, searchOfSaved } from '../../runs/user-search';
-import {
-  areRecordings,
-  rejectOtherDirectories,
-  rejectSimulationFlags,
-} from '../recordings/arguments';
+import { areRecordings, rejectOtherDirectories } from '../recordings/arguments';
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
 import { printReport, writeDiagram } from './print-report';
@@ -70,24 +66,52 @@ export const explain = command({
         '$0 explain testcases/read.conf --check viewsAgree',
         'Run a scenario and explain the result of a check',
       ),
-  run: async ({
-    runs,
-    _: rest,
-    event,
-    check,
-    key,
-    at,
-    seed,
-    svg,
-    json: isJson,
-    full: isFull,
-    noReruns,
-    onlySteps,
-    ...paths
-  }) => {
+  modes: {
+    names: { scenario: 'a scenario file', saved: 'a saved run', recordings: 'recordings' },
+    select: ({ runs, _: rest, key, at }) => {
+      const given = collectPositionals(runs, rest, 'explain');
+      if (areRecordings(given, { key, at })) return 'recordings';
+      return given.some(isSavedRunPath) ? 'saved' : 'scenario';
+    },
+    accepting: {
+      runs: 'all',
+      event: 'all',
+      check: 'all',
+      svg: 'all',
+      'no-reruns': 'all',
+      full: 'all',
+      json: 'all',
+      seed: ['scenario'],
+      faults: ['scenario'],
+      'fault-kinds': ['scenario'],
+      beyond: ['scenario'],
+      protocol: ['scenario', 'saved'],
+      store: ['scenario', 'saved'],
+      'only-steps': ['scenario', 'saved'],
+      key: ['recordings'],
+      at: ['recordings'],
+    },
+  },
+  run: async (
+    {
+      runs,
+      _: rest,
+      event,
+      check,
+      key,
+      at,
+      seed,
+      svg,
+      json: isJson,
+      full: isFull,
+      noReruns,
+      onlySteps,
+      ...paths
+    },
+    mode,
+  ) => {
     const given = collectPositionals(runs, rest, 'explain');
-    if (areRecordings(given, { key, at })) {
-      rejectSimulationFlags({ ...paths, seed, 'only-steps': onlySteps });
+    if (mode === 'recordings') {
       await explainRecordings(given, { event, check, key, at }, { svg, isJson, isFull });
       return 0;
     }
@@ -100,13 +124,7 @@ export const explain = command({
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
     const commandFor = (name: string) =>
       formatCommand(name, file!) + flags + formatFaultFlag(faults) + formatPluginFlags(paths);
-    const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, plugins) : undefined;
-    if (kept !== undefined && seed !== undefined) {
-      throw new InputError(
-        '--seed',
-        'this flag cannot be used with a saved run, which has its own seed',
-      );
-    }
+    const kept = mode === 'saved' ? readSavedRunFile(file!, plugins) : undefined;
     const styleOf = (seeded: SeededScenario) => ({
       scenario: seeded.scenario,
       isJson,

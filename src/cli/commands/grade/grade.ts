@@ -33,7 +33,7 @@ import { type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
-import { PLUGIN_KINDS, type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
+import type { PluginPaths, Plugins } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
 import { muted } from '../../../run/task';
@@ -44,29 +44,39 @@ export const grade = command({
   words: '[files..]',
   describe: 'Grade scenarios, logs or a program using the course rubric',
   flags: gradeFlags,
+  modes: {
+    names: { scenarios: 'scenario files', log: '--log', program: '--program' },
+    select: ({ program, log }) =>
+      program !== undefined ? 'program' : log === undefined ? 'scenarios' : 'log',
+    accepting: {
+      files: 'all',
+      part: 'all',
+      json: 'all',
+      seeds: ['scenarios'],
+      protocol: ['scenarios'],
+      store: ['scenarios'],
+      log: ['log'],
+      scenario: ['log'],
+      csv: ['log'],
+      program: ['program'],
+      runs: ['program'],
+    },
+  },
   run: (flags) => {
     const { log, program, runs, scenario, part, json, csv } = flags;
-    const plugin = PLUGIN_KINDS.find((kind) => flags[kind] !== undefined);
-    if (plugin !== undefined && (program ?? log) !== undefined) {
-      throw new InputError(
-        `--${plugin}`,
-        'this flag cannot be combined with --log or --program, which do not run the simulator',
-      );
-    }
+    const [word] = collectPositionals(flags.files, flags._, 'grade');
     if (program !== undefined) {
-      rejectFlagsWithProgram(flags);
+      rejectArgument(word, '--program, which runs the scenarios in its own testcases directory');
       return gradeProgramCommand({ program, runs, part, json });
     }
-    if (runs !== undefined)
-      throw new InputError('--runs', 'this flag can be used only with --program');
     if (log !== undefined) {
-      rejectFlagsWithLog(flags);
+      rejectArgument(word, "--log: use --scenario to name the log's scenario");
+      if (part !== undefined && scenario === undefined)
+        throw new InputError('--part', 'to use this flag with --log, also pass --scenario');
+      if (json && csv) throw new InputError('--csv', 'this flag cannot be combined with --json');
       const format = json ? 'json' : csv ? 'csv' : 'text';
       return gradeLogCommand({ log, scenario, part, format });
     }
-    if (scenario !== undefined)
-      throw new InputError('--scenario', 'this flag can be used only with --log');
-    if (csv) throw new InputError('--csv', 'this flag can be used only with --log');
     return gradeCommand({
       files: requireScenarioFiles(flags, 'grade'),
       seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
@@ -108,61 +118,9 @@ function gradeFlags(flags: Argv) {
 
 const DEFAULT_SEEDS = '100';
 
-interface GradeModeFlags {
-  readonly files?: string[] | undefined;
-  readonly _: readonly (string | number)[];
-  readonly seeds: string | undefined;
-  readonly scenario: string | undefined;
-  readonly part: Part | undefined;
-  readonly json: boolean;
-  readonly csv: boolean;
-}
-
-function rejectFlagsWithProgram({
-  files,
-  _: rest,
-  ...flags
-}: GradeModeFlags & { log?: unknown }): void {
-  const [word] = collectPositionals(files, rest, 'grade');
-  if (word !== undefined) {
-    throw new InputError(
-      word,
-      'this argument cannot be combined with --program, which runs the scenarios in its own testcases directory',
-    );
-  }
-  for (const name of ['log', 'seeds', 'scenario'] as const) {
-    if (flags[name] === undefined) continue;
-    throw new InputError(`--${name}`, 'this flag cannot be combined with --program');
-  }
-  if (flags.csv) throw new InputError('--csv', 'this flag can be used only with --log');
-}
-
-function rejectFlagsWithLog({
-  files,
-  _: rest,
-  seeds,
-  scenario,
-  part,
-  json,
-  csv,
-}: GradeModeFlags): void {
-  if (seeds !== undefined) {
-    throw new InputError(
-      '--seeds',
-      'this flag cannot be combined with --log, which grades an existing log',
-    );
-  }
-  const [word] = collectPositionals(files, rest, 'grade');
-  if (word !== undefined) {
-    throw new InputError(
-      word,
-      "this argument cannot be combined with --log: use --scenario to name the log's scenario",
-    );
-  }
-  if (part !== undefined && scenario === undefined) {
-    throw new InputError('--part', 'to use this flag with --log, also pass --scenario');
-  }
-  if (json && csv) throw new InputError('--csv', 'this flag cannot be combined with --json');
+function rejectArgument(word: string | undefined, mode: string): void {
+  if (word !== undefined)
+    throw new InputError(word, `this argument cannot be combined with ${mode}`);
 }
 
 export interface GradeFlags {

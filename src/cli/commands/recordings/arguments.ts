@@ -3,7 +3,6 @@
 import { InputError } from '../../../common/input-error';
 import { isRecordingPath } from '../../../io/recording-files';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
-import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
 import { lacksRunFile } from '../../files/saved-run-file';
 
 type Flags = Readonly<Record<string, unknown>>;
@@ -13,8 +12,10 @@ type Flags = Readonly<Record<string, unknown>>;
  * @param flags the flags that apply only to recordings, by name
  */
 export function areRecordings(paths: readonly string[], flags: Flags = {}): boolean {
-  if (paths.length === 0) rejectFlags(flags, 'needs a directory written by --record');
-  return paths.some(isRecordingPath) || Object.values(flags).some((flag) => flag !== undefined);
+  const given = Object.keys(flags).find((name) => flags[name] !== undefined);
+  if (given !== undefined && paths.length === 0)
+    throw new InputError(`--${given}`, 'this flag needs a directory written by --record');
+  return given !== undefined || paths.some(isRecordingPath);
 }
 
 /** Given paths that are not recordings, throws if one is a directory without a saved run. */
@@ -34,15 +35,4 @@ export function notRecordedError(
   { gaps }: ClusterHistory,
 ): InputError {
   return new InputError(flag, gaps.length === 0 ? problem : `${problem}. ${gaps.join(' ')}`);
-}
-
-/** Throws if one of the flags, listed by name, was given. */
-export function rejectFlags(flags: Flags, why = 'cannot be used with recordings'): void {
-  const given = Object.keys(flags).find((name) => (flags[name] ?? false) !== false);
-  if (given !== undefined) throw new InputError(`--${given}`, `this flag ${why}`);
-}
-
-export function rejectSimulationFlags(flags: Flags): void {
-  const names = ['seed', 'faults', 'beyond', 'only-steps', ...PLUGIN_KINDS];
-  rejectFlags(Object.fromEntries(names.map((name) => [name, flags[name]])));
 }

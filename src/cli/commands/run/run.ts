@@ -31,6 +31,34 @@ export const run = command({
   words: '[files..]',
   describe: 'Run scenarios and write their logs',
   flags: runFlags,
+  modes: {
+    names: { one: 'a single run', several: 'several scenarios', seeds: '--seeds' },
+    select: (flags) => {
+      if (flags.seeds !== undefined) return 'seeds';
+      return requireScenarioFiles(flags, 'run').length > 1 ? 'several' : 'one';
+    },
+    accepting: {
+      files: 'all',
+      part: 'all',
+      protocol: 'all',
+      store: 'all',
+      json: 'all',
+      quiet: 'all',
+      'no-logs': 'all',
+      seeds: ['seeds'],
+      events: ['one'],
+      'operations-csv': ['one'],
+      page: ['one'],
+      seed: ['one', 'several'],
+      faults: ['one', 'several'],
+      'fault-kinds': ['one', 'several'],
+      beyond: ['one', 'several'],
+      out: ['one', 'several'],
+      save: ['one', 'several'],
+      level: ['one', 'several'],
+      'max-log': ['one', 'several'],
+    },
+  },
   run: async (flags) =>
     runCommand({
       files: requireScenarioFiles(flags, 'run'),
@@ -52,27 +80,21 @@ function runFlags(flags: Argv) {
     .options({
       seed: textFlag(
         `Random seed (any string); the same seed reproduces the same run (default: the scenario's seed, or ${DEFAULT_SEED})`,
-        { conflicts: 'seeds' },
       ),
       seeds: textFlag(
         'Run every seed in a range, such as 1..200, and print totals; no logs are written',
-        { conflicts: ['faults', 'beyond'] },
       ),
-      out: textFlag('Directory for the log files (default: the current directory)', {
-        conflicts: 'seeds',
-      }),
+      out: textFlag('Directory for the log files (default: the current directory)'),
       save: textFlag(
         'Save the run in this directory, for use with replay, explain, diff, shrink and view',
-        { conflicts: ['seeds', 'out'] },
+        { conflicts: 'out' },
       ),
       'no-logs': {
         type: 'boolean',
         conflicts: ['out', 'save'],
         describe: 'Do not write log files',
       } as const,
-      events: textFlag('Write the events to this file, one JSON object per line', {
-        conflicts: 'seeds',
-      }),
+      events: textFlag('Write the events to this file, one JSON object per line'),
       'operations-csv': textFlag('Write one row for each operation to this CSV file'),
       level: {
         choices: LEVELS,
@@ -125,25 +147,9 @@ const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
 async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.plugins);
-  const { page, operationsCsv } = flags.saveOptions;
-  if (
-    (page ?? operationsCsv) !== undefined &&
-    (flags.seeds !== undefined || scenarios.length > 1)
-  ) {
-    throw new InputError(
-      page === undefined ? '--operations-csv' : '--page',
-      'this flag can be used only with a single run; pass one scenario and omit --seeds',
-    );
-  }
   if (flags.seeds !== undefined) {
     const { sweep } = await import('./sweep.js');
     return sweep(scenarios, flags.seeds, flags);
-  }
-  if (flags.saveOptions.events !== undefined && scenarios.length > 1) {
-    throw new InputError(
-      '--events',
-      'this flag can be used only with one scenario; to record the events of several scenarios, use --save',
-    );
   }
   let isWarned = false;
   return runAndReport(scenarios, flags, {

@@ -18,7 +18,6 @@ import { digestOfFile, readSearchFile, resolveSearchFile } from './search-file';
 import { parseSeeds } from '../../flags/seeds';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
-import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
 import { mergeCommand, searchSeeds } from './run-search';
@@ -28,11 +27,33 @@ export const search = command({
   words: '[files..]',
   describe: 'Run a scenario with many seeds to find failures',
   flags: searchFlags,
+  modes: {
+    names: { start: 'a new search', resume: '--resume', merge: '--merge' },
+    select: ({ merge, resume }) =>
+      merge === true ? 'merge' : resume === undefined ? 'start' : 'resume',
+    accepting: {
+      files: 'all',
+      'no-shrink': 'all',
+      coverage: 'all',
+      json: 'all',
+      seeds: ['start'],
+      shard: ['start'],
+      faults: ['start'],
+      'fault-kinds': ['start'],
+      beyond: ['start'],
+      protocol: ['start'],
+      store: ['start'],
+      out: ['start'],
+      jobs: ['start', 'resume'],
+      'fail-fast': ['start', 'resume'],
+      'max-time': ['start', 'resume'],
+      resume: ['resume'],
+      merge: ['merge'],
+    },
+  },
   run: searchCommand,
 });
 
-/** Flags whose values are stored in a search's result file. */
-const STORED_FLAGS = ['seeds', 'faults', 'fault-kinds', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
 /** The releases in which a seed means the same as in this one, if the fault generator is the same. */
 const RESUMABLE_VERSIONS = [VERSION, '0.10.0', '0.9.0', '0.8.0', '0.7.0', '0.6.0', '0.2.0'];
@@ -74,12 +95,9 @@ function searchFlags(flags: Argv) {
       out: textFlag(
         'Output .json file or directory for the results; a directory also receives a minimal scenario for each failure',
       ),
-      resume: textFlag('Resume an interrupted search from the file or directory written by --out', {
-        conflicts: [...STORED_FLAGS, 'shard', 'out', 'merge'],
-      }),
+      resume: textFlag('Resume an interrupted search from the file or directory written by --out'),
       merge: {
         type: 'boolean',
-        conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs', 'fail-fast', 'max-time'],
         describe: 'Combine the result files of several shards into one report',
       } as const,
       coverage: textFlag(

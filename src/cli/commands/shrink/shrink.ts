@@ -68,15 +68,32 @@ export const shrink = command({
         '$0 shrink testcases/twins/minority.yaml --seed 7',
         'Shrink a scenario that fails with seed 7',
       ),
-  run: async ({ run: word, _: rest, seed, out, jobs, ...paths }) => {
-    const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
+  modes: {
+    names: { scenario: 'a scenario file', saved: 'a saved run' },
+    select: ({ run, _: rest }) => (runsIn(run, rest).some(isSavedRunPath) ? 'saved' : 'scenario'),
+    accepting: {
+      run: 'all',
+      protocol: 'all',
+      store: 'all',
+      out: 'all',
+      jobs: 'all',
+      seed: ['scenario'],
+      faults: ['scenario'],
+      'fault-kinds': ['scenario'],
+      beyond: ['scenario'],
+    },
+  },
+  run: async ({ run: word, _: rest, seed, out, jobs, ...paths }, mode) => {
+    const words = runsIn(word, rest);
     const [file, ...more] = requirePositionals(words, 'run', `${CLI_NAME} shrink saved`);
     if (more.length > 0) throw new InputError(CLI_NAME, 'the shrink command accepts only one run');
     const threads = parseJobs(jobs);
     const plugins = await loadPlugins(paths);
     const faults = parseFaultMode(paths, [file!]);
-    const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
-    const { search, inputs } = given(file!, seed, plugins, faults);
+    const { search, inputs } =
+      mode === 'saved'
+        ? loadSavedInput(file!, plugins)
+        : loadScenarioInput(file!, seed, plugins, faults);
     const directory = new ShrinkDirectory(out, inputs);
     const generated = await failedRunOf(search);
     const work = () => shrinkAndReport(generated, search, { file: file!, directory, threads });
@@ -84,6 +101,10 @@ export const shrink = command({
     return driveCommand(muted(wait(work)));
   },
 });
+
+function runsIn(word: string | undefined, rest: readonly (string | number)[]): readonly string[] {
+  return collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
+}
 
 interface ShrinkInput {
   readonly search: UserSearch;
@@ -104,12 +125,7 @@ function loadScenarioInput(
   return { search, inputs: [file] };
 }
 
-function loadSavedInput(given: string, seed: string | undefined, plugins: Plugins): ShrinkInput {
-  if (seed !== undefined)
-    throw new InputError(
-      '--seed',
-      'this flag cannot be used with a saved run, which has its own seed',
-    );
+function loadSavedInput(given: string, plugins: Plugins): ShrinkInput {
   const { file, directory, saved } = readSavedRunFile(given, plugins);
   return { search: searchOfSaved(saved), inputs: [file, join(directory, EVENTS_FILE)] };
 }

@@ -285,9 +285,9 @@ describe('invalid input is rejected', () => {
   test.each<[string[], string]>([
     [['--runs', '0'], '--runs: must be an integer from 1 to 1000, got "0"'],
     [['--runs', '1', '--runs', '2'], '--runs: given more than once'],
-    [['--log', 'x'], '--log: this flag cannot be combined with --program'],
-    [['--seeds', '3'], '--seeds: this flag cannot be combined with --program'],
-    [['--csv'], '--csv: this flag can be used only with --log'],
+    [['--log', 'x'], '--log: this flag cannot be used with --program'],
+    [['--seeds', '3'], '--seeds: this flag cannot be used with --program'],
+    [['--csv'], '--csv: this flag cannot be used with --program'],
     [
       ['testcases/create.conf'],
       'testcases/create.conf: this argument cannot be combined with --program',
@@ -298,7 +298,7 @@ describe('invalid input is rejected', () => {
 
   test('--runs without a program', async () => {
     expect(await refused('testcases/create.conf', '--runs', '3')).toContain(
-      '--runs: this flag can be used only with --program',
+      '--runs: this flag cannot be used with scenario files; use it with --program',
     );
   });
 });

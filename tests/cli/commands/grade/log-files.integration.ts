@@ -296,7 +296,7 @@ describe('invalid input is rejected with a one-line error', () => {
   });
 
   test.each<[string[], string]>([
-    [['--log', 'x.log', '--seeds', '3'], '--seeds: this flag cannot be combined with --log'],
+    [['--log', 'x.log', '--seeds', '3'], '--seeds: this flag cannot be used with --log'],
     [
       ['testcases/read.conf', '--log', 'x.log'],
       'testcases/read.conf: this argument cannot be combined with --log',
@@ -306,10 +306,13 @@ describe('invalid input is rejected with a one-line error', () => {
       '--part: to use this flag with --log, also pass --scenario',
     ],
     [['--log', 'x.log', '--json', '--csv'], '--csv: this flag cannot be combined with --json'],
-    [['--csv', 'testcases/read.conf'], '--csv: this flag can be used only with --log'],
+    [
+      ['--csv', 'testcases/read.conf'],
+      '--csv: this flag cannot be used with scenario files; use it with --log',
+    ],
     [
       ['--scenario', 'x.conf', 'testcases/read.conf'],
-      '--scenario: this flag can be used only with --log',
+      '--scenario: this flag cannot be used with scenario files',
     ],
     [['dbg.log'], 'dbg.log: not a scenario; to grade a log, pass it to --log'],
     [['testcases'], '--log for logs, or --program for a submission'],

@@ -472,7 +472,7 @@ describe('--save and --events', () => {
     ],
     [
       ['x.conf', '--events', 'e'],
-      '--events: this flag can be used only with one scenario; to record the events of several scenarios, use --save',
+      '--events: this flag cannot be used with several scenarios; use it with a single run',
     ],
     [
       ['--level', 'messages'],

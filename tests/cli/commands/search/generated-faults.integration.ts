@@ -167,8 +167,11 @@ test.each([
     '--faults: this flag can be used only with a .yaml scenario',
   ],
   ['run testcases/loss.yaml --fault-kinds crashes', 'unknown fault kind "crashes"'],
-  ['view --beyond', '--beyond: this flag can be used only with a .yaml scenario'],
-  ['run testcases/loss.yaml --faults --seeds 1..2', '--seeds and --faults'],
+  ['view --beyond', '--beyond: this flag cannot be used with the scenario editor'],
+  [
+    'run testcases/loss.yaml --faults --seeds 1..2',
+    '--faults: this flag cannot be used with --seeds',
+  ],
 ])('%s is rejected', async (command, why) => {
   const { code, stderr } = await runCli(a.here, ...command.split(' '));
   expect([code, stderr]).toEqual([2, expect.stringContaining(why)]);

@@ -182,7 +182,7 @@ test.each([
   [['--merge', 'flaky.yaml'], 'flaky.yaml: invalid JSON'],
   [['--merge', 'none.json'], 'none.json:1:1: cannot be read: no such file'],
   [['--resume', 'none.json'], 'none.json:1:1: cannot be read: no such file'],
-  [['--merge', '--seeds', '3', 'x.json'], '--merge and --seeds: cannot be combined'],
+  [['--merge', '--seeds', '3', 'x.json'], '--seeds: this flag cannot be used with --merge'],
 ])('%j is rejected', async (args, why) => {
   const { code, stdout, stderr } = await search(...args);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
