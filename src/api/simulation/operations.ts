@@ -9,6 +9,7 @@ import {
   type OperationQuorum,
   requireQuorumIntersection,
 } from '../../scenario/validate/operations';
+import { partsOf } from './node-parts';
 import { NotYetError } from './not-yet-error';
 import type { RunState } from './run-state';
 
@@ -34,7 +35,7 @@ const RESULT_FIELDS = [
 ] as (keyof ClientOperation)[];
 
 export class ScriptedOperations implements EventSink {
-  readonly kinds = ['completed', 'crashed', 'stopped', 'clientCrashed'] as const;
+  readonly kinds = ['command', 'completed', 'crashed', 'stopped', 'clientCrashed'] as const;
   /** Every operation that the scenario lists or the test has requested, by ID. */
   private readonly steps = new Map<string, OperationStep>();
   private readonly requested: OperationStep[] = [];
@@ -54,7 +55,12 @@ export class ScriptedOperations implements EventSink {
 
   on(event: ViewFor<ScriptedOperations>): void {
     this.catchUp();
-    if (event.kind === 'completed') {
+    if (event.kind === 'command') {
+      // A production node drops an operation that arrives while it is starting.
+      const { data, node } = event;
+      const step = data.kind === 'operation' && data.client === 0 && this.running.get(data.request);
+      if (step && partsOf(this.run.application, node) === undefined) this.end(step);
+    } else if (event.kind === 'completed') {
       const step = event.data.client === 0 ? this.running.get(event.data.request) : undefined;
       if (step !== undefined) this.end(step, { ...event.data, time: event.time });
     } else

@@ -31,6 +31,7 @@ import { Failures } from './failures';
 import { InjectedFaults } from './injected-faults';
 import { noteUntriggeredSteps, warnOnce } from './notes';
 import { describeOperation, type OperationHandle, ScriptedOperations } from './operations';
+import { Outages } from './outages';
 import { presentAsHandle } from './printing';
 import { RefusedSteps } from './refused-steps';
 import { RunState } from './run-state';
@@ -126,6 +127,8 @@ export class Simulation implements Observation {
   private readonly assessment: Assessment;
   private readonly failures: Failures;
   private readonly nodesByName = new Map<string, SimulatedNode>();
+  /** Created by the first wait that needs it. */
+  private outages: Outages | undefined = undefined;
 
   /** @internal Use `simulation`. */
   constructor(built: Scenario, options: SimulationOptions) {
@@ -195,7 +198,11 @@ export class Simulation implements Observation {
   runUntil(condition: () => unknown, options?: WaitOptions): this;
   runUntil(goal: TicksOrDuration | (() => unknown), options?: WaitOptions): this {
     if (typeof goal === 'function') {
-      const wait = { call: 'runUntil', condition: goal, goal: () => describeCondition(goal) };
+      const wait = {
+        call: 'runUntil',
+        condition: () => goal(),
+        goal: () => describeCondition(goal),
+      };
       return this.wait({ ...wait, isOwn: true }, options);
     }
     if (!['number', 'string'].includes(typeof goal)) {
@@ -242,7 +249,7 @@ export class Simulation implements Observation {
       const advice = "use runUntil with a condition, for example on a node's inspect()";
       throw new InputError('settle', `only your code knows when it has settled; ${advice}`);
     }
-    const condition = () => this.unsettled().next().done;
+    const condition = (isLast: boolean) => this.unsettled(isLast).next().done;
     return this.wait({ call: 'settle', condition, goal: () => 'the cluster to settle' }, options);
   }
 
@@ -447,8 +454,9 @@ export class Simulation implements Observation {
     return { id: this.faults.inject(kind, { [kind]: value ?? null }) };
   }
 
-  private unsettled(): Generator<string> {
-    return unsettled(this.run.application, this.scripted);
+  private unsettled(isLast = true): Generator<string> {
+    this.outages ??= new Outages(this.run.application);
+    return unsettled(this.run.application, this.scripted, this.outages, isLast);
   }
 
   private wait(wait: Wait, options: WaitOptions | undefined): this {

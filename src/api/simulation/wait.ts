@@ -30,8 +30,8 @@ export class WaitError extends Error {
 
 export interface Wait {
   readonly call: string;
-  /** Returns a truthy value once the wait is over. */
-  readonly condition: () => unknown;
+  /** Returns a truthy value once the wait is over. `isLast` is true at the deadline. */
+  readonly condition: (isLast: boolean) => unknown;
   /** Completes the phrase "waited for". */
   readonly goal: () => string;
   /** Whether the test wrote the condition, so that its last result means something to the reader. */
@@ -63,7 +63,7 @@ export class Waiter {
       run.now = application.advanceOneTick(last === undefined ? from + 1 : limit);
       // A condition may also depend on the time.
       if (last !== undefined && log.count === events && run.now < limit) continue;
-      last = this.evaluate(wait);
+      last = this.evaluate(wait, run.now === limit);
       if ('value' in last && holds(last.value)) return undefined;
     }
     const result =
@@ -81,11 +81,14 @@ export class Waiter {
     return Math.min(now + (within ?? Infinity), scenario.durationTicks);
   }
 
-  private evaluate({ call, condition }: Wait): { value: unknown } | { error: Error } {
+  private evaluate(
+    { call, condition }: Wait,
+    isLast: boolean,
+  ): { value: unknown } | { error: Error } {
     let value: unknown;
     this.run.isLooking = true;
     try {
-      value = condition();
+      value = condition(isLast);
     } catch (error) {
       // A TypeError comes from a field of a member or record that does not exist yet.
       if (error instanceof NotYetError || (error as Error | undefined)?.name === 'TypeError')

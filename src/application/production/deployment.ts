@@ -38,6 +38,8 @@ interface Server {
   backup?: Backup | undefined;
   /** The simulated server process that was most recently started on this machine. */
   reactor?: ServerReactor;
+  /** Whether that process has been sent SIGTERM. */
+  isStopping?: boolean;
 }
 
 /** Replaces the flags of every node, to simulate DNS names, port ranges and rolling upgrades. */
@@ -128,6 +130,7 @@ export class Deployment {
       this.resets,
     );
     server.reactor = reactor;
+    server.isStopping = false;
     this.auditor?.watch(reactor);
     return reactor;
   }
@@ -139,6 +142,7 @@ export class Deployment {
   stop(node: Address, onExit: () => void): void {
     const { kernel } = this;
     const reactor = this.server(node).reactor!;
+    this.server(node).isStopping = true;
     const exit = () => {
       if (this.server(node).reactor !== reactor || !kernel.isUp(node)) return;
       if (kernel.isPaused(node)) kernel.at(kernel.now + 1, 'faults', exit);

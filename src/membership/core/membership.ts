@@ -30,6 +30,16 @@ export interface View {
   stateOf(member: Address): MemberState | undefined;
   /** Returns the incarnation of a member that has a state. */
   incarnationOf?(member: Address): number;
+  /**
+   * Returns at least the ticks for which the timeout that would make a live member suspected has run.
+   * @internal
+   */
+  silenceOf?(member: Address): number;
+  /**
+   * False if this node has stopped spreading the changes that it knows, which a peer may then never learn.
+   * @internal
+   */
+  readonly isSpreading?: boolean;
   /** The members in the view, in the order in which they first joined it. */
   members(): Iterable<Address>;
 }

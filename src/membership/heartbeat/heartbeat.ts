@@ -121,6 +121,13 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     return this.table.incarnation[this.table.find(member)]!;
   }
 
+  silenceOf(member: Address): number {
+    const { table } = this;
+    const row = table.find(member);
+    table.refresh(row);
+    return (table.heartbeat[OWN_ROW]! - table.heardAt[row]! + 1) * this.options.periodTicks;
+  }
+
   *members(): Iterable<Address> {
     for (let row = 0; row < this.table.size; row++) {
       if (this.table.stateOf(row) !== REMOVED) yield this.table.address[row]!;

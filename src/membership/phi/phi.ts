@@ -74,6 +74,13 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     return member === this.host.self ? this.incarnation : this.others.get(member)!.incarnation;
   }
 
+  silenceOf(member: Address): number {
+    const { heardAt, intervals } = this.others.get(member)!;
+    // After a burst of delayed heartbeats, the timeout can expire before the next one is due.
+    if (this.timeoutFor(intervals) <= this.options.periodTicks) return Infinity;
+    return this.host.monotonicNow() - heardAt;
+  }
+
   *members(): Iterable<Address> {
     yield this.host.self;
     for (const { address, state } of this.others.values()) if (state !== 'removed') yield address;

@@ -30,6 +30,10 @@ export class Gossip {
     this.phase = gossipIntervalTicks === 0 ? 0 : node.host.random.below(gossipIntervalTicks);
   }
 
+  get hasUpdates(): boolean {
+    return this.queue !== undefined;
+  }
+
   /** How many times this node sends each update. */
   get retransmitLimit(): number {
     const { options, members } = this.node;

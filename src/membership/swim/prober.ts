@@ -141,6 +141,14 @@ export class Prober {
     return this.lastSequence;
   }
 
+  /** Returns the age of the unanswered probe of the member at `index`, or 0 if there is none. */
+  silenceOf(index: number): number {
+    if (this.target !== index) return 0;
+    const { host, options } = this.node;
+    const began = this.deadline - scaleTimeout(options.probeIntervalTicks, this.healthScore);
+    return host.monotonicNow() - began + 1;
+  }
+
   /** Warms the CPU cache; see `Reactor.prefetch`. */
   prefetch(): number {
     return this.target + this.lastSequence + (this.round?.size ?? 0);

@@ -72,7 +72,7 @@ export class Swim implements Membership, SwimNode {
   }
 
   get view(): View {
-    return new MemberView(this.members);
+    return new MemberView(this.members, this.prober, this.gossip.hasUpdates);
   }
 
   start(): void {

@@ -346,11 +346,15 @@ export class EmulNet {
     return cut || hold || loss === 1 ? undefined : delay;
   }
 
-  /** Whether a rule cuts a link, or holds its messages, whatever their kind. */
-  isBlocked(from: number, to: number): boolean {
-    const blocks = (setting: 'cut' | 'hold') =>
-      this.rules.deciding(setting, from, to, RESET).length > 0;
-    return blocks('cut') || blocks('hold');
+  /**
+   * Whether a link now cuts, holds or loses all messages of a kind. Unlike `linkOf`, this does not
+   * count as a use of its rules.
+   */
+  isBlocked(from: number, to: number, kind: string): boolean {
+    const ruleFor = (setting: 'cut' | 'hold' | 'loss') =>
+      this.rules.deciding(setting, from, to, { kind })[0];
+    const { loss } = ruleFor('loss') ?? this.defaultLink;
+    return loss === 1 || (ruleFor('cut') ?? ruleFor('hold')) !== undefined;
   }
 
   private beginTransit(from: number, to: number, parcel: Parcel): MessageTransit {
@@ -556,11 +560,15 @@ export class EmulNet {
     return isSegmentKind(kind) ? 1 : Math.ceil(encodedBytes / maxMessageBytes);
   }
 
-  private linkOf(from: number, to: number, message: FilteredMessage): LinkSettings {
+  private get defaultLink(): LinkSettings {
     const { loss } = this.options;
     const { time } = this.log;
     const isCalm = loss === undefined || time < loss.firstTick || time > loss.lastTick;
-    const link = this.rules.applyTo(isCalm ? this.lossless : this.lossy, from, to, message);
+    return isCalm ? this.lossless : this.lossy;
+  }
+
+  private linkOf(from: number, to: number, message: FilteredMessage): LinkSettings {
+    const link = this.rules.applyTo(this.defaultLink, from, to, message);
     return this.guarantees?.settingsOf(link, from, to, message.kind) ?? link;
   }
 

@@ -14,7 +14,11 @@ const NAMES: readonly (MemberState | undefined)[] = [
 ];
 
 export class MemberView implements View {
-  constructor(private readonly table: Members) {}
+  constructor(
+    private readonly table: Members,
+    private readonly probes?: { silenceOf(index: number): number },
+    readonly isSpreading = false,
+  ) {}
 
   get size(): number {
     return this.table.viewSize;
@@ -26,6 +30,10 @@ export class MemberView implements View {
 
   incarnationOf(member: Address): number {
     return this.table.incarnationAt(this.table.find(member));
+  }
+
+  silenceOf(member: Address): number {
+    return this.probes?.silenceOf(this.table.find(member)) ?? 0;
   }
 
   *members(): Iterable<Address> {
