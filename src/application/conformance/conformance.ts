@@ -17,7 +17,12 @@ import { timedScenario } from '../../scenario/fluent/timed-scenario';
 import type { EventSink } from '../../host/base/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
 import { NewerIncarnations } from '../../analysis/checks/membership/newer-incarnations';
-import { checkRestartsKnown, checkSelfJoined, Unsuspected } from './incarnation-checks';
+import {
+  checkRestartsKnown,
+  checkSelfJoined,
+  StaysRemoved,
+  Unsuspected,
+} from './incarnation-checks';
 import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { InputError } from '../../common/input-error';
 
@@ -41,6 +46,7 @@ const FIXES: Readonly<Record<string, string>> = {
   presentLives: 'Raise the incarnation in each boot, and pass a higher one to host.updateView',
   unsuspected: "Notify the peers in onLeave(), so that they pass 'left' to host.updateView",
   keptOnReturn: 'Let a new boot or a refutation override all that peers knew about the node',
+  staysRemoved: 'Remember a removed member for as long as gossip about it may circulate',
   suspicionsEnd: "Pass 'alive' to host.updateView when a suspected member answers",
   quietTraffic: 'Look for a timer, a loop or a list that each failure or rejoin adds to',
 };
@@ -144,7 +150,7 @@ export class CaseChecker {
   private readonly checks: (EventSink & { verdict(): RawVerdict })[] = [new NewerIncarnations()];
 
   constructor(
-    { unsuspected, returns, refutes, quiet, isExtended }: ConformanceCase,
+    { unsuspected, returns, refutes, quiet, isExtended, removals }: ConformanceCase,
     scenario: Scenario,
   ) {
     const { checks } = this;
@@ -158,6 +164,8 @@ export class CaseChecker {
       checks.push(new KeptOnReturn(refutes.node, newsTicks / 2, refutes.times - 1, tickMicros));
     if (quiet !== undefined) checks.push(new QuietTraffic(quiet(pace), pace.settle));
     if (isExtended) checks.push(new SuspicionsEnd(durationTicks - pace.settle, tickMicros));
+    // A false removal can be refuted by news that outlives its sender.
+    if (isExtended && removals === 'none') checks.push(new StaysRemoved());
     this.expectations = new Expectations(scenario);
     this.sinks = [...this.expectations.sinks, this.views, ...checks];
   }

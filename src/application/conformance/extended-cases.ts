@@ -53,6 +53,15 @@ function trafficRecovery(pace: ProtocolTiming): number {
   return 3 * pace.settle + trafficFaults(pace).length * NOTICES_PER_FAULT * pace.notice;
 }
 
+/** Sets all wall clocks back at twice `notice`. They start ahead, so that none becomes negative. */
+function clocksBack({ notice, clockStep, nodes }: ProtocolTiming): StepSpec[] {
+  const all = allNodes(nodes).map(nodeName);
+  return [
+    { at: '0ms', clock: { nodes: all, step: ms(clockStep) } },
+    { at: ms(2 * notice), clock: { nodes: all, step: ms(-clockStep) } },
+  ];
+}
+
 const CASES: readonly ConformanceCase[] = [
   {
     name: 'size',
@@ -87,6 +96,28 @@ const CASES: readonly ConformanceCase[] = [
       return [{ at: ms(pace.settle), partition: { groups, for: ms(2 * pace.notice) } }];
     },
     last: ({ settle, notice }) => settle + 2 * notice,
+  },
+  {
+    name: 'size-loss',
+    what: 'a large cluster loses 10% of its messages',
+    removals: 'none',
+    requires: 'loss',
+    nodes: 'many',
+    faults: ({ settle, notice }) => [
+      { at: ms(settle), link: { loss: '10%', for: ms(2 * notice) } },
+    ],
+    last: ({ settle, notice }) => settle + 2 * notice,
+  },
+  {
+    name: 'duplicates',
+    what: 'duplicated and reordered messages remove nobody',
+    removals: 'none',
+    faults: ({ notice }) => [
+      { at: '0ms', link: { duplicate: '50%', reorder: '50%', for: ms(4 * notice) } },
+      { at: ms(notice), leave: 'n4' },
+      { at: ms(2 * notice), crash: 'n5' },
+    ],
+    last: ({ notice }) => 4 * notice,
   },
   {
     name: 'traffic',
@@ -178,11 +209,21 @@ const CASES: readonly ConformanceCase[] = [
     what: 'wall clocks that jump back delay no removal',
     removals: 'none',
     stepsClocks: true,
-    faults: ({ notice, clockStep }) => [
-      { at: ms(notice), crash: 'n5' },
-      { at: ms(notice + 1), clock: { nodes: ['n1', 'n2', 'n3', 'n4'], step: `-${ms(clockStep)}` } },
+    faults: (pace) => [...clocksBack(pace), { at: ms(2 * pace.notice - 1), crash: 'n5' }],
+    last: ({ notice }) => 2 * notice,
+  },
+  {
+    name: 'clock-restart',
+    what: 'a node rejoins although its wall clock was set back',
+    removals: 'any',
+    stepsClocks: true,
+    faults: (pace) => [
+      ...clocksBack(pace),
+      { at: ms(pace.notice), crash: { nodes: 'n3', restartAfter: ms(pace.blink) } },
+      { at: ms(2 * pace.notice), crash: { nodes: 'n3', restartAfter: ms(pace.blink) } },
     ],
-    last: ({ notice }) => notice + 1,
+    // The old boot may be removed first, which restarts the time for the views to converge.
+    last: ({ notice }) => 3 * notice,
   },
 ];
 

@@ -37,6 +37,30 @@ export class Unsuspected implements EventSink {
   }
 }
 
+/** Checks that old gossip does not bring back a node that is down, at an observer that removed it. */
+export class StaysRemoved implements EventSink {
+  readonly kinds = ['started', 'crashed', 'stopped', 'removed', 'left', 'joined'] as const;
+  /** For each node that is down, the observers that have removed it since they and it last started. */
+  private readonly removers = new Map<number, Set<number>>();
+  private revival: RawVerdict | undefined;
+
+  on({ kind, id, node, data }: ViewFor<StaysRemoved>): void {
+    if (kind === 'started') {
+      this.removers.delete(node);
+      for (const observers of this.removers.values()) observers.delete(node);
+    } else if (kind === 'crashed' || kind === 'stopped') this.removers.set(node, new Set());
+    else if (kind !== 'joined') this.removers.get(data.member)?.add(node);
+    else if (this.removers.get(data.member)?.has(node) === true) {
+      const problem = `${nodeName(node)} removed ${nodeName(data.member)}, and added it again while it was still down`;
+      this.revival ??= reportProblem('staysRemoved', 'fail', 'revived', problem, [id]);
+    }
+  }
+
+  verdict(): RawVerdict {
+    return this.revival ?? pass('staysRemoved', 'no node that was down came back into a view');
+  }
+}
+
 /** Checks that every live node is in its own view. */
 export function checkSelfJoined(views: ViewTracker): RawVerdict {
   const node = views.up().find((each) => !views.boots.get(each)!.view.has(each));

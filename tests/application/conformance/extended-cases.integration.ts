@@ -47,6 +47,34 @@ const BUGS: [string, string, RegExp, Patch[]][] = [
       ['contacts: [...this.contacts]', 'contacts: [...this.contacts, ...(this.log ?? [])]'],
     ],
   ],
+  [
+    'heartbeats skip most peers of a large cluster',
+    'size-loss',
+    /noFalseRemovals/,
+    [
+      [
+        'if (to !== this.host.self)',
+        'if (to !== this.host.self && (this.contacts.size < 9 || (this.host.monotonicNow() / 1000 + to) % 4 < 1))',
+      ],
+    ],
+  ],
+  [
+    'a second farewell revives its sender',
+    'duplicates',
+    /staysRemoved/,
+    [
+      [
+        "host.updateView(from, 'left')",
+        "host.updateView(from, host.stateOf(from) === 'removed' ? 'alive' : 'left')",
+      ],
+    ],
+  ],
+  [
+    'incarnations come from the wall clock',
+    'clock-restart',
+    /viewsAgree/,
+    [['(host.boot - 1) * 65536', 'host.wallNow()']],
+  ],
   ['timeouts use the wall clock', 'clock-forward', /noFalseRemovals/, WALL_CLOCK],
   ['timeouts use the wall clock', 'clock-back', /failedRemoved/, WALL_CLOCK],
   [
