@@ -21,8 +21,17 @@ export interface Advice {
   readonly passed: number;
 }
 
-/** How many failing seeds to collect, and how many fresh ones to try. */
-const SEEDS = { varied: { failing: 8, fresh: 100 }, scripted: { failing: 4, fresh: 16 } };
+/**
+ * How many failing seeds to collect, and how many fresh ones to try. That is more if the advice has a
+ * remedy that no guarantee backs. The more a seed decides, the rarer a failure can be.
+ */
+const SEEDS = {
+  ofFaults: { failing: 8, fresh: 100, freshIfEmpirical: 300 },
+  ofClients: { failing: 8, fresh: 40, freshIfEmpirical: 80 },
+  ofScript: { failing: 4, fresh: 16, freshIfEmpirical: 16 },
+};
+/** How many failing seeds a plan must pass before it gets the others. */
+const PROBES = 3;
 /** The part of the budget within which to collect failing seeds. */
 const COLLECTING_SHARE = 0.3;
 /** With fewer failing seeds, a useless change could pass by luck. */
@@ -31,6 +40,7 @@ const FAILING_MIN = 3;
 const FRESH_MIN = 10;
 
 type Plan = readonly Remedy[];
+type Seeds = readonly string[];
 
 /** Returns undefined unless a search has confirmed the advice. */
 export function* advise(search: FailedSearch): Task<Advice | undefined> {
@@ -41,8 +51,9 @@ export function* advise(search: FailedSearch): Task<Advice | undefined> {
       .filter((check): check is Expectation['check'] => traitsOfCheck(check) !== undefined)
       .flatMap((check) => remediesFor(scenario, search.mode, check));
   if (remediesOf([search.check]).length === 0) return undefined;
-  const isVaried = search.mode !== 'none' || workloadClientsOf(scenario) !== undefined;
-  const wanted = isVaried ? SEEDS.varied : SEEDS.scripted;
+  const asWritten = workloadClientsOf(scenario) ? SEEDS.ofClients : SEEDS.ofScript;
+  const wanted = search.mode === 'none' ? asWritten : SEEDS.ofFaults;
+  const isVaried = wanted !== SEEDS.ofScript;
   const bar = yield* showProgress(100, 'percent of the search for safer settings');
   try {
     const trials = new SeedTrials(search, bar);
@@ -56,7 +67,7 @@ export function* advise(search: FailedSearch): Task<Advice | undefined> {
     // A few seeds would not show the rare failures that return without an essential remedy.
     const essential = remediesOf(failed).filter((each) => each.isEssential && (isVaried || isRare));
     const kept = all.filter((remedy) => essential.some((each) => isSame(each, remedy)));
-    const options = { kept, all: isRare ? kept : all, fresh: wanted.fresh };
+    const options = { ...wanted, kept, all: isRare ? kept : all };
     const found = yield* muted(confirm(trials, seeds, [...failing.keys()], options));
     if (found === undefined || search.signal?.aborted === true) return undefined;
     const costs = [...new Set(found.plan.flatMap(({ cost }) => cost ?? []))];
@@ -108,18 +119,25 @@ interface Options {
   /** The remedies that every plan has. */
   readonly kept: Plan;
   readonly fresh: number;
+  readonly freshIfEmpirical: number;
 }
 
-/** A fresh seed that refutes a plan joins the failing ones, so no later plan makes that mistake. */
-function* confirm(trials: SeedTrials, nextSeed: () => string, failing: string[], options: Options) {
-  while (trials.spent < 1) {
-    const plan = yield* choose(trials, failing, options);
-    if (plan === undefined) return undefined;
-    const known = yield* search(trials, plan, failing);
-    const fresh = yield* search(trials, plan, take(options.fresh, nextSeed, trials));
-    if (fresh.refutedBy !== undefined) failing.unshift(fresh.refutedBy);
-    else if (fresh.passed >= FRESH_MIN) return { plan, passed: known.passed + fresh.passed };
-    else return undefined;
+/** Chooses plans by a few seeds. A seed that refutes one joins them, so no later plan has its flaw. */
+function* confirm(trials: SeedTrials, nextSeed: () => string, failing: Seeds, options: Options) {
+  let probes = failing.slice(0, PROBES);
+  let freshMin = FRESH_MIN;
+  for (let plan; (plan = yield* choose(trials, probes, options));) {
+    const known = yield* search(trials, plan, new Set([...probes, ...failing]));
+    const isEssential = plan.length === options.kept.length;
+    const count = isEssential ? options.fresh : options.freshIfEmpirical;
+    const fresh = known.refutedBy
+      ? known
+      : yield* search(trials, plan, take(count, nextSeed, trials));
+    if (fresh.refutedBy === undefined)
+      return fresh.passed >= freshMin ? { plan, passed: known.passed + fresh.passed } : undefined;
+    probes = [fresh.refutedBy, ...probes];
+    // Failures can be that rare, so the next plan must last at least as long.
+    freshMin = Math.max(freshMin, fresh.passed);
   }
   return undefined;
 }
@@ -132,7 +150,7 @@ function* take(count: number, nextSeed: () => string, trials: SeedTrials): Itera
  * Returns a small plan with which the failing seeds pass. Single remedies come before all of them,
  * because one can undo another, as retries do under overload.
  */
-function* choose(trials: SeedTrials, failing: readonly string[], { all, kept }: Options) {
+function* choose(trials: SeedTrials, failing: Seeds, { all, kept }: Options) {
   function* helps(plan: Plan): Task<boolean> {
     if (plan.length === 0) return false;
     const { passed, refutedBy } = yield* search(trials, plan, failing);

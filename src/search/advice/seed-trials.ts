@@ -13,7 +13,7 @@ import { Effort } from '../shrink/effort';
 import type { Settings } from './remedies';
 
 /** The number of seeds that even a slow scenario gets, and that even the fastest stays within. */
-const RUNS = { min: 30, max: 400 };
+const RUNS = { min: 30, max: 500 };
 /** Between those limits, slow runs count for more. This takes about ten seconds of CPU time. */
 const EFFORT_MAX = 4_000_000;
 /** A scenario whose first seed takes more than this part of the effort gets no second. */
