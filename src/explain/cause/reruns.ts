@@ -3,6 +3,7 @@
 import { mapLazily } from '../../common/map-lazily';
 import type { RunRecord } from '../../history/run';
 import type { Verdict } from '../../history/verdict';
+import { FEW_STEPS } from '../../run/reduce';
 import type { Task, TrialRequest } from '../../run/task';
 import type { FaultStep, ResolvedFault } from '../../scenario/model/fault-plan';
 import type { RemovableSteps } from './removable-steps';
@@ -50,17 +51,40 @@ export interface Failure {
 /** The IDs of fault steps, in the order of the scenario. */
 export type Ids = readonly string[];
 
+export function except(ids: Ids, removed: Ids): string[] {
+  const gone = new Set(removed);
+  return ids.filter((id) => !gone.has(id));
+}
+
 /** Unwinds the search when the reruns have used up their budget. */
 export class ExhaustedError extends Error {}
 
 export class Reruns {
-  private readonly results = new Map<string, Rerun>();
+  private readonly results = new Map<string, Rerun & { readonly kept: Ids }>();
   private events = 0;
 
   constructor(
-    private readonly failure: Failure,
-    private readonly steps: RemovableSteps,
+    readonly failure: Failure,
+    readonly steps: RemovableSteps,
+    /** The steps of the failed run. */
+    readonly all: Ids,
   ) {}
+
+  /** Among many steps, one cause is enough, and it must give the first problem of its run. */
+  get isFew(): boolean {
+    return this.all.length <= FEW_STEPS;
+  }
+
+  /** The first of the smallest sets that are known to fail. */
+  get smallestFailing(): Ids {
+    return [...this.results.values()]
+      .filter((rerun) => this.shows(rerun))
+      .reduce((least, { kept }) => (kept.length < least.length ? kept : least), this.all);
+  }
+
+  shows({ failures }: Rerun, kind = this.failure.kind): boolean {
+    return this.isFew ? failures.includes(kind) : failures[0] === kind;
+  }
 
   /** The part of the budget that has been spent. */
   get spent(): number {
@@ -81,7 +105,7 @@ export class Reruns {
     const requestFor = (ids: Ids) => ({ scenario: this.steps.only(ids), seed: run.seed, until });
     const later = () => mapLazily(this.unknown(upcoming(), until), requestFor);
     const rerun = yield* judge(requestFor(kept), later);
-    this.results.set(JSON.stringify([kept, until]), rerun);
+    this.results.set(JSON.stringify([kept, until]), { ...rerun, kept });
     return rerun;
   }
 
