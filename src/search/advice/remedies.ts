@@ -264,65 +264,85 @@ function quorums({ cluster }: Scenario, r: number, w: number): Settings {
   };
 }
 
-/** The parameters that decide how soon each protocol suspects and removes a member. */
-const PACE: Readonly<Record<string, readonly string[]>> = {
-  heartbeat: ['period', 'fail', 'remove'],
-  swim: ['probeInterval', 'probeTimeout'],
-  lifeguard: ['probeInterval', 'probeTimeout'],
-  phi: ['period', 'remove'],
+/**
+ * The parameters of each protocol that set its `pace`, and those that only delay a `suspicion` or a
+ * `removal`.
+ */
+const SWIM = {
+  pace: ['probeInterval', 'probeTimeout'],
+  suspicion: ['probeInterval', 'probeTimeout'],
+  removal: ['suspicionMult'],
+};
+const TIMEOUTS: Readonly<Record<string, typeof SWIM>> = {
+  heartbeat: {
+    pace: ['period', 'fail', 'remove'],
+    suspicion: ['fail', 'remove'],
+    removal: ['fail', 'remove'],
+  },
+  swim: SWIM,
+  lifeguard: SWIM,
+  phi: { pace: ['period', 'remove'], suspicion: ['threshold'], removal: ['threshold', 'remove'] },
 };
 
 function membershipRows(scenario: Scenario, check: Check): Row[] {
-  const { membership } = scenario.cluster;
-  const { protocol } = membership;
-  const pace = PACE[protocol]!;
-  const scaled = (names: readonly string[], factor: number, cost: string): Row => {
-    const scale = (name: string) => {
-      const ticks = parameterOf(membership, `${name}Ticks`);
-      return ticks === undefined
-        ? factor * Number(parameterOf(membership, name))
-        : timeOf(Math.ceil(factor * Number(ticks)), scenario);
-    };
-    return {
-      // A timeout that cannot expire within the run would pass any test.
-      applies: factor < 1 || factor * noticeTicksOf(scenario) < scenario.durationTicks,
-      settings: Object.fromEntries(names.map((name) => [`${MEMBERSHIP}.${name}`, scale(name)])),
-      cost,
-    };
-  };
-  // Without a margin, a timeout tends to fail on the seeds that the search has not tried.
-  const slower = (names: readonly string[]) => {
-    const rows = [2, 4, 8].map((by) => scaled(names, by, 'crashes take longer to detect'));
-    return rows[1]!.applies === true ? rows.slice(1) : rows;
+  const { protocol } = scenario.cluster.membership;
+  const { pace, suspicion, removal } = TIMEOUTS[protocol]!;
+  const lifeguard: Row = {
+    applies: protocol === 'swim',
+    settings: { [`${MEMBERSHIP}.protocol`]: 'lifeguard' },
+    cost: 'nodes send more messages',
   };
   switch (check) {
     case 'noFalseRemovals':
-    case 'falseSuspicions': {
-      const isSwim = pace.includes('probeInterval');
-      const ofRemoval = isSwim && check === 'noFalseRemovals' ? ['suspicionMult'] : pace;
-      return [
-        {
-          applies: protocol === 'swim',
-          settings: { [`${MEMBERSHIP}.protocol`]: 'lifeguard' },
-          cost: 'nodes send more messages',
-        },
-        ...slower(protocol === 'heartbeat' ? ['fail', 'remove'] : ofRemoval),
-      ];
-    }
+      return [lifeguard, ...slower(scenario, removal)];
+    case 'falseSuspicions':
+      return [lifeguard, ...slower(scenario, suspicion)];
     case 'messageLoad':
-      return [2, 4, 8].map((by) => scaled(pace, by, 'crashes take longer to detect'));
+      return slower(scenario, pace, [2, 4, 8]);
     case 'detectionTime':
     case 'disseminationTime':
     case 'failedRemoved':
-      return [2, 4, 8].map((by) =>
-        scaled(pace, 1 / by, 'more messages, and slow nodes are removed sooner'),
-      );
+      return [2, 4, 8].map((divisor) => ({
+        applies: true,
+        settings: scaled(scenario, pace, 1 / divisor),
+        cost: 'nodes send more messages, and remove slow members sooner',
+      }));
     case 'viewsAgree':
     case 'newerIncarnations':
       return rejoiningRows(scenario);
     default:
       return [];
   }
+}
+
+/** @param factors large by default, to leave a margin for the seeds that the search has not tried */
+function slower(scenario: Scenario, names: readonly string[], factors = [4, 8, 16]): Row[] {
+  // A timeout that can hardly expire within the run would pass any test.
+  const most = Math.floor((2 * scenario.durationTicks) / (3 * removalTicksOf(scenario)));
+  return factors.map((factor) => ({
+    applies: most > 1,
+    settings: scaled(scenario, names, Math.min(factor, most)),
+    cost: 'crashes take longer to detect',
+  }));
+}
+
+/** Returns about the shortest silence after which a member is removed. */
+function removalTicksOf(scenario: Scenario): number {
+  const { membership } = scenario.cluster;
+  const valueOf = (name: string) => Number(parameterOf(membership, name));
+  if (membership.protocol === 'phi') return noticeTicksOf(scenario);
+  if (membership.protocol === 'heartbeat') return valueOf('removeTicks');
+  return valueOf('suspicionMult') * valueOf('probeIntervalTicks');
+}
+
+function scaled(scenario: Scenario, names: readonly string[], factor: number): Settings {
+  const { membership } = scenario.cluster;
+  const valueOf = (name: string) => {
+    const ticks = parameterOf(membership, `${name}Ticks`);
+    if (ticks !== undefined) return timeOf(Math.ceil(factor * Number(ticks)), scenario);
+    return Math.ceil(factor * Number(parameterOf(membership, name)));
+  };
+  return Object.fromEntries(names.map((name) => [`${MEMBERSHIP}.${name}`, valueOf(name)]));
 }
 
 function rejoiningRows({ cluster: { membership }, faults }: Scenario): Row[] {
