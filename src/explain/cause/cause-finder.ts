@@ -29,7 +29,6 @@ export interface Cause extends Pick<Findings, 'next'> {
 }
 
 export class CauseFinder {
-  private readonly reruns: Reruns;
   /** The latest report of the search. */
   private findings: Findings;
 
@@ -37,16 +36,29 @@ export class CauseFinder {
   constructor(
     readonly failure: Failure,
     readonly steps = new RemovableSteps(failure.run, failure.isPremise),
-    readonly all = steps.ids,
+    all = steps.ids,
   ) {
-    this.reruns = new Reruns(failure, steps, all);
-    this.findings = noFindings(this.reruns);
+    this.findings = noFindings(new Reruns(failure, steps, all));
+  }
+
+  /** The steps that can be a cause. */
+  get all(): Ids {
+    return this.reruns.all;
+  }
+
+  /** The steps that the check relies on, which the reduced run has too. */
+  get premises(): Ids {
+    return this.reruns.premises;
+  }
+
+  private get reruns(): Reruns {
+    return this.findings.reruns;
   }
 
   /** Searches for the cause. A caller may stop it at any time. */
   *rerun(): Task<void> {
     if (this.all.length === 0) {
-      this.findings = { early: [], causes: [[]], isComplete: true };
+      this.findings = { ...this.findings, causes: [[]], isComplete: true };
       return;
     }
     const bar = yield* showProgress(this.all.length, 'fault steps ruled out');
@@ -116,7 +128,7 @@ export class CauseFinder {
       const kept = except(ids, [step]);
       const rerun = reruns.known(kept);
       if (rerun === undefined) return [];
-      const isSameFailure = reruns.shows(rerun) && (!isTimed || isInTime(reruns, findings, kept));
+      const isSameFailure = reruns.shows(rerun) && (!isTimed || isInTime(findings, kept));
       return { step, verdict: rerun.verdict, reason: rerun.reason, isSameFailure };
     });
   }

@@ -1,10 +1,10 @@
 /** Reruns a failed seed with subsets of its fault steps, in stages that each return what they found. */
 
 import { mapLazily } from '../../common/map-lazily';
-import { follow, reduceSteps } from '../../run/reduce';
+import { FEW_STEPS, follow, reduceSteps } from '../../run/reduce';
 import { pause, type ProgressBar, type Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { except, type Ids, type Reruns } from './reruns';
+import { except, type Ids, type Rerun, Reruns } from './reruns';
 
 /** Without some of many steps, the same failure tends to come a little earlier or later. */
 const SLACK = 1.1;
@@ -22,6 +22,7 @@ export interface Prelude {
 }
 
 export interface Findings extends Prelude {
+  readonly reruns: Reruns;
   /** The minimal sets of steps that give the failure. */
   readonly causes: readonly Ids[];
   /** Whether no further cause is looked for. */
@@ -48,16 +49,18 @@ interface Goal {
 
 export function noFindings(reruns: Reruns): Findings {
   const early = begunBy(reruns, reruns.failure.run.scenario.durationTicks);
-  return { early, causes: [], isComplete: false };
+  return { reruns, early, causes: [], isComplete: false };
 }
 
 /**
  * @param report receives the findings after each stage, because the reruns may stop at any time
  * @throws ExhaustedError once the reruns have used up their budget
  */
-export function* searchCause(context: Context, report: (found: Findings) => void): Task<void> {
-  const { all, isFew, failure } = context.reruns;
-  const prelude = yield* findPrelude(context);
+export function* searchCause(given: Context, report: (found: Findings) => void): Task<void> {
+  const reruns = yield* keepPremises(given);
+  const { all, isFew, failure } = reruns;
+  const context = { ...given, reruns };
+  const prelude = { reruns, ...(yield* findPrelude(context)) };
   const search = { ...context, ...prelude };
   const reportCauses = (causes: readonly Ids[]) => {
     report({ ...prelude, causes, isComplete: false });
@@ -73,7 +76,7 @@ export function* searchCause(context: Context, report: (found: Findings) => void
 }
 
 /** False if a short rerun has shown that these steps do not fail as early as the original run. */
-export function isInTime(reruns: Reruns, { early, until }: Prelude, kept: Ids): boolean {
+export function isInTime({ reruns, early, until }: Findings | Search, kept: Ids): boolean {
   const short = reruns.known(
     kept.filter((id) => early.includes(id)),
     until,
@@ -83,6 +86,23 @@ export function isInTime(reruns: Reruns, { early, until }: Prelude, kept: Ids): 
 
 function begunBy({ all, steps }: Reruns, tick: number): Ids {
   return all.filter((id) => (steps.startOf(id) ?? Infinity) <= tick);
+}
+
+/**
+ * A check may rely on a step, such as one that plants the key to be read. The run then fails without
+ * any step, but for another reason, and passes once it has those premises.
+ */
+function* keepPremises(context: Context): Task<Reruns> {
+  const { failure, steps, all } = context.reruns;
+  const setup = steps.setupAmong(all).slice(0, Math.min(FEW_STEPS, all.length - 1));
+  const verdictWith = function* (kept: Ids) {
+    return (yield* rerunOf(context, kept)).verdict;
+  };
+  if (setup.length === 0 || (yield* verdictWith([])) !== 'fail') return context.reruns;
+  for (const premises of setup.map((_, i) => setup.slice(0, i + 1)))
+    if ((yield* verdictWith(premises)) === 'pass')
+      return new Reruns(failure, steps, except(all, premises), premises);
+  return context.reruns;
 }
 
 /** A check cites events, but only a rerun shows that it has failed by then. */
@@ -175,7 +195,7 @@ function* findNextFailure(search: Search, causes: readonly Ids[]): Task<Findings
   const { reruns } = search;
   const rest = except(reruns.all, causes.flat());
   if (rest.length === reruns.all.length) return undefined;
-  const isSame = (yield* fails(search, rest)) && isInTime(reruns, search, rest);
+  const isSame = (yield* fails(search, rest)) && isInTime(search, rest);
   const [kind] = reruns.known(rest)!.failures;
   if (kind === undefined || isSame) return undefined;
   const steps = yield* reduce(search, rest, undefined, { kind });
@@ -198,11 +218,16 @@ function* failsInTime(search: Search, kept: Ids, goal?: Goal): Task<boolean> {
 }
 
 /** Whether the run with only these steps fails. */
-function* fails({ reruns, bar }: Context, kept: Ids, until?: number, goal: Goal = {}) {
-  let rerun = reruns.known(kept, until);
-  if (rerun === undefined) {
-    yield* pause(bar, reruns.all.length - reruns.smallestFailing.length);
-    rerun = yield* reruns.run(kept, until, goal.upcoming);
-  }
-  return reruns.shows(rerun, goal.kind) && (rerun.isOriginal || goal.needsOriginal !== true);
+function* fails(context: Context, kept: Ids, until?: number, goal: Goal = {}): Task<boolean> {
+  const rerun = yield* rerunOf(context, kept, until, goal);
+  return (
+    context.reruns.shows(rerun, goal.kind) && (rerun.isOriginal || goal.needsOriginal !== true)
+  );
+}
+
+function* rerunOf({ reruns, bar }: Context, kept: Ids, until?: number, goal?: Goal): Task<Rerun> {
+  const known = reruns.known(kept, until);
+  if (known !== undefined) return known;
+  yield* pause(bar, reruns.all.length - reruns.smallestFailing.length);
+  return yield* reruns.run(kept, until, goal?.upcoming);
 }

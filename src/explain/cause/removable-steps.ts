@@ -71,6 +71,16 @@ export class RemovableSteps {
     return plan.filter((step) => ids.includes(this.ownerOf(step)));
   }
 
+  /** Returns the user's steps that supply data, requests or owners, in the order in which they began. */
+  setupAmong(ids: readonly string[]): string[] {
+    const isSetup = (step: FaultStep) =>
+      hasEffect(step, 'data', 'ring') || 'act' in step || 'burst' in step;
+    return this.written(ids)
+      .filter((step) => isSetup(step) && !isGenerated(step.id) && this.plan.has(step.id))
+      .map(({ id }) => id)
+      .sort((a, b) => this.startOf(a)! - this.startOf(b)!);
+  }
+
   /** Returns the tick at which a step began, or undefined if it never did. */
   startOf(id: string): number | undefined {
     return this.plan.get(id)?.[0]?.at;

@@ -66,8 +66,10 @@ export class Reruns {
   constructor(
     readonly failure: Failure,
     readonly steps: RemovableSteps,
-    /** The steps of the failed run. */
+    /** The steps of the failed run that a rerun may leave out. */
     readonly all: Ids,
+    /** The steps that every rerun keeps. */
+    readonly premises: Ids = [],
   ) {}
 
   /** Among many steps, one cause is enough, and it must give the first problem of its run. */
@@ -102,7 +104,11 @@ export class Reruns {
     if (this.spent >= 1) throw new ExhaustedError();
     const ticks = run.counts.ticks ?? run.scenario.durationTicks;
     this.events += run.counts.events * Math.min(1, (until ?? ticks) / ticks);
-    const requestFor = (ids: Ids) => ({ scenario: this.steps.only(ids), seed: run.seed, until });
+    const requestFor = (ids: Ids) => ({
+      scenario: this.steps.only([...this.premises, ...ids]),
+      seed: run.seed,
+      until,
+    });
     const later = () => mapLazily(this.unknown(upcoming(), until), requestFor);
     const rerun = yield* judge(requestFor(kept), later);
     this.results.set(JSON.stringify([kept, until]), { ...rerun, kept });

@@ -46,11 +46,11 @@ export function trivialCauses(check: string, { faults, operations }: Plan): numb
   if (isConvergenceCheck(check) || check === ASSERTION || check === 'recovers')
     return countActiveFaults(faults);
   // An operation on a key that was never written always fails.
-  return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
+  return check === 'outcome' ? onUnwrittenKeys(operations, faults) : 0;
 }
 
-function onUnwrittenKeys(operations: readonly ResolvedOperation[]): number {
-  const written = new Set<string>();
+function onUnwrittenKeys(operations: readonly ResolvedOperation[], faults: Plan['faults']): number {
+  const written = new Set(faults.flatMap((step) => ('plant' in step ? step.key : [])));
   return operations.filter(({ operation, key }) => {
     if (['create', 'put', 'setIfAbsent', 'increment'].includes(operation)) written.add(key);
     return !written.has(key);

@@ -190,6 +190,31 @@ test('a step that never finishes has no end', () => {
   );
 });
 
+describe('a step that the check relies on is in every rerun', () => {
+  const plant = (id: string, at: string, nodes: string, value: string) =>
+    `{ id: ${id}, at: ${at}, plant: { nodes: ${nodes}, key: k, value: ${value} } }`;
+  const causeWith = (...steps: string[]) =>
+    find(
+      scenarioOf(`duration: 8s
+cluster: { nodes: 3, replication: {} }
+workload: { operations: [{ id: look, at: 6s, operation: read, key: k, coordinator: n1 }] }
+faults: [${steps.join(', ')}]
+expect: [outcome: { operation: look, is: ok, value: ripe }]`),
+    ).cause;
+
+  test('so a fault is the cause', () => {
+    const slow = '{ id: slow, at: 3s, link: { from: [n2, n3], to: n1, cut: true } }';
+    const cause = causeWith(plant('setup', '4s', '[n1, n2, n3]', 'ripe'), slow);
+    expect(cause).toMatchObject({ steps: ['slow'], notNeeded: [] });
+  });
+
+  test('so a later step of its kind is the cause', () => {
+    const all = '[n1, n2, n3]';
+    const cause = causeWith(plant('setup', '4s', all, 'ripe'), plant('spoil', '5s', all, 'rotten'));
+    expect(cause).toMatchObject({ steps: ['spoil'], notNeeded: [] });
+  });
+});
+
 test('no step', () => {
   const check = 'messageLoad: { atMost: 1/s }';
   const { cause, lines } = find(store([CLOCK], check));

@@ -63,11 +63,12 @@ export async function rerun(
 
 function withFewerSteps(
   whole: ExplainRequest,
-  { cause, steps, kept, failure }: CauseFinder,
+  { cause, steps, kept, premises, failure }: CauseFinder,
 ): ReducedRun | undefined {
   if (cause.reduced === undefined) return undefined;
-  const seeded = { scenario: steps.only(kept), seed: failure.run.seed };
-  return { request: { ...requestFor(whole, seeded), only: { steps, ids: kept } } };
+  const ids = steps.ids.filter((id) => premises.includes(id) || kept.includes(id));
+  const seeded = { scenario: steps.only(ids), seed: failure.run.seed };
+  return { request: { ...requestFor(whole, seeded), only: { steps, ids } } };
 }
 
 /** The steps of a schedule depend on each other, so only the shrinker can remove most of them. */
