@@ -51,6 +51,7 @@ export type {
   StoreOperation,
   OperationResult,
   StoreResult,
+  TransparentNode,
 } from './plugins/running/store-api';
 export type {
   Assumption,

@@ -23,8 +23,9 @@ import type { FaultInjector, FaultLane } from './faults/injector';
 import { LastHandled } from './last-handled';
 import type { PluginMonitors } from './plugin-monitors';
 import type { Deployment } from './production/deployment';
-import { advanceUserCode } from './run-limits';
+import { advanceUserCode, repeatUserCode } from './run-limits';
 import type { ScheduleRunner } from './schedule/schedule-target';
+import type { StoreObserver } from './store-observer';
 import type { ScriptRunner } from './workload/script-runner';
 
 /** Performance options. They do not affect the events of a run. */
@@ -56,6 +57,8 @@ export interface RunParts {
    */
   readonly userCode?: { readonly origin: string; readonly handled: LastHandled } | undefined;
   readonly monitors?: PluginMonitors | undefined;
+  /** Undefined unless the store is a transparent plug-in. */
+  readonly observer?: StoreObserver | undefined;
   readonly resets?: ConnectionResets | undefined;
   readonly apps?: Apps | undefined;
   readonly schedule?: ScheduleRunner | undefined;
@@ -67,6 +70,7 @@ export class Application {
   readonly deployment: Deployment | undefined;
   readonly userCode: RunParts['userCode'];
   readonly monitors: PluginMonitors | undefined;
+  readonly observer: StoreObserver | undefined;
   readonly apps: Apps | undefined;
   readonly schedule: ScheduleRunner | undefined;
   private handled: LastHandled | undefined;
@@ -81,6 +85,7 @@ export class Application {
     this.deployment = parts.deployment;
     this.userCode = parts.userCode;
     this.monitors = parts.monitors;
+    this.observer = parts.observer;
     this.apps = parts.apps;
     this.schedule = parts.schedule;
     this.handled = parts.userCode?.handled;
@@ -114,6 +119,11 @@ export class Application {
       if (!advanceUserCode(this, tick, lastEvent - this.kernel.log.count)) return false;
       tick = endTick < this.scenario.durationTicks ? undefined : this.schedule?.nextTick;
     }
+    if (this.observer?.isBehind === true)
+      repeatUserCode(() => {
+        this.observer!.look(false);
+        return true;
+      });
     return true;
   }
 

@@ -4,7 +4,7 @@ import type { Catalog } from '../host/base/message';
 import { lanOf } from '../plugins/running/plugin-machines';
 import type { PluginSink } from '../plugins/running/property-monitor';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
-import { serves } from '../scenario/model/cluster-plugins';
+import { isTransparent, serves } from '../scenario/model/cluster-plugins';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hostNamesOf, workloadClientsOf } from '../scenario/model/machines';
 import type { Scenario } from '../scenario/model/scenario';
@@ -33,6 +33,7 @@ import type { ScheduleRunner, ScheduleTarget } from './schedule/schedule-target'
 import { TimedRunner } from './schedule/timed-runner';
 import { UntimedRunner } from './schedule/untimed-runner';
 import { type LanContext, SimulatedLan } from './simulated-lan';
+import { StoreObserver } from './store-observer';
 import { ClientRunner } from './workload/client-runner';
 import { Preloader } from './workload/preloader';
 
@@ -58,6 +59,9 @@ export function createApplication(
   const userCode = trackPlugins(kernel, scenario, messages);
   const monitors =
     userCode && new PluginMonitors(kernel, fresh.cluster, userCode.handled, scenario.tickMicros);
+  const observer = isTransparent(scenario.cluster)
+    ? new StoreObserver(kernel, monitors!, scenario.cluster.store!.operationTimeoutTicks)
+    : undefined;
   if (plain.views) discardViewsOfDownNodes(kernel, plain.views);
   for (const sink of sinks) {
     kernel.subscribe(sink);
@@ -77,6 +81,7 @@ export function createApplication(
     interrupts,
     actions,
     assumptions: monitors,
+    observer,
     restarted: {
       zones: scenario.cluster.zones,
       nameOf: hostNamesOf(scenario),
@@ -117,6 +122,7 @@ export function createApplication(
     resets,
     userCode,
     monitors,
+    observer,
     apps,
     schedule,
   };

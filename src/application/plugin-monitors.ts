@@ -113,7 +113,7 @@ export class PluginMonitors {
   }
 
   /** No handler is running, so the kernel cannot attribute an exception or a hang to the plug-in. */
-  private evaluate<T>(what: string, call: () => T): T {
+  evaluate<T>(what: string, call: () => T): T {
     const where = `${what}, tick ${this.now}`;
     this.handled.outside = where;
     try {

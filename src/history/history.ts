@@ -90,6 +90,10 @@ export class History implements EventSink {
    * @internal
    */
   readonly kinds: readonly EventName[];
+  /** @internal */
+  readonly needsEveryLook = true;
+  /** The looks into a transparent store, by the number of events before them. */
+  private readonly looks = new Map<number, EventView[]>();
   /** Maps each kind to its index in `kinds`. */
   private readonly kindIndexes: ReadonlyMap<string, number>;
   private discarded = 0;
@@ -127,9 +131,16 @@ export class History implements EventSink {
   }
 
   /** @internal Records an event. The simulation calls this method. */
-  on({ id, time, node, kind, cause, a, b, c, data, messages }: EventView): void {
+  on(event: EventView): void {
+    const { id, time, node, kind, cause, a, b, c, data, messages } = event;
     this.messages = messages;
     const i = this.payloads.length;
+    if (kind === 'looked') {
+      if (i >= this.keptMax) return;
+      if (!this.looks.has(i)) this.looks.set(i, []);
+      this.looks.get(i)!.push(event.copy());
+      return;
+    }
     if (i >= this.keptMax) {
       this.discarded++;
       return;
@@ -223,8 +234,10 @@ export class History implements EventSink {
     from = 0,
     to = this.length,
   ): T {
+    const hasLooks = this.looks.size > 0 && sink.kinds.includes('looked');
     for (let i = from; i < to; i++) {
       if (sink.kinds.includes(this.kindAt(i))) sink.on(this.view(i));
+      if (hasLooks) for (const look of this.looks.get(i + 1) ?? []) sink.on(look);
     }
     return sink;
   }

@@ -6,7 +6,6 @@ import { type ClientOperation, endEventOf } from '../history/operation';
 import type { OperationHandle } from '../api/simulation/operations';
 import type { ViewFor } from '../host/base/events';
 import type { Outcome } from '../hash-table/messages/store-events';
-import { ringPlan } from '../scenario/model/scenario';
 import { count, oneOf, text, type Validator } from '../common/validators';
 import { omitUndefined } from '../common/omit-undefined';
 import { containsPattern, isAsymmetric, type Pattern, resolveNode } from '../history/event-pattern';
@@ -63,7 +62,7 @@ export function toReplicate(
   const { copies: wanted = cluster.store!.replicas } = replication;
   requireNumber(wanted, 'copies', 1);
   const within = ticksWithin(replication.within, run);
-  const copies = new ReplicaTracker(wanted, ringPlan(cluster));
+  const copies = ReplicaTracker.of(run.scenario, wanted);
   const required = () => replication.copies ?? Math.max(1, Math.min(wanted, copies.up.size));
   const isShort = () =>
     copies.liveReplicas(key).length - copies.liveReplicasLacking(key).length < required();

@@ -14,7 +14,12 @@ import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-trait
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
-import { hasPluginDisk, linksOf, pluginsIn } from '../scenario/model/cluster-plugins';
+import {
+  hasPluginDisk,
+  isTransparent,
+  linksOf,
+  pluginsIn,
+} from '../scenario/model/cluster-plugins';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
@@ -80,7 +85,11 @@ export function untestedSyncs(scenario: Scenario): Caveat[] {
 export function isGuarantee({ check }: Expectation, scenario: Scenario): boolean {
   if (assumes(check, 'readmission') && !readmitsNodes(scenario)) return false;
   if (assumes(check, 'oneStamp') && !isStampedOnce(scenario)) return false;
-  if (assumes(check, 'antiEntropy') && !scenario.cluster.store?.antiEntropy) return false;
+  const { cluster } = scenario;
+  // Whoever lists such a check for a transparent store claims that it has anti-entropy.
+  if (assumes(check, 'antiEntropy') && !cluster.store?.antiEntropy && !isTransparent(cluster))
+    return false;
+  if (check === 'stabilizes' && cluster.store?.rebalance === false) return false;
   return CHECK_TRAITS[check].property !== 'performance';
 }
 
@@ -201,10 +210,10 @@ export function exceedsTolerance(scenario: Scenario): boolean {
   return FAULT_CLASSES.some((each) => risks.includes(each) && !TOLERATES[each](scenario));
 }
 
-/** Whether a search with generated faults evaluates any check of the store. */
+/** Whether a search evaluates a check of the store that holds only under some faults. */
 function hasStoreChecks(scenario: Scenario): boolean {
   const isListed = scenario.expect.some(
-    (each) => needsStore(each.check) && isGuarantee(each, scenario),
+    (each) => needsStore(each.check) && each.check !== 'stabilizes' && isGuarantee(each, scenario),
   );
   return isListed || isSafe(scenario);
 }
@@ -215,11 +224,9 @@ export function maxLostNodes(nodes: number): number {
 }
 
 const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> = {
-  outages: ({ cluster: { store, ring } }) => {
-    if (store === undefined) return true;
-    const { replicas, readQuorum, writeQuorum, quorum } = store;
-    const quorumsIntersect = readQuorum + writeQuorum > replicas && 2 * writeQuorum > replicas;
-    return ring.policy === 'operator' && quorum !== 'sloppy' && quorumsIntersect;
+  outages: (scenario) => {
+    const { store, ring } = scenario.cluster;
+    return store === undefined || (ring.policy === 'operator' && hasOverlappingQuorums(scenario));
   },
   // A long delay has the same effect as message loss.
   delays: (scenario) => TOLERATES.outages(scenario) && isStampedOnce(scenario),
@@ -230,14 +237,23 @@ const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> =
   // Without the guard, a key with a future timestamp rejects writes until the clocks reach it.
   largeSkew: ({ cluster: { store } }) =>
     store?.maxClockOffsetTicks === undefined || store.clockGuard === true,
-  disks: ({ cluster: { storage } }) => {
-    if (!hasWal(storage)) return true;
-    return storage.fsync !== 'never' && storage.checksum && storage.renameBeforeTruncate;
-  },
+  disks: syncsItsLog,
   ringChanges: ({ cluster: { ring } }) =>
     ring.pending !== 'none' && ring.streamFrom === 'replaced' && ring.epochCheck,
 };
 export const FAULT_CLASSES = Object.keys(TOLERATES) as FaultClass[];
+
+/** Whether any two quorums of a key share a replica, as long as the nodes agree on the ring. */
+export function hasOverlappingQuorums({ cluster }: Scenario): boolean {
+  const { replicas, readQuorum, writeQuorum, quorum } = cluster.store!;
+  return quorum !== 'sloppy' && readQuorum + writeQuorum > replicas && 2 * writeQuorum > replicas;
+}
+
+/** Whether the built-in store's log, if it has one, survives a power failure intact. */
+export function syncsItsLog({ cluster: { storage } }: Scenario): boolean {
+  if (!hasWal(storage)) return true;
+  return storage.fsync !== 'never' && storage.checksum && storage.renameBeforeTruncate;
+}
 
 /**
  * Whether every attempt of a write has the same version, so that a retry cannot overwrite a later

@@ -90,6 +90,7 @@ export class GeneratedRun {
     seed: string,
     private readonly options?: GenerateOptions,
     private readonly requires?: Requirements,
+    generated = generate(written, seed, options),
   ) {
     ({
       scenario: this.scenario,
@@ -98,7 +99,7 @@ export class GeneratedRun {
       deferred: this.deferred,
       shape: this.shape,
       workTicks: this.workTicks = written.durationTicks,
-    } = generate(written, seed, options));
+    } = generated);
     this.evaluator = new RunEvaluator(this.scenario);
     this.events = new EventCoverage(written);
     const on = ({ data }: EventView<'invoked'>) => {

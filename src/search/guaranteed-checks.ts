@@ -1,14 +1,31 @@
-/**
- * Selects the checks that a store must pass under faults, if its settings guarantee that
- * acknowledged writes survive.
- */
+/** Selects the checks that a store must pass under faults. */
 
 import type { Expectation } from '../scenario/model/expectation';
 import { assumes, type GuaranteeOn } from '../scenario/model/check-traits';
 import { hasWal } from '../hash-table/storage/storage-options';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
+import { hasAtomicOperations } from '../analysis/trackers/atomic-workload';
+import { ownerOf, showsRecords } from '../scenario/model/cluster-plugins';
 import { mayReadStale } from '../scenario/parts/client-cache';
 
+/** Returns the checks that hold under every fault, whatever the store's quorums, ring and clocks are. */
+export function unconditionalChecks({ cluster, workload }: Scenario): Expectation[] {
+  const { store, storage, customStore } = cluster;
+  if (store === undefined || !showsRecords(cluster) || ownerOf(cluster) !== undefined) return [];
+  const isBuiltIn = customStore === undefined;
+  const hasPlainWrites = store.atomic !== true && !hasAtomicOperations(workload);
+  // Without checksums, a damaged log can bring back anything.
+  const isIntact = !hasWal(storage) || storage.checksum;
+  return selectChecks({
+    stabilizes: isIntact,
+    readsWereWritten: isIntact && hasPlainWrites,
+    versionsNeverFall: isIntact && isBuiltIn,
+    writesReachQuorum:
+      isBuiltIn && hasPlainWrites && store.quorum !== 'sloppy' && !store.startsSmall,
+  });
+}
+
+/** Returns the checks that hold if the settings guarantee that acknowledged writes survive. */
 export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[] {
   const { store, storage } = cluster;
   if (store === undefined) return [];
@@ -25,7 +42,9 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   const hasTtls = writes.some((each) => (each?.ttlTicks ?? 0) > 0);
   const isAtomic = store.atomic === true;
   const hasLocks = (clients?.mix.lock ?? 0) > 0;
-  return selectChecks<Exclude<GuaranteeOn<'clients' | 'replicas'>, 'healthyQuorumServes'>>({
+  return selectChecks<
+    Exclude<GuaranteeOn<'clients' | 'replicas' | 'records'>, 'healthyQuorumServes' | 'stabilizes'>
+  >({
     acknowledgedWritesSurvive: true,
     noLostUpdates: false,
     goesQuiet: false,

@@ -15,7 +15,10 @@ import {
   withOmittedChecks,
 } from './generate/checks';
 import { omitsWrittenFaults } from './generate/cluster/overload';
-import type { GenerateOptions } from './generate/generate-scenario';
+import { generateForRing, type GenerateOptions } from './generate/generate-scenario';
+import { ringChanges } from './generate/ring/ring-changes';
+import { hasRingRuns } from './generate/ring/ring-run';
+import { steadyRing } from './generate/ring/steady-ring';
 import { GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
 import { PropertyCoverage } from './property-coverage';
@@ -43,9 +46,13 @@ type OptionalRun = Task<SeedRun | undefined>;
 /** The seeds that get `localRun`. They make a search 2.5% longer. */
 const LOCAL_SEEDS = { first: 10, every: 40 };
 
+/** Seeds take turns at these, so that even a search of a few seeds has each. */
+const RING_RUNS = [steadyRing, ringChanges, ringChanges];
+
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,
   localRun,
+  ringRun,
   asWrittenRun,
   exemptRun,
   assertedRun,
@@ -117,6 +124,21 @@ function* localRun(seed: SearchSeed): OptionalRun {
   const local: Scenario = { ...scenario, network: { ...network, selfMessages: 'local' } };
   const run = yield* mainRun({ ...seed, scenario: local });
   return run && withOnlyChecks(run);
+}
+
+/** Tests stabilization or quorums with faults and operations of its own, if the ring follows the views. */
+function* ringRun(seed: SearchSeed): OptionalRun {
+  const { scenario, mode, assert } = seed;
+  if (mode === 'none' || assert !== undefined || !hasRingRuns(scenario)) return undefined;
+  const number = /^\d+$/.test(seed.seed) ? Number(seed.seed.slice(-9)) : seed.seed.length;
+  const type = RING_RUNS[number % RING_RUNS.length]!;
+  const options = faultOptionsOf(mode);
+  const generated = generateForRing(type, scenario, seed.seed, options);
+  if (generated === undefined) return undefined;
+  // The main run must decide the listed checks, so one that finds nothing to examine here is dropped.
+  const written = { ...scenario, expect: [] };
+  const create = () => new GeneratedRun(written, seed.seed, options, undefined, generated);
+  return withOnlyChecks(yield* runConfirmed({ ...seed, scenario: generated.scenario }, create));
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */
@@ -208,13 +230,17 @@ function withOnlyChecks(run: SeedRun): SeedRun {
   return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
 }
 
+function faultOptionsOf(mode: FaultMode): GenerateOptions {
+  return typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
+}
+
 function runWithFaults(
   seed: Seed,
   options: GenerateOptions,
   requires?: Requirements,
 ): Task<SeedRun> {
   const { scenario, mode } = seed;
-  const faults = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
+  const faults = faultOptionsOf(mode);
   const create = () => new GeneratedRun(scenario, seed.seed, { ...faults, ...options }, requires);
   return runConfirmed(seed, create, requires);
 }

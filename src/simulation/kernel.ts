@@ -92,6 +92,8 @@ export class Kernel {
   commandsDropped = 0;
   /** Sees each message, timer and disk completion that is due, and returns true to keep it. */
   intercept: ((node: Address, event: Deferred) => boolean) | undefined;
+  /** Called before any host starts or goes down. */
+  beforeStartOrStop: (() => void) | undefined;
   /** The nodes that are down because their machines lost power. */
   readonly unpowered = new Set<Address>();
   /** Ends the run after the current event, once it is set. */
@@ -231,6 +233,7 @@ export class Kernel {
   start(node: Address): void {
     const host = this.host(node);
     if (host.reactor !== undefined) throw new Error(`node ${node} is up already`);
+    this.beforeStartOrStop?.();
     const { boot, storageId } = host;
     this.unpowered.delete(node);
     const kind = isClient(node) ? KERNEL_EVENTS.clientStarted : KERNEL_EVENTS.started;
@@ -600,6 +603,7 @@ export class Kernel {
 
   private takeDown(host: SimulatedHost, kind: number | undefined): void {
     const { self, boot } = host;
+    this.beforeStartOrStop?.();
     const deferred = host.stopReactor();
     if (kind !== undefined) this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
     this.cpuOf(self)?.clear();

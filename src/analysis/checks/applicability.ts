@@ -1,8 +1,9 @@
-/** Decides which checks can judge a custom store, whose replicas and versions are not visible. */
+/** Decides which checks can judge a custom store. It shows no versions, and records only if it is transparent. */
 
 import { type RawVerdict, reportProblem } from '../../history/verdict';
 import type { Expectation } from '../../scenario/model/expectation';
 import { assumes, CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
+import { isTransparent } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { hasAtomicOperations } from '../trackers/atomic-workload';
 
@@ -19,7 +20,12 @@ export function notApplicable(
   if (check === 'goesQuiet' && recorded !== undefined)
     return undecided('does not apply to a recording, which lacks the pending work of the nodes');
   if (customStore === undefined || !needsStore(check)) return undefined;
-  if (CHECK_TRAITS[check].reads !== 'clients')
+  const { reads } = CHECK_TRAITS[check];
+  if (reads === 'records' && !isTransparent(cluster))
+    return undecided(
+      `cannot see the records of the custom store ${customStore.name}; give it \`transparent: true\` and \`stored()\``,
+    );
+  if (reads !== 'clients' && reads !== 'records')
     return undecided(
       `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`,
     );

@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../history/run';
 import type { Expectation } from '../../scenario/model/expectation';
 import { workloadClientsOf } from '../../scenario/model/machines';
-import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-reads';
 import { overdueAtEndOf } from '../measures/overdue';
 import { AvailabilityCheck } from './store/availability';
@@ -25,6 +25,7 @@ import { ReadsWereWritten } from './store/reads-were-written';
 import { findOldDisagreement, replicasAgree } from './store/replicas-agree';
 import { findMissingCopies, replicated } from './store/replicated';
 import { type FindLag, ReplicaDeadline } from './store/replica-deadline';
+import { Stabilizes } from './store/stabilizes';
 import { siblingReads } from './store/sibling-reads';
 import { DamageIsNotHidden } from './store/damage-is-not-hidden';
 import { StorageKeepsAcknowledged } from './store/storage-keeps-acknowledged';
@@ -127,6 +128,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   healthyQuorumServes: (sinks, scenario) =>
     verdictOf(sinks.add(new HealthyQuorumServes(scenario, sinks.health(scenario)))),
   replicated: replicasConverge(replicated, findMissingCopies),
+  stabilizes: (sinks, scenario) => verdictOf(sinks.add(new Stabilizes(scenario))),
   acknowledgedWritesSurvive: freshReads,
   noLostUpdates: freshReads,
   deletesStayDeleted: freshReads,
@@ -172,9 +174,10 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     verdictOf(sinks.add(new VersionsNeverFall(tickMicros))),
   quorumsMeet: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new QuorumsMeet(sinks.purgeTracker(), tickMicros))),
-  quorumsKeepAcknowledged: (sinks, { cluster, tickMicros }) => {
-    const { replicas = 0, readQuorum = 0, graceTicks = Infinity } = cluster.store ?? {};
-    const copies = new ReplicaTracker(replicas, ringPlan(cluster));
+  quorumsKeepAcknowledged: (sinks, scenario) => {
+    const { cluster, tickMicros } = scenario;
+    const { readQuorum = 0, graceTicks = Infinity } = cluster.store ?? {};
+    const copies = ReplicaTracker.of(scenario);
     const purges = new PurgeTracker(graceTicks);
     return verdictOf(
       sinks.add(
@@ -243,7 +246,7 @@ function replicasConverge(
     const { cluster, tickMicros } = scenario;
     const { copies: required, withinTicks } = options;
     const count = cluster.store?.replicas ?? 0;
-    const ownTracker = () => new ReplicaTracker(count, ringPlan(cluster), required);
+    const ownTracker = () => ReplicaTracker.of(scenario, count, required);
     if (withinTicks === undefined) {
       const copies = required === undefined ? sinks.replicaTracker(count) : sinks.add(ownTracker());
       const ticks = settleTicksOf(scenario) + antiEntropyCycleTicks(scenario);

@@ -33,8 +33,8 @@ export class Expectations {
   private readonly fired = new Set<string>();
 
   constructor(private readonly scenario: Scenario) {
-    const { cluster, expect, expectFailure } = scenario;
-    const registry = new SinkRegistry(cluster);
+    const { expect, expectFailure } = scenario;
+    const registry = new SinkRegistry(scenario);
     const register = (isToFail: boolean) => (expectation: Expectation) => {
       return { expectation, isToFail, evaluate: createEvaluator(expectation, scenario, registry) };
     };

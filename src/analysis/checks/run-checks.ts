@@ -33,7 +33,7 @@ export class DefaultChecks {
   private readonly evaluators: readonly CheckEvaluator[];
 
   constructor(private readonly scenario: Scenario) {
-    const registry = new SinkRegistry(scenario.cluster);
+    const registry = new SinkRegistry(scenario);
     const checks = defaultChecksOf(scenario);
     this.evaluators = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
     this.sinks = registry.sinks;

@@ -3,7 +3,7 @@
  * checks.
  */
 
-import { ringPlan, type Scenario } from '../../scenario/model/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../host/base/events';
 import { ClusterHealth } from '../state/cluster-health';
 import { ReplicaTracker } from '../state/replica-tracker';
@@ -18,7 +18,7 @@ export class SinkRegistry {
   readonly sinks: EventSink[] = [];
   private readonly shared = new Map<unknown, EventSink>();
 
-  constructor(private readonly cluster: Scenario['cluster']) {}
+  constructor(private readonly scenario: Scenario) {}
 
   /** Returns the shared sink of a class. Every call for that class must pass the same arguments. */
   of<T extends EventSink, A extends unknown[]>(Sink: new (...args: A) => T, ...args: A): T {
@@ -36,10 +36,7 @@ export class SinkRegistry {
    * @param replicaCount number of nodes that should hold each key
    */
   replicaTracker(replicaCount: number): ReplicaTracker {
-    return this.getOrCreate(
-      replicaCount,
-      () => new ReplicaTracker(replicaCount, ringPlan(this.cluster)),
-    );
+    return this.getOrCreate(replicaCount, () => ReplicaTracker.of(this.scenario, replicaCount));
   }
 
   staleReadDetector(scenario: Scenario): StaleReadDetector {
@@ -63,7 +60,7 @@ export class SinkRegistry {
   }
 
   purgeTracker(): PurgeTracker {
-    const { store } = this.cluster;
+    const { store } = this.scenario.cluster;
     return this.getOrCreate(PurgeTracker, () => new PurgeTracker(store?.graceTicks ?? Infinity));
   }
 

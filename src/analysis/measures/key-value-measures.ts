@@ -6,6 +6,7 @@
 import type { RunRecord } from '../../history/run';
 import { nodeName, type NodeName } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
+import { showsRecords } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { FaultSpans } from '../state/fault-spans';
 import type { ReplicaTracker } from '../state/replica-tracker';
@@ -25,7 +26,7 @@ export interface KeyValueMeasures {
   readonly faultImpact: FaultImpact | undefined;
   /** Undefined if the scenario has atomic operations or apps. */
   readonly staleReads: StaleReadMeasures | undefined;
-  /** Undefined for a custom store. */
+  /** Undefined for a custom store that is not transparent. */
   readonly replication?: {
     /** The time during which some key had a replica that was down or lacked its value. */
     readonly underReplicatedTicks: number;
@@ -40,12 +41,12 @@ export interface KeyValueMeasures {
      * their data. Hints and other repairs do not count, and neither do repeated transmissions.
      */
     readonly keysStreamed: number;
-    /** The records sent for stabilization, streaming or repair. Each transmission counts. */
+    /** The records sent for stabilization, streaming or repair; 0 for a custom store. Each transmission counts. */
     readonly keysMoved: number;
     /** The size of those messages. */
     readonly bytesMoved: number;
   };
-  /** Shares are fractions from 0 to 1. Undefined for a custom store. */
+  /** Shares are fractions from 0 to 1. Undefined for a custom store that is not transparent. */
   readonly balance?: {
     /** The number of keys that have a value at the end. */
     readonly keys: number;
@@ -74,8 +75,7 @@ export class KeyValueCollector {
   private constructor(scenario: Scenario) {
     this.faults = new FaultSpans(scenario.cluster);
     this.staleReads = StaleReadCollector.of(scenario);
-    if (scenario.cluster.customStore === undefined)
-      this.replication = new UnderReplication(scenario);
+    if (showsRecords(scenario.cluster)) this.replication = new UnderReplication(scenario);
     const sinks = [
       this.operations,
       this.faults,

@@ -5,6 +5,7 @@
 
 import type { Address } from '../../host/base/address';
 import { eventKey, type EventView } from '../../host/base/events';
+import type { Look } from '../../host/base/look';
 import { storesKey } from '../state/replica-effects';
 import type { ReplicaTracker } from '../state/replica-tracker';
 
@@ -17,17 +18,31 @@ export class StreamedKeys {
   constructor(private readonly tracker: ReplicaTracker) {}
 
   on(event: EventView): void {
-    const { tracker, homes } = this;
+    const { tracker } = this;
     const { kind, node } = event;
-    if (kind === 'handedOff') this.forget(event.data.key, node);
+    if (kind === 'looked') this.onLook(event.data);
+    else if (kind === 'handedOff') this.forget(event.data.key, node);
     else if (kind === 'storageDamaged' || (kind === 'started' && tracker.hosts.diskAtStart(node)))
       for (const { key } of tracker.keysOf(node)) this.forget(key, node);
-    if (!storesKey(event)) return;
-    const key = eventKey(event)!;
-    if (!homes.has(key)) homes.set(key, tracker.replicasOf(key));
-    if (homes.get(key)!.includes(node)) return;
-    homes.set(key, [...homes.get(key)!, node]);
-    if (kind === 'copied' && event.data.from !== node) this.count++;
+    if (tracker.order !== undefined || !storesKey(event)) return;
+    const isNew = this.addHome(eventKey(event)!, node);
+    if (isNew && kind === 'copied' && event.data.from !== node) this.count++;
+  }
+
+  /** A look does not show how a record arrived, so a client's write to a new replica counts too. */
+  private onLook({ changes }: Look): void {
+    for (const { node, key, isStored } of changes) {
+      if (!isStored) this.forget(key, node);
+      else if (this.addHome(key, node)) this.count++;
+    }
+  }
+
+  /** Returns whether the node was not responsible for the key before. */
+  private addHome(key: string, node: Address): boolean {
+    const homes = this.homes.get(key) ?? this.tracker.replicasOf(key);
+    const isNew = !homes.includes(node);
+    this.homes.set(key, isNew ? [...homes, node] : homes);
+    return isNew;
   }
 
   private forget(key: string, node: Address): void {

@@ -6,7 +6,7 @@
  */
 
 import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
-import { ringPlan, type Scenario } from '../../scenario/model/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import { type KeyReplication, ReplicaTracker } from '../state/replica-tracker';
 import { StreamedKeys } from './streamed-keys';
 
@@ -29,6 +29,7 @@ const DISTURBANCES = ['started', 'crashed', 'stopped', 'recovered', 'ringChanged
 
 export class UnderReplication implements EventSink {
   readonly kinds: readonly [...ReplicaTracker['kinds'], 'storageDamaged'];
+  readonly needsEveryLook = true;
   readonly tracker: ReplicaTracker;
   /** It shares the tracker, which is expensive. */
   readonly streamed: StreamedKeys;
@@ -47,11 +48,12 @@ export class UnderReplication implements EventSink {
 
   /** @param onChange receives the number of under-replicated keys, in the order of time */
   constructor(
-    { cluster }: Scenario,
+    scenario: Scenario,
     private readonly onChange?: (time: number, keys: number) => void,
   ) {
+    const { cluster } = scenario;
     const { replicas, operationTimeoutTicks } = cluster.store!;
-    this.tracker = new ReplicaTracker(replicas, ringPlan(cluster));
+    this.tracker = ReplicaTracker.of(scenario);
     this.tracker.onUpdate = (key) => this.touched.push(key);
     this.streamed = new StreamedKeys(this.tracker);
     this.kinds = [...this.tracker.kinds, 'storageDamaged'];
@@ -109,10 +111,10 @@ export class UnderReplication implements EventSink {
     }
   }
 
-  private lacksLiveReplica({ point }: KeyReplication): boolean {
+  private lacksLiveReplica({ key, point }: KeyReplication): boolean {
     const { placement, up } = this.tracker;
-    const replicas = placement.ownersAt(point);
-    return replicas.length < this.copies || replicas.some(({ address }) => !up.has(address));
+    const replicas = placement.replicasOf(key, point);
+    return replicas.length < this.copies || replicas.some((node) => !up.has(node));
   }
 
   private close(

@@ -18,13 +18,18 @@ export function currentReplicas(key: string, { cluster }: Scenario, events: Even
   // The first nodes count before they start, so that a test can plan its faults at tick 0.
   const up = new Set(startingNodes(cluster));
   events.replayInto({
-    kinds: ['started', 'crashed', 'stopped', 'ringChanged'],
+    kinds: ['started', 'crashed', 'stopped', 'ringChanged', 'looked'],
     on(event: EventView) {
       if (event.kind === 'ringChanged') placement.onRingChanged(event.data);
+      else if (event.kind === 'looked') placement.onLook(event.data);
       else if (event.kind === 'started') up.add(event.node);
       else up.delete(event.node);
     },
   });
+  if (!placement.knows(key)) {
+    const problem = 'the store places its keys itself, and no node has stored this one';
+    throw new InputError('replicasOf', `${problem}; ask the simulation before it finishes`);
+  }
   placement.onLiveNodesChanged(up);
   return placement.replicasOf(key).map(nodeName);
 }

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../host/base/address';
+import type { Look } from '../../host/base/look';
 import { ObservedRing, type RingPlan } from '../../hash-table/ring/observed-ring';
 import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
 import { RingVersion } from '../../hash-table/ring/ring-version';
@@ -14,6 +15,9 @@ export class ReplicaPlacement {
   readonly ring: ObservedRing;
   /** A ring returns the same list for all keys between two tokens. */
   private readonly addresses = new WeakMap<readonly Owner[], readonly Address[]>();
+
+  /** The replicas of the keys that a transparent store has placed itself. */
+  private readonly own = new Map<string, readonly Address[]>();
 
   /** @param count the replication factor; if the ring has fewer nodes, every node is a replica */
   constructor(
@@ -35,18 +39,29 @@ export class ReplicaPlacement {
     this.ring.onRingChanged(event);
   }
 
-  /** The key's replicas, primary first. With an operator-managed ring, some of them may be down. */
-  replicasOf(key: string): readonly Address[] {
-    const owners = this.ownersAt(this.plan.space.positionOf(key));
+  /** Whether a transparent store places its keys itself, so that ranges of the ring mean nothing. */
+  get isOwn(): boolean {
+    return this.own.size > 0;
+  }
+
+  knows(key: string): boolean {
+    return !this.isOwn || this.own.has(key);
+  }
+
+  onLook({ placements }: Look): void {
+    for (const [key, replicas] of placements) this.own.set(key, replicas);
+  }
+
+  /** The key's replicas, primary first. Unless the ring has only the live nodes, some may be down. */
+  replicasOf(key: string, position = this.plan.space.positionOf(key)): readonly Address[] {
+    const own = this.isOwn ? this.own.get(key) : undefined;
+    if (own !== undefined) return own;
+    const owners = this.ring.current.preferenceListAt(position, this.count);
     const known = this.addresses.get(owners);
     if (known !== undefined) return known;
     const addresses = owners.map(({ address }) => address);
     this.addresses.set(owners, addresses);
     return addresses;
-  }
-
-  ownersAt(position: number): readonly Owner[] {
-    return this.ring.current.preferenceListAt(position, this.count);
   }
 
   /** The positions that a node replicates while it runs. */

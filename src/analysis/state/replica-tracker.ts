@@ -13,6 +13,10 @@ import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { AcknowledgedWrites, joinVersions, type Write } from './acknowledged-writes';
 import { ReplicaPlacement } from './replica-placement';
 import { decodeChange } from '../../history/change';
+import { isTransparent } from '../../scenario/model/cluster-plugins';
+import { ringPlan, type Scenario } from '../../scenario/model/scenario';
+import type { Look } from '../../host/base/look';
+import { WriteOrder } from './write-order';
 import { Hosts } from './hosts';
 import { dropsAllKeys, dropsKey, type RecordEvent, storesKey } from './replica-effects';
 
@@ -63,6 +67,7 @@ export class ReplicaTracker implements EventSink {
     'invoked',
     'proposed',
     'roundEnded',
+    'looked',
   ] as const;
   readonly keys = new Map<string, KeyReplication>();
   /**
@@ -82,6 +87,8 @@ export class ReplicaTracker implements EventSink {
   readonly hosts = new Hosts();
   readonly up = this.hosts.up;
   private readonly writes = new AcknowledgedWrites();
+  /** The first value that a transparent store has shown although no client wrote it. */
+  firstForeignValue: { node: Address; key: string; value: string; event: number } | undefined;
   readonly placement: ReplicaPlacement;
   /** Called for each key whose state or replicas an event may have changed. */
   onUpdate: ((copies: KeyReplication) => void) | undefined;
@@ -89,15 +96,26 @@ export class ReplicaTracker implements EventSink {
   private readonly byPosition = new MerkleTree<KeyReplication>();
   private readonly byHolder = new Map<Address, Holdings>();
 
+  static of(
+    scenario: Pick<Scenario, 'cluster' | 'durationTicks'>,
+    replicaCount = scenario.cluster.store?.replicas ?? 0,
+    required?: number,
+  ): ReplicaTracker {
+    const order = isTransparent(scenario.cluster) ? new WriteOrder(scenario) : undefined;
+    return new ReplicaTracker(replicaCount, ringPlan(scenario.cluster), required, order);
+  }
+
   /**
    * @param replicaCount number of nodes that should hold each key
    * @param plan the token layout and the owners of the ring
    * @param required number of live nodes that must hold a value; by default, its live replicas
+   * @param order the versions of a transparent store; the built-in store has them in its events
    */
   constructor(
     replicaCount: number,
     private readonly plan: RingPlan,
     readonly required?: number,
+    readonly order?: WriteOrder,
   ) {
     this.placement = new ReplicaPlacement(replicaCount, plan);
   }
@@ -117,7 +135,11 @@ export class ReplicaTracker implements EventSink {
         this.writes.onDown(node);
         this.onLiveNodesChanged(event);
         break;
+      case 'looked':
+        this.onLook(event.data, event);
+        break;
       case 'changed':
+        this.order?.onChanged(event);
         this.hasClockFaults ||= decodeChange(event).kind === 'clock';
         this.lastRecoveryAt = time;
         break;
@@ -139,24 +161,33 @@ export class ReplicaTracker implements EventSink {
       case 'completed':
       case 'proposed':
       case 'roundEnded': {
-        const write = this.writes.acknowledgedBy(event);
+        const isOperation = kind === 'invoked' || kind === 'completed';
+        const write =
+          this.order && isOperation
+            ? this.order.acknowledgedBy(event)
+            : this.writes.acknowledgedBy(event);
         if (write !== undefined) this.acknowledge(event, event.data.key, write);
         break;
       }
       default:
-        this.onStored(event);
+        if (this.order === undefined) this.onStored(event);
     }
     if (affected !== undefined) for (const copies of affected) this.update(copies, time);
   }
 
   /**
-   * Returns the keys that a start, a failure, a recovery or a ring change may affect, and undefined
-   * for any other event. Call it before `on`.
+   * Returns the keys that a start, a failure, a recovery, a ring change or a look may affect, and
+   * undefined for any other event. Call it before `on`.
    */
   keysAffectedBy(event: EventView): Iterable<KeyReplication> | undefined {
     const { kind, node } = event;
     // Without keys, the ring need not be built.
     if (this.keys.size === 0) return undefined;
+    if (kind === 'looked') {
+      const { changes, placements } = event.data;
+      const keys = new Set([...changes.map(({ key }) => key), ...placements.map(([key]) => key)]);
+      return [...keys].flatMap((key) => this.keys.get(key) ?? []);
+    }
     if (kind === 'ringChanged') return this.keysIn(this.placement.rangesMovedBy(event.data), []);
     if (kind === 'recovered') return this.heldBy(node);
     const isLifecycle = kind === 'started' || kind === 'crashed' || kind === 'stopped';
@@ -165,6 +196,7 @@ export class ReplicaTracker implements EventSink {
 
   /** The keys that a node stores, or should store while it runs. */
   keysOf(node: Address): Iterable<KeyReplication> {
+    if (this.placement.isOwn) return [...this.keys.values()];
     return this.keysIn(this.placement.rangesOf(node), this.heldBy(node));
   }
 
@@ -172,13 +204,24 @@ export class ReplicaTracker implements EventSink {
     return this.byHolder.get(node)?.keys() ?? [];
   }
 
+  /** Whether a record with the version `held` is the write `other`, or can outrank it. */
+  covers(held: Version, other: Version): boolean {
+    return this.order?.canOutrank(held, other) ?? covers(held, other);
+  }
+
+  /** Returns the first of the versions that none of the others is below, if there is one. */
+  lowestOf(versions: readonly Version[]): Version | undefined {
+    if (this.order !== undefined) return this.order.earliestOf(versions);
+    return versions.find((version) => versions.every((other) => covers(other, version)));
+  }
+
   /** Whether too few live nodes hold the acknowledged value of a key's state. */
   isUnderReplicated(copies: KeyReplication): boolean {
     if (this.required !== undefined) return this.holders(copies.key, copies).length < this.required;
     let hasLiveReplica = false;
-    for (const { address } of this.placement.ownersAt(copies.point)) {
+    for (const address of this.placement.replicasOf(copies.key, copies.point)) {
       if (!this.up.has(address)) continue;
-      if (!holds(copies, address)) return true;
+      if (!this.holds(copies, address)) return true;
       hasLiveReplica = true;
     }
     return !hasLiveReplica;
@@ -198,7 +241,7 @@ export class ReplicaTracker implements EventSink {
   replicasLacking(key: string, version: Version): Address[] {
     const held = this.keys.get(key)?.held;
     return this.replicasOf(key)
-      .filter((node) => !covers(held?.get(node) ?? NO_VERSION, version))
+      .filter((node) => !this.covers(held?.get(node) ?? NO_VERSION, version))
       .sort((a, b) => a - b);
   }
 
@@ -220,7 +263,12 @@ export class ReplicaTracker implements EventSink {
   }
 
   private lacks(copies: KeyReplication | undefined, node: Address): boolean {
-    return this.up.has(node) && (copies === undefined || !holds(copies, node));
+    return this.up.has(node) && (copies === undefined || !this.holds(copies, node));
+  }
+
+  private holds({ held, acknowledged }: KeyReplication, node: Address): boolean {
+    const version = held.get(node);
+    return version !== undefined && this.covers(version, acknowledged);
   }
 
   private onRemoved(member: Address): void {
@@ -229,7 +277,8 @@ export class ReplicaTracker implements EventSink {
 
   private onLiveNodesChanged(event: EventView): void {
     this.placement.onLiveNodesChanged(this.up);
-    if (dropsAllKeys(event, this.hosts)) this.dropKeysOf(event.node);
+    // A look shows what a transparent store has recovered.
+    if (this.order !== undefined || dropsAllKeys(event, this.hosts)) this.dropKeysOf(event.node);
   }
 
   private keysIn(ranges: readonly TokenRange[], others: Iterable<KeyReplication>) {
@@ -247,13 +296,35 @@ export class ReplicaTracker implements EventSink {
     const { kind, node, time, data } = event;
     if (!storesKey(event) && !dropsKey(event)) return;
     const copies = this.getOrCreate(data.key);
-    if (!this.byHolder.has(node)) this.byHolder.set(node, new Holdings(node));
-    const holdings = this.byHolder.get(node)!;
+    const holdings = this.holdingsOf(node);
     if (dropsKey(event)) holdings.drop(copies);
     else holdings.store(copies, event.data.version);
     if (kind === 'purged') onPurged(copies, data.version);
     copies.changedAt = time;
     this.update(copies, time);
+  }
+
+  private onLook(look: Look, { id: event, time }: EventView): void {
+    const order = this.order!;
+    this.placement.onLook(look);
+    for (const { node, key, isStored, value } of look.changes) {
+      const copies = this.getOrCreate(key);
+      const tombstone = order.tombstoneVersion(key);
+      const version = value === undefined ? tombstone : order.valueVersion(key, value);
+      if (version === undefined) this.firstForeignValue ??= { node, key, value: value!, event };
+      // A replica has no other reason to drop a tombstone. The copy tells one purge from the next.
+      if (!isStored && copies.held.get(node) === tombstone && this.replicasOf(key).includes(node))
+        copies.purged = { ...tombstone };
+      if (isStored) this.holdingsOf(node).store(copies, version ?? NO_VERSION);
+      else this.holdingsOf(node).drop(copies);
+      copies.changedAt = time;
+    }
+    for (const { key } of look.changes) this.update(this.keys.get(key)!, time);
+  }
+
+  private holdingsOf(node: Address): Holdings {
+    if (!this.byHolder.has(node)) this.byHolder.set(node, new Holdings(node));
+    return this.byHolder.get(node)!;
   }
 
   private dropKeysOf(node: Address): void {
@@ -356,9 +427,4 @@ function onPurged(copies: KeyReplication, version: Version): void {
 
 function hasSiblings({ vector = [] }: Version): boolean {
   return vector.some(({ hasSibling }) => hasSibling);
-}
-
-function holds({ held, acknowledged }: KeyReplication, node: Address): boolean {
-  const version = held.get(node);
-  return version !== undefined && covers(version, acknowledged);
 }

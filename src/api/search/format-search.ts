@@ -8,6 +8,7 @@ import { reproducerLines } from '../../io/reproducer-text';
 import { UNEXPECTED_PASS } from '../../run/run-evaluator';
 import type { Scenario } from '../../scenario/model/scenario';
 import { boundsLines } from '../../search/bounds';
+import { checkedLines, uncheckedDataLines } from '../../search/checked';
 import { ASSERTION, CRASH } from '../../run/failure-identity';
 import { exploredLines } from '../../search/order/explored';
 import { programLines } from '../../search/program-coverage';
@@ -69,10 +70,18 @@ function titleOfFailure({ scenario, result }: SeedRun, seed: string): string[] {
   return (check === CRASH ? stripVTControlCharacters(title).split('\n') : [title]).flatMap(prose);
 }
 
+interface SearchPlan {
+  readonly first: Scenario;
+  readonly seeds: readonly string[];
+  readonly mode: FaultMode;
+  /** Undefined if the test has no assertion. */
+  readonly watched?: unknown;
+}
+
 /** Formats a search in which no run failed. Its results have indexes in place of the seeds. */
 export function summaryLines(
   { found, summary }: SearchReport<unknown>,
-  { first, seeds }: { readonly first: Scenario; readonly seeds: readonly string[] },
+  { first, seeds, mode, watched }: SearchPlan,
   running: RunningTest,
 ): string[] {
   const { name, tickMicros } = first;
@@ -88,7 +97,12 @@ export function summaryLines(
     notes.push(`Stopped at maxTime: only ${found.runs} of ${seeds.length} seeds ran.`);
   notes.push(...summary.warnings.map((warning) => `Warning: ${warning}`));
   // A pass without notes needs the title most: it may have run without its plug-in.
-  if (result === 'pass') return [`${name}: ${describeSubject(first)}`, ...notes].flatMap(prose);
+  if (result === 'pass') {
+    // ringsim cannot tell what the test's own assertion has judged.
+    const unchecked = watched === undefined ? uncheckedDataLines(found, first, mode) : [];
+    const title = `${name}: ${describeSubject(first)}`;
+    return [title, ...notes, ...checkedLines(found), ...unchecked].flatMap(prose);
+  }
   const undecided = summary.undecided.flatMap(({ check, reason, seed }) => [
     ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),
     `Replay: ${replayCommand(seeds[seed]!, running)}`,

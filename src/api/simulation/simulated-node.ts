@@ -6,9 +6,10 @@ import { type Address, nodeName, type NodeName } from '../../host/base/address';
 import type { StoredRecord } from '../../host/stored-record';
 import type { MemberState } from '../../membership/core/membership';
 import type { NodeStatus } from '../../node/node';
+import { showsRecords } from '../../scenario/model/cluster-plugins';
 import { requireOperation } from '../../scenario/validate/operations';
 import type { InjectedFaults } from './injected-faults';
-import { type NodeParts, partsOf } from './node-parts';
+import { type NodeParts, partsOf, recordsOf } from './node-parts';
 import { NotYetError } from './not-yet-error';
 import type { ScriptedOperations, SimulatedOperation } from './operations';
 import { presentAsHandle } from './printing';
@@ -143,24 +144,26 @@ export class SimulatedNode {
 
   /**
    * Returns a copy of this node's record of a key, or undefined if it has none. The record of a
-   * deleted key is a tombstone, with `deleted: true`, until it is purged.
-   * @throws InputError if the node is down, or does not run the built-in store
+   * deleted key is a tombstone, with `deleted: true`, until it is purged. The records of a plug-in
+   * all have the same `version`, because ringsim does not see its versions.
+   * @throws InputError if the node is down, or runs a store that is not transparent
    */
   stored(key: string): StoredRecord | undefined;
   /** Returns a copy of all records of this node, by key. */
   stored(): Record<string, StoredRecord>;
   stored(key?: string): StoredRecord | Record<string, StoredRecord> | undefined {
     this.requireStore('stored', key ?? '');
-    if (this.run.scenario.cluster.customStore !== undefined) {
-      const advice = "return the records from the store's inspect(), and read node.inspect().store";
-      throw new InputError('stored', `ringsim cannot see the records of a plug-in; ${advice}`);
+    const { cluster } = this.run.scenario;
+    if (!showsRecords(cluster)) {
+      const advice = 'give the store `transparent: true`, and its nodes `stored()`';
+      throw new InputError('stored', `ringsim cannot see the records of this plug-in; ${advice}`);
     }
-    const { replica } = this.requireParts('stored').node!.store!;
-    if (replica.recovering) throw this.notYet('stored', 'is still reading its disk');
+    const records = recordsOf(this.requireParts('stored'), this.run.application, this.address);
+    if (records === undefined) throw this.notYet('stored', 'is still reading its disk');
     if (this.faults.isPlanting(this.address))
       throw this.notYet('stored', 'has yet to store the planted record');
-    if (key !== undefined) return deepCopy(replica.get(key));
-    const all = Object.entries(replica.inspect()).filter(([name]) => replica.peek(name));
+    if (key !== undefined) return deepCopy(records.get(key));
+    const all = records.entries();
     // A key such as `constructor` must not find an inherited property.
     return deepCopy(
       Object.setPrototypeOf(Object.fromEntries(all), null) as Record<string, StoredRecord>,
@@ -173,7 +176,10 @@ export class SimulatedNode {
    */
   replicasOf(key: string): NodeName[] {
     const { replicas } = this.requireStore('replicasOf', key);
-    const owners = this.requireParts('replicasOf').ring!.preferenceList(key, replicas);
+    const { ring } = this.requireParts('replicasOf');
+    const own = this.run.application.observer?.storeAt(this.address)?.ownReplicasOf(key);
+    if (own !== undefined) return own.map(nodeName);
+    const owners = ring!.preferenceList(key, replicas);
     return owners.map(({ address }) => nodeName(address));
   }
 

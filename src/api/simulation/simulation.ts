@@ -12,7 +12,7 @@ import { type EventList, eventListOf } from '../../history/event-list';
 import { type EventLevel, History } from '../../history/history';
 import { type ClientOperation, operationsOf } from '../../history/operation';
 import type { RunRecord } from '../../history/run';
-import type { NodeName } from '../../host/base/address';
+import { nodeName, type NodeName } from '../../host/base/address';
 import { Assessment } from '../../run/assessment';
 import { RunEvaluator } from '../../run/run-evaluator';
 import type { OneOf } from '../../scenario/fluent/input-types';
@@ -34,6 +34,7 @@ import { describeOperation, type OperationHandle, ScriptedOperations } from './o
 import { Outages } from './outages';
 import { presentAsHandle } from './printing';
 import { RefusedSteps } from './refused-steps';
+import { PluginStoreWork } from './plugin-store-work';
 import { RunState } from './run-state';
 import { SimulatedNode } from './simulated-node';
 import { unsettled } from './unsettled';
@@ -126,6 +127,7 @@ export class Simulation implements Observation {
   private readonly defaultChecks: DefaultChecks;
   private readonly assessment: Assessment;
   private readonly failures: Failures;
+  private readonly pluginStore: PluginStoreWork | undefined;
   private readonly nodesByName = new Map<string, SimulatedNode>();
   /** Created by the first wait that needs it. */
   private outages: Outages | undefined = undefined;
@@ -148,6 +150,8 @@ export class Simulation implements Observation {
     const invariants = new Invariants(scenario);
     const sinks = [history, invariants, ...this.defaultChecks.sinks, ...this.assessment.sinks];
     const application = createApplication(scenario, seed, sinks);
+    this.pluginStore = application.observer && new PluginStoreWork(scenario);
+    if (this.pluginStore) application.subscribe(this.pluginStore);
     this.run = new RunState(scenario, seed, application, this.events);
     this.faults = new InjectedFaults(this.run);
     this.scripted = new ScriptedOperations(this.run);
@@ -284,10 +288,13 @@ export class Simulation implements Observation {
    * Returns the nodes that should store a key, primary first. It uses the cluster's ring, and not
    * one node's view of it. That is the newest ring that any node has adopted, whose owners may be
    * down. With `ring: auto`, it is the ring of the nodes that are up. A fault that was requested in
-   * the current tick does not count yet.
+   * the current tick does not count yet. If a transparent store has its own `replicasOf`, the node
+   * with the most accurate view answers instead, so call `settle` first.
    */
   replicasOf(key: string): NodeName[] {
-    return currentReplicas(key, this.scenario, this.events);
+    const own =
+      typeof key === 'string' ? this.run.application.observer?.replicasOf(key) : undefined;
+    return own?.map(nodeName) ?? currentReplicas(key, this.scenario, this.events);
   }
 
   /**
@@ -456,7 +463,7 @@ export class Simulation implements Observation {
 
   private unsettled(isLast = true): Generator<string> {
     this.outages ??= new Outages(this.run.application);
-    return unsettled(this.run.application, this.scripted, this.outages, isLast);
+    return unsettled(this.run.application, this.scripted, this.outages, this.pluginStore, isLast);
   }
 
   private wait(wait: Wait, options: WaitOptions | undefined): this {

@@ -15,6 +15,7 @@ import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { type NodeParts, partsOf } from './node-parts';
 import { describeOperation, type ScriptedOperations } from './operations';
 import type { Outages } from './outages';
+import type { PluginStoreWork } from './plugin-store-work';
 
 /** The messages of operations, repairs and ring changes. Nodes send `ringHealth` even when idle. */
 const WORK = new Set(
@@ -37,6 +38,7 @@ export function* unsettled(
   application: Application,
   operations: ScriptedOperations,
   outages: Outages,
+  pluginStore: PluginStoreWork | undefined,
   isLast: boolean,
 ): Generator<string> {
   const { kernel, scenario, deployment } = application;
@@ -72,6 +74,8 @@ export function* unsettled(
     if (isUnfinished === true) yield `a rolling restart has not finished (${why})`;
   for (const work of workInProgress(nodes, application)) yield* [...busyClients(application), work];
   if (!areViewsRight) return;
+  for (const work of pluginStore?.unfinished(application) ?? [])
+    yield* [...busyClients(application), work];
   if (!outages.isOfPlugin) yield* oldIncarnations(nodes, application);
   yield* outages.recent(nodes, isLast);
 }

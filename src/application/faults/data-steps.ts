@@ -1,4 +1,4 @@
-/** Applies `plant` and `repair`, the steps that work on the records of the built-in store. */
+/** Applies `plant` and `repair`, the steps that work on the records of a store. */
 
 import { timeAfter } from '../../hash-table/clock/hybrid-clock';
 import { applyWrite } from '../../hash-table/conflicts/dotted-write';
@@ -20,6 +20,7 @@ import { COORDINATOR } from '../../scenario/parts/clients';
 import type { Kernel } from '../../simulation/kernel';
 import { builtInNodeAt } from '../built-in-node';
 import type { Deployment } from '../production/deployment';
+import type { StoreObserver } from '../store-observer';
 
 interface PlantedWrite {
   readonly operation: 'put' | 'delete';
@@ -41,19 +42,41 @@ export class DataSteps {
   constructor(
     private readonly kernel: Kernel,
     private readonly deployment: Deployment | undefined,
+    private readonly observer: StoreObserver | undefined,
   ) {}
 
   /** Returns the nodes that were ready for the record. The history shows a write of unknown outcome. */
   plant(id: string, step: Faults['plant'], targets: readonly Address[]): Address[] {
-    const stores = this.readyStores(targets);
-    if (stores.length === 0) return [];
     const { key = '', value = '' } = step;
     const write: PlantedWrite = { operation: step.tombstone ? 'delete' : 'put', key, value };
+    const stores = this.readyStores(targets);
+    if (stores.length === 0) return this.plantInPlugin(id, write, targets);
     this.planted.add(key);
-    const number = ++this.plants;
-    const version = this.newestVersion(key, stores[0]!, number);
+    const version = this.newestVersion(key, stores[0]!, ++this.plants);
     const record = recordOf(write, version, stores);
-    const request = { client: 0, request: FIRST_PLANT_REQUEST + number, ...write };
+    this.recordPlant(write, version);
+    return this.runOn(stores, id, 'plant', ({ replica }) => {
+      replica.preload(key, record, () => undefined);
+    });
+  }
+
+  private plantInPlugin(id: string, write: PlantedWrite, targets: readonly Address[]): Address[] {
+    const ready = targets.flatMap((node) => {
+      const store = this.observer?.storeAt(node);
+      return store?.isRecovered === true ? { node, store } : [];
+    });
+    if (ready.length === 0) return [];
+    this.plants++;
+    this.recordPlant(write, NO_VERSION);
+    return ready.map(({ node, store }) => {
+      this.kernel.changed(node, id, 'plant');
+      store.plant(write.key, write.operation === 'put' ? write.value : undefined);
+      return node;
+    });
+  }
+
+  private recordPlant(write: PlantedWrite, version: Version): void {
+    const request = { client: 0, request: FIRST_PLANT_REQUEST + this.plants, ...write };
     this.record({ kind: 'invoked', ...request });
     this.record({
       kind: 'completed',
@@ -61,9 +84,6 @@ export class DataSteps {
       outcome: 'unknown',
       reason: 'no quorum',
       version,
-    });
-    return this.runOn(stores, id, 'plant', ({ replica }) => {
-      replica.preload(key, record, () => undefined);
     });
   }
 

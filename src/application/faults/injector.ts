@@ -22,6 +22,7 @@ import { type FieldRange, isFraction, withNumbers } from '../../scenario/parts/f
 import { type IdleReason, type IdleStep, idleReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
 import type { FaultWindow } from './fault-window';
+import type { StoreObserver } from '../store-observer';
 import { BurstRunner } from '../workload/burst-runner';
 import { DataSteps } from './data-steps';
 import { MessageOperations } from './message-operations';
@@ -90,6 +91,7 @@ export interface InjectorContext {
    */
   readonly deployment?: Deployment | undefined;
   readonly apps?: Supervisor | undefined;
+  readonly observer?: StoreObserver | undefined;
   readonly restarted?: RestartedHosts;
   readonly interrupts?: Interrupts | undefined;
   readonly actions?: ActionRunner | undefined;
@@ -180,7 +182,7 @@ export class FaultInjector {
         if (!isPreload(data)) this.coordinators.set(data.key, node);
       },
     });
-    this.data = new DataSteps(kernel, cluster.deployment);
+    this.data = new DataSteps(kernel, cluster.deployment, cluster.observer);
     this.ring = new ObservedRing(cluster.ring);
     kernel.subscribe({
       kinds: ['ringChanged'],
@@ -808,6 +810,7 @@ export class FaultInjector {
           apps!.upServers().filter((each) => candidates?.includes(each) !== false),
         ),
       ring: () => this.ringOf(up),
+      ownReplicasOf: (key) => this.cluster.observer?.replicasOf(key),
       stream: () => this.streamOf(`fault ${id}`),
     });
   }

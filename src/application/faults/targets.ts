@@ -17,6 +17,8 @@ export interface TargetContext {
    * nodes that are down; otherwise, the ring contains only live nodes.
    */
   readonly ring: () => TokenRing;
+  /** Returns undefined unless the store places its keys itself. */
+  readonly ownReplicasOf?: (key: string) => readonly Address[] | undefined;
   /** The coordinator of the latest operation on each key. */
   readonly coordinators: ReadonlyMap<string, Address>;
   /** The node of the latest event of each kind. */
@@ -33,6 +35,8 @@ export interface TargetContext {
 export function nodesOf(target: Target, context: TargetContext): Address[] {
   const { up } = context;
   const replicasOf = (key: string) => {
+    const own = context.ownReplicasOf?.(key);
+    if (own !== undefined) return [...own];
     return context
       .ring()
       .preferenceList(key, REPLICA_RANKS.length)

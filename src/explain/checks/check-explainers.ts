@@ -68,6 +68,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
 
   replicated: ({ scenario, verdict }) => explainUnjoinedReplica(scenario, verdict.evidence[0]),
   replicasAgree: ({ scenario, run }) => explainReplicas(scenario, run.counts.events),
+  stabilizes: byEvidence,
   readsWereWritten: byEvidence,
   linearizable: explainConflict,
   acknowledgedWritesSurvive: byEvidence,

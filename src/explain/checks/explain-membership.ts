@@ -67,7 +67,7 @@ export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Addr
 export function* explainUnjoinedReplica(scenario: Scenario, write: number | undefined): Explained {
   const { cluster } = scenario;
   if (cluster.nodes > PAIRS_NODES_MAX) return undefined;
-  const registry = new SinkRegistry(cluster);
+  const registry = new SinkRegistry(scenario);
   const views = registry.of(ViewTracker);
   const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
   const { counts } = yield* replay(wholeRun(registry.sinks));

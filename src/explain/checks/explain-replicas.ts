@@ -23,7 +23,7 @@ export function* explainReplicas(
   events: number,
 ): Task<Explanation | undefined> {
   const { cluster } = scenario;
-  const registry = new SinkRegistry(cluster);
+  const registry = new SinkRegistry(scenario);
   const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
   yield* replay(wholeRun(registry.sinks));
   const keys = differingKeys(copies);

@@ -123,7 +123,7 @@ class ReadFindings {
     scenario: Scenario,
     private readonly id: number,
   ) {
-    const purges = new SinkRegistry(scenario.cluster).purgeTracker();
+    const purges = new SinkRegistry(scenario).purgeTracker();
     const monotone = new ReadsAreMonotone(purges, scenario.tickMicros, (read, earlier) => {
       if (read === id) this.earlier = earlier;
     });

@@ -7,6 +7,7 @@
 import { Fingerprint } from './fingerprint';
 import type { Catalog, Kinded, KindId, Message } from './message';
 import { DROP_REASONS, type DropReason } from './drop-reasons';
+import type { Look } from './look';
 import type { Transit } from './transit';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
@@ -43,6 +44,7 @@ export const RENAMED_EVENTS: Readonly<Record<string, EventName>> = {
 };
 
 const FIRST_PROTOCOL_EVENT = 32;
+const LOOKED = FIRST_PROTOCOL_EVENT - 1;
 
 export { DROP_REASONS, type DropReason };
 
@@ -71,6 +73,7 @@ export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Lo
   note: { readonly text: string };
   acted: { readonly name: string; readonly value: number };
   changed: { readonly step: string; readonly text: string };
+  looked: Look;
 }
 
 export type EventName = keyof EventData;
@@ -201,7 +204,7 @@ export function eventNamesOf(events: Catalog): EventName[] {
 /** Checks an event's kind and fields at compile time. `Host.record` accepts any, for plug-ins. */
 export function recordEvent(
   host: { record(event: Kinded): void },
-  event: EventData[Exclude<EventName, keyof typeof KERNEL_EVENTS>],
+  event: EventData[Exclude<EventName, keyof typeof KERNEL_EVENTS | 'looked'>],
 ): void {
   host.record(event);
 }
@@ -212,6 +215,8 @@ export interface EventSink<K extends EventName = EventName> {
   on(event: EventView<K>): void;
   /** Asks a live simulation for the `transit` of each `sent` event. */
   readonly needsTransits?: boolean;
+  /** Subscribes to `looked`, and asks a live simulation for a look after every tick. */
+  readonly needsEveryLook?: boolean;
   /** Called when a node has handled an event. Only a live simulation calls it, not a history. */
   afterHandler?(event: number, node: number, reactor: { inspect(): unknown }): void;
 }
@@ -224,10 +229,15 @@ export function mergeSinks(sinks: readonly EventSink[]): EventSink {
   return {
     kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))],
     needsTransits: sinks.some(({ needsTransits }) => needsTransits),
+    needsEveryLook: sinks.some(({ needsEveryLook }) => needsEveryLook),
     on(event) {
-      for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
+      for (const sink of sinks) if (isSubscribed(sink, event.kind)) sink.on(event);
     },
   };
+}
+
+function isSubscribed({ kinds, needsEveryLook }: EventSink, kind: EventName): boolean {
+  return kinds.includes(kind) || (kind === 'looked' && needsEveryLook === true);
 }
 
 /** The events to which a sink subscribes. Declare its `kinds` with `as const`. */
@@ -246,6 +256,8 @@ export class EventLog {
   time = 0;
   /** The id of the event being handled, or 0 if there is none. */
   cause = 0;
+  /** Whether a subscriber has `needsEveryLook`. */
+  needsEveryLook = false;
   private lastId = 0;
   private readonly names: string[] = [];
   private readonly sinks: EventSink[][] = Array.from({ length: 256 }, () => []);
@@ -266,6 +278,7 @@ export class EventLog {
   ) {
     this.view.messages = messages;
     for (const [name, number] of Object.entries(KERNEL_EVENTS)) this.names[number] = name;
+    this.names[LOOKED] = 'looked';
     for (const { name, number } of recorded) {
       if (number < FIRST_PROTOCOL_EVENT || this.names[number] !== undefined) {
         throw new Error(
@@ -295,6 +308,14 @@ export class EventLog {
       if (number < 0) throw new Error(`unknown event kind ${kind}`);
       this.sinks[number]!.push(sink);
     }
+    if (sink.needsEveryLook !== true) return;
+    this.needsEveryLook = true;
+    if (!sink.kinds.includes('looked')) this.sinks[LOOKED]!.push(sink);
+  }
+
+  /** Passes a look to its subscribers, without making it an event of the run. */
+  publish(look: Look): void {
+    this.dispatch(this.sinks[LOOKED]!, this.lastId, LOOKED, 0, 0, 0, 0, look);
   }
 
   /**

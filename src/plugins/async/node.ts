@@ -10,6 +10,7 @@ import type {
   StoreHost,
   StoreNode,
   StoreOperation,
+  TransparentNode,
 } from '../running/store-api';
 import {
   callHost,
@@ -26,7 +27,7 @@ import { call, type Envelope, onReply, onRequest } from './requests';
 import type { VariableWatch } from './variable-watch';
 import type { PluginHost } from '../running/plugin-api';
 
-export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
+export type Handlers = AsyncNode<StoreNode, RequestDeclarations> & Partial<TransparentNode>;
 
 export interface Definition {
   create(host: object, options: object): unknown;
@@ -105,6 +106,8 @@ function operate(node: Handlers, operation: StoreOperation, respond: Respond<Ato
   });
 }
 
+type Members = StoreNode & TransparentNode;
+
 /** Each handler runs as one turn. If its promise rejects, the rejection is unhandled. */
 export function synchronousNode(
   boot: Boot,
@@ -127,7 +130,18 @@ export function synchronousNode(
     return node.inspect?.();
   };
   const handle = (work: () => unknown) => void boot.turn(work);
-  const handlers: { [K in keyof StoreNode]: StoreNode[K] | undefined } & ActingNode & {
+  const look = (work: () => unknown) =>
+    boot.turn(() => {
+      execution.onLine = execution.onBranch = undefined;
+      const result = work();
+      if (result instanceof VirtualPromise)
+        throw new TypeError('`stored` and `replicasOf` must not be async');
+      // An iterator runs the plug-in's code, so it must end within the turn.
+      return Symbol.iterator in Object(result) && typeof result === 'object'
+        ? [...(result as Iterable<never>)]
+        : result;
+    }) as never[];
+  const handlers: { [K in keyof Members]: Members[K] | undefined } & ActingNode & {
       wrapped: object;
     } = {
     wrapped: node,
@@ -143,6 +157,9 @@ export function synchronousNode(
       node.onMembershipChange && ((change) => handle(() => node.onMembershipChange!(change))),
     onLeave: node.onLeave && (() => handle(() => node.onLeave!())),
     inspect: node.inspect && (() => boot.turn(() => requireState(inspect(), watch))),
+    stored: node.stored && (() => look(() => node.stored!())),
+    replicasOf: node.replicasOf && ((key) => look(() => node.replicasOf!(key))),
+    plant: node.plant && ((key, value) => handle(() => node.plant!(key, value))),
   };
   const { onLine } = boot.host;
   if (onLine !== undefined)

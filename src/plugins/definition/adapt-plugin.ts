@@ -113,6 +113,7 @@ export function adaptPlugin(
     create: (host, options) => {
       const node = code.create(host, options);
       requireHandlers(node, HANDLERS[kind].required);
+      if (members['transparent'] === true) requireHandlers(node, ['stored']);
       if (isFirstBoot)
         warnOfMisspelledHandlers(plugin.isAsync ? Reflect.get(node, 'wrapped') : node, plugin);
       isFirstBoot = false;

@@ -8,6 +8,7 @@ import type {
   OperationResult,
   StoreHost,
   StoreNode,
+  TransparentNode,
 } from '../running/store-api';
 import {
   type Members,
@@ -68,6 +69,11 @@ export interface CustomStore<
    * check then also verifies the conditions of `create`, `update` and `delete`. Default: false.
    */
   readonly atomic?: boolean;
+  /**
+   * Whether the nodes have the members of {@link TransparentNode}, through which ringsim checks
+   * stabilization. Default: false.
+   */
+  readonly transparent?: boolean;
   /** The only operations that clients may send to the store. Default: all. */
   readonly operations?: readonly OperationName[];
   /** Creates a node's store instance. Called on every boot, after the records have been recovered. */
@@ -87,10 +93,16 @@ export interface StoreInput<
   Memory,
   Async,
   Requests,
+  Transparent = boolean,
 >
   extends
-    Omit<CustomStore<Messages, Events, Records, State, Declared, Memory>, 'create' | 'messages'>,
+    Omit<
+      CustomStore<Messages, Events, Records, State, Declared, Memory>,
+      'create' | 'messages' | 'transparent'
+    >,
     AsyncDefinition<Async, Requests> {
+  /** If true, the nodes must have the members of {@link TransparentNode}. Default: false. */
+  readonly transparent?: Transparent;
   /** The fields of each message kind. Only an async plug-in may omit this. */
   readonly messages?: Messages;
   /** Starts a node. Called on every boot, after the records have been recovered. */
@@ -98,10 +110,16 @@ export interface StoreInput<
     host: StoreHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>> &
       ([Async] extends [true] ? AsyncHost<Requests> : unknown),
     options: CustomStoreOptions & OptionsOf<Declared>,
-  ): Created<StoreNode<MessageOf<Messages>, State, OperationResult>, State, Async, Requests>;
+  ): Created<
+    StoreNode<MessageOf<Messages>, State, OperationResult>,
+    State,
+    Async,
+    Requests,
+    [Transparent] extends [true] ? TransparentNode : unknown
+  >;
 }
 
-const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), 'atomic', 'operations'];
+const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), 'atomic', 'transparent', 'operations'];
 const FIRST_NUMBER = 96;
 const OPERATIONS = ['create', 'read', 'update', 'put', 'delete', ...ATOMIC_OPERATIONS];
 
@@ -150,8 +168,19 @@ export function keyValueStore<
   Memory = unknown,
   Async extends boolean = false,
   Requests extends RequestDeclarations = RequestDeclarations,
+  Transparent extends boolean = false,
 >(
-  store: StoreInput<Messages, Events, Records, State, Declared, Memory, Async, Requests>,
+  store: StoreInput<
+    Messages,
+    Events,
+    Records,
+    State,
+    Declared,
+    Memory,
+    Async,
+    Requests,
+    Transparent
+  >,
 ): Omit<CustomStore<Messages, Events, Records, State, Declared, Memory>, 'invariants'> & {
   /** A test may call an invariant that needs only the nodes. */
   readonly invariants?: Readonly<Record<string, Invariant<State>>>;
@@ -181,9 +210,14 @@ export function adaptStore(
     reject('', 'is a membership protocol, not a store');
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
   const definition = convertStore(given as Members, origin);
-  const { operations } = definition.members;
+  const { operations, transparent = false } = definition.members;
+  if (typeof transparent !== 'boolean') reject('transparent', 'must be true or false');
   optional(list(oneOf(...OPERATIONS)))(operations, `${origin}: operations`);
-  const own = { isAtomic: atomic, operations: operations as AdaptedStore['operations'] };
+  const own = {
+    isAtomic: atomic,
+    isTransparent: transparent,
+    operations: operations as AdaptedStore['operations'],
+  };
   return { ...adaptPlugin('store', given, definition, path, protocols), ...own };
 }
 

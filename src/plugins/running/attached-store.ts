@@ -6,6 +6,8 @@ import type { ParameterValue } from '../../membership/core/parameters';
 /** A user-defined store that has passed validation. */
 export interface AdaptedStore extends AdaptedPlugin {
   readonly isAtomic: boolean;
+  /** Whether its nodes have the members of `TransparentNode`. */
+  readonly isTransparent: boolean;
   /** Undefined if the store does not list the operations that it serves. */
   readonly operations: readonly string[] | undefined;
 }

@@ -14,9 +14,18 @@ import type { Operation, OperationResponse } from '../../hash-table/messages/sto
 import { NO_VERSION } from '../../hash-table/data/record';
 import type { StoreOptions } from '../../hash-table/store/store-options';
 import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';
-import type { OperationResult, StoreHost, StoreNode } from './store-api';
+import type {
+  CustomStoreOptions,
+  OperationResult,
+  StoreHost,
+  StoreNode,
+  TransparentNode,
+} from './store-api';
 import { recordEvent } from '../../host/base/events';
 import { PluginRuntime } from './plugin-runtime';
+import { requireRecords, requireReplicas } from './transparent-node';
+import type { AdaptedStore } from './attached-store';
+import type { StoreStatus } from '../../hash-table/store/store';
 import { PluginView } from './plugin-view';
 import type { PropertyMonitor } from './property-monitor';
 
@@ -25,7 +34,10 @@ export class CustomStoreNode implements Reactor {
   /** Undefined if the store owns the node. */
   private readonly membership: Membership | undefined;
   private readonly ring: AutoRing;
-  private readonly store: PluginRuntime<StoreNode>;
+  private readonly store: PluginRuntime<StoreNode & TransparentNode>;
+  private readonly isTransparent: boolean;
+  private readonly nodes: readonly Address[];
+  private coordinating = 0;
   /** The view changes of this tick: whether each member is now in the view. */
   private readonly changes = new Map<Address, boolean>();
 
@@ -36,6 +48,8 @@ export class CustomStoreNode implements Reactor {
     views?: ViewStore,
   ) {
     this.settings = store!;
+    this.isTransparent = (monitor.plugin as AdaptedStore).isTransparent;
+    this.nodes = (monitor.options as CustomStoreOptions).nodes;
     this.ring = new AutoRing(host, ring.initial, () => {
       // A store that owns the node has made the changes itself.
       if (!monitor.plugin.ownsNode) this.reportChanges();
@@ -107,7 +121,58 @@ export class CustomStoreNode implements Reactor {
   }
 
   status(): NodeStatus {
-    return { members: memberNames(this.store.view), ring: this.ring.status() };
+    const status = { members: memberNames(this.store.view), ring: this.ring.status() };
+    return this.isTransparent ? { ...status, store: this.storeStatus() } : status;
+  }
+
+  /** Returns what a transparent store holds, or undefined while it is reading its disk. */
+  records(): Map<string, string | undefined> | undefined {
+    const { store } = this;
+    return store.node && store.look('stored', () => requireRecords(store.node!.stored()));
+  }
+
+  /** Whether the store is transparent, has been created, and has its own `replicasOf`. */
+  get placesKeys(): boolean {
+    return this.isTransparent && this.store.node?.replicasOf !== undefined;
+  }
+
+  /** Returns undefined unless the store places its keys itself. */
+  ownReplicasOf(key: string): Address[] | undefined {
+    const { store, nodes } = this;
+    if (!this.placesKeys) return undefined;
+    return store.look('replicasOf', () => requireReplicas(store.node!.replicasOf!(key), nodes));
+  }
+
+  get isRecovered(): boolean {
+    return this.store.node !== undefined;
+  }
+
+  /** Has a transparent store plant a record, in a handler of the current tick. */
+  plant(key: string, value: string | undefined): void {
+    const { host, store } = this;
+    const timer = new Timer('plant', () => {
+      if (store.node!.plant === undefined)
+        throw new TypeError('the step `plant` needs a store whose nodes have `plant(key, value)`');
+      store.afterHandler('plant', store.node!.plant(key, value));
+    });
+    host.setTimer(0, timer);
+  }
+
+  /** The figures that only the built-in store has are zero. */
+  private storeStatus(): StoreStatus {
+    const values = [...(this.records()?.values() ?? [])];
+    const tombstones = values.filter((value) => value === undefined).length;
+    return {
+      isRecovered: this.isRecovered,
+      keys: values.length - tombstones,
+      tombstones,
+      operations: this.coordinating,
+      expiring: 0,
+      tombstoneBytes: 0,
+      memory: { usedBytes: 0, maxBytes: undefined },
+      droppedHints: 0,
+      isRebuilding: false,
+    };
   }
 
   inspect(): unknown {
@@ -131,9 +196,11 @@ export class CustomStoreNode implements Reactor {
       options: request.options,
     });
     let hasResponded = false;
+    this.coordinating++;
     const respond = (result: OperationResult, value?: string) => {
       if (hasResponded) throw new Error(`respond was called twice for one ${fields.operation}`);
       hasResponded = true;
+      this.coordinating--;
       const ended = { ...resultFieldsOf(operation, result, value), version: NO_VERSION };
       recordEvent(host, { kind: 'completed', ...fields, ...ended, replaced: undefined });
       if (client === undefined) return;

@@ -55,7 +55,7 @@ export class PluginRuntime<Extra = unknown> {
   private fileSteps: Map<DiskToken, () => void> | undefined;
 
   constructor(
-    protected readonly host: Host,
+    protected host: Host,
     protected readonly monitor: PropertyMonitor,
     readonly view: View,
   ) {
@@ -132,8 +132,25 @@ export class PluginRuntime<Extra = unknown> {
     return this.node?.inspect?.();
   }
 
+  /** Calls a member that must not change the run, because some runs call it more often than others. */
+  look<T>(member: string, call: () => T): T {
+    const { host } = this;
+    const reject = () => {
+      throw new TypeError(`\`${member}\` must only read; it sent, recorded or scheduled something`);
+    };
+    const clocks = { monotonicNow: () => host.monotonicNow(), wallNow: () => host.wallNow() };
+    const effects = { send: reject, setTimer: reject, cancel: reject, record: reject };
+    this.host = { ...clocks, ...effects, random: { below: reject } } as unknown as Host;
+    try {
+      return call();
+    } finally {
+      this.host = host;
+    }
+  }
+
   afterHandler(handler: string, returned: unknown): void {
     requireSynchronous(handler, returned);
+    this.monitor.onHandled?.(this.self, handler);
     for (const violation of this.monitor.update(this.self, this.node!)) this.host.record(violation);
   }
 

@@ -39,6 +39,8 @@ export class PropertyMonitor implements ViewStore {
   readonly unreached: Map<string, Property>;
   onReached: ((name: string) => void) | undefined;
   onTimerSet: ((delayTicks: number) => void) | undefined;
+  /** Called after each handler of a node, with its name. */
+  onHandled: ((node: Address, handler: string) => void) | undefined;
   /** Called with each new state, after the invariants have seen it. */
   onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
   /** Undefined if the plug-in has no actions. */

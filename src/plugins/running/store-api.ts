@@ -75,7 +75,7 @@ export interface StoreHost<
 > extends PluginHost<M, E, R> {
   /**
    * Returns the members that should store a key, primary first. The course's tests, and faults that
-   * target a key's replicas, assume this placement.
+   * target a key's replicas, assume this placement, unless a transparent store has its own.
    */
   replicasOf(key: string): Address[];
   /**
@@ -109,6 +109,29 @@ export interface StoreNode<
   onOperation(operation: StoreOperation, respond: Respond<Result>): void;
   /** Called after the view has changed. `members` and `replicasOf` already reflect the change. */
   onMembershipChange?(change: MembershipChange): void;
+}
+
+/**
+ * The members through which a store with `transparent: true` shows its data. ringsim then checks its
+ * stabilization, and tests can look into it as they do into the built-in store.
+ */
+export interface TransparentNode {
+  /**
+   * Returns the node's keys, each with the value that a client wrote, or with undefined for a
+   * tombstone. It must be synchronous, and change nothing.
+   */
+  stored(): Iterable<readonly [key: string, value: string | undefined]>;
+  /**
+   * Stores a version of a key that is newer than all others, on this node only. The step `plant`
+   * needs it.
+   * @param value undefined for a tombstone
+   */
+  plant?(key: string, value: string | undefined): void;
+  /**
+   * Returns a key's replicas in this node's view, primary first, if the store does not place its keys
+   * with `host.replicasOf`. It must be synchronous, and change nothing.
+   */
+  replicasOf?(key: string): readonly Address[];
 }
 
 /** A `Property` that needs only the states of the nodes. */

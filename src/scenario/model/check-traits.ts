@@ -4,9 +4,9 @@ import type { CheckOptions } from '../generated/validators';
 
 /**
  * What a check reads: aggregate counts, every node's membership view, the ring, the internals of the
- * built-in store, or only what clients observe, which a custom store also shows.
+ * built-in store, the records that a transparent store also shows, or only what clients observe, which a custom store also shows.
  */
-type Input = 'counts' | 'views' | 'ring' | 'replicas' | 'clients';
+type Input = 'counts' | 'views' | 'ring' | 'replicas' | 'records' | 'clients';
 
 /**
  * `safety` holds at all times, and `convergence` once the cluster has recovered from all faults. No
@@ -49,13 +49,14 @@ export const CHECK_TRAITS = {
   // Ring states spread only among the members of each other's views.
   ringChangesFinish: row('ring', 'convergence', 'cause', ['readmission']),
   healthyQuorumServes: row('replicas', 'safety', 'effect', []),
-  replicated: row('replicas', 'convergence', 'cause', ['antiEntropy']),
+  replicated: row('records', 'convergence', 'cause', ['antiEntropy']),
+  stabilizes: row('records', 'convergence', 'cause', ['readmission']),
   acknowledgedWritesSurvive: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
   noLostUpdates: row('replicas', 'safety', 'effect', ['plainWrites']),
   deletesStayDeleted: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
   readsWereWritten: row('clients', 'safety', 'effect', ['plainWrites']),
   writesReachQuorum: row('replicas', 'safety', 'effect', ['plainWrites']),
-  replicasAgree: row('replicas', 'convergence', 'cause', ['antiEntropy']),
+  replicasAgree: row('records', 'convergence', 'cause', ['antiEntropy']),
   goesQuiet: row('replicas', 'convergence', 'effect', ['readmission']),
   readsAreMonotone: row('replicas', 'safety', 'effect', ['freshReads']),
   linearizable: row('clients', 'safety', 'effect', ['singleValue', 'freshReads']),

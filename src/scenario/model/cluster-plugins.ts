@@ -77,6 +77,17 @@ export function hasPluginDisk(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ usesDisk }) => usesDisk);
 }
 
+export function isTransparent({ customStore }: Pick<Selection, 'customStore'>): boolean {
+  return storeBehind(customStore)?.isTransparent === true;
+}
+
+/** Whether ringsim can see what the nodes store. */
+export function showsRecords(cluster: Pick<Cluster, 'store' | 'customStore'>): boolean {
+  return (
+    cluster.store !== undefined && (cluster.customStore === undefined || isTransparent(cluster))
+  );
+}
+
 /** Whether clients may send an operation to the cluster's store. */
 export function serves({ customStore }: Selection, operation: string): boolean {
   return storeBehind(customStore)?.operations?.includes(operation) !== false;

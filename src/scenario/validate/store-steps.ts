@@ -1,22 +1,24 @@
-/** Validates the fault steps that look inside the built-in store. */
+/** Validates the fault steps that look inside a store. */
 
 import type { ErrorLocation } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import type { StoreOptions } from '../../hash-table/store/store-options';
+import type { StoreReference } from '../../plugins/running/attached-store';
+import { isTransparent } from '../model/cluster-plugins';
 import type { ActionWith } from '../model/fault-traits';
 import { requireKeyAndValue } from './operations';
 
 interface Store {
   readonly store?: StoreOptions | undefined;
-  readonly customStore?: object | undefined;
+  readonly customStore?: StoreReference | undefined;
 }
 
 export function requireDataStep(place: ErrorLocation, step: ActionWith<'data'>, of: Store): void {
   const instead =
     'plant' in step
-      ? 'cut the links to the other replicas, and write the key'
+      ? 'give it `transparent: true`, and its nodes `plant(key, value)`'
       : 'cut and heal a link to start its own repair';
-  requireBuiltInStore(place, of, instead);
+  if (!('plant' in step && isTransparent(of))) requireBuiltInStore(place, of, instead);
   if ('repair' in step) {
     if (of.store!.antiEntropy !== undefined) return;
     throw new InputError(place, '`repair` needs `antiEntropy: {}` under `replication`');

@@ -9,7 +9,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { triggersOf } from './cluster/overload';
 import { promisesAvailability, type RunShape } from './cluster/run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
-import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
+import { guaranteedChecks, selectChecks, unconditionalChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
 import { hasBuiltInInvariants, hasPlugins, runsOnlyPlugin } from '../../scenario/model/under-test';
 
@@ -20,7 +20,7 @@ import { hasBuiltInInvariants, hasPlugins, runsOnlyPlugin } from '../../scenario
 export function checksOf(scenario: Scenario): Expectation[] {
   const goals = scenario.expect.filter(({ check }) => check === 'sometimes');
   const own = scenario.expect.filter((each) => each.check !== 'sometimes');
-  const store = isSafe(scenario) ? guaranteedChecks(scenario) : [];
+  const store = storeChecks(scenario);
   if (isSafe(scenario) && hasBuiltInInvariants(scenario.cluster))
     store.push({ check: 'invariants' });
   const implied: Expectation[] =
@@ -91,6 +91,17 @@ export function isDecidedUnderFaults(
 ): boolean {
   if (listed.check === 'recovers') return triggersOf(written, named).length > 0;
   return !isExempt(listed, written) || isRequiredUnderFaults(listed) === true;
+}
+
+function storeChecks(scenario: Scenario): Expectation[] {
+  const guaranteed = isSafe(scenario) ? guaranteedChecks(scenario) : [];
+  const has = (name: string) => guaranteed.some(({ check }) => check === name);
+  // `replicated` requires more than `stabilizes`, and neither holds while nodes cannot talk.
+  const isStabilizationIdle = has('replicated') || lastingFaultsOf(scenario).separatesNodes;
+  const others = unconditionalChecks(scenario).filter(
+    ({ check }) => !has(check) && !(check === 'stabilizes' && isStabilizationIdle),
+  );
+  return [...guaranteed, ...others];
 }
 
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */

@@ -51,6 +51,7 @@ import {
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
 import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
+import { generateRingRun, type RingRunType } from './ring/ring-run';
 import { generateProgramFaults, type ProgramFaults } from './programs/program-faults';
 
 export interface GenerateOptions {
@@ -142,6 +143,29 @@ export function generate(
   const isUnlimited =
     number % CPU_CYCLE === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance));
   return generateFor(isUnlimited ? withoutCpu(scenario) : scenario);
+}
+
+/** Returns undefined if the scenario leaves this type of run nothing to test. */
+export function generateForRing(
+  type: RingRunType,
+  written: Scenario,
+  seed: string,
+  { beyond = false, kinds }: GenerateOptions,
+): GeneratedScenario | undefined {
+  const random = new RandomRoot(seed);
+  const toleranceOf = (each: Scenario) =>
+    beyond ? unlimitedTolerance(each) : faultToleranceOf(each, kinds);
+  const planned = generateRingRun(
+    type,
+    withFileOrder(written, random),
+    random,
+    toleranceOf,
+    beyond || kinds !== undefined,
+  );
+  if (planned === undefined) return undefined;
+  const workTicks = planned.durationTicks;
+  const scenario = { ...planned, durationTicks: workTicks + convergenceTicksOf(planned) };
+  return { scenario, kinds: new Map(), deferred: [], shape: 'recovery', workTicks };
 }
 
 function generateForCluster(

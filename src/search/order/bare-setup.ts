@@ -104,6 +104,7 @@ export class BareSetup {
     const recorder: AdaptedStore = {
       ...(this.plugin as AdaptedStore),
       path: undefined,
+      isTransparent: false,
       invariants: none,
       eventually: none,
       sometimes: none,

@@ -68,6 +68,8 @@ export function scheduleSourceOf(
 function testsPlugin({ check }: Expectation, { cluster }: Scenario): boolean {
   if (CHECK_TRAITS[check].reads === 'views')
     return customProtocolOf(cluster.membership) !== undefined;
+  // A schedule is too short for stabilization, and looks would only slow it down.
+  if (check === 'stabilizes') return false;
   return needsStore(check) ? cluster.customStore !== undefined : check !== 'sometimes';
 }
 

@@ -59,6 +59,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   oneRingPerEpoch: [RING, 'ring changes', RING + REMOVAL],
   ringChangesFinish: [RING, 'ring changes', RING + REMOVAL],
   replicated: [IDLE, 'key', WRITTEN],
+  stabilizes: [IDLE, 'key', WRITTEN],
   replicasAgree: [IDLE, 'key', WRITTEN],
   acknowledgedWritesSurvive: [WRITTEN, 'read', READ],
   noLostUpdates: [WRITTEN, 'read', READ],

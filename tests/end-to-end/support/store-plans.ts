@@ -325,7 +325,7 @@ const keys = Array.from({ length: KEYS }, (_, i) => `k${i + 1}`);
  * budget.
  */
 export function violatedGuarantees(scenario: Scenario, seed: string): string[] | undefined {
-  const folds = new SinkRegistry(scenario.cluster);
+  const folds = new SinkRegistry(scenario);
   const judges = scenario.expect.map((expectation) =>
     createEvaluator(expectation, scenario, folds),
   );

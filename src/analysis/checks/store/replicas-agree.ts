@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../../host/base/address';
-import { covers, isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
+import { isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { ReplicaTracker } from '../../state/replica-tracker';
 import { formatNodeList } from '../format-nodes';
@@ -59,12 +59,18 @@ export const findOldDisagreement: FindLag = (copies, key, due) => {
   return findDisagreements(copies, key).find(({ code }) =>
     code === 'strayCopy'
       ? copies.nodesStoring(key).some(isStray)
-      : [...due.held.values()].some((old) => isSplitBy(old, versions, purged)),
+      : [...due.held.values()].some((old) => isSplitBy(copies, old, versions, purged)),
   );
 };
 
 /** Whether some replicas have a version and others lack it, other than by having purged it. */
-function isSplitBy(old: Version, versions: readonly Version[], purged: Version): boolean {
+function isSplitBy(
+  copies: ReplicaTracker,
+  old: Version,
+  versions: readonly Version[],
+  purged: Version,
+): boolean {
+  const covers = copies.covers.bind(copies);
   const isOutdated = versions.some((each) => each !== NO_VERSION && !covers(each, purged));
   const lacks = (each: Version) => !covers(each === NO_VERSION && !isOutdated ? purged : each, old);
   return versions.some((each) => covers(each, old)) && versions.some(lacks);

@@ -3,6 +3,7 @@
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { boundsLines } from '../../../search/bounds';
+import { checkedLines, uncheckedDataLines } from '../../../search/checked';
 import { unusedCatches } from '../../../search/code-coverage';
 import type { FailureGroup } from '../../../search/outcomes';
 import { formatShare } from '../../../search/summary';
@@ -93,7 +94,7 @@ export class SearchPrinter {
   /** @param next the suggested next step, printed after the verdict */
   async printRest(report: Report, next: string): Promise<void> {
     const { search, missing, directory } = this.context;
-    const { tickMicros } = firstScenarioOf(this.context);
+    const scenario = firstScenarioOf(this.context);
     const { found, summary } = report;
     const { runs, failures, coverage } = found;
     const { undecided, goalLines, knownLines, notes } = summary;
@@ -117,13 +118,17 @@ export class SearchPrinter {
           ...notes,
           ...coverageLines(coverage),
           ...programLines(found, search.seeds.first),
-          ...boundsLines(found.bounds, tickMicros),
+          ...boundsLines(found.bounds, scenario.tickMicros),
         ])
       printProse(escapeControlCharacters(line));
     for (const line of hasFailed ? [] : goalLines) printLine(escapeControlCharacters(line));
     for (const line of knownLines) printProse(escapeControlCharacters(line));
     for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
+    const hasPassed = summary.result === 'pass' && runs > 0;
+    if (hasPassed) for (const line of checkedLines(found)) printProse(line);
     await printVerdict(report, answer?.faults && describeNeeded(answer), next);
+    if (hasPassed)
+      for (const line of uncheckedDataLines(found, scenario, search.faults)) printProse(line);
   }
 
   private beginFailure({ found }: Report, index: number): void {

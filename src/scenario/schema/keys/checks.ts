@@ -135,6 +135,9 @@ export const CHECKS = {
   writesReachQuorum: check(
     'A write is acknowledged only after a quorum of distinct nodes has stored it.',
   ),
+  stabilizes: check(
+    'If all replicas of a key have held a write, then whenever the cluster has been quiet, each live replica holds that write or one that can outrank it. A purge, an expiry or a fault that takes down the last holder ends this obligation.',
+  ),
   replicasAgree: check(
     'At the end of the run, all live replicas of a key hold the same version, and no other live node holds the key.',
     {},

@@ -103,7 +103,7 @@ function sidesOf(targets: FaultTargets): [majority: Target, minority: Target] {
 }
 
 /** Gives each directed link a fault for its own subset of the store's message kinds. */
-function byLink(
+export function byLink(
   draw: Stream,
   { id, at, ticks }: Span,
   { nodes, storeMessages }: FaultTargets,

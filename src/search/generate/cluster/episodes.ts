@@ -44,32 +44,58 @@ export function withEpisodes(
   waves: readonly Period[],
   random: RandomRoot,
 ): Scenario['workload'] {
-  const { cluster, durationTicks, workload: written } = scenario;
+  const { durationTicks, workload: written } = scenario;
   if (waves.length === 0) return written;
   const workload = written as Required<Script>;
   const { mix, ttlTicks, firstTick } = workload.clients;
-  const draw = random.stream('search: episodes');
-  const operations = [...workload.operations];
-  const taken = new Set(operations.flatMap(({ id, key }) => [id.split('.')[0], key]));
+  const taken = new Set(workload.operations.flatMap(({ id, key }) => [id.split('.')[0], key]));
   // A short scenario gets fewer, so that its other runs keep most of the time.
   const count = Math.min(EPISODES, durationTicks / roundTripTicksOf(scenario));
   const perWave = Math.min(EPISODES_PER_WAVE_MAX, Math.floor(count / waves.length));
+  const episodes = episodesOf(scenario, waves, random.stream('search: episodes'), {
+    mix,
+    ttlTicks,
+    firstTick,
+    taken,
+    perWave,
+  });
+  return { ...workload, operations: [...workload.operations, ...episodes] };
+}
+
+interface EpisodeOptions extends Pick<ClientsOptions, 'mix'> {
+  readonly ttlTicks?: number | undefined;
+  readonly firstTick?: number;
+  /** The keys and IDs that are in use. */
+  readonly taken?: ReadonlySet<string | undefined>;
+  readonly perWave: number;
+  /** Decides for each episode whether its operations all start in one tick. */
+  readonly isSimultaneous?: () => boolean;
+}
+
+export function episodesOf(
+  { cluster }: Scenario,
+  waves: readonly Period[],
+  draw: Stream,
+  { mix, ttlTicks, firstTick = 0, taken, perWave, isSimultaneous }: EpisodeOptions,
+): OperationStep[] {
+  const operations: OperationStep[] = [];
   const coordinatorsOf = coordinatorChooser(draw, cluster);
   let number = 0;
   for (const wave of waves) {
     const choices = choicesOf(draw, mix);
-    const gapTicks = logUniform(draw, Math.ceil(wave.ticks / 32), Math.ceil(wave.ticks / 6));
+    const waveGapTicks = logUniform(draw, Math.ceil(wave.ticks / 32), Math.ceil(wave.ticks / 6));
     for (let i = 0; i < perWave; i++) {
       const key = `e${++number}`;
-      if (taken.has(key)) continue;
+      if (taken?.has(key) === true) continue;
       const at = wave.at + draw.integer(1, Math.ceil(wave.ticks / 3));
       // A store need not be ready before the scenario's clients start.
       if (at < firstTick) continue;
       const coordinators = coordinatorsOf(key);
+      const gapTicks = isSimultaneous?.() === true ? 0 : waveGapTicks;
       operations.push(...episode(draw, { key, coordinators, at, gapTicks, choices, ttlTicks }));
     }
   }
-  return { ...workload, operations };
+  return operations;
 }
 
 /** Picks the operations of a wave. With few kinds, a particular sequence of them is more likely. */
@@ -122,7 +148,7 @@ function episode(
   let expected = '';
   return Array.from({ length: draw.integer(OPERATIONS.min, OPERATIONS.max) }, (_, i) => {
     const operation = i === 0 ? first : oneOf(draw, choices);
-    if (i > 0) at += draw.integer(1, gapTicks);
+    if (i > 0 && gapTicks > 0) at += draw.integer(1, gapTicks);
     const coordinator = coordinators[i % coordinators.length];
     const step = {
       id: `${key}.${i + 1}`,

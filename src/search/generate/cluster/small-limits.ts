@@ -93,7 +93,7 @@ function withCopyOnWrite(scenario: Scenario, random: RandomRoot): Scenario {
  * Scales down all membership intervals by one factor, until `DETECTIONS` failure detections fit
  * into the run or the round-trip time allows no more. Shorter intervals would only add messages.
  */
-function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenario {
+export function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenario {
   const { membership, nodes } = scenario.cluster;
   const answerTicks = ['probeTimeoutTicks', 'periodTicks']
     .map((name) => Number(parameterOf(membership, name) ?? 0))

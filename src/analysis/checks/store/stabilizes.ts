@@ -1,0 +1,191 @@
+/**
+ * Checks stabilization: whenever the cluster has been quiet, every live replica holds what it is owed.
+ * Quorums hide a missing copy until the next failure, so this check looks at the replicas.
+ */
+
+import { quoteValue } from '../../../common/quote-value';
+import type { RunRecord } from '../../../history/run';
+import {
+  pass,
+  type PendingProblem,
+  type RawVerdict,
+  reportPendingProblems,
+} from '../../../history/verdict';
+import { type Address, isClient, nodeName } from '../../../host/base/address';
+import { type EventSink, type EventView, hasKind } from '../../../host/base/events';
+import { isHealable } from '../../../scenario/model/fault-traits';
+import type { Scenario } from '../../../scenario/model/scenario';
+import {
+  antiEntropyCycleTicks,
+  mergeTicksOf,
+  ringBackoffTicks,
+  settleTicksOf,
+} from '../../measures/settle-time';
+import { faultTimeline } from '../../state/fault-timeline';
+import { OwedCopies } from '../../state/owed-copies';
+import { UnnoticedRestarts } from '../../state/unnoticed-restarts';
+import { ConflictOutcomes } from '../../trackers/conflict-outcomes';
+import { formatNodeList } from '../format-nodes';
+import { lossTicksOf } from '../last-fault';
+import { Tally } from '../violations';
+
+const CHECK = 'stabilizes';
+const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
+const DISTURBANCES = [
+  ...(['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const),
+  ...(['recovered', 'ringChanged'] as const),
+];
+
+/** A problem, with the tick at which it was found. */
+export type Shortage = Omit<PendingProblem, 'decidedAt'> & { readonly tick: number };
+
+export class Stabilizes implements EventSink {
+  readonly kinds;
+  readonly owed: OwedCopies;
+  readonly conflicts: ConflictOutcomes;
+  private readonly restarts: UnnoticedRestarts;
+  private readonly settleTicks: number;
+  private readonly mergeTicks: number;
+  /** The extra time for an operator-managed ring to agree on a change. */
+  private readonly ringTicks: number;
+  private lastDisturbance = 0;
+  private lastViewChange = 0;
+  /** The first problem of each key in each quiet period that has had one. A fault may have excused it. */
+  private readonly found: Map<string, Shortage>[] = [];
+  /** Undefined until the latest quiet period has been judged. */
+  private current: Map<string, Shortage> | undefined;
+
+  constructor(scenario: Scenario) {
+    this.owed = new OwedCopies(scenario);
+    this.conflicts = new ConflictOutcomes(this.owed.copies);
+    this.restarts = new UnnoticedRestarts(scenario.cluster);
+    this.settleTicks = settleTicksOf(scenario);
+    this.mergeTicks = mergeTicksOf(scenario);
+    const isAuto = scenario.cluster.ring.policy === 'auto';
+    this.ringTicks = isAuto ? 0 : ringBackoffTicks(scenario) + antiEntropyCycleTicks(scenario);
+    this.kinds = [...new Set([...this.owed.kinds, ...DISTURBANCES, ...VIEW_CHANGES])];
+  }
+
+  on(event: EventView): void {
+    const { owed } = this;
+    const { time } = event;
+    const isQuiet = time >= this.deadline;
+    // A later write or fault may repair a key by accident, so it is judged before each of them.
+    if (isQuiet && this.current === undefined) {
+      this.found.push((this.current = new Map()));
+      this.judge(owed.writes.keys(), time - 1);
+    }
+    if (hasKind(event, owed.kinds)) owed.on(event);
+    this.conflicts.on(event);
+    this.restarts.on(event);
+    if (hasKind(event, VIEW_CHANGES)) this.lastViewChange = time;
+    else if (hasKind(event, DISTURBANCES) && !isClient(event.node)) this.lastDisturbance = time;
+    if (time < this.deadline) this.current = undefined;
+    else if (hasKind(event, owed.kinds))
+      this.judge(
+        owed.changed.map(({ key }) => key),
+        time,
+      );
+  }
+
+  verdict(run: RunRecord, now: number): RawVerdict {
+    const { owed } = this;
+    const tally = new Tally();
+    const isFaulty = faultyTicksOf(run, this.settleTicks);
+    const earlier = this.found
+      .flatMap((period) => [...period.values()])
+      .filter(({ tick }) => !isFaulty(tick));
+    const reported = new Set(earlier.map(({ key }) => key));
+    const decidedAt = isFaulty(now - 1) ? Infinity : this.deadline + 1;
+    const problems: PendingProblem[] = earlier.map((each) => ({ ...each, decidedAt: 0 }));
+    for (const key of owed.writes.keys()) {
+      const shortage = reported.has(key) ? undefined : this.shortageOf(key, now - 1, tally);
+      if (shortage !== undefined) problems.push({ ...shortage, decidedAt });
+    }
+    for (const conflict of this.conflicts.disagreements(now - 1)) {
+      const due = Math.max(decidedAt, conflict.since + this.settleTicks + 1);
+      problems.push({ ...conflict, decidedAt: due });
+    }
+    const foreign = owed.copies.firstForeignValue;
+    if (foreign !== undefined) {
+      const { node, key, value, event } = foreign;
+      const found = `${nodeName(node)} stores ${quoteValue(value)} under ${quoteValue(key)}`;
+      const description = `${found}, which no client wrote; \`stored\` must return keys and values as clients wrote them`;
+      problems.unshift({ code: 'neverWritten', key, description, event, decidedAt: 0 });
+    }
+    tally.examined += owed.writes.size;
+    const verdict =
+      problems.length === 0
+        ? pass(CHECK, `no replica lacks a key that all replicas had (${tally.examined} checked)`)
+        : reportPendingProblems(CHECK, now, problems);
+    // Unlike a run that is too short, a fault that never ends leaves nothing to explain.
+    const isExcused = verdict.verdict === 'unknown' && decidedAt === Infinity;
+    const reason = `${verdict.reason}, but a fault has not ended`;
+    const what = 'keys to check: no key has been on all of its replicas';
+    return tally.conclude(isExcused ? { ...verdict, reason, evidence: [] } : verdict, what);
+  }
+
+  /** The settle time covers the detection of a fault. After that, half of it remains for the copies. */
+  private get deadline(): number {
+    const { settleTicks, ringTicks } = this;
+    const mergeTicks = this.owed.copies.hasDiverged ? this.mergeTicks : 0;
+    const afterFault = this.lastDisturbance + settleTicks + mergeTicks;
+    return Math.max(afterFault, this.lastViewChange + Math.ceil(settleTicks / 2)) + ringTicks;
+  }
+
+  private judge(keys: Iterable<string>, tick: number): void {
+    const current = this.current!;
+    for (const key of keys) {
+      const shortage = current.has(key) ? undefined : this.shortageOf(key, tick);
+      if (shortage !== undefined) current.set(key, shortage);
+    }
+  }
+
+  /** Returns the replicas that lack a key, and that no exemption covers. */
+  lackingReplicas(key: string, tick: number, tally?: Tally): Address[] {
+    const { owed, restarts } = this;
+    const lacking = owed.lacking(key, tick);
+    if (lacking.length === 0) return lacking;
+    const { ring } = owed.copies.placement;
+    if (ring.isMoving || ring.current.owners.some(({ address }) => !owed.copies.up.has(address))) {
+      tally?.excuse('while the ring waited for an owner');
+      return [];
+    }
+    const holders = owed.holders(key);
+    const known = lacking.filter((node) => !restarts.isUnnoticed(node, holders));
+    if (known.length === 0) tally?.excuse('after a restart that the protocol did not report');
+    return known;
+  }
+
+  private shortageOf(key: string, tick: number, tally?: Tally): Shortage | undefined {
+    const { owed } = this;
+    const lacking = this.lackingReplicas(key, tick, tally);
+    if (lacking.length === 0) return undefined;
+    const { held } = owed.copies.keys.get(key)!;
+    const holders = owed.holders(key);
+    const isOutdated = lacking.every((node) => held.has(node));
+    const [has, lacks] = lacking.length > 1 ? ['have', 'lack'] : ['has', 'lacks'];
+    const what = `${formatNodeList(lacking)} ${isOutdated ? `${has} an old version of` : lacks}`;
+    const others = `${formatNodeList(holders)} ${holders.length > 1 ? 'have' : 'has'}`;
+    const where = holders.length === 0 ? 'every holder has dropped' : others;
+    const code = holders.length === 0 ? 'dropped' : isOutdated ? 'oldCopy' : 'missingCopy';
+    const description = `${what} ${quoteValue(key)}, which ${where}`;
+    return { code, key, description, tick, event: owed.writes.get(key)!.event };
+  }
+}
+
+/** Returns a test of whether a fault of the links or of a node kept copies from being made at a tick. */
+function faultyTicksOf({ plan, scenario }: RunRecord, settleTicks: number) {
+  const periods = faultTimeline(plan.faults)
+    .filter(({ step }) => isHealable(step) || ('disk' in step && !('rot' in step)))
+    .map(({ step, endedBy }) => [step.at, endedBy?.at ?? Infinity] as const);
+  const [from = Infinity, to = Infinity] = lossTicksOf(scenario);
+  const { schedule } = scenario;
+  // Neither `network.loss` nor a schedule ends with an event, which would restart the deadline.
+  const silent = [[from, to], ...(schedule ? [[schedule.from, schedule.until ?? Infinity]] : [])];
+  const all = [
+    ...periods,
+    ...silent.map(([first, last]) => [first!, last! + settleTicks] as const),
+  ];
+  return (tick: number) => all.some(([first, last]) => tick >= first && tick <= last);
+}

@@ -1,0 +1,120 @@
+/**
+ * Tracks what stabilization owes. Once all replicas of a key have held a write, each of its live
+ * replicas is owed that write, or one that can outrank it. A purge ends the debt, and so does a fault
+ * that takes down or wipes the last live holder. A holder that drops the key by itself does not.
+ */
+
+import type { Address } from '../../host/base/address';
+import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
+import type { Version } from '../../host/stored-record';
+import { NO_VERSION } from '../../hash-table/data/record';
+import type { Scenario } from '../../scenario/model/scenario';
+import { earlyExpiryTicks } from '../trackers/early-expiry';
+import { type KeyReplication, ReplicaTracker } from './replica-tracker';
+
+/** A write that all replicas of its key have held. */
+export interface OwedWrite {
+  readonly version: Version;
+  /** When the replicas were found to hold it, the ID of the event before that, and who they were. */
+  readonly time: number;
+  readonly event: number;
+  readonly replicas: readonly Address[];
+  /** The key's `purged` at that time. */
+  readonly purged: Version;
+}
+
+/** The events by which a node can lose its records, or take them out of reach. */
+const LOSSES = ['started', 'crashed', 'stopped', 'recovered'] as const;
+
+export class OwedCopies implements EventSink {
+  readonly kinds: ReplicaTracker['kinds'];
+  readonly copies: ReplicaTracker;
+  readonly writes = new Map<string, OwedWrite>();
+  /** The keys that the latest event has changed. */
+  changed: KeyReplication[] = [];
+  /** The keys that have changed since the latest regular look. */
+  private readonly unsettled = new Set<KeyReplication>();
+  /** For each key that has had a TTL, the first tick at which a value may have expired. */
+  private readonly expiries = new Map<string, number>();
+
+  /** @param looks the looks into a transparent store at which a write can become owed */
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly looks: 'regular looks' | 'every look' = 'regular looks',
+  ) {
+    this.copies = ReplicaTracker.of(scenario);
+    this.copies.onUpdate = (state) => this.changed.push(state);
+    this.kinds = this.copies.kinds;
+  }
+
+  on(event: ViewFor<OwedCopies>): void {
+    const { copies, writes, unsettled } = this;
+    const isLoss = hasKind(event, LOSSES);
+    const held = isLoss ? copies.heldBy(event.node).filter((each) => this.isHeld(each)) : [];
+    if (this.changed.length > 0) this.changed = [];
+    copies.on(event);
+    for (const state of held) if (!this.isHeld(state)) writes.delete(state.key);
+    if (event.kind === 'invoked') this.noteTtl(event.data.key, event.time, event.data.options);
+    for (const state of this.changed) {
+      const owed = writes.get(state.key);
+      if (owed && state.purged !== owed.purged && copies.covers(state.purged, owed.version))
+        writes.delete(state.key);
+      unsettled.add(state);
+    }
+    const isLook = event.kind === 'looked' && (event.data.isRegular || this.looks === 'every look');
+    if (copies.order !== undefined && !isLook) return;
+    for (const state of unsettled) this.raise(state, event.time, event.id);
+    if (unsettled.size > 0) unsettled.clear();
+  }
+
+  /** Returns the live replicas that lack what they are owed of a key, in ascending order. */
+  lacking(key: string, now: number): Address[] {
+    const { copies } = this;
+    const owed = this.writes.get(key);
+    if (owed === undefined || now >= (this.expiries.get(key) ?? Infinity)) return [];
+    const { held } = copies.keys.get(key)!;
+    // A store that has no tombstones applies a delete by dropping the key.
+    const missing = copies.order?.tombstoneVersion(key) ?? NO_VERSION;
+    return copies
+      .liveReplicas(key)
+      .filter((node) => !copies.covers(held.get(node) ?? missing, owed.version));
+  }
+
+  /** Returns the live nodes that hold what is owed of a key, in ascending order. */
+  holders(key: string): Address[] {
+    const { copies } = this;
+    const owed = this.writes.get(key);
+    if (owed === undefined) return [];
+    const { held } = copies.keys.get(key)!;
+    return copies.nodesStoring(key).filter((node) => copies.covers(held.get(node)!, owed.version));
+  }
+
+  private isHeld({ key }: KeyReplication): boolean {
+    return this.holders(key).length > 0;
+  }
+
+  private noteTtl(key: string, time: number, options?: { readonly ttlTicks: number }): void {
+    if (!options?.ttlTicks) return;
+    const expiry = time + options.ttlTicks - earlyExpiryTicks(this.scenario);
+    this.expiries.set(key, Math.min(expiry, this.expiries.get(key) ?? Infinity));
+  }
+
+  /** Raises the debt to the lowest version that the key's replicas hold, if all of them hold one. */
+  private raise({ key, held, purged }: KeyReplication, time: number, event: number): void {
+    const { copies } = this;
+    const replicas = copies.replicasOf(key);
+    if (replicas.length === 0 || replicas.some((node) => !copies.up.has(node) || !held.has(node)))
+      return;
+    const before = this.writes.get(key)?.version ?? NO_VERSION;
+    const tombstone = copies.order?.tombstoneVersion(key);
+    const versions = replicas.map((node) => {
+      const version = held.get(node)!;
+      return version === tombstone
+        ? (copies.order!.firstDeleteAfter(key, before) ?? before)
+        : version;
+    });
+    const version = copies.lowestOf(versions);
+    if (version === undefined || copies.lowestOf([version, before]) === version) return;
+    this.writes.set(key, { version, time, event, replicas, purged });
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Finds replicas of a transparent store that have executed the same two writes, and kept different
+ * ones. The store's order of those writes then depends on their arrival, so no copy can repair them.
+ */
+
+import { quoteValue } from '../../common/quote-value';
+import type { PendingProblem } from '../../history/verdict';
+import { type Address, nodeName } from '../../host/base/address';
+import type { EventView } from '../../host/base/events';
+import type { Version } from '../../host/stored-record';
+import type { ReplicaTracker } from '../state/replica-tracker';
+
+/** The latest writes of a key that are remembered. Conflicts are between writes that are close. */
+const WRITES_MAX = 16;
+
+interface ExecutedWrite {
+  readonly value: string;
+  readonly version: Version;
+  /** A retry can have another version in the store, so only a write with one attempt has one rank. */
+  attempts: number;
+  /** The nodes that have executed it since they started, and the events that say so. */
+  readonly executions: Map<Address, { readonly event: number; readonly time: number }>;
+}
+
+export interface Disagreement extends Omit<PendingProblem, 'decidedAt'> {
+  readonly key: string;
+  /** When the last of the four executions happened. */
+  readonly since: number;
+  readonly nodes: readonly [Address, Address];
+  /** The value that each of the nodes has kept. */
+  readonly values: readonly [string, string];
+}
+
+export class ConflictOutcomes {
+  private readonly keys = new Map<string, ExecutedWrite[]>();
+
+  /** @param copies must see each event first */
+  constructor(private readonly copies: ReplicaTracker) {}
+
+  on(event: EventView): void {
+    const { order } = this.copies;
+    if (order === undefined) return;
+    const { kind, node, time, id, data } = event;
+    if (kind === 'started' && event.boot > 1)
+      for (const { executions } of [...this.keys.values()].flat()) executions.delete(node);
+    else if (kind === 'looked')
+      for (const { key, node: holder, isStored } of data.changes) {
+        if (!isStored)
+          for (const write of this.keys.get(key) ?? []) write.executions.delete(holder);
+      }
+    if ((kind !== 'invoked' && kind !== 'served') || data.operation !== 'put') return;
+    const { key, value } = data;
+    const writes = this.keys.get(key) ?? [];
+    const known = writes.find((write) => write.value === value);
+    if (kind === 'served') {
+      if (data.outcome === 'ok') known?.executions.set(node, { event: id, time });
+    } else if (known !== undefined) known.attempts++;
+    else {
+      const version = order.valueVersion(key, value)!;
+      const write = { value, version, attempts: 1, executions: new Map() };
+      this.keys.set(key, [...writes.slice(1 - WRITES_MAX), write]);
+    }
+  }
+
+  /** Returns at most one disagreement for each key. */
+  disagreements(tick: number): Disagreement[] {
+    return [...this.keys].flatMap(([key, writes]) => {
+      const { held } = this.copies.keys.get(key) ?? {};
+      const kept = this.copies.liveReplicas(key).flatMap((node) => {
+        const write = writes.find(({ version }) => version === held?.get(node));
+        return write?.attempts === 1 && write.executions.has(node) ? { node, write } : [];
+      });
+      for (const a of kept)
+        for (const b of kept) {
+          const executions = [a, b].flatMap(({ write }) =>
+            [a, b].flatMap(({ node }) => write.executions.get(node) ?? []),
+          );
+          if (a.write === b.write || executions.length < 4) continue;
+          const { event, time: since } = executions.sort((x, y) => x.event - y.event).at(-1)!;
+          const [first, second] = [a, b].map(
+            ({ node, write }) => `${nodeName(node)} kept ${quoteValue(write.value)}`,
+          );
+          const description = `of the same two writes of ${quoteValue(key)}, ${first!}, but ${second!}`;
+          const sides = {
+            nodes: [a.node, b.node],
+            values: [a.write.value, b.write.value],
+          } as const;
+          return { code: 'diverged', key, description, event, tick, since, ...sides };
+        }
+      return [];
+    });
+  }
+}

@@ -1,0 +1,54 @@
+/** Says what keeps a transparent store from being settled. */
+
+import { OwedCopies } from '../../analysis/state/owed-copies';
+import { UnnoticedRestarts } from '../../analysis/state/unnoticed-restarts';
+import type { Application } from '../../application/application';
+import { quoteValue } from '../../common/quote-value';
+import { nodeName } from '../../host/base/address';
+import { type EventSink, type EventView, hasKind } from '../../host/base/events';
+import type { Message } from '../../host/base/message';
+import { storeBehind } from '../../plugins/running/attached-store';
+import type { Scenario } from '../../scenario/model/scenario';
+
+export class PluginStoreWork implements EventSink {
+  readonly kinds;
+  private readonly owed: OwedCopies;
+  private readonly restarts: UnnoticedRestarts;
+  /** When a record, a view or an operation last changed. */
+  private lastChange = 0;
+
+  constructor(private readonly scenario: Scenario) {
+    this.owed = new OwedCopies(scenario, 'every look');
+    this.restarts = new UnnoticedRestarts(scenario.cluster);
+    this.kinds = [...this.owed.kinds, 'joined', 'returned', 'left'] as const;
+  }
+
+  on(event: EventView): void {
+    if (hasKind(event, this.owed.kinds)) this.owed.on(event);
+    this.restarts.on(event);
+    if (event.kind !== 'looked' || event.data.changes.length > 0) this.lastChange = event.time;
+  }
+
+  *unfinished({ kernel, observer }: Application): Generator<string> {
+    const { owed, restarts } = this;
+    const { store, customStore } = this.scenario.cluster;
+    for (const node of kernel.upNodes())
+      if (observer!.storeAt(node)?.isRecovered === false)
+        yield `${nodeName(node)} is reading its disk`;
+    for (const key of owed.writes.keys())
+      for (const node of owed.lacking(key, kernel.now)) {
+        if (restarts.isUnnoticed(node, owed.holders(key))) continue;
+        yield `${nodeName(node)} is a replica of ${quoteValue(key)}, but has not received it`;
+      }
+    // A store that keeps repairing may always have a message in flight.
+    if (kernel.now > this.lastChange + store!.operationTimeoutTicks) return;
+    const { messages } = storeBehind(customStore)!;
+    const found: string[] = [];
+    kernel.net.forEachUndelivered((from, to, content) => {
+      const kind = messages.fromWire(content as Message)?.kind;
+      if (kind !== undefined && kernel.isUp(to))
+        found.push(`a ${kind} message from ${nodeName(from)} to ${nodeName(to)} is on its way`);
+    });
+    yield* found;
+  }
+}

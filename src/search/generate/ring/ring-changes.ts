@@ -1,0 +1,225 @@
+/**
+ * The run that tests stabilization. It writes many keys, and then changes the ring a few times while
+ * copies are lost. Between the changes, it rewrites some keys, so that former replicas hold old versions.
+ */
+
+import { settleTicksOf } from '../../../analysis/measures/settle-time';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import type { Address } from '../../../host/base/address';
+import { noticeTicksOf, serves } from '../../../scenario/model/cluster-plugins';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { OperationStep } from '../../../scenario/parts/workload';
+import type { Stream } from '../../../simulation/random';
+import { isolating } from '../fault-kind';
+import { logUniform, oneOf, someOf } from '../random-choice';
+import { FRESH_READS, type RingPlan, type RingSetting } from './ring-run';
+
+/** Enough that any node has a few. More keys find a bug that depends on the size of a batch. */
+const KEY_COUNTS = [16, 48, 128];
+const CHANGES_MAX = 4;
+/** Without `partition`, a plug-in need survive only the loss of the course's scenarios. */
+const LOSS_RATES = { mild: [0.1], any: [0.1, 0.3, 0.6, 1] };
+
+/** The nodes of the cluster as the run goes on. */
+interface Nodes {
+  readonly running: Address[];
+  /** The nodes that have yet to join. */
+  readonly spare: Address[];
+  /** The running nodes that may stop permanently. */
+  readonly expendable: Address[];
+}
+
+interface Turn {
+  readonly id: string;
+  readonly at: number;
+  /** For a node that returns, how long it is away. */
+  readonly ticks: number;
+  readonly nodes: Nodes;
+  readonly draw: Stream;
+}
+
+interface Change {
+  readonly needs: readonly FaultKindName[];
+  readonly isTemporary?: true;
+  /** Whether the other nodes see only a join, or a failure and then a join. */
+  readonly isJoin?: true;
+  /** Returns undefined if no node is left to which the change can happen. */
+  readonly step: (turn: Turn) => FaultStep | undefined;
+}
+
+const CHANGES: Readonly<Record<string, Change>> = {
+  'lost node': {
+    needs: ['crash'],
+    step: (turn) => lasting(turn, (nodes) => ({ crash: { nodes } })),
+  },
+  'retired node': {
+    needs: ['crash', 'membership'],
+    step: (turn) => lasting(turn, (nodes) => ({ leave: { nodes } })),
+  },
+  'new node': {
+    needs: ['membership'],
+    isJoin: true,
+    step: ({ id, at, nodes }) => {
+      const node = nodes.spare.shift();
+      if (node === undefined) return undefined;
+      nodes.running.push(node);
+      return { id, at, start: { nodes: [node] } };
+    },
+  },
+  'restarted node': {
+    ...temporary(['restart'], ({ ticks }, nodes) => ({ crash: { nodes }, restartAfter: ticks })),
+    isJoin: true,
+  },
+  'replaced disk': temporary(['restart', 'disk-loss'], ({ ticks }, nodes) => ({
+    crash: { nodes },
+    restartAfter: ticks,
+    wipe: true,
+  })),
+  'returning node': temporary(['restart', 'membership'], ({ ticks }, nodes) => ({
+    leave: { nodes },
+    restartAfter: ticks,
+  })),
+  'isolated node': temporary(['partition'], ({ ticks, nodes }, [node]) => ({
+    partition: isolating(node!, nodes.running),
+    for: ticks,
+  })),
+  'split cluster': temporary(['partition'], ({ ticks, draw, nodes: { running } }) => {
+    const side = someOf(draw, running, Math.floor(running.length / 2));
+    const rest = running.filter((node) => !side.includes(node));
+    return { partition: [{ nodes: side }, { nodes: rest }], for: ticks };
+  }),
+  'paused node': temporary(['pause'], ({ ticks }, nodes) => ({ pause: { nodes }, for: ticks })),
+};
+
+export function ringChanges(setting: RingSetting): RingPlan | undefined {
+  const { scenario, random, targets, allows, allowsJoins } = setting;
+  const { cluster } = scenario;
+  const draw = random.stream('search: ring changes');
+  const nodes: Nodes = {
+    running: [...targets.nodes],
+    spare: [...cluster.later, cluster.nodes + 1],
+    expendable: [...targets.expendable],
+  };
+  const kinds = Object.entries(CHANGES).filter(
+    ([, { needs, isJoin }]) =>
+      (isJoin ? allowsJoins : allows)(...needs) && (targets.hasLog || !needs.includes('disk-loss')),
+  );
+  const noticeTicks = noticeTicksOf(scenario);
+  const settleTicks = settleTicksOf(scenario);
+  // A store that tolerates only lasting crashes is promised time to recover between them.
+  const mayOverlap = allows('restart') || allows('partition');
+  const mayBeBrief = allows('restart') || !allowsJoins('restart');
+  const rates = cluster.customStore && !allows('partition') ? LOSS_RATES.mild : LOSS_RATES.any;
+  const writer = new Writer(draw, targets.shortTicks, serves(cluster, 'delete'));
+  const faults: FaultStep[] = [];
+  let at = writer.writeAll(targets.firstTick);
+  let calmAt = at;
+  // If each write reaches all replicas, and each change has ended before the next, no read is stale.
+  let isOrderly = cluster.store!.replicas > 1;
+  for (let i = 1, count = draw.integer(1, CHANGES_MAX); i <= count; i++) {
+    // A short absence ends before the node is removed.
+    const ticks =
+      mayBeBrief && draw.below(3) === 0 ? logUniform(draw, 1, noticeTicks) : settleTicks;
+    const made = firstPossible(someOf(draw, kinds, kinds.length), i, { at, ticks, nodes, draw });
+    if (made === undefined) break;
+    const lastChange = at + (made.isTemporary ? ticks : 0);
+    faults.push(made.step);
+    calmAt = Math.max(calmAt, lastChange + 1);
+    if (made.isTemporary && ticks === settleTicks && draw.below(3) > 0) {
+      writer.rewriteSome(at + noticeTicks);
+      isOrderly = false;
+    }
+    if (allows('loss') && targets.storeMessages.length > 0 && draw.below(4) > 0) {
+      // Copies are sent once the change has been noticed, which takes up to `noticeTicks`.
+      const lossTicks = Math.ceil(1.2 * noticeTicks);
+      calmAt = Math.max(calmAt, lastChange + lossTicks);
+      faults.push({
+        id: `generated lost copies ${i}`,
+        at: lastChange,
+        link: { loss: oneOf(draw, rates) },
+        messages: targets.storeMessages,
+        for: lossTicks,
+      });
+    }
+    if (i === count) break;
+    const isEarly = mayOverlap && draw.below(4) === 0;
+    at = isEarly ? lastChange + logUniform(draw, 1, settleTicks) : calmAt + settleTicks + 1;
+    if (isEarly) isOrderly = false;
+    else at = writer.rewriteSome(at);
+  }
+  if (faults.length === 0) return undefined;
+  const endTick = Math.max(calmAt, writer.endTick) + 1;
+  return {
+    faults,
+    operations: writer.operations,
+    endTick,
+    quorumChecks: isOrderly ? FRESH_READS : [],
+  };
+}
+
+function firstPossible(
+  kinds: readonly (readonly [string, Change])[],
+  number: number,
+  turn: Omit<Turn, 'id'>,
+) {
+  for (const [name, { step, isTemporary }] of kinds) {
+    const made = step({ ...turn, id: `generated ${name} ${number}` });
+    if (made !== undefined) return { step: made, isTemporary };
+  }
+  return undefined;
+}
+
+function lasting({ id, at, nodes }: Turn, stop: (nodes: Address[]) => object) {
+  const node = nodes.expendable.shift();
+  if (node === undefined) return undefined;
+  nodes.running.splice(nodes.running.indexOf(node), 1);
+  return { id, at, ...stop([node]) } as FaultStep;
+}
+
+function temporary(
+  needs: Change['needs'],
+  action: (turn: Turn, nodes: Address[]) => object,
+): Change {
+  const step = (turn: Turn) => {
+    const { id, at, draw, nodes } = turn;
+    return { id, at, ...action(turn, [oneOf(draw, nodes.running)]) } as FaultStep;
+  };
+  return { needs, isTemporary: true, step };
+}
+
+/** Lists the run's writes. Each method returns the tick by which its writes have ended. */
+class Writer {
+  readonly operations: OperationStep[] = [];
+  endTick = 0;
+  private readonly keys: readonly string[];
+
+  constructor(
+    private readonly draw: Stream,
+    private readonly timeoutTicks: number,
+    private readonly mayDelete: boolean,
+  ) {
+    // Other names give other positions on the ring.
+    const first = draw.below(1000);
+    this.keys = Array.from({ length: oneOf(draw, KEY_COUNTS) }, (_, i) => `k${first + i}`);
+  }
+
+  writeAll(at: number): number {
+    return this.write(this.keys, at, false);
+  }
+
+  rewriteSome(at: number): number {
+    return this.write(someOf(this.draw, this.keys, this.keys.length / 2), at, this.mayDelete);
+  }
+
+  private write(keys: readonly string[], first: number, mayDelete: boolean): number {
+    const { operations, draw } = this;
+    for (const [i, key] of keys.entries()) {
+      const number = operations.length + 1;
+      const step = { id: `write ${number}`, at: first + i, key };
+      if (mayDelete && draw.below(4) === 0)
+        operations.push({ ...step, operation: 'delete', value: '' });
+      else operations.push({ ...step, operation: 'put', value: `v${number}` });
+    }
+    return (this.endTick = first + keys.length + this.timeoutTicks);
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Builds the runs that test a ring which follows the nodes' views. They have their own faults and
+ * operations, because the scenario's workload keeps overwriting keys, which repairs them by accident.
+ */
+
+import { settleTicksOf } from '../../../analysis/measures/settle-time';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import { customProtocolOf } from '../../../membership/protocols';
+import { storeBehind } from '../../../plugins/running/attached-store';
+import { CHECK_TRAITS } from '../../../scenario/model/check-traits';
+import { ownerOf, serves, showsRecords } from '../../../scenario/model/cluster-plugins';
+import type { Expectation } from '../../../scenario/model/expectation';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import { type Scenario, startingNodes, startTick } from '../../../scenario/model/scenario';
+import type { OperationStep } from '../../../scenario/parts/workload';
+import type { RandomRoot } from '../../../simulation/random';
+import { type FaultTolerance, hasOverlappingQuorums, isGuarantee } from '../../fault-tolerance';
+import { checksOf } from '../checks';
+import { faultTargetsOf, roundTripTicksOf } from '../cluster/fault-targets';
+import { withFastMembership } from '../cluster/small-limits';
+import type { FaultTargets } from '../fault-kind';
+
+/** What a type of ring run gets to work with. */
+export interface RingSetting {
+  /** The scenario as the user wrote it, with a faster failure detector. */
+  readonly scenario: Scenario;
+  readonly random: RandomRoot;
+  /** Its `firstTick` is the tick by which the ring has formed. */
+  readonly targets: FaultTargets;
+  readonly allows: (...kinds: FaultKindName[]) => boolean;
+  /** Whether nodes may join or return after their removal, which a store need not list as tolerated. */
+  readonly allowsJoins: (...kinds: FaultKindName[]) => boolean;
+}
+
+export interface RingPlan {
+  readonly faults: readonly FaultStep[];
+  readonly operations: readonly OperationStep[];
+  /** The tick by which all faults and operations have ended. */
+  readonly endTick: number;
+  /** The further checks that hold in this run, if the scenario's quorums overlap. */
+  readonly quorumChecks?: readonly Expectation[];
+}
+
+/** Returns undefined if the settings or the tolerated faults leave the run nothing to test. */
+export type RingRunType = (setting: RingSetting) => RingPlan | undefined;
+
+export const FRESH_READS: readonly Expectation[] = [
+  { check: 'acknowledgedWritesSurvive' },
+  { check: 'deletesStayDeleted' },
+];
+
+/** Larger clusters would take too long for the time that these runs simulate. */
+const NODES_MAX = 100;
+
+export function hasRingRuns(scenario: Scenario): boolean {
+  const { cluster, apps } = scenario;
+  const { length } = startingNodes(cluster);
+  return (
+    showsRecords(cluster) &&
+    cluster.ring.policy === 'auto' &&
+    ownerOf(cluster) === undefined &&
+    apps === undefined &&
+    cluster.cpu === undefined &&
+    length > 1 &&
+    cluster.nodes <= NODES_MAX &&
+    serves(cluster, 'put') &&
+    isGuarantee({ check: 'stabilizes' }, scenario)
+  );
+}
+
+/** Returns the run's scenario, which ends with its last fault or operation. */
+export function generateRingRun(
+  type: RingRunType,
+  written: Scenario,
+  random: RandomRoot,
+  toleranceOf: (scenario: Scenario) => FaultTolerance,
+  areKindsNamed: boolean,
+): Scenario | undefined {
+  const { loss: _loss, ...network } = written.network;
+  const { schedule: _schedule, rubric: _rubric, ...rest } = written;
+  // The other runs judge what the listed checks promise about the clients' results.
+  const expect = written.expect.filter(({ check }) => {
+    const { reads } = CHECK_TRAITS[check];
+    return check !== 'sometimes' && reads !== 'clients' && reads !== 'replicas';
+  });
+  const calm = { ...rest, network, faults: [], expect, expectFailure: [], rubric: undefined };
+  const scenario = withFastMembership(calm, roundTripTicksOf(calm));
+  const tolerance = toleranceOf(scenario);
+  const firstTick = startTick(scenario, scenario.cluster.nodes) + settleTicksOf(scenario);
+  const { customStore, membership } = scenario.cluster;
+  const isUndeclared = !areKindsNamed && storeBehind(customStore)?.tolerates === undefined;
+  const joinKinds = isUndeclared ? customProtocolOf(membership)?.tolerates : tolerance.kinds;
+  const plan = type({
+    scenario,
+    random,
+    targets: faultTargetsOf(scenario, random, tolerance, { firstTick, lastTick: Infinity }),
+    allows: (...kinds) => kinds.every((kind) => tolerance.kinds?.includes(kind) !== false),
+    allowsJoins: (...kinds) => kinds.every((kind) => joinKinds?.includes(kind) !== false),
+  });
+  if (plan === undefined) return undefined;
+  const { cluster } = scenario;
+  const newcomer = cluster.nodes + 1;
+  const grows = plan.faults.some(
+    (step) => 'start' in step && 'nodes' in step.start && step.start.nodes.includes(newcomer),
+  );
+  const planned: Scenario = {
+    ...scenario,
+    cluster: grows ? { ...cluster, nodes: newcomer, later: [...cluster.later, newcomer] } : cluster,
+    workload: { announcements: [], operations: plan.operations },
+    faults: plan.faults,
+    durationTicks: plan.endTick,
+  };
+  const checks = checksOf({ ...planned, faults: [] });
+  const { quorumChecks = [] } = hasOverlappingQuorums(scenario) ? plan : {};
+  const more = quorumChecks.filter(({ check }) => !checks.some((each) => each.check === check));
+  return { ...planned, expect: [...checks, ...more] };
+}
