@@ -1,7 +1,8 @@
 /**
  * A replicated hash table with quorums, a solution to the course's second assignment. The last
- * write wins. It ignores TTLs and never purges tombstones.
+ * write wins. It ignores TTLs, never purges tombstones, and keeps the keys that it no longer replicates.
  *
+ *     ringsim search examples/quorum-store.yaml --faults
  *     ringsim grade testcases/{create,delete,read,update}.conf --store examples/quorum-store.ts
  */
 
@@ -9,13 +10,13 @@ import { fields, keyValueStore } from 'ringsim';
 import type {
   Address,
   CustomStoreOptions,
-  MembershipChange,
   MessageOf,
   Respond,
   StoreHost,
   StoreNode,
   StoreOperation,
   StoreResult,
+  TransparentNode,
 } from 'ringsim';
 
 const text = fields.text(1024);
@@ -24,8 +25,9 @@ const entry = fields.struct({ state, value: text, time: fields.counter, writer: 
 const result = fields.oneOf<StoreResult>('ok', 'notFound', 'exists');
 const messages = {
   execute: { fields: { operation: fields.operation, time: fields.counter } },
-  executed: { fields: { time: fields.counter, result, entry } },
+  executed: { fields: { key: text, time: fields.counter, result, entry } },
   replicate: { fields: { key: text, entry } },
+  replicated: { fields: { key: text, entry } },
 };
 type Message = MessageOf<typeof messages>;
 type Reply = Extract<Message, { kind: 'executed' }>;
@@ -44,10 +46,12 @@ interface Pending {
   readonly replies: Map<Address, Reply>;
 }
 
-class QuorumStore implements StoreNode<Message> {
+class QuorumStore implements StoreNode<Message>, TransparentNode {
   private readonly entries = new Map<string, Entry>();
-  /** The replicas that each stored key had when it was last written or re-replicated. */
-  private readonly placements = new Map<string, Address[]>();
+  /** For each key, the replicas that have yet to confirm this node's entry. */
+  private readonly unconfirmed = new Map<string, Set<Address>>();
+  /** The reply to each write. Executed again, a duplicate could succeed where the original failed. */
+  private readonly replies = new Map<string, Reply>();
   private readonly pending = new Map<number, Pending>();
   /** The newest timestamp that this node has assigned. It also identifies the operation. */
   private time = 0;
@@ -56,13 +60,12 @@ class QuorumStore implements StoreNode<Message> {
     private readonly host: StoreHost<Message>,
     private readonly options: CustomStoreOptions,
   ) {
-    this.repair();
+    this.resendRegularly();
   }
 
   onOperation(operation: StoreOperation, respond: Respond): void {
     const { host, pending } = this;
-    // Scale the clock, so that the operations of one tick get distinct timestamps.
-    const time = (this.time = Math.max(this.time + 1, host.wallNow() * 1000));
+    const time = this.nextTime();
     pending.set(time, { operation, respond, replies: new Map() });
     for (const replica of host.replicasOf(operation.key))
       host.send(replica, { kind: 'execute', operation, time });
@@ -72,41 +75,80 @@ class QuorumStore implements StoreNode<Message> {
   }
 
   onMessage(from: Address, message: Message): void {
-    if (message.kind === 'execute') this.execute(from, message.operation, message.time);
+    if (message.kind === 'execute') this.onRequest(from, message.operation, message.time);
     else if (message.kind === 'executed') this.onReply(from, message);
-    else this.store(message.key, message.entry);
+    else if (message.kind === 'replicate') this.onCopy(from, message.key, message.entry);
+    else if (this.covers(message.entry, message.key))
+      this.unconfirmed.get(message.key)?.delete(from);
   }
 
-  /** Copies each key to the nodes that have become its replicas, or that lost it in a restart. */
-  onMembershipChange({ joined }: MembershipChange): void {
-    for (const [key, entry] of this.entries) {
-      const replicas = this.host.replicasOf(key);
-      const before = this.placements.get(key)!;
-      this.placements.set(key, replicas);
-      for (const replica of replicas) {
-        if (before.includes(replica) && !joined.includes(replica)) continue;
-        this.host.send(replica, { kind: 'replicate', key, entry });
-      }
-    }
+  /** Any replica may be new, or may have lost its keys in a restart. */
+  onMembershipChange(): void {
+    for (const key of this.entries.keys()) this.expectConfirmations(key);
+    this.sendCopies();
   }
 
   inspect(): unknown {
     return Object.fromEntries(this.entries);
   }
 
-  /** Periodically sends every key to its other replicas, because any message may have been lost. */
-  private repair(): void {
-    const { host } = this;
-    for (const [key, entry] of this.entries) {
-      const others = host.replicasOf(key).filter((replica) => replica !== host.self);
-      for (const replica of others) host.send(replica, { kind: 'replicate', key, entry });
-    }
-    host.setTimer(this.options.retryTicks, () => {
-      this.repair();
+  stored(): [string, string | undefined][] {
+    return Array.from(this.entries, ([key, { state, value }]) => [
+      key,
+      state === 'present' ? value : undefined,
+    ]);
+  }
+
+  plant(key: string, value: string | undefined): void {
+    const state = value === undefined ? 'absent' : 'present';
+    const version = { time: this.nextTime(), writer: this.host.self };
+    this.entries.set(key, { state, value: value ?? '', ...version });
+  }
+
+  /** Scales the clock, so that the operations of one tick get distinct timestamps. */
+  private nextTime(): number {
+    return (this.time = Math.max(this.time + 1, this.host.wallNow() * 1000));
+  }
+
+  /** Any copy or confirmation may be lost. */
+  private resendRegularly(): void {
+    this.sendCopies();
+    this.host.setTimer(this.options.retryTicks, () => {
+      this.resendRegularly();
     });
   }
 
-  private execute(coordinator: Address, operation: StoreOperation, time: number): void {
+  private sendCopies(): void {
+    for (const [key, replicas] of this.unconfirmed) {
+      if (replicas.size === 0) this.unconfirmed.delete(key);
+      for (const replica of replicas)
+        this.host.send(replica, { kind: 'replicate', key, entry: this.entries.get(key)! });
+    }
+  }
+
+  private expectConfirmations(key: string): void {
+    const { host } = this;
+    this.unconfirmed.set(key, new Set(host.replicasOf(key).filter((node) => node !== host.self)));
+  }
+
+  private onCopy(from: Address, key: string, entry: Entry): void {
+    this.store(key, entry);
+    this.host.send(from, { kind: 'replicated', key, entry });
+  }
+
+  /** Whether an entry is at least as new as this node's. */
+  private covers(entry: Entry, key: string): boolean {
+    return newest(entry, this.entries.get(key) ?? NOTHING) === entry;
+  }
+
+  private onRequest(coordinator: Address, operation: StoreOperation, time: number): void {
+    const id = `${coordinator} ${time} ${operation.key}`;
+    const reply = this.replies.get(id) ?? this.execute(coordinator, operation, time);
+    if (operation.type !== 'read') this.replies.set(id, reply);
+    this.host.send(coordinator, reply);
+  }
+
+  private execute(coordinator: Address, operation: StoreOperation, time: number): Reply {
     const { type, key, value } = operation;
     const entry = this.entries.get(key) ?? NOTHING;
     let result: StoreResult = 'ok';
@@ -117,17 +159,21 @@ class QuorumStore implements StoreNode<Message> {
       this.store(key, { state, value, time, writer: coordinator });
     }
     this.host.recordServed(operation, result, entry.value);
-    this.host.send(coordinator, { kind: 'executed', time, result, entry });
+    return { kind: 'executed', key, time, result, entry };
   }
 
+  /** Keeps the newer entry. Another replica may have missed it, so it is passed on. */
   private store(key: string, entry: Entry): void {
-    this.entries.set(key, newest(this.entries.get(key) ?? NOTHING, entry));
-    this.placements.set(key, this.host.replicasOf(key));
+    const old = this.entries.get(key) ?? NOTHING;
+    if (newest(old, entry) === old) return;
+    this.entries.set(key, entry);
+    this.expectConfirmations(key);
   }
 
   private onReply(from: Address, reply: Reply): void {
     const pending = this.pending.get(reply.time);
-    if (pending === undefined) return;
+    // After a restart and a step of the clock, an old reply can have the same timestamp.
+    if (pending?.operation.key !== reply.key) return;
     const { operation, respond } = pending;
     const replies = [...pending.replies.set(from, reply).values()];
     const isRead = operation.type === 'read';
@@ -144,6 +190,20 @@ class QuorumStore implements StoreNode<Message> {
 
 export default keyValueStore({
   name: 'quorum',
+  transparent: true,
+  tolerates: [
+    'loss',
+    'delay',
+    'duplicate',
+    'reorder',
+    'partition',
+    'pause',
+    'crash',
+    'restart',
+    'clock',
+    'membership',
+  ],
+  maxClockStepTicks: 60_000,
   messages,
   create: (host, options) => new QuorumStore(host, options),
 });

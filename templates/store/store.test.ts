@@ -2,25 +2,35 @@ import 'ringsim/jest';
 import { cluster, loadScenario, simulation } from 'ringsim';
 import store from './store';
 
+/** Time is virtual, so a long `duration` costs nothing. `settle` waits until the cluster is quiet. */
+function start(nodes: number) {
+  const scenario = cluster(
+    { nodes, duration: '10min', replication: { offerRetry: '1s' } },
+    { store },
+  );
+  return simulation(scenario, { strict: true }).settle();
+}
+
 test('a node reads a key that it created', () => {
-  const sim = simulation(cluster({ nodes: 5, store: true }, { store }));
-  sim.runUntil(100).node('n1').create('user:7', 'Ada');
-  const read = sim.runUntil(120).node('n1').read('user:7');
-  expect(sim.finish()).toHaveOutcome(read, { outcome: 'ok', value: 'Ada' });
+  const sim = start(5);
+  sim.result(sim.node('n1').create('user:7', 'Ada'));
+  expect(sim.result(sim.node('n1').read('user:7')).value).toBe('Ada');
 });
 
 test.todo('another node reads the key');
-test.todo('the key survives the crash of a replica');
+test.todo('a read returns the newer of two versions');
 
 // Fails until the store copies keys to the nodes that replace crashed replicas.
 test('keys survive while five of eight nodes crash, one at a time', () => {
-  const sim = simulation(cluster({ nodes: 8, store: true }, { store }));
+  const sim = start(8);
   const keys = Array.from({ length: 20 }, (_, i) => `user:${i}`);
-  for (const key of keys) sim.runUntil(100).node('n8').create(key, 'Ada');
-  for (let i = 0; i < 5; i++) sim.runUntil(150 + 100 * i).crash(`n${8 - i}`);
-  const reads = keys.map((key) => sim.runUntil(650).node('n1').read(key));
-  const run = sim.finish();
-  for (const read of reads) expect(run).toHaveOutcome(read, { outcome: 'ok', value: 'Ada' });
+  for (const key of keys) sim.result(sim.node('n8').create(key, 'Ada'));
+  for (let i = 8; i > 3; i--) {
+    sim.crash(`n${i}`);
+    sim.settle();
+    for (const key of keys) expect(sim).toReplicate(key);
+  }
+  for (const key of keys) expect(sim.result(sim.node('n1').read(key)).value).toBe('Ada');
 });
 
 // Fails, with a minimal scenario and its cause, until the store is complete.

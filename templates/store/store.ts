@@ -11,11 +11,28 @@ interface Reply {
 export default keyValueStore({
   name: 'mine',
   async: true,
+  // The nodes show their keys through `stored`, so a search checks stabilization.
+  transparent: true,
+  // Add 'power-failure' and 'slow-disk' once the store has a disk.
+  tolerates: [
+    'loss',
+    'delay',
+    'duplicate',
+    'reorder',
+    'partition',
+    'pause',
+    'crash',
+    'restart',
+    'clock',
+    'membership',
+  ],
+  maxClockStepTicks: 60_000,
   requests: { execute: { fields: { operation: fields.operation }, reply: fields.json<Reply>() } },
 
   // Runs each time a node boots.
   create(host, { timeoutTicks }) {
-    const values = new Map<string, string>();
+    /** A deleted key has the value undefined, which is called a tombstone. */
+    const values = new Map<string, string | undefined>();
 
     /** Applies an operation to this node's table, and logs it for the course's grader. */
     function execute(operation: StoreOperation): Reply {
@@ -24,7 +41,7 @@ export default keyValueStore({
       let result: StoreResult = 'ok';
       if (type === 'create' && old !== undefined) result = 'exists';
       else if (type !== 'create' && type !== 'put' && old === undefined) result = 'notFound';
-      else if (type === 'delete') values.delete(key);
+      else if (type === 'delete') values.set(key, undefined);
       else if (type !== 'read') values.set(key, value);
       host.recordServed(operation, result, old);
       return { result, value: values.get(key) };
@@ -44,9 +61,12 @@ export default keyValueStore({
       },
       onRequest: { execute: (_from, { operation }) => execute(operation) },
       onMembershipChange(_change) {
-        // TODO: Copy each key to the nodes that have become its replicas.
+        // TODO: Copy each key to the nodes that have become its replicas, or that have restarted.
+        // Resend each copy until it is confirmed.
       },
       inspect: () => Object.fromEntries(values),
+      stored: () => values,
+      plant: (key, value) => values.set(key, value),
     };
   },
 });
