@@ -638,7 +638,12 @@ export class Kernel {
       forEachInFlight: (visit) => {
         for (const entry of scheduler.queued()) {
           if (scheduler.tag(entry) !== ENTRY.delivery) continue;
-          visit(scheduler.x(entry), scheduler.node(entry), scheduler.refOf(entry));
+          visit(
+            scheduler.x(entry),
+            scheduler.node(entry),
+            scheduler.refOf(entry),
+            scheduler.cause(entry),
+          );
         }
         for (const node of this.world.paused) {
           for (const { tag, x, ref } of this.host(node).deferred ?? []) {

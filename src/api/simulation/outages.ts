@@ -22,6 +22,8 @@ export class Outages {
   /** Undefined for a built-in protocol, which shows its timeouts. */
   private readonly contacts: Contacts | undefined;
   private readonly isBlocked: (from: Address, to: Address) => boolean;
+  /** The ID of an event that is no older than the last change of a link. */
+  private lastLinkChange: number;
 
   constructor(private readonly application: Application) {
     const { kernel, scenario } = application;
@@ -35,6 +37,14 @@ export class Outages {
       const blocks = (kind: string) => kernel.net.isBlocked(from, to, kind);
       return needed.some(blocks) || (kinds.length === 0 ? blocks('') : kinds.every(blocks));
     };
+    const hasChanged = application.faults.resolved.some((step) => hasEffect(step, 'links'));
+    this.lastLinkChange = hasChanged ? kernel.log.count : 0;
+    kernel.subscribe({
+      kinds: ['changed'],
+      on: ({ id, node }) => {
+        if (node === 0) this.lastLinkChange = id;
+      },
+    });
     this.contacts = isPlugin ? new Contacts(application, messages) : undefined;
   }
 
@@ -88,6 +98,18 @@ export class Outages {
           yield `${nodeName(address)} has not heard from ${nodeName(member)} since the last fault`;
       }
     }
+  }
+
+  /** A message that a faulty link has delayed, such as a suspicion, can still change a view. */
+  delayedMessages(): string[] {
+    const { kernel } = this.application;
+    const found: string[] = [];
+    if (this.lastLinkChange === 0) return found;
+    kernel.net.forEachUndelivered((from, to, _, sentId = Infinity) => {
+      if (sentId < this.lastLinkChange && kernel.isUp(to))
+        found.push(`a delayed message from ${nodeName(from)} to ${nodeName(to)} is on its way`);
+    });
+    return found;
   }
 
   /** Returns the tick of the last step that may have changed whether a node can be heard. */

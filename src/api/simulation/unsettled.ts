@@ -1,6 +1,6 @@
 /** Says what keeps a cluster from being settled. */
 
-import { formatNodes } from '../../analysis/summary/describe-ring-change';
+import { describeBlocker, formatNodes } from '../../analysis/summary/describe-ring-change';
 import type { Application } from '../../application/application';
 import { storeMessages } from '../../hash-table/messages/store-messages';
 import { atomicMessages } from '../../hash-table/requests/linearizable/messages';
@@ -70,6 +70,7 @@ export function* unsettled(
   }
   for (const node of application.faults.data.repairingNodes())
     yield `${nodeName(node)} has not finished its repair`;
+  if (application.faults.bursts?.isRunning === true) yield 'a burst has not finished';
   for (const { why, isUnfinished } of application.idleSteps())
     if (isUnfinished === true) yield `a rolling restart has not finished (${why})`;
   for (const work of workInProgress(nodes, application)) yield* [...busyClients(application), work];
@@ -78,6 +79,7 @@ export function* unsettled(
     yield* [...busyClients(application), work];
   if (!outages.isOfPlugin) yield* oldIncarnations(nodes, application);
   yield* outages.recent(nodes, isLast);
+  yield* outages.delayedMessages();
 }
 
 function* wrongViews(
@@ -132,14 +134,8 @@ function changeOf(node: Node, address: Address, application: Application): strin
   const { deployment, kernel } = application;
   const { store, replica, repairs, context, clockGuard } = node.store!;
   const name = nodeName(address);
-  // These changes need the nodes that they wait for, or else a majority of the owners.
-  const blocked = (what: string, awaited: readonly Address[] = []) => {
-    const owners = node.ring!.current.owners.map((owner) => owner.address);
-    const [down] = [awaited, owners]
-      .map((some) => [...new Set(some)].filter((each) => !kernel.isUp(each)))
-      .filter((some) => some.length > 0);
-    return down === undefined ? what : `${what}, and ${areDown(down)}`;
-  };
+  const blocked = (what: string, awaited?: readonly Address[]) =>
+    [what, ...blockerOf(node, application, awaited)].join(', and ');
   if (replica.recovering) return `${name} is reading its disk`;
   if (store.recovery.isRebuilding)
     return blocked(`${name} is rebuilding its data`, repairs.streams.sources);
@@ -165,6 +161,22 @@ function changeOf(node: Node, address: Address, application: Application): strin
   if (clockGuard?.currentState() === 'unchecked')
     return blocked(`${name} has not checked its clock`);
   return undefined;
+}
+
+/** A change needs the nodes that it waits for, and a majority of the owners. */
+function blockerOf(
+  node: Node,
+  application: Application,
+  awaited: readonly Address[] = [],
+): string[] {
+  const isDown = (each: Address) => !application.kernel.isUp(each);
+  if (awaited.some(isDown)) return [areDown([...new Set(awaited)].filter(isDown))];
+  const owners = node.ring!.current.owners.map(({ address }) => address);
+  if (owners.some(isDown)) return [areDown(owners.filter(isDown))];
+  const nodes = owners.filter((each) => partsOf(application, each)?.node?.ring?.hasVotes === false);
+  return nodes.length === 0 || 2 * nodes.length < owners.length
+    ? []
+    : [describeBlocker({ cause: 'votesLost', nodes })];
 }
 
 /** Work that waits for a node that is down does not count. */

@@ -140,6 +140,8 @@ export class FaultInjector {
   readonly data: DataSteps;
   /** The clients of the workload, if it has any. They are created after the injector. */
   clients: Scalable | undefined;
+  /** Created by the first `burst` step. */
+  bursts: BurstRunner | undefined;
   private readonly streams = new Map<string, Stream>();
   private readonly coordinators = new Map<string, Address>();
   /** For each event kind that a `nodeOf` target names, the node of its latest occurrence. */
@@ -155,7 +157,6 @@ export class FaultInjector {
   private readonly restarts = new Map<Address, Restarts>();
   private readonly rollingRestarts = new Map<FaultStep, RollingRestart>();
   private readonly ring: ObservedRing;
-  private bursts: BurstRunner | undefined;
   private operations: MessageOperations | undefined;
   /** Fault steps that have had no effect so far, with the reasons. */
   private readonly idle = new Map<FaultStep, IdleReason>();

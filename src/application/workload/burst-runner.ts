@@ -23,11 +23,28 @@ export function isBurstRequest(request: number): boolean {
 
 export class BurstRunner {
   private sent = 0;
+  private unsent = 0;
+  /** The client of each request that has no answer yet. */
+  private readonly unanswered = new Map<number, Address>();
 
   constructor(
     private readonly kernel: Kernel,
     private readonly deployment: Deployment,
-  ) {}
+  ) {
+    kernel.subscribe({
+      kinds: ['answered', 'clientCrashed'],
+      on: ({ kind, node, data }) => {
+        if (kind === 'answered') this.unanswered.delete(data.request);
+        else
+          for (const [request, client] of this.unanswered)
+            if (client === node) this.unanswered.delete(request);
+      },
+    });
+  }
+
+  get isRunning(): boolean {
+    return this.unsent + this.unanswered.size > 0;
+  }
 
   begin(burst: Faults['burst']): void {
     const { kernel } = this;
@@ -39,7 +56,9 @@ export class BurstRunner {
         this.deployment.clients.get(client)!.scan(FIRST_REQUEST + ++this.sent);
       for (let i = 0; i < count; i++) {
         const operation = operations[Math.floor(i / keys.length) % operations.length]!;
+        this.unsent++;
         kernel.at(kernel.now + Math.floor((i * overTicks) / count), 'application', () => {
+          this.unsent--;
           if (kernel.isUp(client)) this.send(client, operation, keys[i % keys.length]!, valueBytes);
         });
       }
@@ -59,6 +78,7 @@ export class BurstRunner {
       options: undefined,
       ...(name === 'expire' ? { operation: 'update', command: EXPIRE } : { operation: name }),
     };
+    this.unanswered.set(command.request, client);
     this.kernel.command(client, command);
   }
 }

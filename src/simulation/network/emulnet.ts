@@ -126,6 +126,9 @@ export const TYPES = 256;
 /** No rule that names kinds of message applies to a reset. */
 const RESET: FilteredMessage = { kind: '' };
 
+/** `sentId` is the ID of the `sent` event. It is given only if the message has a time of arrival. */
+type MessageVisitor = (from: number, to: number, content: unknown, sentId?: number) => void;
+
 /** The services that the kernel provides to the network. */
 export interface Transport {
   /** Returns a node's current boot number. A message sent now is delivered only to that boot. */
@@ -142,7 +145,7 @@ export interface Transport {
     bytes: number,
   ): void;
   /** Visits every scheduled, undelivered message, in no particular order. */
-  forEachInFlight(visit: (from: number, to: number, content: unknown) => void): void;
+  forEachInFlight(visit: MessageVisitor): void;
 }
 
 /** A message that is waiting because a link rule with `hold` has suspended delivery on its link. */
@@ -402,7 +405,7 @@ export class EmulNet {
   }
 
   /** Visits each message that has been sent but not delivered, including those that are held. */
-  forEachUndelivered(visit: (from: number, to: number, content: unknown) => void): void {
+  forEachUndelivered(visit: MessageVisitor): void {
     this.transport.forEachInFlight(visit);
     for (const { from, to, parcel } of this.held) visit(from, to, parcel.content);
   }

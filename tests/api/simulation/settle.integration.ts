@@ -3,7 +3,8 @@
 import quorumStore from '../../../examples/quorum-store';
 import gossip from '../../../examples/gossip-membership';
 import { cluster, membershipProtocol, simulation, type Simulation } from '../../../src/index';
-import { sweep } from '../../support/trials';
+import { scaledTrials, sweep } from '../../support/trials';
+import { CLUSTERS as KINDS, settleAfterRandomCalls } from './settled-future';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const KEYS = Array.from({ length: 12 }, (_, i) => `k${i}`);
@@ -62,8 +63,61 @@ describe.each(Object.entries(CLUSTERS))('%s', (_, scenario) => {
   );
 });
 
+test.each(Object.keys(KINDS))('after random calls, settle predicts the next minute: %s', (kind) => {
+  // The calls include steps that the cluster refuses.
+  jest.spyOn(console, 'warn').mockImplementation(() => undefined);
+  const seeds = Array.from({ length: scaledTrials(300, 8) }, (_, i) => String(i + 1));
+  const trials = seeds.map((seed) => ({ seed, ...settleAfterRandomCalls(kind, seed) }));
+  expect(trials.filter(({ result }) => result === 'early' || result === 'stuck')).toEqual([]);
+});
+
+test.each<[string, object, object]>([
+  ['heartbeats', {}, {}],
+  ['lifeguard', { membership: 'lifeguard' }, {}],
+  ['a plug-in', {}, { protocol: gossip }],
+])('with %s, settle waits for the keys of a node that restarts at once', (_, options, plugins) => {
+  const scenario = cluster(
+    { duration: '5min', nodes: 3, replication: {}, ring: 'auto', ...options },
+    plugins,
+  );
+  const sim = simulation(scenario).settle();
+  sim.result(sim.node('n2').put('k', 'v'));
+  sim.settle().restart('n1', { wipe: true });
+  expect(sim.settle().node('n1').stored('k')?.value).toBe('v');
+});
+
+test.each([
+  ['heartbeat', '4900ms'],
+  ['phi', '1500ms'],
+  ['swim', '900ms'],
+] as const)('with %s, no suspicion follows settle after an outage of %s', (membership, outage) => {
+  for (const seed of ['1', '2', '3', '4']) {
+    const sim = simulation(cluster({ duration: '5min', nodes: 3, membership }), { seed }).settle();
+    sim.partition([['n1', 'n2'], ['n3']]);
+    sim.runFor(outage).heal();
+    const from = sim.settle().now;
+    expect(sim.runFor('3s').events.where({ kind: 'suspected', time: { from } })).toEqual([]);
+  }
+});
+
+test('settle waits for a node that is stopping, and not for an operation that a starting node drops', () => {
+  const sim = simulation(cluster({ duration: '5min', nodes: 4, preset: 'production' })).settle();
+  sim.inject({ stop: 'n2' });
+  expect(sim.settle().node('n2').isUp).toBe(false);
+  sim.restart('n2');
+  const read = sim.node('n2').read('k');
+  expect(sim.settle().result(read).outcome).toBe('unknown');
+});
+
+test('settle waits for the whole of a burst', () => {
+  const workload = { clients: 1, thinkTime: '100ms', from: '0s', to: '1s' } as const;
+  const sim = simulation(cluster({ duration: '5min', nodes: 3, preset: 'production', workload }));
+  sim.runFor('2s').inject({ burst: { clients: ['c1'], keys: ['k'], count: 3, over: '2s' } });
+  expect(sim.settle().node('n1').stored('k')?.value).toBe('3');
+});
+
 test('with plug-ins, a test sees views and rings, and is told how to see records', () => {
-  const plugins = { protocol: gossip, store: quorumStore };
+  const plugins = { protocol: gossip, store: { ...quorumStore, transparent: false } };
   const sim = simulation(
     cluster({ duration: '5min', nodes: 4, replication: {} }, plugins),
   ).settle();
@@ -72,9 +126,9 @@ test('with plug-ins, a test sees views and rings, and is told how to see records
   sim.crash('n4');
   expect(sim.settle().node('n1').view()['n4']!.state).toBe('removed');
   expect(n1.replicasOf('k').sort()).toEqual(['n1', 'n2', 'n3']);
-  expect(() => n1.stored('k')).toThrow("return the records from the store's inspect()");
+  expect(() => n1.stored('k')).toThrow('give the store `transparent: true`');
   expect(() => sim.inject({ plant: { nodes: 'n1', key: 'k', value: 'v' } })).toThrow(
-    'applies only to the built-in store; with a plug-in, cut the links',
+    'plant: applies only to the built-in store; with a plug-in, give it `transparent: true`',
   );
 });
 

@@ -153,10 +153,44 @@ test.each<InjectedStep>([
   { partition: { groups: [['n1'], ['n2', 'n3']] } },
   { link: { to: 'n3', cut: true } },
   { link: { from: 'n3', hold: true } },
+  { link: { to: 'n3', loss: '100%' } },
+  { link: { to: 'n3', messages: ['gossip'], cut: true } },
 ])('settle does not end just after %j', (step) => {
   const sim = simulation(THREE).settle();
   sim.inject(step);
   expect(messageOf(() => sim.settle({ within: 5 }))).toContain('no message can get from');
+});
+
+test.each<[string, object, InjectedStep[]]>([
+  [
+    'n1 has not finished leaving the ring, and n4 is down',
+    { replication: { n: 2, r: 1, w: 1 }, ring: { hash: 'murmur3', pending: 'slot' } },
+    [{ crash: 'n4' }, { removeOwner: 'n1' }],
+  ],
+  [
+    'n2 is rebuilding its data, and n3 is down',
+    { replication: {} },
+    [{ crash: 'n3' }, { crash: { nodes: 'n2', wipe: true, restartAfter: '1s' } }],
+  ],
+  [
+    'it joins through an introducer, and n1 is down',
+    { later: ['n4'] },
+    [{ crash: 'n1' }, { start: 'n4' }],
+  ],
+  [
+    "the workload's clients keep sending",
+    {
+      replication: {},
+      network: { latency: '20ms' },
+      workload: { clients: 3, ratePerClient: '50/s', from: '25s' },
+    },
+    [],
+  ],
+])('a wait that gives up says that %s', (obstacle, options, steps) => {
+  const sim = simulation(cluster({ duration: '5min', nodes: 4, ...options })).settle();
+  for (const step of steps) sim.inject(step);
+  const message = messageOf(() => sim.runFor('26s').settle({ within: '1s' }));
+  expect(message.replace(/\n +/g, ' ')).toContain(obstacle);
 });
 
 test('runFor stays within the run', () => {

@@ -3,6 +3,7 @@
 import { InputError } from '../../../common/input-error';
 import { validateScenario } from '../../builder/cluster';
 import type { Action } from '../../model/fault-plan';
+import { kindOf } from '../../model/fault-traits';
 import { appMachines, clientMachines, workloadClientsOf } from '../../model/machines';
 import type { Scenario } from '../../model/scenario';
 import { isProgram } from '../../parts/apps';
@@ -59,7 +60,7 @@ export function readStep(
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     const { path, text } = toFileProblem(error);
-    rejectAny(call, [{ path: path.slice(2), text }]);
+    rejectAny(kindOf(action), [{ path: path.slice(2), text }]);
   }
   return { id: parsed.data!.id, action };
 }
