@@ -3,11 +3,14 @@
 require('ringsim/jest');
 const { cluster, simulation } = require('ringsim');
 
+// The first two groups of tests also pass with a correct store of your own, if it is `transparent`.
+const store = undefined;
+
 /** Starts a cluster and waits until it has formed. Returns the simulation, and then its nodes. */
 function start(seed, options) {
+  const scenario = cluster({ duration: '10min', replication: store && {}, ...options }, { store });
   // With `strict`, a wait throws if an invariant is violated or a step is refused.
-  const sim = simulation(cluster({ duration: '10min', ...options }), { seed, strict: true });
-  sim.settle();
+  const sim = simulation(scenario, { seed, strict: true }).settle();
   return [sim, ...Array.from({ length: options.nodes }, (_, i) => sim.node(`n${i + 1}`))];
 }
 
@@ -99,11 +102,12 @@ describe('repair', () => {
 
   each('a replica that missed a write gets it from a hint', ({ seed }) => {
     const [sim, n1, , n3] = start(seed, { nodes: 3, replication: { hints: {} } });
-    sim.crash('n3');
+    // After a crash, n3 would also get the key from re-replication.
+    const partition = sim.partition([['n1', 'n2'], ['n3']]);
     sim.result(n1.put('pear', 'green'));
     sim.runUntil(() => sim.events.where({ kind: 'hinted', home: 'n3' }));
 
-    sim.restart('n3');
+    sim.heal(partition);
     sim.settle();
 
     expect(n3.stored('pear').value).toBe('green');

@@ -4,7 +4,8 @@ import protocol from './protocol';
 
 test('a single node joins its own group', () => {
   // Time is virtual, so a long `duration` costs nothing. `settle` waits until the views agree.
-  const sim = simulation(cluster({ nodes: 1, duration: '10min' }, { protocol })).settle();
+  const scenario = cluster({ nodes: 1, duration: '10min' }, { protocol });
+  const sim = simulation(scenario, { strict: true }).settle();
   expect(sim).toHaveJoined();
 });
 
