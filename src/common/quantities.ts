@@ -88,7 +88,17 @@ export function parsePercentage(text: string): number | undefined {
 /** Formats a fraction as a percentage that parses back to exactly the same number. */
 export function formatPercentage(share: number): string {
   const plain = `${shifted(String(share), 2)}%`;
-  return parsePercentage(plain) === share ? plain : `${shiftedText(String(share), 2)}%`;
+  if (parsePercentage(plain) === share) return plain;
+  const [, whole, fraction] = /^0\.(\d\d)(\d+)$/.exec(String(share)) ?? [];
+  return `${whole === undefined ? shiftedText(String(share), 2) : `${Number(whole)}.${fraction}`}%`;
+}
+
+/** Formats the mean ticks between events as a rate that parses back to exactly the same number. */
+export function formatInterval(ticks: number, formatTicks: (ticks: number) => string): string {
+  const countIn = (period: number) => Math.round(period / ticks);
+  const period = [1000, 10_000, 60_000].find((each) => each / countIn(each) === ticks);
+  if (Number.isInteger(ticks) || period === undefined) return `1/${ticks} ticks`;
+  return `${countIn(period)}/${formatTicks(period).replace(/^1(?=[a-z])/, '')}`;
 }
 
 /**

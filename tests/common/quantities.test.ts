@@ -3,6 +3,7 @@ import {
   parseSize,
   parseRate,
   parsePercentage,
+  formatInterval,
   formatPercentage,
   parseTime,
   formatDurationLiteral,
@@ -123,4 +124,17 @@ test('every whole number of ticks round-trips', () => {
     ),
     { numRuns: scaledTrials(2000) },
   );
+});
+
+test.each([
+  [1000 / 60, '60/s'],
+  [10_000 / 3, '3/10s'],
+  [50, '1/50 ticks'],
+  [Math.PI, `1/${Math.PI} ticks`],
+])('an interval of %d ticks is the rate %s', (ticks, text) => {
+  expect(formatInterval(ticks, (count) => formatDurationLiteral(count, 1000))).toBe(text);
+});
+
+test('a percentage with every digit has no exponent', () => {
+  expect(formatPercentage(0.09999999999999999)).toBe('9.999999999999999%');
 });

@@ -16,6 +16,7 @@ import {
   type Rate,
   TICKS_MAX,
   type Time,
+  formatInterval,
 } from '../../../common/quantities';
 import type { BuildContext } from './build-context';
 import type { Located, Ranged } from './value-resolver';
@@ -188,7 +189,7 @@ export function interval(
   return {
     ...rate(description, about),
     build: (range, { values }) => values.interval(range),
-    write: (ticks) => `1/${ticks} ticks`,
+    write: formatInterval,
   };
 }
 

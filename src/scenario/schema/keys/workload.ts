@@ -1,5 +1,6 @@
 /** The `workload` section of a scenario file. */
 
+import { formatInterval } from '../../../common/quantities';
 import type { ClientsOptions } from '../../parts/clients';
 import type { Scenario } from '../../model/scenario';
 import { COURSE_TESTS, type Script } from '../../parts/workload';
@@ -257,7 +258,7 @@ export const workload: ValueKind<ParsedWorkload, Workload> = {
     const { loop, intervalTicks } = clientOptions;
     const pace =
       loop === 'open'
-        ? { ratePerClient: `1/${intervalTicks} ticks` }
+        ? { ratePerClient: formatInterval(intervalTicks, inWords) }
         : { thinkTime: inWords(intervalTicks) };
     return { ...(settings.write({ ...clientOptions, ...others }, inWords) as object), ...pace };
   },
