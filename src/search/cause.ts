@@ -18,7 +18,7 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { CRASH } from '../run/failure-identity';
 
-const EXPLANATION_LINES = 35;
+const EXPLANATION_LINES = { min: 28, max: 35 };
 const FRAMES_MAX = 3;
 /** With the usual lines around the longest story, a report has at most 45. */
 const STORY_LINES = { min: 12, max: 30, ofPrograms: 36 };
@@ -38,7 +38,8 @@ export function causeOf(
     const { scenario } = seeded;
     const all = runPasses(seeded, judgeCheck(scenario, check));
     const failed = all.find(({ verdict }) => verdict.verdict === 'fail');
-    if (!hasStory(scenario, check)) return all[0] ? explanationOf(seeded, failed ?? all[0]) : [];
+    if (!hasStory(scenario, check))
+      return all[0] ? explanationOf(seeded, failed ?? all[0], linesTaken) : [];
     return failed ? formatStory(runPasses(seeded, storyOfCheck(failed)), scenario, linesMax) : [];
   });
 }
@@ -47,12 +48,16 @@ function failedCheckOf({ scenario }: SeededScenario): string {
   return scenario.expectFailure[0]?.check ?? CRASH;
 }
 
-function explanationOf(seeded: SeededScenario, judged: JudgedCheck): string[] {
+function explanationOf(seeded: SeededScenario, judged: JudgedCheck, linesTaken: number): string[] {
   const { scenario } = seeded;
   // The shrinker has already spent its effort on a scenario that still has many steps.
   const reruns = scenario.faults.length <= FEW_STEPS;
   const { explanation } = runPasses(seeded, explainJudged(judged, { reruns }));
-  return formatBrief(explanation, scenario, EXPLANATION_LINES);
+  return formatBrief(
+    explanation,
+    scenario,
+    Math.max(EXPLANATION_LINES.min, EXPLANATION_LINES.max - linesTaken),
+  );
 }
 
 function exceptionOf(seeded: SeededScenario, linesMax: number): readonly string[] {

@@ -1,6 +1,5 @@
 /** `search`: its flags, and the search that they create or resume. */
 
-import { availableParallelism } from 'node:os';
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, quoteInput } from '../../../common/input-error';
 import { NO_RESULTS } from '../../../search/results';
@@ -16,7 +15,7 @@ import { VERSION } from '../../../common/bundle';
 import { formatCommand } from '../../files/scenario-file';
 import { digestOfFile, readSearchFile, resolveSearchFile } from './search-file';
 import { parseSeeds } from '../../flags/seeds';
-import { parseIntegerFlag } from '../../flags/integer-flag';
+import { JOBS_FLAG, parseJobs } from '../../flags/jobs-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
@@ -57,7 +56,6 @@ export const search = command({
 const SEEDS = '1000';
 /** The releases in which a seed means the same as in this one, if the fault generator is the same. */
 const RESUMABLE_VERSIONS = [VERSION, '0.10.0', '0.9.0', '0.8.0', '0.7.0', '0.6.0', '0.2.0'];
-const JOBS_MAX = 256;
 
 function searchFlags(flags: Argv) {
   return withPluginFlags(flags)
@@ -70,7 +68,7 @@ function searchFlags(flags: Argv) {
       seeds: textFlag(
         `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS})`,
       ),
-      jobs: textFlag('Number of runs to execute in parallel (default: one per CPU)'),
+      jobs: JOBS_FLAG,
       faults: {
         type: 'boolean',
         describe: 'Inject random faults that the cluster is configured to tolerate',
@@ -208,12 +206,6 @@ function selectShard({ first, last }: SeedRange, shard: string): SeedRange {
   }
   const startOf = (part: number) => first + Math.floor((count * part) / n);
   return { first: startOf(k - 1), last: startOf(k) - 1 };
-}
-
-function parseJobs(text: string | undefined): number {
-  return text === undefined
-    ? availableParallelism()
-    : parseIntegerFlag('--jobs', text, 1, JOBS_MAX);
 }
 
 function resumeSearch(words: readonly string[], path: string): SavedSearch {

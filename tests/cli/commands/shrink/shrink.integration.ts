@@ -32,6 +32,17 @@ test('shrink writes a minimal, runnable scenario and an explanation of its failu
   expect(repeated.stdout).toContain('\nDone: the scenario still has 1 step, 3 operations');
 });
 
+test('search, explain and shrink give the same advice, about the scenario as written', async () => {
+  const adviceOf = async (...words: string[]) =>
+    /^To avoid this failure.*?\n\n/ms.exec((await runCli(a.here, ...words)).stdout)?.[0];
+  const advice = await adviceOf('search', STALE, '--seeds', '7..7', '--jobs', '1');
+  expect(advice).toContain('`cluster.replication.r: 2`');
+  expect(await adviceOf('explain', STALE, '--seed', '7')).toBe(advice);
+  expect(await adviceOf('shrink', STALE, '--seed', '7', '--jobs', '1')).toBe(advice);
+  expect(a.here.read('shrunk/shrunk.txt')).toContain(advice!.trim());
+  expect(await adviceOf('explain', STALE, '--no-reruns')).toBeUndefined();
+});
+
 test('shrink removes a stale diagram if the new failure has none', async () => {
   const { here } = a;
   mkdirSync(here.at('shrunk'));
