@@ -31,8 +31,9 @@ export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}
   ].map(escapeControlCharacters);
 }
 
+/** Another schedule may show the same bug with other faults, so the sentence names its run. */
 export function describeNeeded({ faults = [], untestedFaults = [] }: Partial<NeededFaults>) {
-  const needed = `Faults needed: ${faults.join(', ') || 'none'}.`;
+  const needed = `Faults needed in the shrunk run: ${faults.join(', ') || 'none'}.`;
   if (untestedFaults.length === 0) return needed;
   const untested = `Faults not yet ruled out: ${untestedFaults.join(', ')}.`;
   return faults.length === 0 ? untested : `${needed} ${untested}`;

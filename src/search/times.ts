@@ -8,7 +8,7 @@ const UNITS_MICROS = [10_000_000, 5_000_000, 1_000_000, 100_000, 10_000, 1000];
 const COURSE_UNITS = [100, 50, 10, 5];
 
 /** Fields that hold the duration of a fault. */
-const DURATION_FIELDS = ['for', 'restartAfter'];
+const DURATION_FIELDS = ['for', 'restartAfter', 'lastsTicks'];
 
 /** Rounding units in ticks, largest first. */
 export function roundingUnitsOf({ tickMicros }: Scenario): readonly number[] {
@@ -61,20 +61,6 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
   };
 }
 
-/** Drops fault durations that reach past the end of the run. */
-export function withoutLateEnds(scenario: Scenario): Scenario {
-  const faults = scenario.faults.map((step) => {
-    if (!('at' in step)) return step;
-    const ends = Object.entries(step).filter(([field, ticks]) => {
-      return DURATION_FIELDS.includes(field) && step.at + Number(ticks) >= scenario.durationTicks;
-    });
-    const late = ends.map(([field]) => field);
-    const fields = Object.entries(step).filter(([field]) => !late.includes(field));
-    return Object.fromEntries(fields) as unknown as FaultStep;
-  });
-  return { ...scenario, faults };
-}
-
 function cutOff<T extends object>(span: T, lastTick: number): T {
   const { lastTick: last = 0 } = span as { readonly lastTick?: number };
   return last <= lastTick ? span : { ...span, lastTick };
@@ -87,7 +73,7 @@ export interface TimeField {
   readonly field: string;
 }
 
-const TIMES = ['at', 'lastsTicks', 'gapTicks', ...DURATION_FIELDS];
+const TIMES = ['at', 'gapTicks', ...DURATION_FIELDS];
 
 /** The times that exceed the rounding unit and are not a multiple of it. */
 export function unevenTimes(scenario: Scenario, unit: number): readonly TimeField[] {
@@ -104,7 +90,7 @@ export function unevenTimes(scenario: Scenario, unit: number): readonly TimeFiel
   ];
 }
 
-/** Rounds the given times to the nearest multiple of the unit. */
+/** Rounds the given times to the nearest multiple of the unit, but the length of a fault downward. */
 export function withRoundTimes(
   scenario: Scenario,
   places: readonly TimeField[],
@@ -115,7 +101,8 @@ export function withRoundTimes(
       const fields = places.filter((place) => place.list === list && place.index === index);
       const times = fields.map(({ field }) => {
         const ticks = Number((step as Readonly<Record<string, unknown>>)[field]);
-        return [field, Math.round(ticks / unit) * unit] as const;
+        const round = DURATION_FIELDS.includes(field) ? Math.floor : Math.round;
+        return [field, round(ticks / unit) * unit] as const;
       });
       return { ...step, ...Object.fromEntries(times) };
     });

@@ -63,7 +63,9 @@ function messageOf(name: string): string | undefined {
 test('the report shows the handler that acknowledges too early', () => {
   const message = messageOf('planted')!.replaceAll(/\s+/g, ' ');
   expect(message).toMatch(/store\.js:23 ack \{id: \d\} from n\d ⇒ \w+ "\w+" succeeded/);
-  expect(message).toMatch(/Replay: [^(]+ Faults needed: partition\. [^(]+\(\S*store\.test\.js:6/);
+  expect(message).toMatch(
+    /Replay: [^(]+ Faults needed in the shrunk run: partition\. [^(]+\(\S*store\.test\.js:6/,
+  );
   expect(messageOf('fixed')).toBeUndefined();
 });
 

@@ -241,7 +241,10 @@ describe('a search', () => {
     const members = `tolerates: ['restart'], invariants: { isStored: (nodes) => !(nodes.get('n1')?.stored < nodes.get('n2')?.seen) }`;
     load(body, 'duration: 3s', members);
     const { code, text } = await search('--seeds=20', '--fail-fast');
-    expect([code, text]).toEqual([1, expect.stringContaining('Faults needed: restart.')]);
+    expect([code, text]).toEqual([
+      1,
+      expect.stringContaining('Faults needed in the shrunk run: restart.'),
+    ]);
     const saved = /shrunk\/\S+yaml/.exec(text)![0];
     expect(a.here.read(saved)).toMatch(/line: mine\.js:(9|10)/);
     expect((await runCli(a.here, 'run', saved, '--no-logs')).stdout).toContain('isStored');
@@ -255,7 +258,9 @@ describe('a search', () => {
       '',
       `tolerates: ['pause'], invariants: { whole: (nodes) => !nodes.get('n1')?.isPart }`,
     );
-    expect((await search('--seeds=2')).text).toContain('Faults needed: split-read.');
+    expect((await search('--seeds=2')).text).toContain(
+      'Faults needed in the shrunk run: split-read.',
+    );
     expect((await search('--seeds=4', '--fault-kinds=pause')).code).toBe(0);
   });
 

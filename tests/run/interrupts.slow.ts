@@ -66,7 +66,7 @@ describe('during the first candidate with fewer nodes', () => {
     const { stdout, lastLine } = interrupted('search x.yaml --seeds 1 --out found');
     expect(stdout).toContain('Shrink further: ./Application shrink found/1-viewsAgree/shrunk.yaml');
     expect(lastLine).toBe(
-      '1 of 1 runs failed. Faults needed: none. Rerun: ./Application search x.yaml --seeds 1..1',
+      '1 of 1 runs failed. Faults needed in the shrunk run: none. Rerun: ./Application search x.yaml --seeds 1..1',
     );
     expect(a.here.list('found')).toEqual(['1-viewsAgree', 'search.json']);
     expect(a.here.list('found', '1-viewsAgree')).toEqual(SHRUNK);

@@ -40,8 +40,15 @@ export function describeStep(executed: readonly ResolvedFault[], scenario: Scena
   const isEnd = (step: ResolvedFault) => hasEffect(step, 'up', 'resume', 'heal');
   const isMeantToEnd = all.some(isEnd) || (series !== undefined && !hasEffect(first, 'ring'));
   const span = from === to ? `at ${from}` : `from ${from} to ${to}`;
-  const when = isMeantToEnd && !isEnd(all.at(-1)!) ? `from ${from} on` : span;
+  // The run may end before the fault does.
+  const ticks = all.length === 1 ? lengthOf(first) : undefined;
+  const open = isMeantToEnd && !isEnd(all.at(-1)!) ? `from ${from} on` : span;
+  const when = ticks === undefined ? open : `from ${from} to ${timeOf(first.at + ticks, scenario)}`;
   return ` (${count > 1 ? `${count} times ${when}, first` : when}: ${renamerOf(scenario)(what)})`;
+}
+
+function lengthOf({ rule }: ResolvedFault): number | undefined {
+  return 'for' in rule ? rule.for : 'restartAfter' in rule ? rule.restartAfter : undefined;
 }
 
 /** @param parts what a rolling restart or a list of ring changes executed */

@@ -17,14 +17,7 @@ import { reduceSteps } from '../../run/reduce';
 import type { Task } from '../../run/task';
 import { runTrial } from '../../run/trial';
 import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
-import {
-  endingAt,
-  roundingUnitsOf,
-  type TimeField,
-  unevenTimes,
-  withoutLateEnds,
-  withRoundTimes,
-} from '../times';
+import { endingAt, roundingUnitsOf, type TimeField, unevenTimes, withRoundTimes } from '../times';
 import type { Trials } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import {
@@ -34,6 +27,7 @@ import {
   shorterSchedule,
   withSpareTime,
 } from './schedule';
+import { rounderFractions, withoutRoundingErrors } from './fractions';
 import { milderFaults, simplestFaults } from './simplest-faults';
 import { fewerServers } from './fewer-servers';
 import { fewerNodes, fewerSettings } from './smaller-cluster';
@@ -45,6 +39,7 @@ const COARSE_PARTS = 8;
 
 export function* allPasses(trials: Trials): Task<void> {
   yield* trials.checkpoint();
+  yield* withoutRoundingErrors(trials);
   const isCostly = makesSystemCalls(trials.smallest);
   if (isCostly) yield* simplestFaults(trials);
   const { durationTicks, schedule } = trials.smallest;
@@ -102,6 +97,7 @@ const PASSES = [
   fewerNodes,
   fewerSettings,
   rounderTimes,
+  rounderFractions,
   shorter,
 ];
 /** The other passes would move the times and rename the nodes that a schedule's steps refer to. */
@@ -177,7 +173,6 @@ function* shorter(trials: Trials, parts = Infinity): Task<void> {
   const stride = Math.max(1, Math.ceil((enough - tooShort) / parts));
   const strides = () => bisect(0, Math.ceil((enough - tooShort) / stride));
   yield* trials.search(strides, (count) => cutAt(tooShort + count * stride));
-  yield* trials.attempt(() => withoutLateEnds(trials.smallest));
 }
 
 /** Runs with the preset are slow, so the user's slower membership returns as early as it can. */

@@ -17,6 +17,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { timeLimit } from '../../simulation/time-limit';
 import { Effort } from './effort';
+import { prolongsFault } from './fault-lengths';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 
 /** Maximum number of trial runs. Shrinking most failures takes only a few hundred. */
@@ -122,6 +123,7 @@ export class Trials {
     if (outcome === 'passed') this.noteRejected(scenario);
     const isKept =
       outcome === 'failed' &&
+      !(trial.run && this.result.run && prolongsFault(trial.run, this.result.run)) &&
       (yield* this.needsFaultsAsBefore(scenario)) &&
       (keepsCause === undefined || (yield* keepsCause(scenario))) &&
       !this.hasSkippedControl;

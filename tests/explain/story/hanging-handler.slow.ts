@@ -20,5 +20,7 @@ schedule: { pause: true, wakeOnly: true, steps: ${steps} }`;
   a.here.write('mine.js', code);
   a.here.write('mine.yaml', yaml);
   // Inside Jest's process, this hang would take minutes to abort.
-  expect(a.here.run('shrink', 'mine.yaml').stdout).toMatch(/Faults\s+needed:\s+delay,\s+pause\./);
+  expect(a.here.run('shrink', 'mine.yaml').stdout).toMatch(
+    /Faults\s+needed\s+in\s+the\s+shrunk\s+run:\s+delay,\s+pause\./,
+  );
 });

@@ -81,7 +81,7 @@ test.each(['search mine.yaml --seeds 1', 'shrink mine.yaml'])(
     expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
     expect(text.match(/isLeader: false → true/g)).toHaveLength(2);
     expect(text).not.toMatch(/call:|body:|\[n\d|^loaded|ruled out/m);
-    expect(text).toMatch(/Faults\s+needed:\s+restart\./);
+    expect(text).toMatch(/Faults\s+needed\s+in\s+the\s+shrunk\s+run:\s+restart\./);
   },
   120_000,
 );
@@ -127,7 +127,7 @@ test.search(until('50ms'), { seeds: 1, events: 'messages' }, (run) => {
   expect(search).toMatch(/at .*a\.test\.js:\d+/);
   expect(search).not.toMatch(/core\.js|evalmachine/);
   const [report = ''] = search!.split(/\n +at /);
-  expect(report).toMatch(/\nReplay: .*\nFaults needed: none\.$/s);
+  expect(report).toMatch(/\nReplay: .*\nFaults needed in the shrunk run: none\.$/s);
   expect(report).toMatch(/\d+ more lines.*pass \{count: \d+\} from n1/s);
   expect(report.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
 }, 120_000);
@@ -281,7 +281,9 @@ test.each([
       },
       invariants: { fresh: (nodes) => !nodes.get('n2')?.isStale } });`;
     const command = 'search mine.yaml --fault-kinds delay,partition,pause --fail-fast --jobs 1';
-    expect(await output(code, yamlOf(2), command)).toContain(`Faults needed: ${faults}.`);
+    expect(await output(code, yamlOf(2), command)).toContain(
+      `Faults needed in the shrunk run: ${faults}.`,
+    );
   },
   120_000,
 );
@@ -318,7 +320,7 @@ test('a message that the end of a schedule drops counts as a loss', async () => 
   }, settleTime: '1s', eventually: { greeted: (nodes) => nodes.get('n2').isGreeted } });`;
   const yaml = yamlOf(2, 'schedule: { until: 1s, steps: [] }');
   expect(await output(code, yaml, 'shrink mine.yaml')).toMatch(
-    /Faults\s+needed:\s+loss,\s+delay\./,
+    /Faults\s+needed\s+in\s+the\s+shrunk\s+run:\s+loss,\s+delay\./,
   );
 });
 

@@ -67,3 +67,46 @@ faults: [{ at: 5s, crash: [n2, n3] }]
 expect: [{ availability: { atLeast: 60% } }]`),
   ).toMatchObject({ faults: [{ crash: {} }] });
 });
+
+test('a fault neither loses its length nor is rounded up', () => {
+  expect(
+    shrunk(`duration: 30s
+cluster: { nodes: 2, membership: { protocol: heartbeat, fail: 2s, remove: 3s } }
+faults: [{ at: 10s, link: { from: n1, cut: true, for: 5900ms } }]
+expect: [noFalseRemovals]`),
+  ).toMatchObject({ faults: [{ link: { for: '5s' } }] });
+});
+
+test('a fault does not lose the step that ends it', () => {
+  expect(
+    shrunk(`duration: 8s
+cluster: { nodes: 3, replication: { r: 1, w: 1 } }
+workload:
+  operations:
+    - { at: 4s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 6s, operation: read, key: k, coordinator: n3 }
+faults: [{ id: split, at: 3s, partition: { groups: [n3, [n1, n2]] } }, { at: 5s, heal: split }]
+expect: [acknowledgedWritesSurvive]`),
+  ).toMatchObject({ faults: [{ partition: {} }, { heal: 'split' }] });
+});
+
+test('the step that plants the key of a failed read stays', () => {
+  expect(
+    shrunk(`duration: 10s
+cluster: { nodes: 3, replication: { readRepair: async } }
+workload: { operations: [{ at: 6s, operation: read, key: k, coordinator: n1, id: look }] }
+faults:
+  - { at: 4s, plant: { nodes: n3, key: k, value: ripe } }
+  - { at: 5s, link: { from: n3, latency: 80ms } }
+expect: [outcome: { operation: look, is: ok, value: ripe }]`),
+  ).toMatchObject({ faults: [{ plant: {} }, { link: {} }] });
+});
+
+test('a probability is rounded', () => {
+  expect(
+    shrunk(`duration: 20s
+cluster: { nodes: 2, membership: { protocol: heartbeat, fail: 2s, remove: 3s } }
+faults: [{ at: 5s, link: { loss: 89.99999999999999% } }]
+expect: [noFalseRemovals]`),
+  ).toMatchObject({ faults: [{ link: { loss: '90%' } }] });
+});

@@ -52,7 +52,7 @@ function shrunk(scenario: Scenario, effortMax = Infinity) {
 test('the first candidate has no faults', () => {
   const scenario = counter(7);
   expect(shrinkUpTo(1, scenario, '1').scenario.faults).toEqual([]);
-  expect(shrunk(scenario).needed).toBe('Faults needed: none.');
+  expect(shrunk(scenario).needed).toBe('Faults needed in the shrunk run: none.');
 });
 
 test('single faults come next, and a crash replaces a power failure that is not needed', () => {
@@ -60,7 +60,7 @@ test('single faults come next, and a crash replaces a power failure that is not 
   const scenario = counter(2);
   const faultsAfter = (candidates: number) => shrinkUpTo(candidates, scenario, '1').scenario.faults;
   expect([0, 1, 2].map((candidates) => faultsAfter(candidates).length)).toEqual([3, 3, 1]);
-  expect(shrunk(scenario).needed).toBe('Faults needed: restart.');
+  expect(shrunk(scenario).needed).toBe('Faults needed in the shrunk run: restart.');
 });
 
 test.each([
@@ -124,7 +124,7 @@ test('a partly shrunk scenario needs only the faults without which a run has pas
   expect([...new Set(sentences)]).toEqual([
     'Faults not yet ruled out: pause, power-failure, clock.',
     'Faults not yet ruled out: power-failure.',
-    'Faults needed: restart.',
+    'Faults needed in the shrunk run: restart.',
   ]);
 });
 
@@ -174,7 +174,7 @@ describe('a plug-in with files', () => {
   test('loses a schedule that its failure does not need', () => {
     const { scenario, needed } = shrunk(scheduled(false, SAVES));
     expect([scenario.schedule, scenario.faults.length]).toEqual([undefined, 2]);
-    expect(needed).toBe('Faults needed: none.');
+    expect(needed).toBe('Faults needed in the shrunk run: none.');
   });
 
   test('can be stopped in the explorer, which also obeys the limit', () => {
