@@ -12,7 +12,7 @@ import { type Caveat, caveatsOf } from './caveats';
 import type { FaultKind } from './generate/fault-kind';
 import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
-import { lastingFaultsOf } from './lasting-faults';
+import { lastingFaultsOf, stopsProtocolNodes } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import {
   hasPluginDisk,
@@ -151,6 +151,12 @@ export function faultToleranceOf(
  */
 function spareNodesOf({ cluster, faults }: Scenario): number {
   const nodes = startingNodes(cluster).length;
+  const most = Math.min(Math.floor((nodes - 1) / 2), Math.max(1, nodes - cluster.store!.replicas));
+  return afterOwnStops(most, faults);
+}
+
+/** Subtracts the nodes that the scenario's own faults may stop permanently. */
+function afterOwnStops(most: number, faults: Scenario['faults']): number {
   const counts = faults.map((step) => {
     if (!takesDown(step)) return 0;
     const target = targetOf(step);
@@ -158,7 +164,6 @@ function spareNodesOf({ cluster, faults }: Scenario): number {
     if ('restartAfter' in step) return 0;
     return 'nodes' in target ? target.nodes.length : 'random' in target ? target.random : Infinity;
   });
-  const most = Math.min(Math.floor((nodes - 1) / 2), Math.max(1, nodes - cluster.store!.replicas));
   return Math.max(
     0,
     counts.reduce((left, count) => left - count, most),
@@ -173,7 +178,10 @@ function toleranceOfSettings(scenario: Scenario): FaultTolerance {
   const nodes = startingNodes(cluster).length;
   const { stopsNodes } = lastingFaultsOf(scenario);
   if (store === undefined || (!checksData && cluster.ring.policy === 'auto')) {
-    const lostNodes = stopsNodes ? 0 : maxLostNodes(nodes);
+    const spare = stopsProtocolNodes(scenario)
+      ? afterOwnStops(maxLostNodes(nodes), scenario.faults)
+      : 0;
+    const lostNodes = stopsNodes ? spare : maxLostNodes(nodes);
     return {
       classes: new Set(FAULT_CLASSES),
       lostDisks: store === undefined && !hasPluginDisk(cluster) ? 0 : nodes,

@@ -5,6 +5,7 @@ import type { FaultStep } from '../scenario/model/fault-plan';
 import { healableIds } from '../scenario/model/step-ids';
 import { hasEffect, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import type { Scenario } from '../scenario/model/scenario';
+import { hasPlugins, runsOnlyPlugin } from '../scenario/model/under-test';
 
 export interface LastingFaults {
   /** Whether a node may stay down until the end of the run. */
@@ -31,6 +32,13 @@ export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
     stopsIntroducers: cluster.preset === undefined && (mayStopAny || stopsAll),
     separatesNodes: faults.some((step) => isNeverUndone(step, faults)),
   };
+}
+
+/** Whether the scenario tests only a user's membership protocol, and itself stops a node for good. */
+export function stopsProtocolNodes(scenario: Scenario): boolean {
+  const { cluster } = scenario;
+  const isProtocol = hasPlugins(cluster) && !runsOnlyPlugin(cluster) && cluster.store === undefined;
+  return isProtocol && lastingFaultsOf(scenario).stopsNodes;
 }
 
 function listed(step: FaultStep): readonly Address[] | undefined {

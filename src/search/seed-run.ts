@@ -6,6 +6,7 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';
 import { CodeRecorder } from './code-coverage';
+import { detectorChecksOf, detectorKindsOf } from './detector-checks';
 import { untestedSyncs } from './fault-tolerance';
 import {
   checksOf,
@@ -55,6 +56,7 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
   ringRun,
   asWrittenRun,
   exemptRun,
+  detectorRun,
   assertedRun,
   longerRun,
 ];
@@ -169,8 +171,9 @@ function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRu
 function* exemptRun(seed: SearchSeed): OptionalRun {
   const { scenario, mode, assert } = seed;
   const { expect, expectFailure } = scenario;
-  const checks = mode === 'none' ? [] : expect.filter((each) => isExempt(each, scenario));
-  if (checks.length === 0) return undefined;
+  const ofDetector = detectorChecksOf(scenario, mode);
+  const checks = expect.filter((each) => isExempt(each, scenario) && !ofDetector.includes(each));
+  if (mode === 'none' || checks.length === 0) return undefined;
   // Faults that the user named, with nothing else to test, can only be meant for these checks.
   const areTargeted =
     Array.isArray(mode) && !assert && checks.length === expect.length + expectFailure.length;
@@ -180,6 +183,19 @@ function* exemptRun(seed: SearchSeed): OptionalRun {
     return isRequired ? 'pass' : 'nothing';
   };
   return yield* runForChecks(seed, checks, requires);
+}
+
+/** Adds only the faults that mislead no correct failure detector, and has the exempt checks of one. */
+function* detectorRun(seed: SearchSeed): OptionalRun {
+  const checks = detectorChecksOf(seed.scenario, seed.mode);
+  const mode = checks.length === 0 ? [] : detectorKindsOf(seed.scenario);
+  if (mode.length === 0) return undefined;
+  const run = yield* runForChecks({ ...seed, mode }, checks, () => 'nothing');
+  const broken = (run.result.broken ?? []).map((each) => ({
+    ...each,
+    reason: `${each.reason} (with --fault-kinds ${mode.join()})`,
+  }));
+  return { ...run, result: { ...run.result, broken } };
 }
 
 /** Adds only faults, because the assertion may depend on any setting, and on the workload. */

@@ -49,7 +49,7 @@ import {
   isTolerated,
   maxLostNodes,
 } from '../fault-tolerance';
-import { lastingFaultsOf } from '../lasting-faults';
+import { lastingFaultsOf, stopsProtocolNodes } from '../lasting-faults';
 import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { generateRingRun, type RingRunType } from './ring/ring-run';
 import { generateProgramFaults, type ProgramFaults } from './programs/program-faults';
@@ -449,9 +449,11 @@ function faultsFor(
     },
     tolerance,
     mayStartNodes,
-    required: expect.some(({ check }) => check === 'failedRemoved')
-      ? ['permanent crash', 'spaced crashes']
-      : [],
+    // A permanent crash in every run would rule out a permanent leave.
+    required:
+      expect.some(({ check }) => check === 'failedRemoved') && !stopsProtocolNodes(scenario)
+        ? ['permanent crash', 'spaced crashes']
+        : [],
     scaleTicks: Math.min(detectionTicks, timeoutsTicks, maxTicks),
     detectionTicks: Math.min(detectionTicks, maxTicks),
   });

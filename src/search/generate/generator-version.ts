@@ -6,6 +6,7 @@
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import { hasPrograms, makesSystemCalls, testsBuiltInNode } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
+import { stopsProtocolNodes } from '../lasting-faults';
 
 export const GENERATOR_VERSION = 10;
 /**
@@ -19,6 +20,7 @@ const VERSIONS = {
   systemCalls: 18,
   builtInNode: 20,
   programsBeyond: 21,
+  stoppedProtocol: 22,
 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
@@ -27,6 +29,7 @@ export function generatorVersionOf(scenario: Scenario, isBeyond = false): number
   if (isBeyond && hasPrograms(scenario)) return VERSIONS.programsBeyond;
   if (scenario.apps?.some((app) => app.upgrade !== undefined)) return VERSIONS.upgrades;
   if (hasPrograms(scenario)) return VERSIONS.programs;
+  if (stopsProtocolNodes(scenario)) return VERSIONS.stoppedProtocol;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
   if (testsBuiltInNode(scenario)) return VERSIONS.builtInNode;
   return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)

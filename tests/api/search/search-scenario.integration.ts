@@ -15,6 +15,7 @@ import { searchScenario } from '../../../src/api/search/search-scenario';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { readSearch } from '../../../src/search/saved-search';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
+import { BEATS_EXAMPLE } from '../../support/examples';
 import { runCli, runCliCommand } from '../../support/run-cli';
 import { sweep } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
@@ -282,6 +283,39 @@ describe('a check that is exempt from generated faults', () => {
       expect((await runCliCommand(a.here, /Replay: (.*)/.exec(stdout)![1]!)).code).toBe(1);
     },
   );
+
+  describe('tells a wrong failure detector from a correct one', () => {
+    const searchProtocol = (source: string, crash: string) => {
+      a.here.write('mine.js', source);
+      const lines = `faults: [{ at: 20s, crash: ${crash} }]\nexpect: [failedRemoved, noFalseRemovals]`;
+      a.here.write('x.yaml', `duration: 60s\nprotocol: ./mine.js\ncluster: { nodes: 5 }\n${lines}`);
+      return runCli(a.here, 'search', 'x.yaml', '--faults', '--seeds', '12', '--jobs', '1');
+    };
+
+    test.each(['n3', '{ random: 1 }'])(
+      'whose nodes also leave, beside crash: %s',
+      async (crash) => {
+        const { stdout, lastLine } = await searchProtocol(BEATS_EXAMPLE, crash);
+        expect(lastLine).toContain('All 12 runs met the expectations');
+        expect(stdout).not.toMatch(/never occurred:.*left/);
+      },
+    );
+
+    test('and names the kinds with which it fails', async () => {
+      const { stdout } = await searchProtocol(BEATS_EXAMPLE.replaceAll('monotonic', 'wall'), 'n3');
+      const [, seed, kinds] = /broke under.*?seed:\s+(\d+).*?--fault-kinds\s+(\S+)\)/s.exec(
+        stdout,
+      )!;
+      const required = '{ noFalseRemovals: { underFaults: true } }';
+      a.here.write('x.yaml', a.here.read('x.yaml').replace('noFalseRemovals', required));
+      const flags = ['--fault-kinds', kinds!, '--seeds', `${seed!}..${seed!}`, '--no-shrink'];
+      const again = await runCli(a.here, 'search', 'x.yaml', ...flags);
+      expect([again.code, again.stdout]).toEqual([
+        1,
+        expect.stringContaining('noFalseRemovals, in'),
+      ]);
+    });
+  });
 
   test('is only reported with underFaults: false', async () => {
     const { code, lastLine } = await search('{ noFalseRemovals: { underFaults: false } }');

@@ -87,7 +87,9 @@ export function faultTargetsOf(
     : someOf(random.stream('search: lost disks'), nodes, nodes.length);
   // Keep one introducer, through which restarted nodes can join.
   const introducer = isProduction ? undefined : membership.introducers[0];
-  const mayGrow = cluster.nodes < TARGETS_MAX && (mayChangeRing || !hasOperatorRing);
+  const { maxNodes = Infinity } = protocolOf(membership);
+  const mayGrow =
+    cluster.nodes < Math.min(TARGETS_MAX, maxNodes) && (mayChangeRing || !hasOperatorRing);
   const custom = storeBehind(cluster.customStore);
   const isPlugin = hasPlugins(cluster);
   const ownsNode = custom?.ownsNode === true;
