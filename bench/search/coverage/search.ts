@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { crashOf } from '../../../src/run/failure-identity';
-import { seedResultOf } from '../../../src/search/results';
-import { runGenerated } from '../../../tests/search/run-generated';
+import { drive } from '../../../src/run/drive';
+import { runSeed } from '../../../src/search/seed-run';
 
 /** Runs one seed of `search FILE --faults`, and returns the check that failed, if any. */
 export function searchSeed(file: string, seed: string): string | undefined {
   const scenario = readYaml(file, readFileSync(file), []).scenarioFor(seed);
   try {
-    return seedResultOf(runGenerated(scenario, seed)).failure?.check;
+    return drive(runSeed({ scenario, seed }, 'survivable')).result.failure?.check;
   } catch (error) {
     return crashOf(error).check;
   }
