@@ -87,6 +87,7 @@ const FOLDER_LAYERS = {
     'consistency/',
     'membership/',
     'story/',
+    'stabilization/',
     'apps/',
     'course/',
     'events/',

@@ -1,6 +1,7 @@
 /** Explains the result of one test of the course's rubric. */
 
 import { explainEvidence } from './checks/check-explainers';
+import { withMissingCopy } from './checks/explain-stabilization';
 import { explainVerdict } from './explain-check';
 import { judgeCheck } from './trace/judge-check';
 import { replay } from '../run/replay';
@@ -32,9 +33,10 @@ export function* explainTest(scenario: Scenario, test: string): Task<Explanation
   const event = late?.event ?? (operation?.end ?? operation?.start)?.id;
   const found = yield* explainEvidence(scenario, event);
   if (found === undefined) return yield* explainWholeRun(scenario, run.counts.events);
+  if (late === undefined) return yield* withMissingCopy(found, scenario, event);
   // The crashes that delayed a response are part of the test, so they are not the cause.
   return found.map((section) =>
-    late && section.role === 'headline'
+    section.role === 'headline'
       ? headline(section.text.replace(section.why, '').trimEnd(), late.text)
       : section,
   );

@@ -26,9 +26,8 @@ export interface Disagreement extends Omit<PendingProblem, 'decidedAt'> {
   readonly key: string;
   /** When the last of the four executions happened. */
   readonly since: number;
-  readonly nodes: readonly [Address, Address];
-  /** The value that each of the nodes has kept. */
-  readonly values: readonly [string, string];
+  /** The IDs of their events. */
+  readonly executions: readonly number[];
 }
 
 export class ConflictOutcomes {
@@ -81,11 +80,8 @@ export class ConflictOutcomes {
             ({ node, write }) => `${nodeName(node)} kept ${quoteValue(write.value)}`,
           );
           const description = `of the same two writes of ${quoteValue(key)}, ${first!}, but ${second!}`;
-          const sides = {
-            nodes: [a.node, b.node],
-            values: [a.write.value, b.write.value],
-          } as const;
-          return { code: 'diverged', key, description, event, tick, since, ...sides };
+          const ids = executions.map((each) => each.event);
+          return { code: 'diverged', key, description, event, tick, since, executions: ids };
         }
       return [];
     });

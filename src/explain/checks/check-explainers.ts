@@ -11,6 +11,7 @@ import { type Evidence, explainEvent, explainWith, firstPass } from '../events/e
 import type { JudgedCheck } from '../trace/judge-check';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
+import { explainStabilization } from './explain-stabilization';
 import { explainReplicas } from './explain-replicas';
 import { explainWholeRun } from '../events/explanation';
 import {
@@ -68,7 +69,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
 
   replicated: ({ scenario, verdict }) => explainUnjoinedReplica(scenario, verdict.evidence[0]),
   replicasAgree: ({ scenario, run }) => explainReplicas(scenario, run.counts.events),
-  stabilizes: byEvidence,
+  stabilizes: explainStabilization,
   readsWereWritten: byEvidence,
   linearizable: explainConflict,
   acknowledgedWritesSurvive: byEvidence,

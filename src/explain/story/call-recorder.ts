@@ -13,6 +13,7 @@ import { CallRecord } from './call-record';
 import { isFault } from './select-calls';
 
 const ACTIONS = ['send', 'record', 'recordServed', 'updateView'];
+const WITH_INPUT: readonly PropertyKey[] = ['onMessage', 'onOperation', 'onMembershipChange'];
 
 export class CallRecorder implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
@@ -93,7 +94,7 @@ export class CallRecorder implements PluginSink {
         get: (node, name) => {
           const member: unknown = Reflect.get(node, name);
           if (typeof member !== 'function') return member;
-          const hasInput = name === 'onMessage' || name === 'onOperation';
+          const hasInput = WITH_INPUT.includes(name);
           return (...args: unknown[]): unknown =>
             member.apply(node, hasInput ? args.map(this.spyOn) : args);
         },

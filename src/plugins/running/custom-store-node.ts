@@ -143,6 +143,16 @@ export class CustomStoreNode implements Reactor {
     return store.look('replicasOf', () => requireReplicas(store.node!.replicasOf!(key), nodes));
   }
 
+  /** Returns the replicas of a key in this node's view. */
+  replicasOf(key: string): Address[] {
+    return this.ownReplicasOf(key) ?? this.replicasOnRing(key);
+  }
+
+  private replicasOnRing(key: string): Address[] {
+    const owners = this.ring.current.preferenceList(key, this.settings.replicas);
+    return owners.map(({ address }) => address);
+  }
+
   get isRecovered(): boolean {
     return this.store.node !== undefined;
   }
@@ -237,12 +247,11 @@ export class CustomStoreNode implements Reactor {
   }
 
   private storeHost(): Partial<StoreHost> {
-    const { host, ring, membership, settings } = this;
+    const { host, ring, membership } = this;
     return {
       // A store learns of its protocol's changes at the end of a tick, together with the ring.
       ...(membership && { members: () => ring.current.owners.map(({ address }) => address) }),
-      replicasOf: (key) =>
-        ring.current.preferenceList(key, settings.replicas).map(({ address }) => address),
+      replicasOf: this.replicasOnRing.bind(this),
       recordServed: (operation, result, value) => {
         const ended = resultFieldsOf(operation, result, value);
         recordEvent(host, {
