@@ -41,6 +41,7 @@ interface Row {
 }
 
 const STORE = 'cluster.replication';
+const REBALANCE = `${STORE}.rebalance`;
 const MEMBERSHIP = 'cluster.membership';
 
 const OF_ORDER: readonly Check[] = ['linearizable', 'readsAreMonotone'];
@@ -62,12 +63,18 @@ export function remediesFor(scenario: Scenario, mode: FaultMode, check: Check): 
   const hasStore = store !== undefined && customStore === undefined;
   const isOfData = needsStore(check) && (!OF_AVAILABILITY.includes(check) || check === 'outcome');
   return [
-    ...(hasStore && isOfData ? consistencyRows(scenario, mode, check) : []),
+    ...(hasStore && isOfData ? dataRows(scenario, mode, check) : []),
     ...(hasStore && OF_AVAILABILITY.includes(check) ? availabilityRows(scenario) : []),
     ...(customProtocolOf(membership) ? [] : membershipRows(scenario, check)),
   ].flatMap(({ applies, settings, cost, isEssential = false }) =>
     applies === true ? { settings, cost, isEssential } : [],
   );
+}
+
+function dataRows(scenario: Scenario, mode: FaultMode, check: Check): Row[] {
+  const rows = consistencyRows(scenario, mode, check);
+  // A ring that keeps its dead owners would pass `stabilizes` without moving a key.
+  return check === 'stabilizes' ? rows.filter(({ settings }) => REBALANCE in settings) : rows;
 }
 
 function consistencyRows(scenario: Scenario, mode: FaultMode, check: Check): Row[] {
@@ -164,7 +171,7 @@ function consistencyRows(scenario: Scenario, mode: FaultMode, check: Check): Row
     anomaly(`${STORE}.ties`, 'actor', store.ties === 'arrival'),
     anomaly(`${STORE}.forgetUnheard`, false, store.forgetUnheard),
     anomaly(`${STORE}.dedupe`, true, store.dedupe === false),
-    anomaly(`${STORE}.rebalance`, true, store.rebalance === false),
+    anomaly(REBALANCE, true, store.rebalance === false),
     anomaly('cluster.storage.checksum', true, log?.checksum === false),
     anomaly('cluster.storage.renameBeforeTruncate', true, log?.renameBeforeTruncate === false),
     anomaly('cluster.ring.ties', 'address', ring.ties === 'arrival'),

@@ -46,6 +46,16 @@ function wild(...families: Family[]): Source {
   return (random) => wildScenario(String(random.between(1, 1_000_000)), families);
 }
 
+/** Keys stay where they were written, while nodes fail. */
+function withoutRebalancing(random: Choices): Document {
+  return {
+    duration: '90s',
+    cluster: { nodes: random.between(5, 6), ring: 'auto', replication: { rebalance: false } },
+    workload: { clients: 1, thinkTime: '300ms', keys: 4, from: '5s', to: '8s' },
+    faults: [{ at: `${random.between(10, 20)}s`, crash: `n${random.between(2, 5)}` }],
+  };
+}
+
 /** A short run on few keys, in which most faults matter. */
 function busy(cluster: (random: Choices) => Document, workload: Document, seconds = 5): Source {
   return (random) => {
@@ -208,6 +218,7 @@ const RECIPES = {
   },
 
   replicated: { sources: [scriptedScenario, ...ANY_STORE], options: within },
+  stabilizes: { sources: [withoutRebalancing] },
   replicasAgree: { sources: [scriptedScenario, ...ANY_STORE], options: within },
   linearizable: { sources: [...PLAIN, wild('atomic')] },
   acknowledgedWritesSurvive: { sources: PLAIN },

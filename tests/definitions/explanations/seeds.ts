@@ -14,6 +14,7 @@ export const CLUSTER_SEEDS = {
   availability: [4, 105],
   outcome: [2, 108],
   replicated: [2, 7],
+  stabilizes: [1],
   replicasAgree: [45],
   linearizable: [1],
   acknowledgedWritesSurvive: [3],
