@@ -36,20 +36,23 @@ export class Failures {
   /** The stack of the last wait, until the checks have been evaluated. */
   private unjudged: Error | undefined;
 
-  constructor(
-    private readonly run: ViewedRun,
-    private readonly sources: FailureSources,
-    private readonly isStrict: boolean,
-  ) {
-    this.attachTo(run);
-  }
+  private run!: ViewedRun;
+  private sources = sourcesOfFinished([]);
+
+  constructor(private readonly isStrict: boolean) {}
 
   /** Returns the failures of a `Simulation`, or of the `Run` that it has returned. */
   static of(run: object): Failures | undefined {
     return Reflect.get(run, FAILURES) as Failures | undefined;
   }
 
-  attachTo(run: object): void {
+  /**
+   * Attaches to a simulation, and later to its finished run. That has no sources of its own, because a
+   * test may keep many runs, and they must not keep their simulators in memory.
+   */
+  attachTo(run: ViewedRun, sources = sourcesOfFinished(this.sources.recorded())): void {
+    this.run = run;
+    this.sources = sources;
     Object.defineProperty(run, FAILURES, { value: this });
   }
 
@@ -68,7 +71,6 @@ export class Failures {
 
   /** Like `afterWait`, for the run that has just finished with these failed checks. */
   afterFinish(run: Run, checks: readonly Failure[]): void {
-    this.unjudged = undefined;
     // Generated faults may ask for a ring change that must be refused.
     const isOwn = ({ shownBy }: Failure) =>
       run.generated.length === 0 || shownBy.includes('invariants');
@@ -137,4 +139,8 @@ export class Failures {
     };
     Object.defineProperty(object, field, { get, enumerable: true });
   }
+}
+
+function sourcesOfFinished(recorded: Failure[]): FailureSources {
+  return { isWaiting: () => false, recorded: () => recorded, checks: () => [] };
 }

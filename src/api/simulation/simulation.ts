@@ -141,9 +141,8 @@ export class Simulation implements Observation {
     this.scenario = scenario;
     this.seed = seed;
     const history = new History(events, undefined, scenario);
-    this.events = eventListOf(history, (kinds) => {
-      this.failures.lookAt(kinds);
-    });
+    this.failures = new Failures(strict);
+    this.events = eventListOf(history, this.failures.lookAt.bind(this.failures));
     this.defaultChecks = new DefaultChecks(scenario);
     const evaluator = new RunEvaluator(scenario);
     this.assessment = new Assessment(scenario, evaluator, false);
@@ -162,7 +161,7 @@ export class Simulation implements Observation {
       recorded: () => [...violatedInvariants(invariants, scenario), ...refused.take()],
       checks: () => failingChecks(evaluator.expectedSoFar(application.run(), this.now)),
     };
-    this.failures = new Failures(this, sources, strict);
+    this.failures.attachTo(this, sources);
     this.faults.sites.attachTo(this);
     presentAsHandle(this, ['seed']);
     // Two simulations are equal only if their runs are.
@@ -243,8 +242,9 @@ export class Simulation implements Observation {
   }
 
   /**
-   * Runs until every live node believes that exactly the live nodes are alive, all use the same ring,
-   * and no operation, ring change, rolling restart or copy between live nodes is pending.
+   * Runs until every live node believes that exactly the live nodes are alive, has heard from them since
+   * the last fault and uses the same ring, and no operation, ring change, restart or copy between live
+   * nodes is pending. It does not wait for a later step, or for periodic work such as anti-entropy.
    * @throws WaitError if that does not happen in time, for example during a partition
    * @throws InputError if a plug-in owns the nodes, because only it knows when they have settled
    */
@@ -258,8 +258,8 @@ export class Simulation implements Observation {
   }
 
   /**
-   * Runs until an operation has ended, and returns it. If its coordinator goes down first, the
-   * outcome is `unknown`.
+   * Runs until an operation has ended, and returns it. If its coordinator goes down first, or is
+   * still starting, the outcome is `unknown`.
    * @param operation the result of a call such as `put`, or the `id` of an operation that the scenario lists
    * @throws WaitError if it does not end in time, for example because its coordinator is paused
    */
