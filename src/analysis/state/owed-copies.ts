@@ -19,8 +19,6 @@ export interface OwedWrite {
   readonly time: number;
   readonly event: number;
   readonly replicas: readonly Address[];
-  /** The key's `purged` at that time. */
-  readonly purged: Version;
 }
 
 /** The events by which a node can lose its records, or take them out of reach. */
@@ -57,8 +55,7 @@ export class OwedCopies implements EventSink {
     if (event.kind === 'invoked') this.noteTtl(event.data.key, event.time, event.data.options);
     for (const state of this.changed) {
       const owed = writes.get(state.key);
-      if (owed && state.purged !== owed.purged && copies.covers(state.purged, owed.version))
-        writes.delete(state.key);
+      if (owed && copies.covers(state.purged, owed.version)) writes.delete(state.key);
       unsettled.add(state);
     }
     const isLook = event.kind === 'looked' && (event.data.isRegular || this.looks === 'every look');
@@ -115,6 +112,7 @@ export class OwedCopies implements EventSink {
     });
     const version = copies.lowestOf(versions);
     if (version === undefined || copies.lowestOf([version, before]) === version) return;
-    this.writes.set(key, { version, time, event, replicas, purged });
+    // A tombstone can return to a node that has purged it, but is then purged again.
+    if (!copies.covers(purged, version)) this.writes.set(key, { version, time, event, replicas });
   }
 }

@@ -312,9 +312,9 @@ export class ReplicaTracker implements EventSink {
       const tombstone = order.tombstoneVersion(key);
       const version = value === undefined ? tombstone : order.valueVersion(key, value);
       if (version === undefined) this.firstForeignValue ??= { node, key, value: value!, event };
-      // A replica has no other reason to drop a tombstone. The copy tells one purge from the next.
+      // A replica has no other reason to drop a tombstone.
       if (!isStored && copies.held.get(node) === tombstone && this.replicasOf(key).includes(node))
-        copies.purged = { ...tombstone };
+        copies.purged = tombstone;
       if (isStored) this.holdingsOf(node).store(copies, version ?? NO_VERSION);
       else this.holdingsOf(node).drop(copies);
       copies.changedAt = time;
