@@ -144,6 +144,12 @@ function changeOf(node: Node, address: Address, application: Application): strin
     return blocked(`${name} has yet to join the ring`);
   if (node.ring!.hasRequests === true || node.ring!.isOutdated)
     return blocked(`${name} is deciding on a ring change`);
+  if (
+    !node.ring!.hasVotes &&
+    node.ring!.current.hasOwner(address) &&
+    hasMajority(node, application)
+  )
+    return `${name} has yet to recover its vote on ring changes`;
   const { movement } = node.ring!.status();
   if (movement !== undefined) {
     const verb = movement.change === 'comes' ? 'joining' : 'leaving';
@@ -161,6 +167,14 @@ function changeOf(node: Node, address: Address, application: Application): strin
   if (clockGuard?.currentState() === 'unchecked')
     return blocked(`${name} has not checked its clock`);
   return undefined;
+}
+
+function hasMajority({ ring }: Node, application: Application): boolean {
+  const { owners } = ring!.current;
+  const voters = owners.filter(
+    ({ address }) => partsOf(application, address)?.node?.ring?.hasVotes,
+  );
+  return 2 * voters.length > owners.length;
 }
 
 /** A change needs the nodes that it waits for, and a majority of the owners. */
