@@ -618,7 +618,7 @@ export class RunView implements PlayerListener {
     this.reportSelection();
     if (outcome.hasPluginState === true)
       this.storeStates.request({ storeStatesAt: index, key: this.keyText || this.failingKey });
-    if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1)
+    if (outcome.placementRule !== undefined && columns.keys.length > 1)
       this.keys.request({ keysAt: index, text: this.keyText, selected });
   }
 

@@ -33,6 +33,7 @@ import {
   listException,
 } from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
+import { placementRuleOf } from './worker/key-placement';
 import { scriptedResults } from './worker/scripted-results';
 import { pluginRingAt } from './worker/plugin-ring';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
@@ -280,12 +281,18 @@ function loadRecorded({ scenario, recorded }: ViewerRun): void {
   });
 }
 
-type RunResults = Omit<ViewerOutcome, 'nodes' | 'messageClasses'>;
+type RunResults = Omit<ViewerOutcome, 'nodes' | 'messageClasses' | 'placementRule'>;
 
 function sendOutcome(results: RunResults): void {
   const { scenario } = run!;
   const messageClasses = results.columns.types.map((type) => classOfMessage(type, scenario));
-  const outcome = { ...results, nodes: addressesOf(scenario.cluster), messageClasses };
+  const placementRule = placementRuleOf(history, scenario);
+  const outcome = {
+    ...results,
+    nodes: addressesOf(scenario.cluster),
+    messageClasses,
+    placementRule,
+  };
   const { at, node, kind, cause, peer, subtype, end, key } = outcome.columns;
   const numbers = [at, node, kind, cause, peer, subtype, end, key, outcome.fingerprints];
   const buffers = numbers.map(({ buffer }) => buffer);

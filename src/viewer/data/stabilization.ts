@@ -3,6 +3,7 @@
 import { StaleReadCollector } from '../../analysis/measures/stale-reads';
 import { UnderReplication } from '../../analysis/measures/under-replication';
 import type { History } from '../../history/history';
+import { showsRecords } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export interface Stabilization {
@@ -19,7 +20,7 @@ export function stabilizationOf(history: History, scenario: Scenario, now: numbe
   if (scenario.cluster.store === undefined) return found;
   const reads = StaleReadCollector.of(scenario, (time) => found.staleReads.push(time));
   if (reads !== undefined) history.replayInto(reads);
-  if (scenario.cluster.customStore !== undefined) return found;
+  if (!showsRecords(scenario.cluster)) return found;
   const onChange = (time: number, keys: number) => {
     found.times.push(time);
     found.values.push(keys);

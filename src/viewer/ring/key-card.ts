@@ -11,11 +11,17 @@ import { roleOf } from './node-marks';
 /** After this many tokens, only those of replicas are listed. */
 const TOKENS_MAX = 8;
 
-export interface KeyPlacement {
+/** The way from a key to its replicas on the built-in ring. */
+export interface TokenWalk {
   readonly position: number;
   /** The tokens from that position to the last replica. */
-  readonly walk: ReturnType<TokenRing['walkFrom']>;
-  /** Primary first. */
+  readonly tokens: ReturnType<TokenRing['walkFrom']>;
+}
+
+export interface KeyPlacement {
+  /** Undefined if the store places its keys itself. */
+  readonly walk?: TokenWalk;
+  /** Primary first. Empty if they are not known. */
   readonly replicas: readonly Address[];
   /** Undefined until the worker has reported them. */
   readonly holdings: readonly Holding[] | undefined;
@@ -29,82 +35,82 @@ export function placeKey(
 ): KeyPlacement {
   const position = ring.positionOf(key);
   const replicas = ring.preferenceListAt(position, count).map(({ address }) => address);
-  return { position, walk: ring.walkFrom(position, count), replicas, holdings };
+  return { walk: { position, tokens: ring.walkFrom(position, count) }, replicas, holdings };
 }
 
-/** Whether a node is up, and has a version that is not older than the last acknowledged write. */
+/** Whether a node is up, and has the last acknowledged write or one that can outrank it. */
 export function holdsLatest({ holdings }: KeyPlacement, node: Address): boolean {
-  return holdings?.some(({ nodes, state }) => state === 'pass' && nodes.includes(node)) === true;
+  const state = holdings?.find(({ nodes }) => nodes.includes(node))?.state;
+  return state === 'pass' || state === 'unordered';
 }
 
-/** Lists the tokens that follow the key, and then the other nodes that store it. */
+/** Lists the key's replicas, and then the other nodes that store it. */
 export function keyCardItems(placement: KeyPlacement, state: ClusterState): HTMLElement[] {
-  const { position, walk, replicas, holdings = [] } = placement;
-  const item = (
-    style: string,
-    badge: Node | string,
-    token: string,
-    name: string,
-    ...rest: Node[]
-  ) =>
-    element(
-      'li',
-      style,
-      element('span', '', badge),
-      element('b', '', name),
-      ...rest,
-      element('span', 'at', token),
-    );
-  const text = (words: string) => element('span', 'wide', words);
-  const items = walk.flatMap(({ token, owner: { address, zone } }, i) => {
-    const name = nodeName(address) + (zone === undefined ? '' : ` (${zone})`);
-    const rank = replicas.indexOf(address);
-    if (rank < 0 || walk.findIndex(({ owner }) => owner.address === address) < i) {
-      const why = text(rank < 0 ? 'zone is taken' : 'already a replica');
-      return i < TOKENS_MAX ? item('muted', '', formatNumber(token), name, why) : [];
-    }
-    const badge = element(
-      'span',
-      `badge ${holdsLatest(placement, address) ? 'holds' : ''}`,
-      String(rank + 1),
-    );
-    const role = element('span', '', roleOf(rank));
-    return item(
-      'replica',
-      badge,
-      formatNumber(token),
-      name,
-      role,
-      describeCopy(placement, address, state),
-    );
-  });
-  const omitted = walk.length - items.length;
+  const { walk, replicas, holdings = [] } = placement;
+  const role = replicas.length === 0 ? 'holds' : 'also holds';
   const others = holdings
     .flatMap(({ nodes, isStored }) => (isStored ? nodes : []))
     .filter((node) => !replicas.includes(node))
     .slice(0, TOKENS_MAX)
-    .map((node) =>
-      item(
-        '',
-        '',
-        '',
-        nodeName(node),
-        element('span', 'muted', 'also holds'),
-        describeCopy(placement, node, state),
-      ),
-    );
+    .map((node) => {
+      const copy = describeCopy(placement, node, state);
+      return item('', '', '', nodeName(node), element('span', 'muted', role), copy);
+    });
+  if (walk !== undefined) return [...walkItems(walk, placement, state), ...others];
+  const items = [...replicas.map((node) => replicaItem(placement, node, state)), ...others];
+  if (items.length > 0 || placement.holdings === undefined) return items;
+  return [item('muted', '', '', '', text('No running node stores this key.'))];
+}
+
+function walkItems(
+  { position, tokens }: TokenWalk,
+  placement: KeyPlacement,
+  state: ClusterState,
+): HTMLElement[] {
+  const items = tokens.flatMap(({ token, owner: { address, zone } }, i) => {
+    const name = nodeName(address) + (zone === undefined ? '' : ` (${zone})`);
+    const isReplica = placement.replicas.includes(address);
+    if (isReplica && tokens.findIndex(({ owner }) => owner.address === address) === i)
+      return replicaItem(placement, address, state, name, formatNumber(token));
+    const why = text(isReplica ? 'already a replica' : 'zone is taken');
+    return i < TOKENS_MAX ? item('muted', '', formatNumber(token), name, why) : [];
+  });
+  const omitted = tokens.length - items.length;
+  const mark = element('span', 'accent', '◆');
   return [
-    item(
-      '',
-      element('span', 'accent', '◆'),
-      formatNumber(position),
-      'key',
-      text('and next, clockwise:'),
-    ),
+    item('', mark, formatNumber(position), 'key', text('and next, clockwise:')),
     ...items,
     ...(omitted === 0 ? [] : [item('muted', '', '', '', text(`${omitted} more skipped`))]),
-    ...others,
   ];
+}
+
+function replicaItem(
+  placement: KeyPlacement,
+  node: Address,
+  state: ClusterState,
+  name = nodeName(node),
+  token = '',
+): HTMLElement {
+  const rank = placement.replicas.indexOf(node);
+  const style = `badge ${holdsLatest(placement, node) ? 'holds' : ''}`;
+  const badge = element('span', style, String(rank + 1));
+  const role = element('span', '', roleOf(rank));
+  return item('replica', badge, token, name, role, describeCopy(placement, node, state));
+}
+
+function item(
+  style: string,
+  badge: Node | string,
+  token: string,
+  name: string,
+  ...rest: Node[]
+): HTMLElement {
+  const first = [element('span', '', badge), element('b', '', name)];
+  return element('li', style, ...first, ...rest, element('span', 'at', token));
+}
+
+function text(words: string): HTMLElement {
+  return element('span', 'wide', words);
 }
 
 function describeCopy({ holdings }: KeyPlacement, node: Address, state: ClusterState): HTMLElement {

@@ -4,7 +4,7 @@ import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
 import { nodeName } from '../../host/base/address';
 import { element } from '../ui/dom';
 import { hueStyle } from './arcs';
-import type { KeyPlacement } from './key-card';
+import type { TokenWalk } from './key-card';
 
 /** A ring with up to this many tokens needs no magnifier. */
 const TOKENS_MAX = 24;
@@ -12,12 +12,12 @@ const TOKENS_MAX = 24;
 const REACH = 1.5;
 
 /** Returns the arcs from left to right, and then the key's mark. */
-export function magnify(ring: TokenRing, { position, walk }: KeyPlacement): HTMLElement[] {
+export function magnify(ring: TokenRing, { position, tokens }: TokenWalk): HTMLElement[] {
   if (ring.tokenCount <= TOKENS_MAX) return [];
   const { size } = ring.space;
   const reach = Math.ceil((REACH * size) / ring.tokenCount);
   const start = (position - reach + size) % size;
-  const length = Math.min(size, 2 * reach + ((walk.at(-1)!.token - position + size) % size));
+  const length = Math.min(size, 2 * reach + ((tokens.at(-1)!.token - position + size) % size));
   const arcs = [];
   for (let offset = 0; offset < length;) {
     const from = (start + offset) % size;

@@ -7,7 +7,8 @@ import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import type { ClusterState } from '../data/cluster-state';
 import type { EventColumns } from '../data/event-columns';
 import { RingViews } from '../data/ring-views';
-import type { Holding } from '../worker/key-holdings';
+import type { KeyRow } from '../worker/key-holdings';
+import type { PlacementRule } from '../worker/key-placement';
 import { holdsLatest, type KeyPlacement, placeKey } from './key-card';
 import type { RingNode } from './node-marks';
 import type { RingScene } from './ring-picture';
@@ -31,8 +32,7 @@ export interface Composition {
 }
 
 export class SceneComposer {
-  /** Whether the nodes run the built-in store, and so have a ring. */
-  readonly hasRing: boolean;
+  private readonly hasRing: boolean;
   private readonly rings: RingViews;
   private readonly tokens: ReadonlyMap<Address, number> | undefined;
 
@@ -40,8 +40,9 @@ export class SceneComposer {
     private readonly cluster: Scenario['cluster'],
     private readonly columns: EventColumns,
     private readonly state: ClusterState,
+    private readonly rule: PlacementRule | undefined,
   ) {
-    this.hasRing = cluster.store !== undefined && cluster.customStore === undefined;
+    this.hasRing = rule === 'ring';
     this.rings = new RingViews(cluster, state);
     const { space } = this.rings;
     // A replacement takes over the token of the node that it replaces.
@@ -50,28 +51,28 @@ export class SceneComposer {
       changes.flatMap(({ places }) => places.map(({ node, of }) => [node, of])),
     );
     const turnOf = (node: Address) => space.tokensOf(places.get(node) ?? node)[0]! / space.size;
-    const hasTokens = cluster.customStore === undefined && !runsOnlyPlugin(cluster);
+    const hasTokens =
+      this.hasRing || (cluster.customStore === undefined && !runsOnlyPlugin(cluster));
     if (hasTokens && cluster.ring.tokens === 1)
       this.tokens = new Map(addressesOf(cluster).map((node) => [node, turnOf(node)]));
   }
 
   /**
    * @param keyCount how many of the run's keys have been used so far
-   * @param holdings those of the selected key, if they are known
+   * @param row the copies of the selected key, if they are known
    */
   compose(
     rows: readonly RingNode[],
     { node: selected, key, viewpoint }: Selection,
     keyCount: number,
-    holdings: readonly Holding[] | undefined,
+    row: KeyRow | undefined,
   ): Composition {
     const { state, tokens, rings, columns } = this;
     const common = rings.common();
     const observer = viewpoint ?? common.node;
     const isRunning = observer !== undefined && state.isRunning(observer);
     const ring = this.hasRing && isRunning ? rings.ringOf(observer) : undefined;
-    const placement =
-      ring && key !== '' ? placeKey(ring, key, this.cluster.store!.replicas, holdings) : undefined;
+    const placement = key === '' ? undefined : this.place(key, ring, row);
     const nodes = rows.map(({ node, zone, state: own, doubt }): RingNode => {
       const rank = placement?.replicas.indexOf(node) ?? -1;
       return {
@@ -84,7 +85,7 @@ export class SceneComposer {
     });
     const { space } = rings;
     const names = [...columns.keys.slice(1, 1 + keyCount), ...(key === '' ? [] : [key])];
-    const lastToken = placement?.walk.at(-1)?.token;
+    const lastToken = placement?.walk?.tokens.at(-1)?.token;
     const keys = {
       keys: new Map(names.map((name) => [name, space.positionOf(name) / space.size])),
       selected: key,
@@ -98,8 +99,19 @@ export class SceneComposer {
     const agreement =
       agreeing < running ? `${agreeing} of ${running} running nodes use this ring` : '';
     const ofViewpoint = isRunning ? '' : `${nodeName(viewpoint ?? 0)} is not running`;
-    const note = viewpoint !== undefined ? ofViewpoint : ring ? agreement : '';
+    const ofRing = viewpoint !== undefined ? ofViewpoint : ring ? agreement : '';
+    const isOfOtherNode = viewpoint !== undefined && isRunning && row?.ownReplicas !== undefined;
+    const note = isOfOtherNode ? 'The replicas are those of the most accurate view' : ofRing;
     return { scene, placement, note };
+  }
+
+  private place(
+    key: string,
+    ring: TokenRing | undefined,
+    row: KeyRow | undefined,
+  ): KeyPlacement | undefined {
+    if (this.rule === 'own') return { replicas: row?.ownReplicas ?? [], holdings: row?.holdings };
+    return ring && placeKey(ring, key, this.cluster.store!.replicas, row?.holdings);
   }
 
   private movementOf(node: Address, observer: Address, ring: TokenRing): RingNode['state'] {

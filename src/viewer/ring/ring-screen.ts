@@ -53,14 +53,14 @@ export class RingScreen {
     private readonly onChange: () => void,
     private readonly onMessage: (sent: number) => void,
   ) {
-    const { columns } = outcome;
+    const { columns, placementRule } = outcome;
     const { cluster } = scenario;
-    this.composer = new SceneComposer(cluster, columns, state);
+    this.composer = new SceneComposer(cluster, columns, state, placementRule);
     this.picture = new RingPicture(findPart(view, 'ring'));
     this.grid = new BeliefGrid(findPart(view, 'beliefs') as HTMLCanvasElement, state);
     for (let i = 0; i < columns.key.length && this.firstUses.length < KEYS_MAX; i++)
       if (columns.key[i]! > this.firstUses.length) this.firstUses.push(i);
-    const keys = this.composer.hasRing ? columns.keys.slice(1, 1 + KEYS_MAX) : [];
+    const keys = placementRule === undefined ? [] : columns.keys.slice(1, 1 + KEYS_MAX);
     this.current = {
       node: undefined,
       key: keys[0] ?? '',
@@ -97,7 +97,8 @@ export class RingScreen {
   change(changes: Partial<RingSettings>): void {
     const { node, key, viewpoint, hiddenMessages } = { ...this.current, ...changes };
     const keyMenu = this.menu('key-choice');
-    const isKnown = this.composer.hasRing && this.outcome.columns.keys.indexOf(key) > 0;
+    const { columns, placementRule } = this.outcome;
+    const isKnown = placementRule !== undefined && columns.keys.indexOf(key) > 0;
     if (isKnown && ![...keyMenu.options].some(({ value }) => value === key))
       keyMenu.append(optionOfKey(key));
     if (isKnown) keyMenu.value = key;
@@ -153,14 +154,17 @@ export class RingScreen {
 
   private compose(rows: readonly RingNode[], keyCount: number): RingScene {
     const { view, current, placed } = this;
-    const holdings = this.holdings?.key === current.key ? this.holdings.holdings : undefined;
-    const { scene, placement, note } = this.composer.compose(rows, current, keyCount, holdings);
+    const row = this.holdings?.key === current.key ? this.holdings : undefined;
+    const { scene, placement, note } = this.composer.compose(rows, current, keyCount, row);
     findPart(view, 'ring-note').textContent = note;
     findPart(view, 'key-card').hidden = placement === undefined;
     if (placement !== undefined) {
+      const { walk, replicas } = placement;
+      const subject = walk !== undefined || replicas.length > 0 ? 'Replicas' : 'Copies';
       findPart(view, 'key-title').textContent =
-        `Replicas of ${shorten(current.key, KEY_CHARACTERS_MAX)}`;
-      findPart(view, 'magnifier').replaceChildren(...magnify(scene.ring!, placement));
+        `${subject} of ${shorten(current.key, KEY_CHARACTERS_MAX)}`;
+      findPart(view, 'key-aside').textContent = walk ? 'token' : '';
+      findPart(view, 'magnifier').replaceChildren(...(walk ? magnify(scene.ring!, walk) : []));
       findPart(view, 'token-walk').replaceChildren(...keyCardItems(placement, this.state));
     }
     if (placed === undefined) return scene;

@@ -15,6 +15,7 @@ import type { Shape } from '../diagram/story-diagram';
 import type { ScriptedResult } from './scripted-results';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
+import type { PlacementRule } from './key-placement';
 import type { MemberTable } from './member-timers';
 import type { MessageClass } from './message-classes';
 import type { ByPlugin } from '../../scenario/builder/plugins';
@@ -166,6 +167,8 @@ export interface ViewerOutcome {
   readonly scripted?: readonly ScriptedResult[];
   readonly queues?: readonly QueueLengths[];
   readonly stabilization?: Stabilization;
+  /** Undefined if the viewer cannot see what the nodes store. */
+  readonly placementRule: PlacementRule | undefined;
   /** The addresses of all nodes. */
   readonly nodes: readonly Address[];
   /** The class of each type in `columns.types`. */
