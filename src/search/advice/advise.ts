@@ -6,7 +6,7 @@
 import { joinWithAnd } from '../../common/join-with-and';
 import type { Explanation } from '../../explain/model/types';
 import { muted, showProgress, type Task } from '../../run/task';
-import { traitsOfCheck } from '../../scenario/model/check-traits';
+import { needsStore, traitsOfCheck } from '../../scenario/model/check-traits';
 import type { Expectation } from '../../scenario/model/expectation';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import { remediesFor, type Remedy, type Settings } from './remedies';
@@ -27,7 +27,7 @@ export interface Advice {
  */
 const SEEDS = {
   ofFaults: { failing: 8, fresh: 100, freshIfEmpirical: 300 },
-  ofClients: { failing: 8, fresh: 40, freshIfEmpirical: 80 },
+  ofRandomWork: { failing: 8, fresh: 40, freshIfEmpirical: 150 },
   ofScript: { failing: 4, fresh: 16, freshIfEmpirical: 16 },
 };
 /** How many failing seeds a plan must pass before it gets the others. */
@@ -39,6 +39,7 @@ const FAILING_MIN = 3;
 /** If the budget ends before this many fresh seeds have passed, there is no advice. */
 const FRESH_MIN = 10;
 
+type Check = Expectation['check'];
 type Plan = readonly Remedy[];
 type Seeds = readonly string[];
 
@@ -48,10 +49,12 @@ export function* advise(search: FailedSearch): Task<Advice | undefined> {
   if (scenario.rubric !== undefined || 'course' in scenario.workload) return undefined;
   const remediesOf = (checks: Iterable<string>) =>
     [...checks]
-      .filter((check): check is Expectation['check'] => traitsOfCheck(check) !== undefined)
+      .filter((check): check is Check => traitsOfCheck(check) !== undefined)
       .flatMap((check) => remediesFor(scenario, search.mode, check));
   if (remediesOf([search.check]).length === 0) return undefined;
-  const asWritten = workloadClientsOf(scenario) ? SEEDS.ofClients : SEEDS.ofScript;
+  // Like workload clients, a membership protocol makes random choices.
+  const isScripted = needsStore(search.check as Check) && !workloadClientsOf(scenario);
+  const asWritten = isScripted ? SEEDS.ofScript : SEEDS.ofRandomWork;
   const wanted = search.mode === 'none' ? asWritten : SEEDS.ofFaults;
   const isVaried = wanted !== SEEDS.ofScript;
   const bar = yield* showProgress(100, 'percent of the search for safer settings');

@@ -10,7 +10,7 @@ import { hasWal } from '../../hash-table/storage/storage-options';
 import { nodeName } from '../../host/base/address';
 import { parameterOf } from '../../membership/core/parameters';
 import { customProtocolOf } from '../../membership/protocols';
-import { isConvergenceCheck, needsStore } from '../../scenario/model/check-traits';
+import { assumes, needsStore } from '../../scenario/model/check-traits';
 import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { Expectation } from '../../scenario/model/expectation';
 import { hasEffect, takesDown, targetOf } from '../../scenario/model/fault-traits';
@@ -65,7 +65,7 @@ export function remediesFor(scenario: Scenario, mode: FaultMode, check: Check): 
   return [
     ...(hasStore && isOfData ? dataRows(scenario, mode, check) : []),
     ...(hasStore && OF_AVAILABILITY.includes(check) ? availabilityRows(scenario) : []),
-    ...(customProtocolOf(membership) ? [] : membershipRows(scenario, check)),
+    ...(customProtocolOf(membership) ? [] : membershipRows(scenario, mode, check)),
   ].flatMap(({ applies, settings, cost, isEssential = false }) =>
     applies === true ? { settings, cost, isEssential } : [],
   );
@@ -163,10 +163,10 @@ function consistencyRows(scenario: Scenario, mode: FaultMode, check: Check): Row
       isEssential: has('power-failure'),
     },
     {
-      applies: isConvergenceCheck(check) && store.antiEntropy === undefined,
+      applies: assumes(check, 'antiEntropy') && store.antiEntropy === undefined,
       settings: { [`${STORE}.antiEntropy.kind`]: 'merkle' },
       cost: 'replicas compare their keys in the background',
-      isEssential: check === 'replicated' || check === 'replicasAgree',
+      isEssential: true,
     },
     anomaly(`${STORE}.ties`, 'actor', store.ties === 'arrival'),
     anomaly(`${STORE}.forgetUnheard`, false, store.forgetUnheard),
@@ -291,7 +291,7 @@ const TIMEOUTS: Readonly<Record<string, typeof SWIM>> = {
   phi: { pace: ['period', 'remove'], suspicion: ['threshold'], removal: ['threshold', 'remove'] },
 };
 
-function membershipRows(scenario: Scenario, check: Check): Row[] {
+function membershipRows(scenario: Scenario, mode: FaultMode, check: Check): Row[] {
   const { protocol } = scenario.cluster.membership;
   const { pace, suspicion, removal } = TIMEOUTS[protocol]!;
   const lifeguard: Row = {
@@ -299,11 +299,13 @@ function membershipRows(scenario: Scenario, check: Check): Row[] {
     settings: { [`${MEMBERSHIP}.protocol`]: 'lifeguard' },
     cost: 'nodes send more messages',
   };
+  // Generated faults grow with the timeouts, so a step in between tends to fail on rare seeds.
+  const factors = mode === 'none' ? [4, 8, 16] : [4, 32];
   switch (check) {
     case 'noFalseRemovals':
-      return [lifeguard, ...slower(scenario, removal)];
+      return [lifeguard, ...slower(scenario, removal, factors)];
     case 'falseSuspicions':
-      return [lifeguard, ...slower(scenario, suspicion)];
+      return [lifeguard, ...slower(scenario, suspicion, factors)];
     case 'messageLoad':
       return slower(scenario, pace, [2, 4, 8]);
     case 'detectionTime':
@@ -322,10 +324,10 @@ function membershipRows(scenario: Scenario, check: Check): Row[] {
   }
 }
 
-/** @param factors large by default, to leave a margin for the seeds that the search has not tried */
-function slower(scenario: Scenario, names: readonly string[], factors = [4, 8, 16]): Row[] {
-  // A timeout that can hardly expire within the run would pass any test.
-  const most = Math.floor((2 * scenario.durationTicks) / (3 * removalTicksOf(scenario)));
+function slower(scenario: Scenario, names: readonly string[], factors: readonly number[]): Row[] {
+  // Generated faults end after 3/4 of the run. A timeout that outlasts the run would pass any test.
+  const wholeRun = scenario.durationTicks / removalTicksOf(scenario);
+  const most = Math.min(Math.ceil(0.75 * wholeRun), Math.ceil(wholeRun) - 1);
   return factors.map((factor) => ({
     applies: most > 1,
     settings: scaled(scenario, names, Math.min(factor, most)),
@@ -337,7 +339,7 @@ function slower(scenario: Scenario, names: readonly string[], factors = [4, 8, 1
 function removalTicksOf(scenario: Scenario): number {
   const { membership } = scenario.cluster;
   const valueOf = (name: string) => Number(parameterOf(membership, name));
-  if (membership.protocol === 'phi') return noticeTicksOf(scenario);
+  if (membership.protocol === 'phi') return noticeTicksOf(scenario) - valueOf('periodTicks');
   if (membership.protocol === 'heartbeat') return valueOf('removeTicks');
   return valueOf('suspicionMult') * valueOf('probeIntervalTicks');
 }
