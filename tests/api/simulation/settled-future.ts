@@ -257,7 +257,7 @@ class Judge {
     const { sim, attempt } = this;
     const [obstacles = '', faults = ''] = message.split('Faults in effect');
     const nodesThatAre = (state: string) =>
-      obstacles.match(new RegExp(`n\\d(?=((, | and )n\\d)* (is|are) ${state})`, 'g')) ?? [];
+      obstacles.match(new RegExp(`n\\d(?=((, | and )n\\d)* (is|are|was) ${state})`, 'g')) ?? [];
     const strangers = obstacles.match(/n\d(?= was not ready: not a ring owner)/g) ?? [];
     const undone = [
       ...strangers.map((name) => attempt(`add ${name}`, () => sim.inject({ addOwner: name }))),
