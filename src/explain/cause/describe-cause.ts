@@ -8,8 +8,8 @@ import type { Cause, CauseFinder, Outcome } from './cause-finder';
 import { describeStep } from './describe-step';
 import type { Ids } from './reruns';
 
-/** The rest of the first screen says what happened, and how. */
-const LINES_MAX = 6;
+/** The rest of the screen says what happened, and how. */
+const LINES_MAX = 10;
 const NAMED_MAX = 4;
 const CAUSES_NAMED_MAX = 2;
 const LISTED_MAX = 10;

@@ -114,6 +114,8 @@ export class KeyStory implements Explainer {
 
   /** The replicas that stored one version in a row share a line. */
   private describeChanges(context: ExplainContext): EventLine[] {
+    // The headline has the cited events.
+    if (!this.changes.some((each) => isStoring(each) || CHANGES.includes(each.kind))) return [];
     const rows: { event: SimulationEvent; what: string | undefined; nodes: string[] }[] = [];
     for (const event of this.changes) {
       const what = isStoring(event) ? this.origins.describe(event.version, context) : undefined;

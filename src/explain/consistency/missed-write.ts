@@ -171,6 +171,8 @@ export class MissedWrite {
       return 'had received the key neither by preload nor from another replica';
     const result = operationTrace.resultAt(node, before);
     if (result?.outcome === 'fail') return `rejected the write (${describeRejection(result)})`;
+    if (result?.outcome === 'ok' && this.version && !covers(result.version, this.version))
+      return `had applied only an earlier attempt of the write, with a lower version, at ${timeOf(result.time, context)}`;
     const requests = operationTrace.attempts.flatMap(({ exchanges }) =>
       exchanges.map(({ request }) => request),
     );

@@ -33,7 +33,7 @@ export interface OpenOperation {
   /** Why each replica that refused the latest attempt of a write did so. Undefined for a read. */
   readonly refusals: Map<Address, Reason> | undefined;
   readonly own: Conversation;
-  /** The rounds on its key that had ended by this event belong to earlier operations. */
+  /** The messages of rounds up to this event belong to earlier operations. */
   readonly roundsAfter: number;
 }
 
@@ -92,15 +92,9 @@ export class OperationMessages {
   }
 
   /** Returns the copies of each message that an operation has depended on. */
-  of({ own, key, start, roundsAfter }: OpenOperation): TrackedMessage[][] {
-    const rounds = Array.from(this.rounds.get(key)?.copies.values() ?? [], (copies) =>
+  of({ own, key, roundsAfter }: OpenOperation): TrackedMessage[][] {
+    const shared = Array.from(this.rounds.get(key)?.copies.values() ?? [], (copies) =>
       copies.filter(({ id }) => id > roundsAfter),
-    );
-    // It may have waited for a round that had begun earlier.
-    const sends = rounds.flat().flatMap((each) => (isRoundRequest(each.type) ? each.sentAt : []));
-    const since = Math.min(start, Math.max(...sends));
-    const shared = rounds.map((copies) =>
-      copies.filter(({ fate, fateAt }) => fate === 'under way' || fateAt >= since),
     );
     return [...own.copies.values(), ...shared.filter(({ length }) => length > 0)];
   }
@@ -146,6 +140,7 @@ export class OperationMessages {
       const usual = data.operation === 'read' ? readQuorum : writeQuorum;
       const { quorum = 0 } = data.options ?? {};
       this.openByKey.set(data.key, (this.openByKey.get(data.key) ?? 0) + 1);
+      const rounds = this.rounds.get(data.key);
       this.open.set(id, {
         start: time,
         event,
@@ -155,7 +150,8 @@ export class OperationMessages {
         coordinator: undefined,
         refusals: data.operation === 'read' ? undefined : new Map(),
         own: new Conversation(),
-        roundsAfter: this.rounds.get(data.key)?.ended ?? 0,
+        // It may wait for a round that has already begun.
+        roundsAfter: rounds?.leader === undefined ? event : rounds.ended,
       });
     }
     const operation = this.open.get(id);

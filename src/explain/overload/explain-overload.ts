@@ -96,10 +96,13 @@ function describeWork({ work, workTicks, overload }: BusyQueue, context: Explain
   // Only a plug-in knows which of its messages are repair.
   const { store, customStore } = context.scenario.cluster;
   const repairTicks = REPAIR_TYPES.reduce((sum, type) => sum + (work.type.get(type) ?? 0), 0);
+  const retryTicks = work.use.get('retries') ?? 0;
   const repair = store && !customStore ? `, and repair ${share(repairTicks)}` : '';
   return [
     `It spent its time on ${joinWithAnd(named)} messages.`,
-    `Retries made up ${share(work.use.get('retries'))} of that work${repair}.`,
+    ...(retryTicks + repairTicks > 0
+      ? [`Retries made up ${share(retryTicks)} of that work${repair}.`]
+      : []),
     ...(isHot
       ? [`The key ${quoteValue(key)} was hot: it took ${share(keyTicks)} of the work.`]
       : []),
@@ -107,8 +110,8 @@ function describeWork({ work, workTicks, overload }: BusyQueue, context: Explain
 }
 
 /**
- * Names the faults that the record shows to have slowed the queue. A fault that only adds work is not
- * in the record, so it is named if reruns need it, or if nothing better is known.
+ * Names the faults that the record shows to have slowed the queue. A surge is not in the record, so it
+ * is named if reruns need it. Any other fault is named only if nothing better is known.
  */
 function describeTrigger(queue: BusyQueue, calmTicks: number, context: ExplainContext): string[] {
   const { innocent, trace } = context;
@@ -118,8 +121,12 @@ function describeTrigger(queue: BusyQueue, calmTicks: number, context: ExplainCo
   // The first message that waited long may have arrived just before the fault.
   const [earliest, latest] = [from - calmTicks, from + calmTicks / 8];
   const recent = all.filter(({ start, end = from }) => start <= latest && end >= earliest);
+  const isSurge = ({ step }: Disruption) =>
+    context.faults.some((each) => each.id === step && 'surge' in each);
   const named =
-    recorded.length > 0 && !innocent ? recorded : [...new Set([...recorded, ...recent])];
+    recorded.length === 0
+      ? recent
+      : [...new Set([...recorded, ...(innocent ? recent.filter(isSurge) : [])])];
   if (named.length === 0)
     return all.some(({ start }) => start <= latest)
       ? []

@@ -1,5 +1,6 @@
 /** Fits an explanation on one screen: the cause, what happened, the advice and one picture. */
 
+import { isClient, parseAddress } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import { renderDiagram } from '../diagram/text';
 import { abridge } from '../format/abridge';
@@ -17,8 +18,11 @@ import { formatStoryBody } from './format-story';
 
 /** The height of a screen, including what a command prints around the explanation. */
 export const SCREEN_LINES = 40;
-/** The text is shortened to leave a picture this many lines. */
-const PICTURE_LINES_MIN = 12;
+/** The text is shortened to leave the user's steps this many lines. Other pictures get what is left. */
+const STEPS_LINES = 12;
+const PICTURE_LINES_MIN = 6;
+/** More columns are too narrow for their marks. */
+const COLUMNS_MAX = 5;
 /** A smaller diagram shows nothing that the text has not said. */
 const DIAGRAM_ROWS_MIN = 3;
 const SENTENCE_MAX = 400;
@@ -38,10 +42,11 @@ export function formatBrief(
     if (picture.role === 'diagram') return renderDiagram(picture, room);
     return shortened([picture], room, format);
   };
-  const reserved = Math.min(PICTURE_LINES_MIN, draw(linesMax).length) + 1;
+  const reserved = picture?.role === 'steps' ? Math.min(STEPS_LINES, draw(linesMax).length) + 1 : 0;
   const text = shortened(explanation.filter(isText), linesMax - reserved, format);
   const room = linesMax - text.length - 1;
-  const drawn = abridge(draw(room), room);
+  const fits = draw(linesMax).length <= room || room >= PICTURE_LINES_MIN;
+  const drawn = fits ? abridge(draw(room), room) : [];
   return text.length > 0 && drawn.length > 0 ? [...text, '', ...drawn] : [...text, ...drawn];
 }
 
@@ -75,7 +80,10 @@ function pictureOf(explanation: Explanation): AnySection | undefined {
 function withoutRoutine(diagram: Diagram): Diagram {
   const notable = diagram.marks.filter(({ weight }) => weight > 1);
   const times = new Set(notable.map(({ time }) => time));
-  const nodes = diagram.nodes.filter((name) => notable.some(({ node }) => node === name));
+  const hosts = diagram.nodes.filter((name) => notable.some(({ node }) => node === name));
+  const nodes = hosts.filter(
+    (name) => hosts.length <= COLUMNS_MAX || !isClient(parseAddress(name)!),
+  );
   return { ...diagram, nodes, marks: diagram.marks.filter(({ time }) => times.has(time)) };
 }
 
