@@ -11,7 +11,12 @@ import { joinWithAnd } from '../../common/join-with-and';
 import { describeConditions } from '../evidence/node-condition';
 import { describeHintEnd } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
-import { describeFate, describeFateCause, summarizeFates } from '../network/message-fates';
+import {
+  describeDelay,
+  describeFate,
+  describeFateCause,
+  summarizeFates,
+} from '../network/message-fates';
 import { blamedStep, totalsOf } from '../network/obstacles';
 import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
@@ -187,8 +192,12 @@ export class MissedWrite {
       const where = hint === undefined ? asked : `fallback node ${hint.node} instead`;
       return `had not been sent the write${where && `, which went to ${where}`}`;
     }
-    if (request.fate !== 'arrived' || request.fateId > before)
-      return `had not received the write: the request ${describeFate(request, context)}`;
+    if (request.fate !== 'arrived' || request.fateId > before) {
+      const fate = describeFate(request, context);
+      // Even a short delay can decide a race.
+      const delay = request.fate === 'arrived' ? describeDelay(request, context) : '';
+      return `had not received the write: the request ${fate}${fate.includes(delay) ? '' : ` (${delay})`}`;
+    }
     const [state] = describeConditions(node, request.fateId, context);
     const waits = request.transit?.diskWaits(request.fateAt, context.trace.now) ?? [];
     const id = blamedStep(totalsOf(waits)[0], context);

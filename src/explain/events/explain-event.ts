@@ -72,7 +72,7 @@ export function* explainEvent(
   evidence?: Evidence,
 ): Task<Explanation | { readonly events: number }> {
   const { cited = [], isMissed = false, last, told, problem } = evidence ?? {};
-  const reads = new ReadFindings(scenario, id);
+  const reads = new ReadFindings(scenario, id, problem?.code);
   const found: SimulationEvent[] = [];
   const on = (view: EventView) => {
     if (view.id < id && cited.includes(view.id)) found.push(toSimulationEvent(view));
@@ -119,9 +119,11 @@ class ReadFindings {
   private readonly detector: StaleReadDetector;
   private readonly siblings: SiblingTracker;
 
+  /** @param code the kind of problem to prefer, because one read can be wrong in several ways */
   constructor(
     scenario: Scenario,
     private readonly id: number,
+    private readonly code: string | undefined,
   ) {
     const purges = new SinkRegistry(scenario).purgeTracker();
     const monotone = new ReadsAreMonotone(purges, scenario.tickMicros, (read, earlier) => {
@@ -137,7 +139,8 @@ class ReadFindings {
   }
 
   get wrong() {
-    return this.siblings.wrongReads.find((read) => read.event === this.id);
+    const all = this.siblings.wrongReads.filter((read) => read.event === this.id);
+    return all.find(({ kind }) => kind === this.code) ?? all[0];
   }
 }
 
