@@ -55,7 +55,7 @@ workload: { operations: [{ at: 7s, operation: increment, key: k, value: "1", coo
   expect(text).toMatch(
     /The reported reason was "no quorum".* did not arrive: n\d's keyAccept to n\d: all lost/s,
   );
-  expect(text).toMatch(/keyAccept to n\d was lost.*Messages that did not arrive.* propose/s);
+  expect(text).toMatch(/keyAccept to n\d was lost.*Latest steps.* proposed 1 change of "k"/s);
 });
 
 test('the explanation of a failed comparison names the expected value', () => {

@@ -104,7 +104,7 @@ expect: [acknowledgedWritesSurvive]`,
   expect(text).toMatch(
     /returned 6 siblings: "\S+" 6 times\. The put of "k1" \(request \d+\) was retried 5 times, and 6 of/,
   );
-  expect(text).toContain('delayed 6 messages (dotReply)');
+  expect(text).toContain('for dotReply, from 10 s to 15 s');
 });
 
 test("a node's response to a command is explained like the end of an operation", () => {

@@ -13,7 +13,7 @@ cluster: { ${cluster} }
 workload: { clients: 2, ${clients} ratePerClient: 8/s, keys: 40, mix: { read: 50%, put: 50% }, from: 3s, to: 6s }
 faults: [{ at: 4s, ${fault} }]`,
   );
-  const { stdout } = await runCli(a.here, 'explain', 'x.yaml');
+  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--full');
   const counts = [...stdout.matchAll(/^ {2}([a-z ]+): (\d+), (?:from|at) /gm)];
   const causes = Object.fromEntries(counts.map(([, name, count]) => [name!, Number(count)]));
   return { stdout, causes };

@@ -118,7 +118,7 @@ test('explain follows the reply to a change across the nodes', async () => {
   cluster.put(0, 'k', '41');
   change(cluster, 1, INCREMENT);
   cluster.save(a.here.at('rec'));
-  const { text } = await cli('explain', 'rec', '--key', 'k');
+  const { text } = await cli('explain', 'rec', '--key', 'k', '--full');
   expect(text).toMatch(/client 2's increment of "k" .* returned "42"/);
   expect(text).toContain('The operation found "41" and left "42".');
   expect(text).toMatch(/promised to reject.* proposed 1 change of "k".* received keyResponse/);
@@ -131,7 +131,7 @@ test('the causal chain of a timeout does not lead to the request that started th
   cluster.stop(2);
   change(cluster, 0, INCREMENT);
   cluster.save(a.here.at('rec'));
-  const { text } = await cli('explain', 'rec', '--key', 'k');
+  const { text } = await cli('explain', 'rec', '--key', 'k', '--full');
   expect(text).toMatch(/Causal chain.*"requestTimer" fired.* issued the increment/);
   expect(new Set(text.match(/\(request \d+\)/g)).size).toBe(1);
 });
@@ -146,10 +146,10 @@ test('explain says why a key had no value, and labels internal reads', async () 
   cluster.get(0, 'k');
   cluster.execute(0, 'submit', remove);
   cluster.save(a.here.at('rec'));
-  const expired = (await cli('explain', 'rec', '--key', 'k')).text;
+  const expired = (await cli('explain', 'rec', '--key', 'k', '--full')).text;
   expect(expired).toMatch(/"brief" was written by the put of "k".* had a TTL and may have expired/);
   expect(expired).toContain('executed the internal read of "k", which found no value');
-  const deleted = (await cli('explain', 'rec', '--key', 'd')).text;
+  const deleted = (await cli('explain', 'rec', '--key', 'd', '--full')).text;
   expect(deleted).toMatch(/"old" was written by the put.* was deleted by the delete of "d"/);
   expect(deleted).not.toContain('found nothing');
 });

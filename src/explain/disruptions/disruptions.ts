@@ -1,12 +1,10 @@
 /**
- * Lists what disturbed some nodes during an interval: crashes, restarts, pauses, ring changes,
- * faults and held messages. These are facts from the history, so none is presented as the cause.
+ * Lists what disturbed some nodes during an interval: crashes, restarts, pauses, ring changes and
+ * faults. These are facts from the history, so none is presented as the cause.
  */
 
 import type { SimulationEvent } from '../../history/event';
 import { type Address, parseAddress } from '../../host/base/address';
-import { replay } from '../../run/replay';
-import type { Task } from '../../run/task';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
@@ -15,30 +13,26 @@ import { idSuffix, timeOf } from '../format/times';
 import { formatStepName, stepOf } from '../../analysis/state/fault-steps';
 import type { Disruptions, ExplainContext } from '../model/types';
 import type { Outage } from '../../analysis/state/lifecycles';
-import { HeldMessages } from './held-messages';
 
 /** Selects the disruptions to report, from tick `since` to the end of the replay. */
 export interface Subject {
   /** The nodes and clients involved; undefined for all of them. */
   readonly nodes: readonly Address[] | undefined;
-  readonly key: string | undefined;
   readonly since: number;
 }
 
 const LINES_MAX = 10;
 
-export function* findDisruptions(
-  { nodes, key, since }: Subject,
-  context: ExplainContext,
-): Task<Disruptions> {
+export function findDisruptions({ nodes, since }: Subject, context: ExplainContext): Disruptions {
   const { trace, changes, tickMicros } = context;
   const isInvolved = (node: Address) => nodes?.includes(node) ?? true;
   const outages = trace.lifecycles
     .outagesSince(since)
     .filter(({ start }) => isInvolved(parseAddress(start.node!)!));
   const ringChanges = [...trace.epochs.values()].filter(({ time }) => time >= since);
-  const touching = changes.spansAffecting(nodes);
-  const spans = touching.filter(({ end }) => end === undefined || end.time >= since);
+  const spans = changes
+    .spansAffecting(nodes)
+    .filter(({ end }) => end === undefined || end.time >= since);
   const ended = spans.flatMap(({ step, start, end }) => {
     if (end === undefined) return [];
     const [from, to] = [timeOf(start.time, context), timeOf(end.time, context)];
@@ -54,14 +48,6 @@ export function* findDisruptions(
     })),
     ...ended,
   ].sort((a, b) => a.id - b.id);
-  // A delayed message can outlive its fault, so faults that ended before the interval count too.
-  const held = new HeldMessages(context, isInvolved, key, since);
-  if (
-    touching.some(
-      ({ step }) => 'link' in step && (step.link.hold ?? step.link.delay ?? step.link.bandwidth),
-    )
-  )
-    yield* replay({ sinks: [held], isEnough: () => held.isOver });
   return {
     outages,
     ringChanges,
@@ -70,13 +56,10 @@ export function* findDisruptions(
       start,
       end,
     })),
-    lines: [
-      ...abridge(
-        dated.map(({ text }) => text),
-        LINES_MAX,
-      ),
-      ...abridge(held.finish(), LINES_MAX),
-    ],
+    lines: abridge(
+      dated.map(({ text }) => text),
+      LINES_MAX,
+    ),
   };
 }
 

@@ -92,7 +92,7 @@ export class ExplanationBuilder {
         : !isMembership;
     const hosts = isClusterWide ? undefined : nodes.map((node) => parseAddress(node)!);
     const involved = hosts && [...hosts, ...this.keyHolders];
-    const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
+    const disruptions = findDisruptions({ nodes: involved, since }, context);
     const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
     // Omit the disruptions of a single tick, or a crash would be listed in its own explanation.
     const isAlone = since === trace.now && analysis.why === '';
@@ -209,7 +209,7 @@ export function* explainWholeRun(scenario: Scenario, events: number): Task<Expla
   const trace = new EventTrace(scenario, [], NO_EXPLAINER, events);
   const run = yield* replay({ sinks: [trace], isEnough: () => trace.isComplete });
   const context = contextOf(scenario, run, trace);
-  const found = yield* findDisruptions({ nodes: undefined, key: undefined, since: 0 }, context);
+  const found = findDisruptions({ nodes: undefined, since: 0 }, context);
   const active = found.faults.flatMap(({ text, start, end }) => {
     return end === undefined ? `${text}, since ${timeOf(start.time, context)}` : [];
   });

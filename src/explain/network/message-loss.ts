@@ -25,15 +25,10 @@ export class MessageLossExplainer implements Explainer {
     const reason = message === undefined ? '' : describeFateCause(message, context);
     const isAbsent = message?.fate === 'nobody there';
     return {
-      why: isAbsent || reason === '' ? '' : `Cause: ${reason}.`,
-      parts: isAbsent
-        ? [
-            {
-              title: 'The receiver was down',
-              lines: [describeNodeState(to, context, message.sentAt)],
-            },
-          ]
-        : [],
+      why: isAbsent
+        ? describeNodeState(to, context, message.sentAt)
+        : reason && `Cause: ${reason}.`,
+      parts: [],
       marks: [...marksOf(all, { arrived: 3, failed: 4 }), ...faultMarksOf(all, context)],
       nodes: [node, to],
     };

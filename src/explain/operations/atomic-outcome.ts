@@ -13,9 +13,9 @@ import { isClient, parseAddress } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { Reason } from '../../hash-table/messages/store-messages';
 import { describeChange } from '../../analysis/linearizability/models/store';
+import { describeEventWithTime } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
 import { joinWithAnd } from '../../common/join-with-and';
-import { describeConditions } from '../evidence/node-condition';
 import { faultMarksOf, marksOf, nameOf, summarizeFates } from '../network/message-fates';
 import type { Scenario } from '../../scenario/model/scenario';
 import { OperationBlockers } from './deciding-blockers';
@@ -111,6 +111,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     const messages = [...this.messages.all.values()];
     const lost = messages.filter(({ fate }) => fate !== 'arrived' && fate !== 'under way');
     const nodes = [...new Set([event.node, ...messages.flatMap(({ from, to }) => [from, to])])];
+    const stepLines = steps.map((step) => `${describeEventWithTime(step, context)}.`);
     const lostLines = [...new Set(lost.map(nameOf))].map((name) => {
       const copies = lost.filter((each) => nameOf(each) === name);
       return `${name}: ${summarizeFates(copies, context)}.`;
@@ -120,11 +121,8 @@ export class AtomicOutcomeExplainer implements Explainer {
         ' ',
       ),
       parts: [
+        { title: 'Latest steps on this key, oldest first', lines: stepLines.slice(-LISTED_MAX) },
         { title: 'Messages that did not arrive', lines: lostLines.slice(-LISTED_MAX) },
-        {
-          title: 'State of the nodes',
-          lines: nodes.flatMap((node) => describeConditions(node, event.id, context)),
-        },
       ],
       marks: [
         resultMark(event),

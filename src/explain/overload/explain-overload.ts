@@ -36,7 +36,7 @@ interface Disruption {
 
 /** Returns a section about the subject's queue with the longest wait, if any wait was long. */
 export function* explainOverload(
-  { nodes, since }: Omit<Subject, 'key'>,
+  { nodes, since }: Subject,
   context: ExplainContext,
 ): Task<Section[]> {
   const isLimited = context.faults.some((step) => 'link' in step && step.link.bandwidth);
@@ -96,13 +96,10 @@ function describeWork({ work, workTicks, overload }: BusyQueue, context: Explain
   // Only a plug-in knows which of its messages are repair.
   const { store, customStore } = context.scenario.cluster;
   const repairTicks = REPAIR_TYPES.reduce((sum, type) => sum + (work.type.get(type) ?? 0), 0);
-  const retryTicks = work.use.get('retries') ?? 0;
   const repair = store && !customStore ? `, and repair ${share(repairTicks)}` : '';
   return [
     `It spent its time on ${joinWithAnd(named)} messages.`,
-    ...(retryTicks + repairTicks > 0
-      ? [`Retries made up ${share(retryTicks)} of that work${repair}.`]
-      : []),
+    `Retries made up ${share(work.use.get('retries'))} of that work${repair}.`,
     ...(isHot
       ? [`The key ${quoteValue(key)} was hot: it took ${share(keyTicks)} of the work.`]
       : []),

@@ -62,6 +62,7 @@ function pictureOf(explanation: Explanation): AnySection | undefined {
     return hasCause ? { ...steps, story: { ...steps.story, faults: undefined } } : steps;
   }
   const lists = listsOf(explanation, undefined, 'origin');
+  const [chain] = listsOf(explanation, 'chain');
   const isUnexplained = sectionOf(explanation, 'headline')?.why === '';
   const diagram = sectionOf(explanation, 'diagram');
   const drawn = diagram && withoutRoutine(diagram);
@@ -69,9 +70,10 @@ function pictureOf(explanation: Explanation): AnySection | undefined {
   return (
     lists.find(({ isPicture }) => isPicture) ??
     sectionOf(explanation, 'conflict') ??
-    (isUnexplained ? listsOf(explanation, 'chain')[0] : undefined) ??
+    (isUnexplained ? chain : undefined) ??
     (rows >= DIAGRAM_ROWS_MIN ? drawn : undefined) ??
     lists[0] ??
+    chain ??
     listsOf(explanation, 'faults')[0]
   );
 }

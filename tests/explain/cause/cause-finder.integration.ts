@@ -105,16 +105,17 @@ test('a step that draws its nodes acts on the same ones in a rerun', () => {
 });
 
 test('steps that do not fit the first screen are described below it', () => {
+  const long = 'with a name that makes the step take two lines';
   const wipes = ['n1', 'n2', 'n3'].flatMap((node) => [
-    `id: stop ${node}, at: 4s, crash: ${node}`,
-    `id: wipe ${node}, at: 4s, start: { nodes: ${node}, wipe: true }`,
+    `id: stop ${node} ${long}, at: 4s, crash: ${node}`,
+    `id: wipe ${node} ${long}, at: 4s, start: { nodes: ${node}, wipe: true }`,
   ]);
   const scenario = store([...wipes, CLOCK], 'acknowledgedWritesSurvive');
   const { finder, lines } = find(scenario);
-  expect(lines[0]).toMatch(/^steps "stop n1", "wipe n1", "stop n2" and 3 more\./);
+  expect(lines[0]).toMatch(/^steps "stop n1 .*", "wipe n1 .*", "stop n2 .*" and 3 more\./);
   expect(stepSections(finder)[0]!.lines.slice(4)).toEqual([
-    'step "stop n3" (at 4 s: n3 crashed).',
-    'step "wipe n3" (at 4 s: n3 lost its disk).',
+    `step "stop n3 ${long}" (at 4 s: n3 crashed).`,
+    `step "wipe n3 ${long}" (at 4 s: n3 lost its disk).`,
   ]);
 });
 
