@@ -87,8 +87,8 @@ test.each<[string, object, object]>([
 });
 
 test.each([
-  ['heartbeat', '4900ms'],
-  ['phi', '1500ms'],
+  ['heartbeat', '5250ms'],
+  ['phi', '36500ms'],
   ['swim', '900ms'],
 ] as const)('with %s, no suspicion follows settle after an outage of %s', (membership, outage) => {
   for (const seed of ['1', '2', '3', '4']) {
