@@ -75,8 +75,8 @@ describe('guarantees', () => {
   const FORMER = { patienceTicks: () => 7, lossStood: 0.25, leastMessageBytes: 100 };
 
   test.each([CURRENT, FORMER])('are accepted under either name: %j', (names) => {
-    const { pauseToleranceTicks: _, lossTolerance: __, ...undeclared } = gossip;
-    const protocol = { ...undeclared, ...names };
+    const undeclared = Object.entries(gossip).filter(([key]) => !(key in CURRENT));
+    const protocol = { ...(Object.fromEntries(undeclared) as typeof gossip), ...names };
     const { membership } = cluster({ nodes: 2 }, { protocol }).cluster;
     const adapted = protocolOf(membership);
     expect([adapted.patienceTicks?.(membership, 2), adapted.lossStood]).toEqual([7, 0.25]);
