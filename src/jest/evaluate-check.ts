@@ -7,7 +7,7 @@ import { type Address, parseAddress } from '../host/base/address';
 import { type Expectation, samplesWork } from '../scenario/model/expectation';
 import { InputError } from '../common/input-error';
 import { object } from '../common/validators';
-import { mergeSinks } from '../host/base/events';
+import { type EventName, mergeSinks } from '../host/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded } from '../api/view-run';
@@ -100,12 +100,14 @@ function sourceFor(scenario: Scenario, run: ObservedRun): Source {
   const record = run.record();
   const history = asRecorded(run)?.history;
   const rerun = (of: RunRecord) => simulated({ scenario: replayUntil(of, run.now), seed: of.seed });
+  // Every history has the looks into a transparent store, although they are no events.
+  const isKept = (kind: EventName) => kind === 'looked' || run.events.kinds.includes(kind);
   return function* (pass) {
     const all = mergeSinks(pass.sinks);
     // Nodes report their pending work only if the scenario asks for it.
     if (history === undefined && samplesWork(scenario) && !samplesWork(run.scenario))
       yield* rerun({ ...record, scenario })(pass);
-    else if (all.kinds.every((kind) => run.events.kinds.includes(kind))) run.events.replayInto(all);
+    else if (all.kinds.every(isKept)) run.events.replayInto(all);
     // The check needs events that the run does not keep, so produce them again.
     else yield* (history === undefined ? rerun(record) : recorded(history))(pass);
     return { run: record };
