@@ -43,7 +43,7 @@ export function requireCustomStore({ cluster, workload }: Scenario): void {
       share > 0 ? operation : [],
     ),
     ...('course' in workload
-      ? ['create', workload.course]
+      ? ['create', workload.course.toLowerCase()]
       : workload.operations.map(({ operation }) => operation)),
   ].find((operation) => !serves(cluster, operation));
   if (unserved !== undefined) {
