@@ -19,6 +19,8 @@ export class StoreObserver {
   private readonly placed = new Map<string, readonly Address[]>();
   /** The nodes whose store has run since their latest look. */
   private readonly touched = new Set<Address>();
+  /** Whether no store has run since the latest regular look. */
+  private isAsSeen = true;
   private hasRegularLookDue = false;
   private pausedUntil = 0;
   private hasTickLookDue = false;
@@ -51,6 +53,7 @@ export class StoreObserver {
       const changes = [...nodes].flatMap((node) => this.changesOn(node));
       return { changes, placements: this.place(changes, isRegular), isRegular };
     });
+    if (isRegular) this.isAsSeen = true;
     this.kernel.log.publish(look);
   }
 
@@ -61,6 +64,8 @@ export class StoreObserver {
 
   private onHandled(node: Address, handler: string): void {
     const { kernel } = this;
+    if (this.isAsSeen) kernel.log.publish({ changes: [], placements: [], isRegular: false });
+    this.isAsSeen = false;
     this.touched.add(node);
     this.mayHaveMoved ||= handler === 'onMembershipChange';
     if (!this.hasRegularLookDue) {

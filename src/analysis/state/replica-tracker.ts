@@ -314,7 +314,7 @@ export class ReplicaTracker implements EventSink {
       if (version === undefined) this.firstForeignValue ??= { node, key, value: value!, event };
       // A replica has no other reason to drop a tombstone.
       if (!isStored && copies.held.get(node) === tombstone && this.replicasOf(key).includes(node))
-        copies.purged = tombstone;
+        copies.purged = order.tombstoneUntil(key, time);
       if (isStored) this.holdingsOf(node).store(copies, version ?? NO_VERSION);
       else this.holdingsOf(node).drop(copies);
       copies.changedAt = time;

@@ -94,6 +94,12 @@ export class WriteOrder {
     return this.attemptsAt(key, undefined).version;
   }
 
+  /** Returns the version of the key's tombstones up to a tick, which later deletes do not raise. */
+  tombstoneUntil(key: string, tick: number): WriteVersion {
+    const { version } = this.attemptsAt(key, undefined);
+    return { ...version, span: { from: version.span.from, to: Math.min(version.span.to, tick) } };
+  }
+
   /** Whether a record with the version `held` is the write `other`, or can outrank it. */
   canOutrank(held: WriteVersion, other: WriteVersion): boolean {
     if (held === other || other.span === undefined) return true;

@@ -7,6 +7,7 @@ import { quoteValue } from '../../common/quote-value';
 import type { PendingProblem } from '../../history/verdict';
 import { type Address, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
+import type { RecordChange } from '../../host/base/look';
 import type { Version } from '../../host/stored-record';
 import type { ReplicaTracker } from '../state/replica-tracker';
 
@@ -18,7 +19,7 @@ interface ExecutedWrite {
   readonly version: Version;
   /** A retry can have another version in the store, so only a write with one attempt has one rank. */
   attempts: number;
-  /** The nodes that have executed it since they started, and the events that say so. */
+  /** The nodes that have executed it and have not lost the result, and the events that say so. */
   readonly executions: Map<Address, { readonly event: number; readonly time: number }>;
 }
 
@@ -32,21 +33,28 @@ export interface Disagreement extends Omit<PendingProblem, 'decidedAt'> {
 
 export class ConflictOutcomes {
   private readonly keys = new Map<string, ExecutedWrite[]>();
+  /** The latest record that each node has shown of each key, and the boot in which it did. */
+  private readonly shown = new Map<string, { value: string | undefined; boot: number }>();
+  private readonly boots = new Map<Address, number>();
 
-  /** @param copies must see each event first */
-  constructor(private readonly copies: ReplicaTracker) {}
+  /**
+   * @param copies must see each event first
+   * @param applyTicks the time within which a node applies a write that it has reported as executed
+   */
+  constructor(
+    private readonly copies: ReplicaTracker,
+    private readonly applyTicks: number,
+  ) {}
 
   on(event: EventView): void {
     const { order } = this.copies;
     if (order === undefined) return;
     const { kind, node, time, id, data } = event;
-    if (kind === 'started' && event.boot > 1)
-      for (const { executions } of [...this.keys.values()].flat()) executions.delete(node);
-    else if (kind === 'looked')
-      for (const { key, node: holder, isStored } of data.changes) {
-        if (!isStored)
-          for (const write of this.keys.get(key) ?? []) write.executions.delete(holder);
-      }
+    if (kind === 'started') this.boots.set(node, event.boot);
+    else if (kind === 'looked') for (const change of data.changes) this.onChange(change);
+    else if (kind === 'crashed' || kind === 'stopped')
+      for (const { executions } of [...this.keys.values()].flat())
+        if (time - (executions.get(node)?.time ?? 0) < this.applyTicks) executions.delete(node);
     if ((kind !== 'invoked' && kind !== 'served') || data.operation !== 'put') return;
     const { key, value } = data;
     const writes = this.keys.get(key) ?? [];
@@ -59,6 +67,17 @@ export class ConflictOutcomes {
       const write = { value, version, attempts: 1, executions: new Map() };
       this.keys.set(key, [...writes.slice(1 - WRITES_MAX), write]);
     }
+  }
+
+  /** A node's choice among writes still counts after a restart, if it comes back with the same record. */
+  private onChange({ node, key, isStored, value }: RecordChange): void {
+    const id = `${node} ${key}`;
+    const boot = this.boots.get(node)!;
+    const before = this.shown.get(id);
+    this.shown.set(id, { value, boot });
+    const isLost = boot > 1 && before?.boot !== boot && before?.value !== value;
+    if (!isStored || isLost)
+      for (const { executions } of this.keys.get(key) ?? []) executions.delete(node);
   }
 
   /** Returns at most one disagreement for each key. */

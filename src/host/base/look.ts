@@ -23,6 +23,7 @@ export interface Look {
   /**
    * Whether every run of the scenario and seed has this look. The others depend on who watches the
    * run, so a verdict that a search must be able to replay cannot depend on their timing.
+   * A regular look stays accurate until the next look, because an empty one follows when a store runs.
    */
   readonly isRegular: boolean;
 }

@@ -35,6 +35,9 @@ const DISTURBANCES = [
   ...(['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const),
   ...(['recovered', 'ringChanged'] as const),
 ];
+const PAUSE_ENDS = ['resumed', 'crashed', 'stopped'] as const;
+
+type Period = readonly [from: number, to: number];
 
 /** A problem, with the tick at which it was found. */
 export type Shortage = Omit<PendingProblem, 'decidedAt'> & { readonly tick: number };
@@ -48,18 +51,27 @@ export class Stabilizes implements EventSink {
   private readonly mergeTicks: number;
   /** The extra time for an operator-managed ring to agree on a change. */
   private readonly ringTicks: number;
+  private readonly silentFaults: readonly Period[];
+  private readonly paused = new Set<Address>();
+  private lastEvent = 0;
   private lastDisturbance = 0;
   private lastViewChange = 0;
   /** The first problem of each key in each quiet period that has had one. A fault may have excused it. */
   private readonly found: Map<string, Shortage>[] = [];
   /** Undefined until the latest quiet period has been judged. */
   private current: Map<string, Shortage> | undefined;
+  /** The keys that have changed since they were judged in this quiet period. */
+  private readonly changed = new Set<string>();
+  /** False if a transparent store has run since the latest regular look, which may be long ago. */
+  private knowsRecords = true;
 
   constructor(scenario: Scenario) {
     this.owed = new OwedCopies(scenario);
-    this.conflicts = new ConflictOutcomes(this.owed.copies);
+    const { operationTimeoutTicks = 0 } = scenario.cluster.store ?? {};
+    this.conflicts = new ConflictOutcomes(this.owed.copies, operationTimeoutTicks);
     this.restarts = new UnnoticedRestarts(scenario.cluster);
     this.settleTicks = settleTicksOf(scenario);
+    this.silentFaults = silentFaultsOf(scenario, this.settleTicks);
     this.mergeTicks = mergeTicksOf(scenario);
     const isAuto = scenario.cluster.ring.policy === 'auto';
     this.ringTicks = isAuto ? 0 : ringBackoffTicks(scenario) + antiEntropyCycleTicks(scenario);
@@ -68,35 +80,36 @@ export class Stabilizes implements EventSink {
 
   on(event: EventView): void {
     const { owed } = this;
-    const { time } = event;
-    const isQuiet = time >= this.deadline;
+    const { kind, node, time } = event;
     // A later write or fault may repair a key by accident, so it is judged before each of them.
-    if (isQuiet && this.current === undefined) {
-      this.found.push((this.current = new Map()));
-      this.judge(owed.writes.keys(), time - 1);
+    this.judgeBefore(time);
+    this.lastEvent = time;
+    if (hasKind(event, owed.kinds)) {
+      owed.on(event);
+      if (this.current !== undefined) for (const { key } of owed.changed) this.changed.add(key);
     }
-    if (hasKind(event, owed.kinds)) owed.on(event);
     this.conflicts.on(event);
     this.restarts.on(event);
-    if (hasKind(event, VIEW_CHANGES)) this.lastViewChange = time;
-    else if (hasKind(event, DISTURBANCES) && !isClient(event.node)) this.lastDisturbance = time;
+    if (kind === 'looked') this.knowsRecords = event.data.isRegular;
+    else if (hasKind(event, VIEW_CHANGES)) this.lastViewChange = time;
+    else if (hasKind(event, DISTURBANCES) && !isClient(node)) {
+      this.lastDisturbance = time;
+      if (kind === 'paused') this.paused.add(node);
+      else if (hasKind(event, PAUSE_ENDS)) this.paused.delete(node);
+    }
     if (time < this.deadline) this.current = undefined;
-    else if (hasKind(event, owed.kinds))
-      this.judge(
-        owed.changed.map(({ key }) => key),
-        time,
-      );
   }
 
   verdict(run: RunRecord, now: number): RawVerdict {
     const { owed } = this;
     const tally = new Tally();
-    const isFaulty = faultyTicksOf(run, this.settleTicks);
+    this.judgeBefore(now - 1);
+    const isFaulty = faultyTicksOf(run);
     const earlier = this.found
       .flatMap((period) => [...period.values()])
       .filter(({ tick }) => !isFaulty(tick));
     const reported = new Set(earlier.map(({ key }) => key));
-    const decidedAt = isFaulty(now - 1) ? Infinity : this.deadline + 1;
+    const decidedAt = isFaulty(now - 1) ? Infinity : this.firstQuietTickFrom(now - 1) + 1;
     const problems: PendingProblem[] = earlier.map((each) => ({ ...each, decidedAt: 0 }));
     for (const key of owed.writes.keys()) {
       const shortage = reported.has(key) ? undefined : this.shortageOf(key, now - 1, tally);
@@ -127,18 +140,31 @@ export class Stabilizes implements EventSink {
 
   /** The settle time covers the detection of a fault. After that, half of it remains for the copies. */
   private get deadline(): number {
+    if (this.paused.size > 0) return Infinity;
     const { settleTicks, ringTicks } = this;
     const mergeTicks = this.owed.copies.hasDiverged ? this.mergeTicks : 0;
     const afterFault = this.lastDisturbance + settleTicks + mergeTicks;
     return Math.max(afterFault, this.lastViewChange + Math.ceil(settleTicks / 2)) + ringTicks;
   }
 
-  private judge(keys: Iterable<string>, tick: number): void {
-    const current = this.current!;
+  /** Assumes that nothing more happens. */
+  private firstQuietTickFrom(first: number): number {
+    let tick = Math.max(first, this.deadline);
+    for (const [from, to] of this.silentFaults) if (tick >= from && tick < to) tick = to;
+    return tick;
+  }
+
+  /** Judges the state since the latest event, if it has lasted into a quiet period by `time`. */
+  private judgeBefore(time: number): void {
+    const tick = this.firstQuietTickFrom(this.lastEvent);
+    if (!this.knowsRecords || time <= this.deadline || time < tick) return;
+    const keys = this.current === undefined ? this.owed.writes.keys() : this.changed;
+    if (this.current === undefined) this.found.push((this.current = new Map()));
     for (const key of keys) {
-      const shortage = current.has(key) ? undefined : this.shortageOf(key, tick);
-      if (shortage !== undefined) current.set(key, shortage);
+      const shortage = this.current.has(key) ? undefined : this.shortageOf(key, tick);
+      if (shortage !== undefined) this.current.set(key, shortage);
     }
+    if (this.changed.size > 0) this.changed.clear();
   }
 
   /** Returns the replicas that lack a key, and that no exemption covers. */
@@ -174,18 +200,22 @@ export class Stabilizes implements EventSink {
   }
 }
 
-/** Returns a test of whether a fault of the links or of a node kept copies from being made at a tick. */
-function faultyTicksOf({ plan, scenario }: RunRecord, settleTicks: number) {
+/** Returns a test of whether a fault of the links or of a disk kept copies from being made at a tick. */
+function faultyTicksOf({ plan }: RunRecord) {
   const periods = faultTimeline(plan.faults)
     .filter(({ step }) => isHealable(step) || ('disk' in step && !('rot' in step)))
-    .map(({ step, endedBy }) => [step.at, endedBy?.at ?? Infinity] as const);
-  const [from = Infinity, to = Infinity] = lossTicksOf(scenario);
+    .map(({ step, endedBy }): Period => [step.at, endedBy?.at ?? Infinity]);
+  return (tick: number) => periods.some(([first, last]) => tick >= first && tick <= last);
+}
+
+/**
+ * Returns the periods of `network.loss` and of a schedule in order, each with the time to recover.
+ * Neither ends with an event, which would restart the deadline.
+ */
+function silentFaultsOf(scenario: Scenario, settleTicks: number): Period[] {
+  const [from, to = Infinity] = lossTicksOf(scenario);
   const { schedule } = scenario;
-  // Neither `network.loss` nor a schedule ends with an event, which would restart the deadline.
-  const silent = [[from, to], ...(schedule ? [[schedule.from, schedule.until ?? Infinity]] : [])];
-  const all = [
-    ...periods,
-    ...silent.map(([first, last]) => [first!, last! + settleTicks] as const),
-  ];
-  return (tick: number) => all.some(([first, last]) => tick >= first && tick <= last);
+  const periods: Period[] = from === undefined ? [] : [[from, to + settleTicks]];
+  if (schedule) periods.push([schedule.from, (schedule.until ?? Infinity) + settleTicks]);
+  return periods.sort(([a], [b]) => a - b);
 }
