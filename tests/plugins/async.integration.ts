@@ -255,17 +255,17 @@ test.each([
 
 describe('without `async: true`', () => {
   test.each([
-    'async create() { Math.random(); }',
-    'create: () => setTimeout(() => {})',
-    'create: (host) => host.sleep(1)',
-  ])('%s gets one error with the fix', (create) => {
+    ['async create() { Math.random(); }', '`async: true`'],
+    ['create: () => setTimeout(() => {})', 'use host.setTimer'],
+    ['create: (host) => host.sleep(1)', '`async: true`'],
+  ])('%s gets one error with the fix', (create, fix) => {
     a.here.write(
       'mine.js',
       `module.exports = { name: 'a', ownsNode: true, messages: {}, ${create} };`,
     );
     a.here.write('x.yaml', 'protocol: mine.js\nduration: 1s\ncluster: { nodes: 1 }');
     const { code, stderr } = a.here.run('run', 'x.yaml');
-    expect([code, stderr]).toEqual([2, expect.stringMatching(/^.*`async: true`.*\n$/)]);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(`^.*${fix}.*\n$`)]);
   });
 
   test('a real socket cannot be bound', () => {

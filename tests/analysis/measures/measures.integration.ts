@@ -127,6 +127,7 @@ describe('in a summary', () => {
     const found = rows([
       { id: 'c', at: 100, crash: { nodes: [4] }, restartAfter: 2 },
       { id: 'mute', at: 100, from: { nodes: [4] }, link: { cut: true } },
+      { id: 'deaf', at: 100, to: { nodes: [4] }, link: { cut: true } },
     ]);
     expect(found['late alarms']).toBe(
       '9 suspicions, 9 removals of live nodes that had just restarted',

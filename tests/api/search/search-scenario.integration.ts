@@ -69,7 +69,7 @@ describe('an assertion', () => {
     const report = reportOf(converging, { seeds: 3, faults: true }, (run) => {
       expect(run.scenario.workload).toEqual(converging.workload);
     });
-    expect(report).toMatch(/^passed x: .*\nTested with: .*$/);
+    expect(report).toMatch(/^passed x: .*\nTested with: .*\nChecked: viewsAgree,[\w,\s]*$/);
   });
 
   test('fails with its own message, a minimal scenario and the events', () => {
