@@ -9,6 +9,7 @@ import { MEMBERSHIP_DEFINITIONS } from './membership/membership';
 import { RING_DEFINITIONS } from './membership/ring';
 import { recovers } from './overload/recovers';
 import { DEFINITIONS as REPLICA_DEFINITIONS } from './replicas/definitions';
+import { stabilizes } from './replicas/stabilizes';
 
 /** These checks are compared with models of their own. */
 const MODELED = ['linearizable', 'lemmasHold'];
@@ -25,6 +26,7 @@ test('every check and every matcher has a definition', () => {
     ...CLIENT_DEFINITIONS,
     ...MATCHER_DEFINITIONS,
     recovers,
+    stabilizes,
   });
   const covered = [...defined, ...MODELED, ...ASSERTED_BY_USER, COVERAGE];
   const names = Object.keys({ ...CHECK_TRAITS, ...matchers });

@@ -6,18 +6,24 @@ import { createApplication } from '../../src/application/create-application';
 import { EVENT_LEVELS } from '../../src/history/history';
 import type { Verdict } from '../../src/history/verdict';
 import type { EventView, PackedEvent } from '../../src/host/base/events';
+import type { PluginOptions } from '../../src/index';
+import { importedPlugins } from '../../src/io/imported-plugins';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Document } from '../support/random-scenarios';
 import { scenarioOf } from '../support/yaml-files';
 import type { Log } from './definition';
 
+const KINDS = [...EVENT_LEVELS.messages, 'looked'] as const;
+
 /** Runs a scenario file, given as its text or its content. */
-export function logOf(file: Document | string, seed = '1'): Log {
+export function logOf(file: Document | string, seed = '1', plugins: PluginOptions = {}): Log {
   const text = typeof file === 'string' ? file : textOf(file);
-  const scenario = scenarioOf(text, seed);
+  const bytes = new TextEncoder().encode(text);
+  const scenario = readYaml('x.yaml', bytes, [], importedPlugins(plugins)).scenarioFor(seed);
   const events: EventView[] = [];
   const sink = {
-    kinds: EVENT_LEVELS.messages,
+    kinds: KINDS,
     on: (event: EventView) => events.push(event.copy()),
   };
   const application = createApplication(scenario, seed, [sink]);
@@ -39,10 +45,7 @@ export function edited<E extends EventView>(event: E, changes: Partial<PackedEve
 export function verdictsOf(log: Log, expect: readonly Expectation[]): Verdict[] {
   const checks = new Expectations({ ...log.scenario, expect, expectFailure: [] });
   const sinksByKind = new Map(
-    EVENT_LEVELS.messages.map((kind) => [
-      kind,
-      checks.sinks.filter(({ kinds }) => kinds.includes(kind)),
-    ]),
+    KINDS.map((kind) => [kind, checks.sinks.filter(({ kinds }) => kinds.includes(kind))]),
   );
   for (const event of log.events) for (const sink of sinksByKind.get(event.kind)!) sink.on(event);
   return checks.finish(log.run, log.end).map(({ verdict }) => verdict);

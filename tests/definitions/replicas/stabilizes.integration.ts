@@ -1,0 +1,66 @@
+import { Stabilizer } from '../../../src/hash-table/repair/stabilizer';
+import type { Document } from '../../support/random-scenarios';
+import { ringStore, STABILIZATION_BUGS } from '../../support/ring-store';
+import { Choices } from '../choices';
+import { compareWithDefinitions, requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
+import { logOf, verdictsOf } from '../logs';
+import { wildScenario } from '../wild-scenarios';
+import { changingRing } from './changing-ring';
+import { stabilizes } from './stabilizes';
+import { withTrueVersions } from './true-versions';
+
+function builtIn(random: Choices, rebalance: boolean): Document {
+  const replication = {
+    clock: random.pick(['wall', 'hybrid', 'vector']),
+    rebalance,
+    ...random.maybe(30, { tombstoneGrace: '4s' }),
+    ...random.maybe(30, { readRepair: 'async' }),
+  };
+  return changingRing(random, replication, random.maybe(50, { storage: { kind: 'log' } }));
+}
+
+compareWithDefinitions({
+  definitions: { stabilizes },
+  sources: {
+    'a wild scenario': {
+      seeds: 8,
+      log: (seed) => logOf(wildScenario(seed, ['quorums', 'vectors', 'production']), seed),
+    },
+    'a ring that keeps changing': {
+      seeds: 12,
+      // A tombstone is purged twice (20). The newest write is lost, but an older one is not (119).
+      pinned: [20, 119],
+      log(seed, random) {
+        if (random.chance(15)) jest.spyOn(Stabilizer.prototype, 'onRing').mockImplementation();
+        return logOf(builtIn(random, random.chance(60)), seed);
+      },
+    },
+  },
+});
+
+// In the pinned seed, a tombstone is purged twice.
+test.each(seedsUpTo(4, [170]))('the built-in ring stabilizes, seed %s', (seed) => {
+  const random = new Choices(seed, 'a correct ring');
+  const log = logOf(builtIn(random, true), seed);
+  const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
+  requireNoDisagreement(verdict === 'fail' ? [reason] : [], seed, log.text);
+});
+
+describe('a transparent store', () => {
+  const seen = new Set<string>();
+
+  // In the pinned seed, a replica stays paused.
+  test.each(seedsUpTo(12, [16]))('has the verdict that its true versions give, seed %s', (seed) => {
+    const random = new Choices(seed, 'a transparent store');
+    const bug = random.chance(60) ? random.pick(STABILIZATION_BUGS) : undefined;
+    const log = logOf(changingRing(random), seed, { store: ringStore({ bug }) });
+    const answer = stabilizes(withTrueVersions(log), { check: 'stabilizes' });
+    const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
+    seen.add(answer);
+    const line = `${bug ?? 'no bug'}: ${answer} by definition, but got ${verdict} (${reason})`;
+    const isWrong = verdict !== answer || (bug === undefined && verdict === 'fail');
+    requireNoDisagreement(isWrong ? [line] : [], seed, log.text);
+  });
+
+  requireSeen(seen, ['pass', 'fail']);
+});

@@ -1,0 +1,253 @@
+/**
+ * A transparent quorum store with bugs that a test can switch on. It records each change to its
+ * records as an event, so a test knows the true versions, which ringsim does not see.
+ */
+
+import { fields, keyValueStore } from 'ringsim';
+import type {
+  Address,
+  CustomStoreOptions,
+  MessageOf,
+  Respond,
+  StoreHost,
+  StoreOperation,
+} from 'ringsim';
+
+export const STABILIZATION_BUGS = [
+  'ignores removals',
+  'ignores joins',
+  'sends each copy once',
+  'sends no tombstones',
+  'sends only the first ten keys',
+  'hands off without a confirmation',
+  'keeps an old version',
+] as const;
+
+export type Bug =
+  | (typeof STABILIZATION_BUGS)[number]
+  | 'breaks no ties'
+  | 'counts a reply twice'
+  | 'acknowledges before the sync';
+
+export interface Variant {
+  readonly bug?: Bug | undefined;
+  /** Places a key on the members that follow the code of its last character, and not on the ring. */
+  readonly placesKeys?: boolean;
+}
+
+const text = fields.text(256);
+const { counter, address } = fields;
+const state = fields.oneOf('value', 'tombstone');
+const record = { fields: { key: text, value: text, state, time: counter, writer: address } };
+const entry = fields.struct(record.fields);
+
+export const DECLARATIONS = {
+  name: 'ring',
+  tolerates: [
+    ...(['loss', 'delay', 'duplicate', 'reorder', 'partition', 'pause'] as const),
+    ...(['crash', 'restart', 'membership', 'power-failure', 'slow-disk'] as const),
+  ],
+  operations: ['put', 'read', 'delete'] as const,
+  messages: {
+    request: { fields: { id: text, operation: fields.operation, entry } },
+    reply: { fields: { id: text, entry } },
+    copy: { fields: { entry } },
+    confirm: { fields: { entry } },
+  },
+  events: { kept: record, dropped: record },
+  records: { kept: record, dropped: record },
+};
+
+type Message = MessageOf<typeof DECLARATIONS.messages>;
+export type Change = MessageOf<typeof DECLARATIONS.events>;
+type Entry = Omit<Change, 'kind'>;
+
+interface Pending {
+  readonly operation: StoreOperation;
+  readonly respond: Respond;
+  readonly replies: [from: Address, entry: Entry][];
+}
+
+export class RingNode {
+  private readonly entries = new Map<string, Entry>();
+  /** For each key, the replicas that have yet to confirm a copy. */
+  private readonly owed = new Map<string, Set<Address>>();
+  private readonly pending = new Map<string, Pending>();
+  private readonly bug: Bug | undefined;
+  private time = 0;
+  private hasTimer = false;
+  readonly replicasOf?: (key: string) => Address[];
+
+  constructor(
+    private readonly host: StoreHost<Message, Change, Change>,
+    private readonly options: CustomStoreOptions,
+    { bug, placesKeys }: Variant,
+  ) {
+    this.bug = bug;
+    if (placesKeys) this.replicasOf = (key) => ownPlacement(key, host.members(), options.replicas);
+    for (const { kind, ...entry } of host.disk.recovered) {
+      if (kind === 'kept') this.entries.set(entry.key, entry);
+      else this.entries.delete(entry.key);
+    }
+    for (const entry of this.entries.values()) host.record({ kind: 'kept', ...entry });
+  }
+
+  *stored(): Generator<[string, string | undefined]> {
+    for (const { key, state, value } of this.entries.values())
+      yield [key, state === 'value' ? value : undefined];
+  }
+
+  plant(key: string, value: string | undefined): void {
+    this.keep(this.newEntry(key, value));
+  }
+
+  onOperation(operation: StoreOperation, respond: Respond): void {
+    const { host, pending } = this;
+    const { type, key, value } = operation;
+    const entry = this.newEntry(key, type === 'delete' ? undefined : value);
+    const id = `${host.boot} ${entry.time}`;
+    pending.set(id, { operation, respond, replies: [] });
+    for (const node of this.place(key)) host.send(node, { kind: 'request', id, operation, entry });
+    host.setTimer(this.options.timeoutTicks, () => {
+      if (pending.delete(id)) respond('unknown');
+    });
+  }
+
+  onMessage(from: Address, message: Message): void {
+    const { entry } = message;
+    if (message.kind === 'request') this.onRequest(from, message);
+    else if (message.kind === 'reply') this.onReply(from, message.id, entry);
+    else if (message.kind === 'confirm') this.onConfirm(from, entry);
+    else {
+      if (this.bug !== 'keeps an old version' || !this.entries.has(entry.key)) this.merge(entry);
+      this.sendWhenDurable(from, { kind: 'confirm', entry });
+    }
+  }
+
+  onMembershipChange({ joined, removed }: Record<'joined' | 'removed', readonly Address[]>): void {
+    const { bug } = this;
+    if (bug === 'ignores removals' && joined.length === 0) return;
+    if (bug === 'ignores joins' && removed.length === 0) return;
+    const limit = bug === 'sends only the first ten keys' ? 10 : Infinity;
+    for (const { key, state } of [...this.entries.values()].slice(0, limit))
+      if (bug !== 'sends no tombstones' || state === 'value') this.owe(key);
+    this.sendCopies();
+  }
+
+  private place(key: string): Address[] {
+    return this.replicasOf?.(key) ?? this.host.replicasOf(key);
+  }
+
+  private newEntry(key: string, value: string | undefined): Entry {
+    this.time = Math.max(this.time + 1, this.host.wallNow() * 100);
+    const state = value === undefined ? 'tombstone' : 'value';
+    return { key, value: value ?? '', state, time: this.time, writer: this.host.self };
+  }
+
+  private isNewer(a: Entry, b: Entry | undefined): boolean {
+    if (a.time !== b?.time) return a.time > (b?.time ?? 0);
+    return this.bug !== 'breaks no ties' && a.writer > b.writer;
+  }
+
+  private onRequest(from: Address, { id, operation, entry }: Message & { kind: 'request' }): void {
+    if (operation.type !== 'read') this.merge(entry);
+    const found = this.entries.get(entry.key) ?? { ...entry, state: 'tombstone', time: 0 };
+    const isMissing = operation.type === 'read' && found.state === 'tombstone';
+    this.host.recordServed(operation, isMissing ? 'notFound' : 'ok', found.value);
+    this.sendWhenDurable(from, { kind: 'reply', id, entry: found });
+  }
+
+  private onReply(from: Address, id: string, entry: Entry): void {
+    const { operation, respond, replies } = this.pending.get(id) ?? {};
+    if (!operation || !respond || !replies) return;
+    if (this.bug !== 'counts a reply twice' && replies.some(([node]) => node === from)) return;
+    if (replies.push([from, entry]) < operation.quorum) return;
+    this.pending.delete(id);
+    const newest = replies.map(([, each]) => each).reduce((a, b) => (this.isNewer(b, a) ? b : a));
+    if (operation.type !== 'read') respond('ok');
+    else respond(newest.state === 'value' ? 'ok' : 'notFound', newest.value);
+  }
+
+  private onConfirm(from: Address, entry: Entry): void {
+    const { key } = entry;
+    const waiting = this.owed.get(key);
+    if (waiting === undefined || this.isNewer(this.entries.get(key)!, entry)) return;
+    waiting.delete(from);
+    if (waiting.size === 0) this.release(key);
+  }
+
+  private sendWhenDurable(to: Address, message: Message): void {
+    const isEarly = this.bug === 'acknowledges before the sync';
+    if (isEarly) this.host.send(to, message);
+    this.host.disk.sync(() => {
+      if (!isEarly) this.host.send(to, message);
+    });
+  }
+
+  /** The sender's view may have been out of date, so a node passes on a key that is not its own. */
+  private merge(entry: Entry): void {
+    const { key } = entry;
+    if (!this.isNewer(entry, this.entries.get(key))) return;
+    this.keep(entry);
+    if (!this.place(key).includes(this.host.self)) this.owe(key);
+  }
+
+  private keep(entry: Entry): void {
+    this.entries.set(entry.key, entry);
+    this.log({ kind: 'kept', ...entry });
+  }
+
+  private log(change: Change): void {
+    this.host.disk.append(change);
+    this.host.record(change);
+  }
+
+  private owe(key: string): void {
+    const others = this.place(key).filter((node) => node !== this.host.self);
+    if (others.length === 0) this.owed.delete(key);
+    else this.owed.set(key, new Set(others));
+    this.resendLater();
+  }
+
+  /** Stops sending a key, and drops it unless this node is one of its replicas. */
+  private release(key: string): void {
+    this.owed.delete(key);
+    if (this.place(key).includes(this.host.self)) return;
+    this.log({ kind: 'dropped', ...this.entries.get(key)! });
+    this.entries.delete(key);
+  }
+
+  private sendCopies(): void {
+    const { host, bug } = this;
+    for (const [key, waiting] of this.owed) {
+      for (const node of waiting) host.send(node, { kind: 'copy', entry: this.entries.get(key)! });
+      if (bug === 'sends each copy once') this.owed.delete(key);
+      if (bug === 'hands off without a confirmation' && !this.place(key).includes(host.self))
+        this.release(key);
+    }
+    if (this.owed.size > 0) this.resendLater();
+  }
+
+  private resendLater(): void {
+    if (this.hasTimer) return;
+    this.hasTimer = true;
+    this.host.setTimer(this.options.retryTicks, () => {
+      this.hasTimer = false;
+      this.sendCopies();
+    });
+  }
+}
+
+export function ownPlacement(key: string, members: readonly Address[], count: number): Address[] {
+  const sorted = members.toSorted((a, b) => a - b);
+  const first = key.charCodeAt(key.length - 1) % sorted.length;
+  return [...sorted.slice(first), ...sorted.slice(0, first)].slice(0, count);
+}
+
+export function ringStore(variant: Variant = {}) {
+  return keyValueStore({
+    ...DECLARATIONS,
+    transparent: true,
+    create: (host, options) => new RingNode(host, options, variant),
+  });
+}
