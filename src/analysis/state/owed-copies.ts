@@ -111,7 +111,9 @@ export class OwedCopies implements EventSink {
         : version;
     });
     const version = copies.lowestOf(versions);
-    if (version === undefined || copies.lowestOf([version, before]) === version) return;
+    if (version === undefined || version === before) return;
+    // With vector clocks, a concurrent write does not settle the debt.
+    if (copies.lowestOf([version, before]) !== before) return;
     // A tombstone can return to a node that has purged it, but is then purged again.
     if (!copies.covers(purged, version)) this.writes.set(key, { version, time, event, replicas });
   }
