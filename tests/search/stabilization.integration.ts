@@ -53,6 +53,7 @@ function expectFound(scenario: Scenario, pinned: number, expected: object): void
 afterEach(() => jest.restoreAllMocks());
 
 test.each<[bug: Bug, code: string, seed: number, replicas?: number]>([
+  ['ignores every change', 'missingCopy', 10],
   ['ignores removals', 'missingCopy', 10],
   ['ignores joins', 'missingCopy', 2],
   ['sends each copy once', 'missingCopy', 10],

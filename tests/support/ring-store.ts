@@ -14,6 +14,7 @@ import type {
 } from 'ringsim';
 
 export const STABILIZATION_BUGS = [
+  'ignores every change',
   'ignores removals',
   'ignores joins',
   'sends each copy once',
@@ -126,6 +127,7 @@ export class RingNode {
 
   onMembershipChange({ joined, removed }: Record<'joined' | 'removed', readonly Address[]>): void {
     const { bug } = this;
+    if (bug === 'ignores every change') return;
     if (bug === 'ignores removals' && joined.length === 0) return;
     if (bug === 'ignores joins' && removed.length === 0) return;
     const limit = bug === 'sends only the first ten keys' ? 10 : Infinity;

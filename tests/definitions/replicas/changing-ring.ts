@@ -5,6 +5,16 @@ import type { Choices } from '../choices';
 
 /** Milliseconds. It exceeds the time that any of these clusters has to stabilize. */
 const ROUND = 40_000;
+const PROTOCOLS = [
+  {
+    protocol: 'swim',
+    probeInterval: '500ms',
+    probeTimeout: '200ms',
+    healInterval: '1s',
+    pushPullInterval: '2s',
+  },
+  { protocol: 'heartbeat', period: '500ms', fail: '2s', remove: '5s', joinRetry: '1s' },
+];
 
 export function changingRing(random: Choices, replication = {}, more: Document = {}): Document {
   const count = random.between(4, 6);
@@ -59,7 +69,7 @@ export function changingRing(random: Choices, replication = {}, more: Document =
     cluster: {
       nodes: count + 1,
       later: [spare],
-      membership: random.pick(['swim', 'heartbeat']),
+      membership: random.pick(PROTOCOLS),
       ring: 'auto',
       replication: { n, r: 1, w: random.between(1, n), offerRetry: '500ms', ...replication },
       ...more,

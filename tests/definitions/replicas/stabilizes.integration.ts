@@ -28,8 +28,8 @@ compareWithDefinitions({
     },
     'a ring that keeps changing': {
       seeds: 12,
-      // A tombstone is purged twice (20). The newest write is lost, but an older one is not (119).
-      pinned: [20, 119],
+      // A node returns with a write that is concurrent with the owed one.
+      pinned: [298],
       log(seed, random) {
         if (random.chance(15)) jest.spyOn(Stabilizer.prototype, 'onRing').mockImplementation();
         return logOf(builtIn(random, random.chance(60)), seed);
@@ -38,8 +38,7 @@ compareWithDefinitions({
   },
 });
 
-// In the pinned seed, a tombstone is purged twice.
-test.each(seedsUpTo(4, [170]))('the built-in ring stabilizes, seed %s', (seed) => {
+test.each(seedsUpTo(4))('the built-in ring stabilizes, seed %s', (seed) => {
   const random = new Choices(seed, 'a correct ring');
   const log = logOf(builtIn(random, true), seed);
   const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
@@ -49,10 +48,13 @@ test.each(seedsUpTo(4, [170]))('the built-in ring stabilizes, seed %s', (seed) =
 describe('a transparent store', () => {
   const seen = new Set<string>();
 
-  // In the pinned seed, a replica stays paused.
-  test.each(seedsUpTo(12, [16]))('has the verdict that its true versions give, seed %s', (seed) => {
+  test.each(seedsUpTo(12))('has the verdict that its true versions give, seed %s', (seed) => {
     const random = new Choices(seed, 'a transparent store');
-    const bug = random.chance(60) ? random.pick(STABILIZATION_BUGS) : undefined;
+    const bug = random.pick([
+      undefined,
+      'ignores every change',
+      random.pick(STABILIZATION_BUGS),
+    ] as const);
     const log = logOf(changingRing(random), seed, { store: ringStore({ bug }) });
     const answer = stabilizes(withTrueVersions(log), { check: 'stabilizes' });
     const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
