@@ -36,6 +36,8 @@ function mapFractions<T>(value: T, round: Round): T {
   if (typeof value === 'number' && !Number.isInteger(value)) return round(value) as T;
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((each: unknown) => mapFractions(each, round)) as T;
-  const fields = Object.entries(value).map(([key, each]) => [key, mapFractions(each, round)]);
+  const fields = Object.entries(value as Record<string, unknown>).map(
+    ([key, each]) => [key, mapFractions(each, round)] as const,
+  );
   return Object.fromEntries(fields) as T;
 }
