@@ -57,13 +57,13 @@ test('a run in which the check has nothing to examine is no evidence', () => {
 test('a timeout becomes longer, but not so long that it cannot expire', () => {
   const hasty = (cut: string) => `duration: 30s
 cluster: { nodes: 3, membership: { protocol: heartbeat, fail: 2s, remove: 3s } }
-faults: [{ at: 5s, partition: { groups: [n1, [n2, n3]], for: ${cut} } }]
+faults: [{ at: 2s, partition: { groups: [n1, [n2, n3]], for: ${cut} } }]
 expect: [noFalseRemovals]`;
   expect(changesIn(adviceFor(hasty('6s')))).toEqual([
     'cluster.membership.fail: 8s',
     'cluster.membership.remove: 12s',
   ]);
-  expect(adviceFor(hasty('24500ms'))).toBe('');
+  expect(adviceFor(hasty('27s'))).toBe('');
 });
 
 test('a write quorum becomes lower, and the quorums still intersect', () => {
