@@ -339,7 +339,9 @@ function slower(scenario: Scenario, names: readonly string[], factors: readonly 
 function removalTicksOf(scenario: Scenario): number {
   const { membership } = scenario.cluster;
   const valueOf = (name: string) => Number(parameterOf(membership, name));
-  if (membership.protocol === 'phi') return noticeTicksOf(scenario) - valueOf('periodTicks');
+  if (parameterOf(membership, 'distribution') === 'exponential')
+    return valueOf('threshold') * Math.LN10 * valueOf('periodTicks') + valueOf('removeTicks');
+  if (membership.protocol === 'phi') return noticeTicksOf(scenario);
   if (membership.protocol === 'heartbeat') return valueOf('removeTicks');
   return valueOf('suspicionMult') * valueOf('probeIntervalTicks');
 }
