@@ -23,7 +23,7 @@ const STEPS_LINES = 12;
 const PICTURE_LINES_MIN = 6;
 /** More columns are too narrow for their marks. */
 const COLUMNS_MAX = 5;
-/** A smaller diagram shows nothing that the text has not said. */
+/** A smaller diagram, or one of a single host, shows nothing that the text has not said. */
 const DIAGRAM_ROWS_MIN = 3;
 const SENTENCE_MAX = 400;
 
@@ -71,7 +71,7 @@ function pictureOf(explanation: Explanation): AnySection | undefined {
     lists.find(({ isPicture }) => isPicture) ??
     sectionOf(explanation, 'conflict') ??
     (isUnexplained ? chain : undefined) ??
-    (rows >= DIAGRAM_ROWS_MIN ? drawn : undefined) ??
+    (rows >= DIAGRAM_ROWS_MIN && drawn!.nodes.length > 1 ? drawn : undefined) ??
     lists[0] ??
     chain ??
     listsOf(explanation, 'faults')[0]
