@@ -297,8 +297,12 @@ describe('without `transparent`', () => {
     for (const use of [
       () => sim.node('n1').stored('a'),
       () => sim.inject({ plant: { nodes: 'n1', key: 'a', value: 'b' } }),
-      () => expect(sim).toReplicate('a'),
-      () => expect(sim).stabilizes(),
+      () => {
+        expect(sim).toReplicate('a');
+      },
+      () => {
+        expect(sim).stabilizes();
+      },
     ])
       expect(use).toThrow('`transparent: true`');
   });

@@ -240,10 +240,11 @@ export class RingNode {
   }
 }
 
+/** The order of two members does not depend on the others, so a node with a partial view keeps its keys. */
 export function ownPlacement(key: string, members: readonly Address[], count: number): Address[] {
-  const sorted = members.toSorted((a, b) => a - b);
-  const first = key.charCodeAt(key.length - 1) % sorted.length;
-  return [...sorted.slice(first), ...sorted.slice(0, first)].slice(0, count);
+  const first = key.charCodeAt(key.length - 1) % 6;
+  const rank = (member: Address) => (member + 5 - first) % 6;
+  return members.toSorted((a, b) => rank(a) - rank(b) || a - b).slice(0, count);
 }
 
 export function ringStore(variant: Variant = {}) {

@@ -81,9 +81,10 @@ function expiryOf(log: Log, key: string): number {
   const steps = log.run.plan.faults.filter((step) => 'clock' in step);
   const skew = steps.reduce((sum, { stepTicks = 0 }) => sum + Math.abs(stepTicks), 0);
   const writes = eventsOf(log, 'invoked').filter(({ data }) => data.key === key);
-  return Math.min(
-    ...writes.map(({ time, data }) => time + (data.options?.ttlTicks || Infinity) - skew),
+  const expiries = writes.flatMap(({ time, data: { options } }) =>
+    options?.ttlTicks ? time + options.ttlTicks : [],
   );
+  return Math.min(...expiries) - skew;
 }
 
 /** The extra time in which an operator-managed ring agrees on a change, and repairs its replicas. */

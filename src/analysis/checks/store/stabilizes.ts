@@ -159,7 +159,7 @@ export class Stabilizes implements EventSink {
     const tick = this.firstQuietTickFrom(this.lastEvent);
     if (!this.knowsRecords || time <= this.deadline || time < tick) return;
     const keys = this.current === undefined ? this.owed.writes.keys() : this.changed;
-    if (this.current === undefined) this.found.push((this.current = new Map()));
+    if (this.current === undefined) this.found.push((this.current = new Map<string, Shortage>()));
     for (const key of keys) {
       const shortage = this.current.has(key) ? undefined : this.shortageOf(key, tick);
       if (shortage !== undefined) this.current.set(key, shortage);
