@@ -33,11 +33,11 @@ export function* explainTest(scenario: Scenario, test: string): Task<Explanation
   const event = late?.event ?? (operation?.end ?? operation?.start)?.id;
   const found = yield* explainEvidence(scenario, event);
   if (found === undefined) return yield* explainWholeRun(scenario, run.counts.events);
-  if (late === undefined) return yield* withMissingCopy(found, scenario, event);
   // The crashes that delayed a response are part of the test, so they are not the cause.
-  return found.map((section) =>
-    section.role === 'headline'
+  const explained = found.map((section) =>
+    late && section.role === 'headline'
       ? headline(section.text.replace(section.why, '').trimEnd(), late.text)
       : section,
   );
+  return yield* withMissingCopy(explained, scenario, event);
 }

@@ -4,7 +4,7 @@ import { Stabilizes } from '../../analysis/checks/store/stabilizes';
 import { replay } from '../../run/replay';
 import { wholeRun } from '../../run/sources/source';
 import type { Task } from '../../run/task';
-import { isTransparent } from '../../scenario/model/cluster-plugins';
+import { isTransparent, noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { firstPass } from '../events/explain-event';
 import { type Explanation, headline, sectionOf } from '../model/types';
@@ -46,7 +46,10 @@ function* explainConflict(scenario: Scenario, key: string, reason: string): Task
   return [headline(`Two replicas disagree: ${reason}.`, why), section];
 }
 
-/** If a replica of a transparent store was owed the key of an operation, that explains its result. */
+/**
+ * If a replica of a transparent store was owed the key of an operation, that explains its result.
+ * Until the nodes have had time to notice a failure and send copies, no handler is to blame.
+ */
 export function* withMissingCopy(
   found: Explanation,
   scenario: Scenario,
@@ -56,8 +59,10 @@ export function* withMissingCopy(
   if (!isTransparent(scenario.cluster) || id === undefined || main === undefined) return found;
   const { event } = yield* firstPass(scenario, id, []);
   const key = event && 'key' in event ? event.key : undefined;
+  const minTicks = noticeTicksOf(scenario) + scenario.cluster.store!.offerRetryTicks;
   const copy =
-    typeof key === 'string' && (yield* explainMissingCopy(scenario, key, event!.time, OWED));
+    typeof key === 'string' &&
+    (yield* explainMissingCopy(scenario, key, event!.time, OWED, minTicks));
   if (!copy) return found;
   const what = main.text.replace(main.why, '').trimEnd();
   const others = found.filter(({ role }) => role !== 'headline' && role !== 'steps');

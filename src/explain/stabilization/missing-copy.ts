@@ -24,16 +24,19 @@ import { locate, type Row, timeline } from './timeline';
 /** More holders, drops or copies than this would only repeat the first. */
 const NAMED_MAX = 3;
 
-/** Returns undefined if no live replica lacks the key at the end of `tick`. */
+/** Returns undefined unless a live replica has lacked the key for `minTicks` by the end of `tick`. */
 export function* explainMissingCopy(
   scenario: Scenario,
   key: string,
   tick: number,
   findLacking: FindLacking,
+  minTicks = 0,
 ): Task<Explanation | undefined> {
   const trace = new CopyTrace(scenario, key, tick, findLacking);
   yield* replay({ sinks: [trace], isEnough: () => trace.isDone });
-  const [first] = [...trace.shortages].sort(([a], [b]) => a - b);
+  const [first] = [...trace.shortages]
+    .filter(([, { since }]) => tick - since.time >= minTicks)
+    .sort(([a], [b]) => a - b);
   if (first === undefined) return undefined;
   const report = new Report(scenario, key, trace, ...first);
   const rows = yield* locate(scenario, report.rows());

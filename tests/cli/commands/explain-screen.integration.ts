@@ -49,7 +49,7 @@ test("a course test keeps to the failed read's key", async () => {
   const store = readFileSync(join(ROOT, 'examples/quorum-store.ts'), 'utf8');
   a.here.write(
     'store.ts',
-    store.replace(/^ {2}(onMembershipChange|private repair)\(.*\{\n/gm, '$& return;\n'),
+    store.replace(/^ {2}(onMembershipChange|private sendCopies)\(.*\{\n/gm, '$& return;\n'),
   );
   const args = [join(ROOT, 'testcases/read.conf'), '--store', 'store.ts'];
   const [, key] = /the read of ("\w+")/.exec(await screenOf(...args))!;

@@ -186,7 +186,7 @@ describe('the report', () => {
     write('lease', 'none', 'maxClockStepTicks: 2000');
     const { lines } = await search(...SEARCH);
     expect(lines[0]).toBe(`x: ${COUNT} seeds, 1 to ${COUNT}; protocol lease, no store, 3 nodes`);
-    expect(lines.at(-2)).toBe('Tested with: clock steps of up to 2 s');
+    expect(lines.at(-3)).toBe('Tested with: clock steps of up to 2 s');
   });
 
   test('has the same bounds after a resume and a merge', async () => {

@@ -37,8 +37,8 @@ const unwrapped = (text: string) => text.replace(/\s+/g, ' ');
 const COUNTS_REPEATS: Patch[] = [
   ['pending.replies.set(from, reply)', 'pending.replies.set(pending.replies.size, reply)'],
   [
-    "    this.host.send(coordinator, { kind: 'executed'",
-    "    for (const _ of [1, 2]) this.host.send(coordinator, { kind: 'executed'",
+    'this.host.send(coordinator, reply)',
+    'for (const _ of [1, 2]) this.host.send(coordinator, reply)',
   ],
 ];
 
@@ -108,7 +108,7 @@ const OTHERS: Mistake[] = [
     'no re-replication',
     'read',
     QUORUM,
-    [['else this.store(message.key, message.entry);', '']],
+    [['this.store(key, entry);', '']],
     /is a replica, but the key was not stored or copied there/,
   ],
   [
