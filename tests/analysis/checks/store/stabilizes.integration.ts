@@ -61,7 +61,7 @@ function scenarioOf({ writes, records, faults = [], network = {}, padding = 0 }:
     nodes: 4,
     tick: '10ms',
     duration: '150s',
-    membership: 'swim',
+    membership: { protocol: 'swim', healInterval: '1s' },
     replication: { offerRetry: '500ms' },
     network: { latency: '10ms', ...network },
     workload: { operations },
@@ -242,7 +242,11 @@ test.each<[string, string, Story]>([
   [
     'the copy arrives in time, in a store that is too large for frequent looks',
     'pass',
-    after(V1, { padding: 3000, faults: [crash('n2')], records: [[44, [4], 'v1']] }),
+    after(V1, {
+      padding: 5000,
+      faults: [crash('n2', { restartAfter: '1s' })],
+      records: [[44, [2], 'v1']],
+    }),
   ],
 ])('if %s, the result is %s', (_, expected, story) => {
   expect(verdictOf(story)).toBe(expected);
