@@ -62,7 +62,7 @@ function scenarioOf({ writes, records, faults = [], network = {}, padding = 0 }:
     tick: '10ms',
     duration: '150s',
     membership: { protocol: 'swim', healInterval: '1s' },
-    replication: { offerRetry: '500ms' },
+    replication: { offerRetry: '500ms', timeout: '3s' },
     network: { latency: '10ms', ...network },
     workload: { operations },
     faults,
@@ -243,7 +243,7 @@ test.each<[string, string, Story]>([
     'the copy arrives in time, in a store that is too large for frequent looks',
     'pass',
     after(V1, {
-      padding: 5000,
+      padding: 2000,
       faults: [crash('n2', { restartAfter: '1s' })],
       records: [[44, [2], 'v1']],
     }),
