@@ -1,6 +1,6 @@
 /** Says what a passing search has checked, so that a pass cannot be taken for more than it is. */
 
-import { traitsOfCheck } from '../scenario/model/check-traits';
+import { readsData, traitsOfCheck } from '../scenario/model/check-traits';
 import { ownerOf, propertiesOf, showsRecords } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SearchResults } from './outcomes';
@@ -45,9 +45,7 @@ export function uncheckedDataLines(
 
 function judgesData(check: string): boolean {
   if (check === 'assertion' || check === 'outcome') return true;
-  const traits = traitsOfCheck(check);
-  if (traits === undefined || traits.property === 'performance') return false;
-  return ['clients', 'records', 'replicas'].includes(traits.reads);
+  return readsData(check) && traitsOfCheck(check)!.property !== 'performance';
 }
 
 function adviceFor({ cluster }: Scenario, mode: FaultMode): string {

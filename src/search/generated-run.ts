@@ -13,7 +13,7 @@ import { clientAddress } from '../host/base/address';
 import type { EventSink, EventView } from '../host/base/events';
 import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { isConvergenceCheck } from '../scenario/model/check-traits';
+import { isConvergenceCheck, readsData } from '../scenario/model/check-traits';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { isAudited } from '../scenario/model/under-test';
 import type { OperationStep } from '../scenario/parts/workload';
@@ -302,8 +302,10 @@ export class GeneratedRun {
 
   private finish({ unmet, expected = [] }: RunEvaluation, end: number): SearchEvaluation {
     const listed = this.options?.checks ?? this.written.expect;
+    // Nodes that never meet do not converge and, if their ring follows their views, share no quorums.
+    const followsViews = this.scenario.cluster.ring.policy === 'auto';
     const isUnpromised = ({ name }: UnmetExpectation) =>
-      isConvergenceCheck(name) &&
+      (isConvergenceCheck(name) || (followsViews && readsData(name))) &&
       !listed.some(({ check }) => check === name) &&
       this.strangers?.exist === true;
     const dropped = unmet

@@ -113,3 +113,8 @@ export function needsStore(check: keyof CheckOptions): boolean {
 export function isConvergenceCheck(name: string): boolean {
   return traitsOfCheck(name)?.property === 'convergence';
 }
+
+/** Whether a check examines the store's keys, as clients or replicas see them. */
+export function readsData(name: string): boolean {
+  return ['clients', 'records', 'replicas'].includes(traitsOfCheck(name)?.reads ?? '');
+}

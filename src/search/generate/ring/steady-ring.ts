@@ -10,7 +10,6 @@ import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { OperationStep } from '../../../scenario/parts/workload';
 import { syncsItsLog } from '../../fault-tolerance';
 import { guaranteedChecks } from '../../guaranteed-checks';
-import { Strangers } from '../../strangers';
 import { byLink, LINK_KINDS } from '../cluster/episode-kinds';
 import { episodesOf } from '../cluster/episodes';
 import { withGeneratedWorkload } from '../cluster/workload';
@@ -34,8 +33,7 @@ export function steadyRing(setting: RingSetting): RingPlan | undefined {
   const { scenario, random, targets, allows } = setting;
   const kinds = Object.entries(KINDS).filter(([, { needs }]) => allows(...needs));
   const clients = workloadClientsOf(withGeneratedWorkload(scenario, random));
-  // Nodes that never meet have different rings.
-  if (kinds.length === 0 || !clients || Strangers.of(scenario) !== undefined) return undefined;
+  if (kinds.length === 0 || !clients) return undefined;
   const draw = random.stream('search: steady ring');
   const ticks =
     targets.roundTripTicks * logUniform(draw, WAVE_ROUND_TRIPS.min, WAVE_ROUND_TRIPS.max);
