@@ -1,5 +1,6 @@
 import { searchScenario } from '../../src/api/search/search-scenario';
 import { Stabilizer } from '../../src/hash-table/repair/stabilizer';
+import { Coordinator } from '../../src/hash-table/requests/eventual/coordinator';
 import {
   cluster,
   loadScenario,
@@ -9,6 +10,7 @@ import {
   simulation,
 } from '../../src/index';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { patchMethod } from '../support/patch-method';
 import { type Bug, ringStore } from '../support/ring-store';
 import { runCli } from '../support/run-cli';
 import { runSeedSync } from '../support/run-seed';
@@ -72,6 +74,11 @@ test.each<[bug: Bug, code: string, seed: number, replicas?: number]>([
 test('a search finds a built-in stabilizer that does nothing', () => {
   jest.spyOn(Stabilizer.prototype, 'onRing').mockImplementation();
   expectFound(ring({}), 2, { check: 'stabilizes', code: 'missingCopy' });
+});
+
+test('a search finds a built-in ring that answers no read', () => {
+  patchMethod(Coordinator, 'endRead', () => () => undefined);
+  expectFound(ring({}), , { check: 'availability' });
 });
 
 test.each(

@@ -7,6 +7,8 @@ import { settleTicksOf } from '../../../analysis/measures/settle-time';
 import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
 import { noticeTicksOf, serves } from '../../../scenario/model/cluster-plugins';
+import type { Expectation } from '../../../scenario/model/expectation';
+import type { Scenario } from '../../../scenario/model/scenario';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { OperationStep } from '../../../scenario/parts/workload';
 import type { Stream } from '../../../simulation/random';
@@ -19,6 +21,11 @@ const KEY_COUNTS = [16, 48, 128];
 const CHANGES_MAX = 4;
 /** Without `partition`, a plug-in need survive only the loss of the course's scenarios. */
 const LOSS_RATES = { mild: [0.1], any: [0.1, 0.3, 0.6, 1] };
+
+/** Requests in a quiet cluster must be answered, unless a few meet the tail of a random latency. */
+const SERVES: Expectation = { check: 'availability', atLeast: 0.9 };
+/** With a shorter timeout, even a quiet cluster may answer too late. */
+const ROUND_TRIPS_PER_TIMEOUT = 8;
 
 /** The nodes of the cluster as the run goes on. */
 interface Nodes {
@@ -110,7 +117,7 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
   const mayOverlap = allows('restart') || allows('partition');
   const mayBeBrief = allows('restart') || !allowsJoins('restart');
   const rates = cluster.customStore && !allows('partition') ? LOSS_RATES.mild : LOSS_RATES.any;
-  const writer = new Writer(draw, targets.shortTicks, serves(cluster, 'delete'));
+  const writer = new Writer(draw, scenario);
   const faults: FaultStep[] = [];
   let at = writer.writeAll(targets.firstTick);
   let calmAt = at;
@@ -149,12 +156,13 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
   }
   if (faults.length === 0) return undefined;
   const endTick = Math.max(calmAt, writer.endTick) + 1;
-  return {
-    faults,
-    operations: writer.operations,
-    endTick,
-    quorumChecks: isOrderly ? FRESH_READS : [],
-  };
+  // A rejection of a write can need the replies of all replicas.
+  const canServe =
+    targets.shortTicks >= ROUND_TRIPS_PER_TIMEOUT * targets.roundTripTicks &&
+    targets.nodes.length - (targets.expendable.length - nodes.expendable.length) >=
+      cluster.store!.replicas;
+  const checks = isOrderly ? [...FRESH_READS, ...(canServe ? [SERVES] : [])] : [];
+  return { faults, operations: writer.operations, endTick, quorumChecks: checks };
 }
 
 function firstPossible(
@@ -195,8 +203,7 @@ class Writer {
 
   constructor(
     private readonly draw: Stream,
-    private readonly timeoutTicks: number,
-    private readonly mayDelete: boolean,
+    private readonly scenario: Scenario,
   ) {
     // Other names give other positions on the ring.
     const first = draw.below(1000);
@@ -208,18 +215,25 @@ class Writer {
   }
 
   rewriteSome(at: number): number {
-    return this.write(someOf(this.draw, this.keys, this.keys.length / 2), at, this.mayDelete);
+    return this.write(
+      someOf(this.draw, this.keys, this.keys.length / 2),
+      at,
+      serves(this.scenario.cluster, 'delete'),
+    );
   }
 
   private write(keys: readonly string[], first: number, mayDelete: boolean): number {
     const { operations, draw } = this;
+    const { cluster, disk } = this.scenario;
+    // Writes must not queue up at a disk.
+    const gapTicks = Math.max(1, 2 * (disk.latencyTicks + (disk.fsyncTicks ?? 0)));
     for (const [i, key] of keys.entries()) {
       const number = operations.length + 1;
-      const step = { id: `write ${number}`, at: first + i, key };
+      const step = { id: `write ${number}`, at: first + i * gapTicks, key };
       if (mayDelete && draw.below(4) === 0)
         operations.push({ ...step, operation: 'delete', value: '' });
       else operations.push({ ...step, operation: 'put', value: `v${number}` });
     }
-    return (this.endTick = first + keys.length + this.timeoutTicks);
+    return (this.endTick = first + keys.length * gapTicks + cluster.store!.operationTimeoutTicks);
   }
 }
