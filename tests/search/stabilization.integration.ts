@@ -78,7 +78,7 @@ test('a search finds a built-in stabilizer that does nothing', () => {
 
 test('a search finds a built-in ring that answers no read', () => {
   patchMethod(Coordinator, 'endRead', () => () => undefined);
-  expectFound(ring({}), , { check: 'availability' });
+  expectFound(ring({}), 2, { check: 'availability' });
 });
 
 test.each(

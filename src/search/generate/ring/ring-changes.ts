@@ -122,7 +122,7 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
   let at = writer.writeAll(targets.firstTick);
   let calmAt = at;
   // If each write reaches all replicas, and each change has ended before the next, no read is stale.
-  let isOrderly = cluster.store!.replicas > 1;
+  const isOrderly = random.stream('search: orderly changes').below(2) === 0;
   for (let i = 1, count = draw.integer(1, CHANGES_MAX); i <= count; i++) {
     // A short absence ends before the node is removed.
     const ticks =
@@ -132,10 +132,8 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
     const lastChange = at + (made.isTemporary ? ticks : 0);
     faults.push(made.step);
     calmAt = Math.max(calmAt, lastChange + 1);
-    if (made.isTemporary && ticks === settleTicks && draw.below(3) > 0) {
+    if (made.isTemporary && ticks === settleTicks && draw.below(3) > 0 && !isOrderly)
       writer.rewriteSome(at + noticeTicks);
-      isOrderly = false;
-    }
     if (allows('loss') && targets.storeMessages.length > 0 && draw.below(4) > 0) {
       // Copies are sent once the change has been noticed, which takes up to `noticeTicks`.
       const lossTicks = Math.ceil(1.2 * noticeTicks);
@@ -149,10 +147,9 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
       });
     }
     if (i === count) break;
-    const isEarly = mayOverlap && draw.below(4) === 0;
+    const isEarly = mayOverlap && draw.below(4) === 0 && !isOrderly;
     at = isEarly ? lastChange + logUniform(draw, 1, settleTicks) : calmAt + settleTicks + 1;
-    if (isEarly) isOrderly = false;
-    else at = writer.rewriteSome(at);
+    if (!isEarly) at = writer.rewriteSome(at);
   }
   if (faults.length === 0) return undefined;
   const endTick = Math.max(calmAt, writer.endTick) + 1;
@@ -161,7 +158,8 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
     targets.shortTicks >= ROUND_TRIPS_PER_TIMEOUT * targets.roundTripTicks &&
     targets.nodes.length - (targets.expendable.length - nodes.expendable.length) >=
       cluster.store!.replicas;
-  const checks = isOrderly ? [...FRESH_READS, ...(canServe ? [SERVES] : [])] : [];
+  const checks =
+    isOrderly && cluster.store!.replicas > 1 ? [...FRESH_READS, ...(canServe ? [SERVES] : [])] : [];
   return { faults, operations: writer.operations, endTick, quorumChecks: checks };
 }
 
