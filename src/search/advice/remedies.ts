@@ -176,6 +176,13 @@ function consistencyRows(scenario: Scenario, mode: FaultMode, check: Check): Row
     anomaly('cluster.storage.renameBeforeTruncate', true, log?.renameBeforeTruncate === false),
     anomaly('cluster.ring.ties', 'address', ring.ties === 'arrival'),
     {
+      // The first row raises `w` if the quorums do not intersect.
+      applies: has('disk-loss') && writeQuorum === 1 && readQuorum === replicas && replicas > 1,
+      settings: { [`${STORE}.w`]: majority },
+      cost: 'writes need a majority of the replicas',
+      isEssential: needsFresh,
+    },
+    {
       applies: has('disk-loss') && writeQuorum < replicas,
       settings: { [`${STORE}.w`]: replicas },
       cost: 'writes fail while any replica is down',
@@ -311,7 +318,7 @@ function membershipRows(scenario: Scenario, mode: FaultMode, check: Check): Row[
     case 'detectionTime':
     case 'disseminationTime':
     case 'failedRemoved':
-      return [2, 4, 8].map((divisor) => ({
+      return [2, 4, 8, ...divisorsToMeetLimits(scenario)].map((divisor) => ({
         applies: true,
         settings: scaled(scenario, pace, 1 / divisor),
         cost: 'nodes send more messages, and remove slow members sooner',
@@ -322,6 +329,16 @@ function membershipRows(scenario: Scenario, mode: FaultMode, check: Check): Row[
     default:
       return [];
   }
+}
+
+/** Returns the larger divisors of the timeouts that the limits of `detectionTime` may call for. */
+function divisorsToMeetLimits(scenario: Scenario): number[] {
+  const limits = scenario.expect.flatMap((each) =>
+    each.check === 'detectionTime' ? [each.firstTicks ?? Infinity, each.allTicks ?? Infinity] : [],
+  );
+  // Each step doubles the cost of a run, so the list ends one step after the first that should do.
+  const needed = noticeTicksOf(scenario) / Math.min(...limits);
+  return [16, 32, 64].filter((divisor) => divisor < 4 * needed);
 }
 
 function slower(scenario: Scenario, names: readonly string[], factors: readonly number[]): Row[] {

@@ -1,5 +1,7 @@
+import { remediesFor } from '../../../src/search/advice/remedies';
 import { ANOMALIES } from '../../support/anomalies';
 import { sweep } from '../../support/trials';
+import { scenarioOf } from '../../support/yaml-files';
 import { adviceFor, changesIn, failedCheck, withChanges } from './support/advice';
 
 const UNSEEN = [7001, 7002, 7003];
@@ -64,6 +66,22 @@ expect: [noFalseRemovals]`;
     'cluster.membership.remove: 12s',
   ]);
   expect(adviceFor(hasty('27s'))).toBe('');
+});
+
+test('timeouts become as short as a limit on detection requires', () => {
+  const slow = `duration: 6s
+cluster: { nodes: 2, membership: heartbeat }
+faults: [{ at: 2s, crash: n2 }]
+expect: [{ detectionTime: { all: 2s } }]`;
+  expect(changesIn(adviceFor(slow))).toContain('cluster.membership.remove: 1250ms');
+});
+
+test('a second copy of each write is essential if disks are lost, however rare the failure', () => {
+  const scenario = scenarioOf('duration: 8s\ncluster: { nodes: 4, replication: { r: 3, w: 1 } }');
+  const essential = (kind: 'disk-loss' | 'loss') =>
+    remediesFor(scenario, [kind], 'acknowledgedWritesSurvive').filter((each) => each.isEssential);
+  expect(essential('disk-loss')).toMatchObject([{ settings: { 'cluster.replication.w': 2 } }]);
+  expect(essential('loss')).toEqual([]);
 });
 
 test('a write quorum becomes lower, and the quorums still intersect', () => {
