@@ -5,6 +5,7 @@ import { WIDTH } from '../analysis/wrap-line';
 import { escapeControlCharacters } from '../common/input-error';
 import { pluralize } from '../common/pluralize';
 import { wrapWords } from '../common/word-wrap';
+import { stepsThatBeginFaults } from '../explain/cause/removable-steps';
 import { toFileObject } from '../scenario/formats/yaml/write';
 import type { Scenario } from '../scenario/model/scenario';
 import { groupBy } from '../common/group-by';
@@ -22,12 +23,14 @@ export function generationLines(written: Scenario, generated: Scenario): string[
     ...differences(fieldsOf(written), fieldsOf({ ...generated, faults: kept })),
     ...(checks[0] === checks[1] ? [] : [`checks ${checks.join(' → ')}`]),
   ];
-  const kinds = Array.from(groupBy(added, kindOf), ([kind, { length }]) => `${length} ${kind}`);
+  // An explanation counts a fault and its end as one step.
+  const faults = stepsThatBeginFaults(added);
+  const kinds = Array.from(groupBy(faults, kindOf), ([kind, { length }]) => `${length} ${kind}`);
   return [
     ...sentence('The fault generator changed ', changes),
-    ...(added.length === 0
+    ...(faults.length === 0
       ? ['The fault generator added no steps.']
-      : sentence(`The fault generator added ${pluralize(added.length, 'step')}: `, kinds)),
+      : sentence(`The fault generator added ${pluralize(faults.length, 'step')}: `, kinds)),
   ].map(escapeControlCharacters);
 }
 

@@ -26,7 +26,8 @@ test('a run lists the changed settings, and counts the added steps by kind', () 
   const text = generated.join(' ').replace(/ +/g, ' ');
   expect(text).toMatch(/^The fault generator changed .*duration 12s → \d/);
   expect(text).toContain(`checks 0 → ${scenario.expect.length}.`);
-  const added = scenario.faults.filter(({ id }) => id.startsWith('generated'));
+  // The step that ends a fault does not count.
+  const added = scenario.faults.filter(({ id }) => /^generated.*(?<! ends?)$/.test(id));
   const [, kinds] = text.split(` added ${added.length} steps: `);
   const counts = [...kinds!.matchAll(/(\d+) (\w+)/g)];
   expect(counts.reduce((sum, [, count]) => sum + Number(count), 0)).toBe(added.length);
@@ -50,7 +51,7 @@ test('so does a search that does not shrink its failure', () => {
   }).toThrow(/The fault generator added \d+ step/);
 });
 
-test.each(['run', 'explain'])('%s prints them to stderr', async (command) => {
-  const { stderr } = await runCli(a.here, command, 's.yaml', '--faults');
+test.each(['run', 'explain --full'])('%s prints them to stderr', async (command) => {
+  const { stderr } = await runCli(a.here, ...command.split(' '), 's.yaml', '--faults');
   expect(stderr).toContain(generate().generated.join('\n'));
 });

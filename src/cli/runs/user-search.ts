@@ -33,8 +33,11 @@ export function searchOfSaved(saved: Parameters<typeof seededReplay>[0]): UserSe
 }
 
 /** Returns the run of the named seed, with its generated faults. */
-export function failedRunOf({ scenarioFor, mode, seed }: UserSearch): Promise<SeededScenario> {
-  return withGeneratedFaults({ scenario: scenarioFor(seed), seed }, mode);
+export function failedRunOf(
+  { scenarioFor, mode, seed }: UserSearch,
+  isQuiet = false,
+): Promise<SeededScenario> {
+  return withGeneratedFaults({ scenario: scenarioFor(seed), seed }, mode, isQuiet);
 }
 
 /** @param failed may be a check that the scenario expects to fail, or does not list */

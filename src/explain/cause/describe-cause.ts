@@ -34,7 +34,7 @@ export function causeSection(finder: CauseFinder, isReduced = false): Section {
   }
   const lines =
     describedLines(finder, isReduced) ??
-    linesOf(finder, isReduced, (ids) => [formatSteps(ids, finder)]);
+    linesOf(finder, isReduced, (ids, max) => [formatSteps(ids, finder, max)]);
   const title =
     cause.untested.length === 0
       ? 'Cause, confirmed by reruns of this seed'
@@ -94,7 +94,11 @@ function describedLines(finder: CauseFinder, isReduced: boolean): string[] | und
 }
 
 /** @param name returns one or more phrases for a set of steps */
-function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => string[]): string[] {
+function linesOf(
+  finder: CauseFinder,
+  isReduced: boolean,
+  name: (ids: Ids, max?: number) => string[],
+): string[] {
   const { cause } = finder;
   const { steps, others, untested, next } = cause;
   const notNeeded = cause.notNeeded.filter((id) => next?.steps.includes(id) !== true);
@@ -103,7 +107,7 @@ function linesOf(finder: CauseFinder, isReduced: boolean, name: (ids: Ids) => st
     const none = `No fault step: the run has the same kind of problem without ${formatSteps(notNeeded, finder)}.`;
     return [isReduced ? `${none} The text below is about that run.` : none];
   }
-  const named = steps.length === 0 ? [] : name(steps).map((phrase) => `${phrase}.`);
+  const named = steps.length === 0 ? [] : name(steps, LISTED_MAX).map((phrase) => `${phrase}.`);
   const need = describeNeed(cause, finder.failure.subject);
   const further = others
     .slice(0, CAUSES_NAMED_MAX)
@@ -156,7 +160,7 @@ function describeNeed({ steps, others, reduced, ...whole }: Cause, subject: stri
 }
 
 /** Names a step that a test injected by its line, and any other by its ID. */
-function formatSteps(ids: Ids, { failure }: CauseFinder): string {
+function formatSteps(ids: Ids, { failure }: CauseFinder, max = NAMED_MAX): string {
   const sites = [...new Set(ids.flatMap((id) => failure.siteOf?.(id) ?? []))];
   const listed = ids
     .filter((id) => failure.siteOf?.(id) === undefined)
@@ -164,11 +168,7 @@ function formatSteps(ids: Ids, { failure }: CauseFinder): string {
   const steps = listed.length === 1 ? 'step' : 'steps';
   const calls = ids.length - listed.length === 1 ? 'the call at' : 'the calls at';
   return [
-    ...(listed.length === 0 ? [] : [`${steps} ${abridged(listed)}`]),
-    ...(sites.length === 0 ? [] : [`${calls} ${abridged(sites)}`]),
+    ...(listed.length === 0 ? [] : [`${steps} ${joinAbridged(listed, max)}`]),
+    ...(sites.length === 0 ? [] : [`${calls} ${joinAbridged(sites, max)}`]),
   ].join(', and ');
-}
-
-function abridged(names: readonly string[]): string {
-  return joinAbridged(names, NAMED_MAX);
 }

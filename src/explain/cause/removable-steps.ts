@@ -35,7 +35,7 @@ export class RemovableSteps {
     const { faults } = this.scenario;
     this.names = new Set(faults.map(({ id }) => id));
     this.plan = groupBy(run.plan.faults, (step) => this.ownerOf(step));
-    const own = faults.filter((step) => !isRecovery(step) && this.ownerOf(step) === step.id);
+    const own = stepsThatBeginFaults(faults);
     this.ids = own.filter((step) => !isPremise(step)).map(({ id }) => id);
     this.hasPremise = this.ids.length < own.length;
   }
@@ -109,14 +109,24 @@ export class RemovableSteps {
     });
   }
 
-  /** Returns the ID of the step that this one repeats or ends, or else its own. */
   private ownerOf(step: FaultStep): string {
-    // A search ends the jump of a clock with the opposite jump.
-    const isEnd = 'start' in step || 'clock' in step || isRecovery(step);
-    let id = isEnd ? step.id.replace(ENDING, '') : step.id;
-    while (!this.names.has(id) && withoutRepetition(id) !== id) id = withoutRepetition(id);
-    return this.names.has(id) ? id : step.id;
+    return ownerOf(step, this.names);
   }
+}
+
+/** Omits the steps that only end, repeat or prepare for others. */
+export function stepsThatBeginFaults(steps: readonly FaultStep[]): FaultStep[] {
+  const names = new Set(steps.map(({ id }) => id));
+  return steps.filter((step) => !isRecovery(step) && ownerOf(step, names) === step.id);
+}
+
+/** Returns the ID of the step that this one repeats or ends, or else its own. */
+function ownerOf(step: FaultStep, names: ReadonlySet<string>): string {
+  // A search ends the jump of a clock with the opposite jump.
+  const isEnd = 'start' in step || 'clock' in step || isRecovery(step);
+  let id = isEnd ? step.id.replace(ENDING, '') : step.id;
+  while (!names.has(id) && withoutRepetition(id) !== id) id = withoutRepetition(id);
+  return names.has(id) ? id : step.id;
 }
 
 /**

@@ -13,7 +13,10 @@ import { type Address, nodeName, parseAddress } from '../../host/base/address';
 import type { EventName, ViewFor } from '../../host/base/events';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import { firstMissedDeadline } from '../../analysis/checks/membership/detection-time';
+import {
+  firstMissedDeadline,
+  type TimeLimit,
+} from '../../analysis/checks/membership/detection-time';
 import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { settleTicksOf } from '../../analysis/measures/settle-time';
 import { SinkRegistry } from '../../analysis/checks/sink-registry';
@@ -117,7 +120,13 @@ export function* explainDetectionTime(
   if (missed === undefined) return undefined;
   const isSuspicion = expectation.check === 'detectionTime' && expectation.of === 'suspicion';
   const kinds: EventName[] = isSuspicion ? ['suspected', 'removed', 'left'] : ['removed', 'left'];
-  return yield* explainSlowDetection(scenario, missed.node, missed.at, { kinds, at: missed.metAt });
+  return yield* explainSlowDetection(
+    scenario,
+    missed.node,
+    missed.at,
+    { kinds, at: missed.metAt },
+    missed,
+  );
 }
 
 type Alarms = 'falseSuspicions' | 'falseRemovals';
@@ -186,6 +195,7 @@ function* explainSlowDetection(
   member: Address,
   failedAt: number,
   wanted: number | WantedDetection,
+  limit?: TimeLimit,
 ): Explained {
   const found: { failure?: number; restart?: number; down?: Address; detection?: SimulationEvent } =
     {};
@@ -222,7 +232,7 @@ function* explainSlowDetection(
   const [observer] = detection === undefined ? unaware : [parseAddress(detection.node!)!];
   if (failure === undefined || observer === undefined) return undefined;
   const last = detection?.id ?? restart ?? counts.events;
-  return yield* explainFailure(scenario, failure, observer, last, detection);
+  return yield* explainFailure(scenario, failure, observer, last, detection, limit);
 }
 
 /** @param last ID of the event that ends the replay */
@@ -232,11 +242,18 @@ function* explainFailure(
   observer: Address,
   last: number,
   detection?: SimulationEvent,
+  limit?: TimeLimit,
 ): Explained {
   const ancestry = yield* firstPass(scenario, failure, []);
   const event = ancestry.event as LifecycleEvent;
   const name = nodeName(observer);
-  const late = new UndetectedFailureExplainer(event, name, detectorTraitsOf(scenario), detection);
+  const late = new UndetectedFailureExplainer(
+    event,
+    name,
+    detectorTraitsOf(scenario),
+    detection,
+    limit,
+  );
   const explainer = new RumorExplainer(late, name, event.node);
   return yield* explainWith(scenario, event, ancestry, explainer, { last });
 }

@@ -1,5 +1,6 @@
 /** Explains why an observer detected a failure late, or had not detected it when the run ended. */
 
+import type { TimeLimit } from '../../analysis/checks/membership/detection-time';
 import { type LifecycleEvent, messageTypeOf, type SimulationEvent } from '../../history/event';
 import type { EventView } from '../../host/base/events';
 import { type NodeName, parseAddress } from '../../host/base/address';
@@ -32,12 +33,14 @@ export class UndetectedFailureExplainer implements Explainer {
   /**
    * @param event the event in which the member went down
    * @param detection the event in which the observer finally suspected or removed the member
+   * @param limit the limit that was missed, if the check has its own
    */
   constructor(
     private readonly event: LifecycleEvent,
     private readonly observer: NodeName,
     private readonly traits: DetectorTraits,
     private readonly detection?: SimulationEvent,
+    private readonly limit?: TimeLimit,
   ) {
     this.member = parseAddress(event.node)!;
     this.liveness = new LivenessTracker(observer, event.node, event.time, traits);
@@ -102,7 +105,7 @@ export class UndetectedFailureExplainer implements Explainer {
   }
 
   private describeOutcome(context: ExplainContext): string[] {
-    const { observer, event, detection } = this;
+    const { observer, event, detection, limit } = this;
     const { membership, nodes } = context.scenario.cluster;
     const now = detection?.time ?? context.trace.now;
     if (detection !== undefined)
@@ -115,13 +118,15 @@ export class UndetectedFailureExplainer implements Explainer {
     const moment = `${isEnd ? 'When the run ended at' : isDown ? 'At' : 'When it restarted at'} ${timeOf(end, context)}`;
     const limitTicks = protocolOf(membership).noticeTicks(membership, nodes);
     const elapsed = `${durationOf(end - event.time, context)} had passed`;
-    const limit = `the protocol's declared limit of ${durationOf(limitTicks, context)}`;
+    const declared = `the protocol's declared limit of ${durationOf(limitTicks, context)}`;
     const noticed = this.liveness.statusChanges.findLast(
       ({ id, kind }, i, all) => id > event.id || (kind === 'suspected' && i === all.length - 1),
     );
     return [
       `${moment}, ${event.node} was still in ${observer}'s view.`,
-      `${elapsed}, which ${end - event.time > limitTicks ? 'exceeds' : 'is within'} ${limit}.`,
+      limit === undefined
+        ? `${elapsed}, which ${end - event.time > limitTicks ? 'exceeds' : 'is within'} ${declared}.`
+        : `${elapsed}, and the check allows ${durationOf(limit.atMost, context)} for ${limit.what}.`,
       noticed === undefined
         ? `${observer} had not suspected ${event.node} since the failure.`
         : `${describeEventWithTime(noticed, context)}.`,

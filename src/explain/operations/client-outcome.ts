@@ -73,10 +73,16 @@ export class ClientOutcomeExplainer implements Explainer {
     const { operationTrace, blockers } = this;
     if (blockers.isClosed) return [CLOSED, ...blockers.describe(context)].join(' ');
     const [decider] = blockers.deciders(context);
-    if (outcome === 'unknown' && decider !== undefined) {
-      const isUnmet = last && decider.leg !== 'route' && (last.end?.outcome ?? outcome) === outcome;
-      const subject =
-        last && operationTrace.clientExchanges.length > 1 ? `Attempt ${this.numberOf(last)}` : 'It';
+    const { clientExchanges } = operationTrace;
+    const isRetried = clientExchanges.length > 1;
+    // If the client reports a coordinator's answer, the route can only have cost it other attempts.
+    const isReported = clientExchanges.some(({ answer }) => answer?.fateId === this.event.cause);
+    const isRouteBlamed = decider?.leg === 'route' && !isReported;
+    const isBlocked =
+      decider !== undefined && (decider.leg !== 'route' || isRouteBlamed || isRetried);
+    if (outcome === 'unknown' && isBlocked) {
+      const isUnmet = last && !isRouteBlamed && (last.end?.outcome ?? outcome) === outcome;
+      const subject = last && isRetried ? `Attempt ${this.numberOf(last)}` : 'It';
       const what =
         isUnmet && last.exchanges.length > 0
           ? explainAttemptOutcome(last, outcome, operationTrace, context, subject)

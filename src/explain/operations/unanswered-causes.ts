@@ -79,8 +79,13 @@ export function causeOf(operation: Unanswered, scenario: Scenario, plan: TimedPl
     !hasGone && refusals.length > 0 && (store?.replicas ?? 0) - refusals.length < quorum;
   const reason = TIMEOUTS.includes(operation.reason) && isRefused ? refusals[0]! : operation.reason;
   const none = { nodes: [], sources: [] };
-  if (!TIMEOUTS.includes(reason))
-    return { name: REFUSALS[reason] ?? reason, text: 'the store refused the operation', ...none };
+  if (!TIMEOUTS.includes(reason)) {
+    const isPartial = refusals.length > 0 && refusals.length < (store?.replicas ?? 0);
+    const text = isPartial
+      ? 'some replicas rejected it, and others may have applied it'
+      : 'the store refused the operation';
+    return { name: REFUSALS[reason] ?? reason, text, ...none };
+  }
   // With vector clocks, a write can time out before it is sent to its replicas.
   const sendsAtOnce = !customStore && (store?.clock !== 'vector' || !operation.refusals);
   if (

@@ -4,7 +4,7 @@ import { escapeControlCharacters } from '../../common/input-error';
 import { pluralize } from '../../common/pluralize';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
 import type { Scenario } from '../../scenario/model/scenario';
-import { abridge } from '../format/abridge';
+import { abridge, listNames } from '../format/abridge';
 import { formatChange } from '../format/state-diff';
 import { type TickLength, timeOf } from '../format/times';
 import { BREAK, truncateLine, WIDTH, wrapLine } from '../../analysis/wrap-line';
@@ -146,7 +146,7 @@ export function outcomeOf({ changes, effects, sent }: StoryStep): string {
   );
   const messages = names.map((name) => {
     const receivers = new Set(sent.flatMap((each) => (each.name === name ? each.to : [])));
-    return `sent ${name} to ${abridge([...receivers], ITEMS_MAX).join(', ')}`;
+    return `sent ${name} to ${listNames([...receivers], ITEMS_MAX)}`;
   });
   return [...facts, ...abridge(messages, ITEMS_MAX)].join('; ');
 }

@@ -2,13 +2,14 @@
 
 import { groupsOf } from '../../common/group-by';
 import { pluralize } from '../../common/pluralize';
-import { abridge } from '../format/abridge';
+import { listNames } from '../format/abridge';
 import { cutText } from '../format/state-diff';
 import { durationOf, type TickLength, timeOf } from '../format/times';
 import { withSource } from './format-source';
 import type { MissingMessages, NodeStep, OpenCall, Stuck, StuckNode } from '../model/story';
 
 export const ITEMS_MAX = 3;
+const NAMES_MAX = 5;
 const STATE_WIDTH = 70;
 const FATES = { late: 'delivered', waiting: 'still in flight', lost: 'lost' };
 
@@ -82,5 +83,5 @@ function firstOf<T>(items: readonly T[], max: number, show: (item: T) => string[
 
 function listOf(items: readonly string[]): string {
   const sorted = [...new Set(items)].sort().sort((a, b) => a.length - b.length);
-  return abridge(sorted, ITEMS_MAX).join(', ');
+  return listNames(sorted, NAMES_MAX);
 }

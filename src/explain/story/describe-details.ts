@@ -4,7 +4,7 @@ import type { SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../host/base/address';
 import { isMessageName, SEGMENT_KIND } from '../../host/base/segment';
 import { formatStepName, nodesIn } from '../../analysis/state/fault-steps';
-import { abridge } from '../format/abridge';
+import { listNames } from '../format/abridge';
 import { describeAction, describeOperation, describeResult } from '../format/describe-event';
 import { quoteValue } from '../../common/quote-value';
 import { formatMessage } from '../format/message-fields';
@@ -40,7 +40,7 @@ function earlierReplies(reply: Message, arrival: SimulationEvent): string[] {
     .flatMap(({ from, receivers }) =>
       receivers.flatMap((each) => (each.trigger.id < arrival.id ? from : [])),
     );
-  return senders.length === 0 ? [] : [`after that of ${abridge(senders, NODES_MAX).join(', ')}`];
+  return senders.length === 0 ? [] : [`after that of ${listNames(senders, NODES_MAX)}`];
 }
 
 /** Names the faults and outages that delayed a delivered message. */
@@ -70,7 +70,7 @@ export function actionsOf(call: Call, graph: CallGraph, context: ExplainContext)
     if (parts.at(-1)?.text !== text) parts.push({ text, to: [] });
     if (message) parts.at(-1)!.to.push(message.to + describeFate(message, context));
   }
-  return parts.map(({ text, to }) => text + abridge(to, NODES_MAX).join(', '));
+  return parts.map(({ text, to }) => text + listNames(to, NODES_MAX));
 }
 
 function describeFate(message: Message, context: ExplainContext): string {

@@ -27,6 +27,8 @@ export class PassingRuns {
   /** Whether the run passes as soon as any one of its fault steps is left out. */
   needsEachFault = false;
   needsNoFault = false;
+  /** How many of the similar runs have passed. */
+  count = 0;
   private readonly inAny = new Set<string>();
   /** The marks of the run without faults, if that has passed. */
   private healthy: ReadonlySet<string> | undefined;
@@ -79,6 +81,7 @@ export class PassingRuns {
       if (isHealthy) this.healthy = new Set(marks.keys());
       passed.push(variant);
     }
+    this.count = passed.length;
     this.needsEachFault = faults.length > 0 && lacking.every((each) => passed.includes(each));
   }
 }

@@ -2,15 +2,16 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Cause } from '../../../src/explain/cause/cause-finder';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
 async function explain(...args: string[]): Promise<string> {
-  const { code, stdout } = await runCli(a.here, 'explain', ...args);
+  const { code, stdout, stderr } = await runCli(a.here, 'explain', ...args);
   expect(code).toBe(0);
-  return stdout;
+  return stderr + stdout;
 }
 
 /** Returns the default explanation without its line breaks, after checking its height. */
@@ -134,6 +135,75 @@ faults: [{ at: 100ms, link: { from: mailer, to: inbox, hold: true, for: 800ms } 
   expect(text).toContain('Two requests to mailer passed mailer.js:3 and waited at mailer.js:4');
   expect(text.match(/mailer\.js:4 POST \/m1 from client/g)).toHaveLength(2);
   expect(text).not.toMatch(/This code ran/);
+});
+
+test('of several overlaps, the report blames none, and counts the runs without one', async () => {
+  a.here.write(
+    'shop.js',
+    `let stock = 1;
+    require('node:http').createServer(async ({ url }, response) => {
+      if (url === '/buy' && stock > 0) {
+        await new Promise((resolve) => setTimeout(resolve, 20));
+        stock--;
+      }
+      response.end(String(stock));
+    }).listen(80);`,
+  );
+  a.here.write(
+    'client.mjs',
+    `const get = async (path) => (await fetch('http://shop/' + path)).text();
+    const buyAfter = (ms) => new Promise((go) => setTimeout(go, ms)).then(() => get('buy'));
+    await Promise.all([1000, 1100, 1200].map(buyAfter));
+    if ((await get('stock')) < 0) throw new Error('oversold');`,
+  );
+  a.here.write(
+    'x.yaml',
+    `apps: [{ name: shop, run: ./shop.js }, { run: ./client.mjs, client: true }]
+faults: [{ at: 900ms, link: { to: shop, hold: true, for: 400ms } }]`,
+  );
+  expect(await screenOf('x.yaml')).toMatch(
+    /That is the last of 2 such overlaps\. An overlap can be harmless, but \d similar runs? that passed had none/,
+  );
+});
+
+test("the fault generator's notes need --full, and count steps as the cause does", async () => {
+  a.here.write(
+    'x.yaml',
+    'duration: 4s\ncluster: { nodes: 3 }\nexpect: [{ messageLoad: { atMost: 1/10s } }]',
+  );
+  const args = ['x.yaml', '--fault-kinds', 'slow-disk,clock'];
+  expect(await screenOf(...args)).not.toContain('The fault generator');
+  const [, added] = /The fault generator added (\d+) steps/.exec(await explain(...args, '--full'))!;
+  const { cause } = (await runCli(a.here, 'explain', ...args, '--json')).json() as { cause: Cause };
+  expect(cause.steps.length + cause.notNeeded.length).toBe(Number(added));
+});
+
+test("a missed time limit is the check's own", async () => {
+  a.here.write(
+    'x.yaml',
+    `duration: 30s
+cluster: { nodes: 5, membership: heartbeat }
+faults: [{ at: 8s, crash: n3 }]
+expect: [{ detectionTime: { all: 1s } }]`,
+  );
+  expect(await screenOf('x.yaml', '--no-reruns')).toContain(
+    '22 s had passed, and the check allows 1 s for removal by all nodes.',
+  );
+});
+
+test('an unknown outcome that reached the client is not blamed on its way there', async () => {
+  a.here.write(
+    'x.yaml',
+    `seed: 9019
+duration: 12s
+cluster: { nodes: 4, replication: { timeout: 160ms } }
+network: { latency: { distribution: uniform, min: 10ms, max: 40ms } }
+workload: { clients: 2, keys: 5, from: 3s, ratePerClient: 5/s, retries: 0 }
+expect: [{ availability: { atLeast: 99% } }]`,
+  );
+  const text = await screenOf('x.yaml', '--no-reruns');
+  expect(text).toMatch(/others may have applied it.* but received 1\..* 2 rejected it/);
+  expect(text).not.toMatch(/in time|network\.latency/);
 });
 
 test('a timeout is not blamed on a round that had ended before its request', async () => {

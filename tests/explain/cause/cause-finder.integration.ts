@@ -112,7 +112,9 @@ test('steps that do not fit the first screen are described below it', () => {
   ]);
   const scenario = store([...wipes, CLOCK], 'acknowledgedWritesSurvive');
   const { finder, lines } = find(scenario);
-  expect(lines[0]).toMatch(/^steps "stop n1 .*", "wipe n1 .*", "stop n2 .*" and 3 more\./);
+  expect(lines[0]).toMatch(
+    /^steps "stop n1 .*", "wipe n1 .*", .*, "stop n3 .*" and "wipe n3 .*"\./,
+  );
   expect(stepSections(finder)[0]!.lines.slice(4)).toEqual([
     `step "stop n3 ${long}" (at 4 s: n3 crashed).`,
     `step "wipe n3 ${long}" (at 4 s: n3 lost its disk).`,

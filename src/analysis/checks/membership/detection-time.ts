@@ -105,20 +105,22 @@ function disseminationDeadlines(detection: DetectionTracker, atMost: number): De
   });
 }
 
+export type TimeLimit = Pick<Deadline, 'what' | 'atMost'>;
+
 /** Returns the first crash that missed a time limit, and the tick of its late detection, if any. */
 export function firstMissedDeadline(
   detection: DetectionTracker,
   now: number,
   wanted: Extract<Expectation, { readonly check: 'detectionTime' | 'disseminationTime' }>,
-): (MeasuredFailure & { readonly metAt: number | undefined }) | undefined {
+): (MeasuredFailure & TimeLimit & { readonly metAt: number | undefined }) | undefined {
   const deadlines =
     wanted.check === 'detectionTime'
       ? detectionDeadlines(detection, wanted)
       : disseminationDeadlines(detection, wanted.atMostTicks);
   const missed = deadlines.find((each) => isLate(each, now));
   if (missed === undefined) return undefined;
-  const { failure, since, took = 0, atMost } = missed;
-  return { ...failure, metAt: took <= atMost ? undefined : since! + took };
+  const { failure, since, took = 0, what, atMost } = missed;
+  return { ...failure, what, atMost, metAt: took <= atMost ? undefined : since! + took };
 }
 
 function checkDeadlines(

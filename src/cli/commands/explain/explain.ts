@@ -144,7 +144,8 @@ export const explain = command({
       return 0;
     }
     const written = kept ? searchOfSaved(kept.saved) : searchOfFile(file!, seed, faults, plugins);
-    const whole = await failedRunOf(written);
+    // The notes of the fault generator would not fit on the screen.
+    const whole = await failedRunOf(written, !isFull && !isJson);
     const { seeded, only } = await withOnlySteps(whole, onlySteps);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
