@@ -30,13 +30,13 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const { faults: _faults, beyond: _beyond, ...others } = options;
   const mode = faultModeOf(options, scenario);
   if (mode === 'none') return simulation(scenario, others).finish();
-  noteSeedOfRun(scenario, others);
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   // The first run finds out when the cluster converges, which decides the length and the final reads.
   const generated = drive(runSeed({ scenario: written, seed }, mode)).scenario;
   const run = Object.assign(runAsWritten(generated, { ...others, seed }), {
     generated: describeGenerated(written, generated),
   });
+  Failures.of(run)!.onUse = noteSeedOfRun(run, scenario, others);
   noteUntriggeredSteps(written, run);
   const expected = [...run.expected, ...unmetOmittedChecks(written, generated, seed)];
   Object.assign(run, { expected });

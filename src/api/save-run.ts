@@ -8,6 +8,7 @@ import { EventLogWriter } from '../history/event-log';
 import { replayScenario } from '../history/replay-scenario';
 import { createSavedRun, EVENTS_FILE, RUN_BYTES_MAX, RUN_FILE } from '../history/saved-run';
 import { withPathsFrom } from '../io/app-programs';
+import { Failures } from './simulation/failures';
 
 /**
  * Saves a finished run as `run --save` does, with the operations and faults that the test added. The
@@ -17,6 +18,15 @@ import { withPathsFrom } from '../io/app-programs';
 export function saveRun(run: Run, directory: string): void {
   if (!(run instanceof Run) || typeof directory !== 'string')
     throw new InputError('saveRun', 'pass the run that finish() returned, and a directory');
+  const failures = Failures.of(run);
+  if (failures === undefined) write(run, directory);
+  else
+    failures.withoutLooking(() => {
+      write(run, directory);
+    });
+}
+
+function write(run: Run, directory: string): void {
   const { scenario, seed, verdicts, expected } = run;
   const lines: string[] = [];
   const header = { scenario: scenario.name, seed, level: 'outcomes' } as const;

@@ -46,8 +46,11 @@ export interface EventList extends ReadonlyArray<SimulationEvent> {
   readonly kinds: History['kinds'];
   /** @internal */
   readonly replayInto: History['replayInto'];
-  /** @internal */
-  readonly resolveKinds: History['resolveKinds'];
+  /** @internal `isAbsent` says that the caller expects to find no such event. */
+  readonly resolveKinds: (
+    kinds: readonly unknown[],
+    isAbsent?: boolean,
+  ) => ReturnType<History['resolveKinds']>;
   /** @internal */
   readonly resolvePattern: History['resolvePattern'];
 }
@@ -63,11 +66,11 @@ const QUERIES = [
 
 /**
  * Returns an array that unpacks events as they are read, and grows with the history.
- * @param onQuery receives the kinds of event that each query names
+ * @param onQuery receives the kinds of event that each query names, and those that it finds
  */
 export function eventListOf(
   history: History,
-  onQuery?: (kinds: readonly unknown[]) => void,
+  onQuery?: (named: readonly unknown[], found: readonly unknown[]) => void,
 ): EventList {
   // `indexOf` and `toContain` compare by identity, so a second read must return the same object.
   const retained = new Map<number, SimulationEvent>();
@@ -84,14 +87,17 @@ export function eventListOf(
   const query =
     (name: (typeof QUERIES)[number]) =>
     (...args: unknown[]): unknown => {
-      onQuery?.(kindsIn(args[0], name));
       // eslint-disable-next-line @typescript-eslint/unbound-method -- applied to `list`
       const found: unknown = Reflect.apply(Array.prototype[name], list, args);
+      const named = kindsIn(args[0], name);
+      const isEmpty = Array.isArray(found)
+        ? found.length === 0
+        : found === undefined || found === -1 || found === (name === 'every');
+      onQuery?.(named, isEmpty ? [] : named);
+      if (isEmpty) history.resolveKinds(named);
       if (Array.isArray(found) && found.length > 0) return internAll(found as SimulationEvent[]);
       if (!Array.isArray(found) && typeof found === 'object')
         return intern(found as SimulationEvent, 1);
-      const isEmpty = Array.isArray(found) || found === undefined || found === -1;
-      if (isEmpty || found === (name === 'every')) history.resolveKinds(kindsIn(args[0], name));
       return found;
     };
 
@@ -99,13 +105,17 @@ export function eventListOf(
     ...Object.fromEntries(QUERIES.map((name) => [name, query(name)])),
     where: (filter: EventFilter) => {
       const found = internAll(history.where(filter));
-      onQuery?.([filter.kind].flat());
+      const named = [filter.kind].flat();
+      onQuery?.(
+        named,
+        named.filter((kind) => found.some((event) => event.kind === kind)),
+      );
       return found;
     },
     kinds: history.kinds,
     replayInto: history.replayInto.bind(history),
-    resolveKinds: (kinds: readonly unknown[]) => {
-      onQuery?.(kinds);
+    resolveKinds: (kinds: readonly unknown[], isAbsent = false) => {
+      onQuery?.(kinds, isAbsent ? [] : kinds);
       return history.resolveKinds(kinds);
     },
     resolvePattern: history.resolvePattern.bind(history),

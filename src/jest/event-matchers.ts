@@ -25,7 +25,7 @@ export function toHaveEventsInOrder(
       'toHaveEventsInOrder requires a non-empty array of events, such as [{ kind: "crashed" }]',
     );
   }
-  const patterns = expected.map((event) => resolveEvent(event, run.events));
+  const patterns = expected.map((event) => resolveEvent(event, run.events, this.isNot === true));
   const found: SimulationEvent[] = [];
   const testers = subsetTesters(this);
   for (const event of run.events) {
@@ -57,7 +57,7 @@ export function toHaveEventsInOrder(
 export function resolveContainable(received: unknown, expected: unknown, isNot: boolean): unknown {
   if (!Array.isArray(received) || !('resolveKinds' in received)) return expected;
   const resolve = () =>
-    resolveEvent(Object(expected) as ExpectedEvent, received as unknown as EventList);
+    resolveEvent(Object(expected) as ExpectedEvent, received as unknown as EventList, isNot);
   // `expect.not` matches what its fields do not, and a whole event may come from another run.
   if (isAsymmetric(expected))
     return Reflect.get(expected, 'inverse') === true ? expected : resolve();
@@ -72,9 +72,9 @@ export function resolveContainable(received: unknown, expected: unknown, isNot: 
  * Returns the expected event with the names that events use. Throws if no recorded event could
  * match it, because a `.not` assertion would then always pass.
  */
-function resolveEvent(expected: ExpectedEvent, events: EventList): ExpectedEvent {
+function resolveEvent(expected: ExpectedEvent, events: EventList, isNot: boolean): ExpectedEvent {
   if (isAsymmetric(expected))
-    return resolveContained(expected, (fields) => resolveEvent(fields, events));
+    return resolveContained(expected, (fields) => resolveEvent(fields, events, isNot));
   const { kind } = expected as Pattern;
   if (isAsymmetric(kind) && !events.kinds.some((each) => kind.asymmetricMatch(each))) {
     // This throws a more precise error for a kind that exists, but is not recorded.
@@ -82,7 +82,7 @@ function resolveEvent(expected: ExpectedEvent, events: EventList): ExpectedEvent
     throw new TypeError('kind: the matcher accepts no kind of event');
   }
   if (typeof kind !== 'string') return events.resolvePattern(expected);
-  const kinds = events.resolveKinds([kind]);
+  const kinds = events.resolveKinds([kind], isNot);
   return events.resolvePattern({ ...expected, kind: kinds[0] }, kinds);
 }
 

@@ -81,7 +81,7 @@ function asRegistered(name: string, matcher: Matcher, most: number) {
       throw new TypeError(`${name} takes ${limit}, but got ${args.length}`);
     }
     Failures.of(Object(received) as object)?.lookAt([CHECKS[name] ?? name]);
-    if (this.isNot !== true) requireNoPendingCall(received, name, args[0]);
+    requireNoPendingCall(received, name, args[0], this.isNot === true);
     return result;
   };
 }

@@ -1,7 +1,7 @@
 /**
  * Keeps a matcher of the present state from judging the state before a step that the test has just
- * requested. Recovery takes time, so only a step that breaks something can make such a matcher pass
- * by accident, and only without `.not`.
+ * requested. Recovery takes time, and a test may show that with `.not`. So a negated matcher is
+ * falsified only by a call that changes the copies of a key directly.
  */
 
 import { nodesIn } from '../analysis/state/fault-steps';
@@ -41,11 +41,22 @@ const FALSIFIED_BY: Readonly<Record<string, Falsifies>> = {
   eventually: (step) => changesCopies(step) || 'act' in step,
 };
 
+const FALSIFIED_IF_NEGATED_BY: Readonly<Record<string, Falsifies>> = {
+  toReplicate: (step, _, key) => 'plant' in step && step.key === key,
+  replicated: (step) => 'plant' in step,
+  replicasAgree: (step) => 'plant' in step || stopsNode(step),
+};
+
 const READS_ALL_KEYS = ['replicated', 'replicasAgree'];
 
 /** @throws TypeError if the received simulation has yet to run a call that could falsify the matcher */
-export function requireNoPendingCall(received: unknown, matcher: string, first: unknown): void {
-  const falsifies = FALSIFIED_BY[matcher];
+export function requireNoPendingCall(
+  received: unknown,
+  matcher: string,
+  first: unknown,
+  isNot: boolean,
+): void {
+  const falsifies = (isNot ? FALSIFIED_IF_NEGATED_BY : FALSIFIED_BY)[matcher];
   const sim = received as Simulation;
   if (falsifies === undefined || !('pendingCalls' in (received as object))) return;
   const { steps, operations }: PendingCalls = sim.pendingCalls();

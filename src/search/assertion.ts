@@ -9,8 +9,8 @@ import { HangError } from '../simulation/hang-error';
 import { ASSERTION, type Failure, failureOf } from '../run/failure-identity';
 
 /**
- * Checks a finished run. It fails by throwing, or by returning false, an Error or a description of
- * the problem. It must be synchronous.
+ * Checks a finished run. It fails by throwing, or by returning false, a list that contains false, an
+ * Error or a description of the problem. It must be synchronous.
  */
 export type Assertion = (run: Run) => unknown;
 
@@ -81,6 +81,9 @@ export function evaluateAssertion(assertion: Assertion, run: Run): AssertionResu
     Reflect.deleteProperty(run, LOG);
   }
   if (returned === false) return failed('The assertion returned false.', '');
+  // A list of matchers' results holds `undefined`, so only `false` counts.
+  if (Array.isArray(returned) && returned.flat(Infinity).includes(false))
+    return failed('The assertion returned a list that contains false.', '');
   if (typeof returned === 'string' && returned !== '') return failed(returned, '');
   // An error from another realm is not an instance of Error.
   if (Object.prototype.toString.call(returned) === '[object Error]') return failed(returned);

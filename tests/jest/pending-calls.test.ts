@@ -72,3 +72,15 @@ test('a test may show that a recovery has yet to happen', () => {
   expect(sim).not.toHaveJoined('n5');
   expect(sim.settle()).toHaveJoined('n5');
 });
+
+test.each<[string, (sim: Simulation) => unknown]>([
+  ['put', (sim) => sim.node('n1').put('k', 'v')],
+  ['plant step', (sim) => sim.inject({ plant: { nodes: 'n1', key: 'k', value: 'v' } })],
+])('before a %s has run, a negated matcher of its key says to wait', (what, call) => {
+  const sim = simulation(SCENARIO).settle();
+  call(sim);
+  expect(() => {
+    expect(sim).not.toReplicate('k');
+  }).toThrow(`toReplicate would judge the state before the ${what}`);
+  expect(sim).not.toReplicate('other');
+});

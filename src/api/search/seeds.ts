@@ -66,8 +66,12 @@ export function withReplay(
   };
   executing = test;
   try {
-    const done = callWithSeed(body, seed);
-    return isThenable(done) ? Promise.resolve(done).catch(fail) : done;
+    const { done, judge } = callWithSeed(body, seed);
+    const judged = (result: unknown) => {
+      judge();
+      return result;
+    };
+    return isThenable(done) ? Promise.resolve(done).then(judged).catch(fail) : judged(done);
   } catch (error) {
     return fail(error);
   } finally {

@@ -39,6 +39,7 @@ export function watchAssertion(given: Assertion, running: () => RunningTest) {
     const returned = call(run);
     hasChecked ||=
       returned === true ||
+      (Array.isArray(returned) && returned.includes(true)) ||
       returned === '' ||
       before === undefined ||
       running().assertionCalls !== before;

@@ -32,6 +32,7 @@ function isEmpty(value: unknown): boolean {
 export function findMistake(value: unknown): string | undefined {
   if (Array.isArray(value)) return value.slice(0, 1).map(findMistake)[0];
   if (typeof value === 'function') return 'returned a function; call it';
+  if ('toBe' in Object(value)) return 'returned expect(...); return the value itself';
   const { then, next, step } = Object(value) as Partial<
     PromiseLike<unknown> & Iterator<unknown> & OperationHandle
   >;

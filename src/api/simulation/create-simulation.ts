@@ -2,6 +2,7 @@
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Run } from '../../application/run';
+import { Failures } from './failures';
 import { Simulation, type SimulationOptions } from './simulation';
 import { noteSeedOfRun } from './test-seed';
 
@@ -20,7 +21,7 @@ import { noteSeedOfRun } from './test-seed';
  */
 export function simulation(scenario: Scenario, options: SimulationOptions = {}): Simulation {
   const sim = new Simulation(scenario, options);
-  noteSeedOfRun(scenario, options);
+  Failures.of(sim)!.onUse = noteSeedOfRun(sim, scenario, options);
   return sim;
 }
 

@@ -25,6 +25,11 @@ export function failedChecks(results: readonly ExpectationResult[]): Failure[] {
   return results.filter(isUnreported).map(failureOf);
 }
 
+/** Returns the checks that a finished run has given nothing to decide on. */
+export function undecidedChecks(results: readonly ExpectationResult[]): Failure[] {
+  return results.filter(({ result }) => result === 'unknown').map(failureOf);
+}
+
 /** Like `failedChecks`, for an unfinished run, in which an expected failure may be yet to come. */
 export function failingChecks(
   results: readonly ExpectationResult[],

@@ -29,17 +29,24 @@ export interface FailureSources {
 /** Registered globally, because `jest.resetModules` loads a second copy of the library. */
 const FAILURES = Symbol.for('ringsim.failures');
 
+/** A test sees these failures only by finding the event. It sees a lost ring change by finding none. */
+const EVIDENCE: readonly unknown[] = ['invariantViolated', 'moveRefused'];
+
 export class Failures {
+  /** Called whenever the test waits for the run, queries its events or passes it to a matcher. */
+  onUse: (() => void) | undefined;
   private readonly subjects = new Set<string>();
   /** The failures that the test has not looked at, each with the way to withdraw its warning. */
   private readonly unseen = new Map<Failure, () => void>();
   /** The stack of the last wait, until the checks have been evaluated. */
   private unjudged: Error | undefined;
 
+  private isIgnoringLooks = false;
+
   private run!: ViewedRun;
   private sources = sourcesOfFinished([]);
 
-  constructor(private readonly isStrict: boolean) {}
+  constructor(readonly isStrict: boolean) {}
 
   /** Returns the failures of a `Simulation`, or of the `Run` that it has returned. */
   static of(run: object): Failures | undefined {
@@ -59,6 +66,7 @@ export class Failures {
   /** @throws Error with `strict`, if the run has a failure that the test has not looked at */
   afterWait(): void {
     const { run, sources } = this;
+    this.onUse?.();
     this.add(sources.recorded());
     if (run.scenario.expect.length > 0) {
       // A check may read the whole history, which would make a test with many waits quadratic.
@@ -71,6 +79,7 @@ export class Failures {
 
   /** Like `afterWait`, for the run that has just finished with these failed checks. */
   afterFinish(run: Run, checks: readonly Failure[]): void {
+    this.onUse?.();
     // Generated faults may ask for a ring change that must be refused.
     const isOwn = ({ shownBy }: Failure) =>
       run.generated.length === 0 || shownBy.includes('invariants');
@@ -87,10 +96,27 @@ export class Failures {
 
   /** Notes that the test has looked at these checks, kinds of event or fields. */
   lookAt(names: readonly unknown[]): void {
+    if (this.isIgnoringLooks) return;
+    this.onUse?.();
     if (this.sources.isWaiting()) this.add(this.sources.recorded());
     if (this.run.scenario.expect.some(({ check }) => names.includes(check))) this.judge();
     for (const failure of this.unseen.keys())
       if (failure.shownBy.some((name) => names.includes(name))) this.withdraw(failure);
+  }
+
+  /** Notes a query that has named some kinds of event, and found some. */
+  lookAtEvents(named: readonly unknown[], found: readonly unknown[]): void {
+    this.lookAt(named.filter((kind) => !EVIDENCE.includes(kind) || found.includes(kind)));
+  }
+
+  /** Lets the library read the run, which shows nothing to the test's author. */
+  withoutLooking(read: () => void): void {
+    this.isIgnoringLooks = true;
+    try {
+      read();
+    } finally {
+      this.isIgnoringLooks = false;
+    }
   }
 
   private readonly judge = (): void => {

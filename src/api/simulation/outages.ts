@@ -9,6 +9,7 @@ import { protocolOf } from '../../membership/protocols';
 import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { nodesIn } from '../../analysis/state/fault-steps';
 import { hasEffect } from '../../scenario/model/fault-traits';
+import type { LastingFaults } from './lasting-faults';
 
 /** The messages without which a built-in protocol takes a member for dead. */
 const SIGNS_OF_LIFE = ['gossip', 'beat', 'ping', 'ack'];
@@ -25,7 +26,10 @@ export class Outages {
   /** The ID of an event that is no older than the last change of a link. */
   private lastLinkChange: number;
 
-  constructor(private readonly application: Application) {
+  constructor(
+    private readonly application: Application,
+    private readonly lasting: LastingFaults,
+  ) {
     const { kernel, scenario } = application;
     const { membership } = scenario.cluster;
     const { messages } = protocolOf(membership);
@@ -81,6 +85,7 @@ export class Outages {
   *recent(observers: readonly Observer[], isLast: boolean): Generator<string> {
     const { now, scenario } = this.application;
     const { contacts } = this;
+    yield* this.lasting.unproven(isLast);
     const failTicks = Number(parameterOf(scenario.cluster.membership, 'failTicks') ?? 0);
     for (const { address: member } of observers) {
       const end = Math.max(this.lastOutageOf(member) ?? -1, contacts?.rejoinOf(member) ?? -1);

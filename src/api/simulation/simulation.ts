@@ -26,9 +26,10 @@ import type { TargetSpec } from '../../scenario/parts/value-input-types';
 import type { OperationStep } from '../../scenario/parts/workload';
 import { stepValueOf, withFileKeys } from './call-arguments';
 import { describeCondition } from './conditions';
-import { failedChecks, failingChecks, violatedInvariants } from './failed-checks';
+import { failedChecks, failingChecks, undecidedChecks, violatedInvariants } from './failed-checks';
 import { Failures } from './failures';
 import { InjectedFaults } from './injected-faults';
+import { LastingFaults } from './lasting-faults';
 import { noteUntriggeredSteps, warnOnce } from './notes';
 import { describeOperation, type OperationHandle, ScriptedOperations } from './operations';
 import { Outages } from './outages';
@@ -51,7 +52,7 @@ export interface SimulationOptions {
   readonly events?: EventLevel;
   /**
    * Makes a wait or `finish` throw if an invariant is violated, a check under `expect` fails or a step
-   * is refused, and the run throw if it ignores the seed of `test.seeds`. By default, each only prints
+   * is refused, and a test of `test.seeds` throw if it ignores its seed. By default, each only prints
    * a warning, unless the test looks at the failure.
    */
   readonly strict?: boolean;
@@ -127,6 +128,7 @@ export class Simulation implements Observation {
   private readonly defaultChecks: DefaultChecks;
   private readonly assessment: Assessment;
   private readonly failures: Failures;
+  private readonly lasting: LastingFaults;
   private readonly pluginStore: PluginStoreWork | undefined;
   private readonly nodesByName = new Map<string, SimulatedNode>();
   /** Created by the first wait that needs it. */
@@ -142,7 +144,7 @@ export class Simulation implements Observation {
     this.seed = seed;
     const history = new History(events, undefined, scenario);
     this.failures = new Failures(strict);
-    this.events = eventListOf(history, this.failures.lookAt.bind(this.failures));
+    this.events = eventListOf(history, this.failures.lookAtEvents.bind(this.failures));
     this.defaultChecks = new DefaultChecks(scenario);
     const evaluator = new RunEvaluator(scenario);
     this.assessment = new Assessment(scenario, evaluator, false);
@@ -151,6 +153,7 @@ export class Simulation implements Observation {
     const application = createApplication(scenario, seed, sinks);
     this.pluginStore = application.observer && new PluginStoreWork(scenario);
     if (this.pluginStore) application.subscribe(this.pluginStore);
+    this.lasting = new LastingFaults(application);
     this.run = new RunState(scenario, seed, application, this.events);
     this.faults = new InjectedFaults(this.run);
     this.scripted = new ScriptedOperations(this.run);
@@ -416,7 +419,8 @@ export class Simulation implements Observation {
   finish(): Run {
     const run = this.finishSilently();
     noteUntriggeredSteps(this.scenario, run);
-    this.failures.afterFinish(run, failedChecks(run.expected));
+    const undecided = this.failures.isStrict ? undecidedChecks(run.expected) : [];
+    this.failures.afterFinish(run, [...failedChecks(run.expected), ...undecided]);
     return run;
   }
 
@@ -462,7 +466,7 @@ export class Simulation implements Observation {
   }
 
   private unsettled(isLast = true): Generator<string> {
-    this.outages ??= new Outages(this.run.application);
+    this.outages ??= new Outages(this.run.application, this.lasting);
     return unsettled(this.run.application, this.scripted, this.outages, this.pluginStore, isLast);
   }
 

@@ -6,40 +6,68 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { isSeeded } from '../../scenario/model/seeding';
 import { warnLater } from './deferred-warnings';
 
+type Body = (context: { readonly seed: string }) => unknown;
+
 interface SeededTest {
-  isRead: boolean;
-  /** Whether a run has had a seed since the test read its own, from which it may derive others. */
-  isUsed: boolean;
-  withdrawWarning?: () => void;
+  /** The seeds that its runs were given. */
+  readonly seeds: Set<string>;
+  isStrict: boolean;
+  /** The stack of the first use of a run. */
+  trace?: Error;
 }
 
-const running = new AsyncLocalStorage<SeededTest>();
+const PROBLEM =
+  "the run ignores the test's seed, so it is the same for every seed; pass it on, as in ({ seed }) => simulation(scenario, { seed })";
 
-/** Calls the body of a test with its seed. */
-export function callWithSeed(body: (context: { readonly seed: string }) => unknown, seed: string) {
-  const test: SeededTest = { isRead: false, isUsed: false };
-  return running.run(test, body, {
-    get seed() {
-      test.isRead = true;
-      return seed;
-    },
-  });
+const running = new AsyncLocalStorage<SeededTest>();
+/** The first test of each body. Only a second one tells a fixed seed from one that a test derives. */
+const firstTests = new WeakMap<Body, { seed: string; seeds: string; isVaried: boolean }>();
+
+/**
+ * Calls the body of a test with its seed. `judge` is for when the body has ended, because a baseline may
+ * come before the run with the seed. With `strict`, it throws if no run has used the seed.
+ */
+export function callWithSeed(body: Body, seed: string): { done: unknown; judge: () => void } {
+  const test: SeededTest = { seeds: new Set(), isStrict: false };
+  const judge = () => {
+    if (test.trace === undefined || usesSeed(body, seed, test)) return;
+    if (test.isStrict) throw new InputError('test.seeds', PROBLEM);
+    warnLater('seed', [`test.seeds: ${PROBLEM}`], test.trace);
+  };
+  return { done: running.run(test, body, { seed }), judge };
+}
+
+function usesSeed(body: Body, seed: string, test: SeededTest): boolean {
+  if (test.seeds.size === 0) return false;
+  const seeds = JSON.stringify([...test.seeds].sort());
+  const first = firstTests.get(body) ?? { seed, seeds, isVaried: false };
+  firstTests.set(body, first);
+  first.isVaried ||= first.seeds !== seeds;
+  return first.isVaried || first.seed === seed || test.seeds.has(seed);
 }
 
 /**
- * Notes that a test begins a run. One run with the seed is enough, because another may be a baseline.
- * @throws InputError with `strict`, if neither this run nor an earlier one uses the test's seed
+ * Notes a run in the current test. Returns a function that notes it in each test that uses it, because a
+ * hook may begin it.
  */
 export function noteSeedOfRun(
+  run: { readonly seed: string },
   scenario: Scenario,
-  { seed, strict }: { readonly seed?: unknown; readonly strict?: boolean },
-): void {
-  const test = running.getStore();
-  if (test === undefined || test.isUsed) return;
-  test.isUsed = test.isRead && (seed !== undefined || isSeeded(scenario));
-  const problem =
-    "the run ignores the test's seed, so it is the same for every seed; pass it on, as in ({ seed }) => simulation(scenario, { seed })";
-  if (test.isUsed) test.withdrawWarning?.();
-  else if (strict === true) throw new InputError('test.seeds', problem);
-  else test.withdrawWarning ??= warnLater('seed', [`test.seeds: ${problem}`], new Error());
+  options: { readonly seed?: unknown; readonly strict?: boolean },
+): () => void {
+  const given = options.seed !== undefined || isSeeded(scenario) ? run.seed : undefined;
+  const note = noterOf(given, options.strict === true);
+  note();
+  return note;
+}
+
+/** The function does not refer to the simulation, which a finished run must not keep in memory. */
+function noterOf(seed: string | undefined, isStrict: boolean): () => void {
+  return () => {
+    const test = running.getStore();
+    if (test === undefined) return;
+    if (seed !== undefined) test.seeds.add(seed);
+    test.isStrict ||= isStrict;
+    test.trace ??= new Error();
+  };
 }

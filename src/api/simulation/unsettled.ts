@@ -74,12 +74,12 @@ export function* unsettled(
   for (const { why, isUnfinished } of application.idleSteps())
     if (isUnfinished === true) yield `a rolling restart has not finished (${why})`;
   for (const work of workInProgress(nodes, application)) yield* [...busyClients(application), work];
+  yield* outages.delayedMessages();
   if (!areViewsRight) return;
   for (const work of pluginStore?.unfinished(application) ?? [])
     yield* [...busyClients(application), work];
   if (!outages.isOfPlugin) yield* oldIncarnations(nodes, application);
   yield* outages.recent(nodes, isLast);
-  yield* outages.delayedMessages();
 }
 
 function* wrongViews(

@@ -1,9 +1,13 @@
 /** A failure that the simulator has seen reaches the test's author. */
 
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import gossip from '../../../examples/gossip-membership';
 import {
   cluster,
   runScenario,
+  saveRun,
   type Scenario,
   type Simulation,
   simulation,
@@ -146,6 +150,53 @@ test('a look at something else, or before the failure, does not count', async ()
   expect(printed).toHaveLength(1);
 });
 
+test('saving a run is no look at its failures', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'ringsim-failures-'));
+  const printed = await warningsOf(() => {
+    saveRun(isolate(simulation(HASTY)).finish(), directory);
+    saveRun(simulation(BROKEN).finish(), directory);
+  });
+  rmSync(directory, { recursive: true });
+  expect(printed).toEqual([
+    expect.stringContaining('noFalseRemovals'),
+    expect.stringContaining('neverTrue'),
+  ]);
+});
+
+test('a query that misses a violation is no look at it', async () => {
+  const printed = await warningsOf(() => {
+    const sim = simulation(BROKEN).settle();
+    const missed = { kind: 'invariantViolated', time: 59_000 } as const;
+    expect(sim.events.where({ ...missed, time: { from: missed.time } })).toEqual([]);
+    expect(
+      sim.events.where({ kind: ['invariantViolated', 'crashed'], time: { from: '59s' } }),
+    ).toEqual([]);
+    expect(sim.events.some((e) => e.kind === 'invariantViolated' && e.time < 0)).toBe(false);
+    expect(sim.events).not.toContainEqual(expect.objectContaining(missed));
+    expect(sim).not.toHaveEventsInOrder([missed]);
+  });
+  expect(printed).toEqual([expect.stringContaining('neverTrue')]);
+});
+
+test("the end of a run reports a scenario's step that found no node", async () => {
+  const scenario = cluster({ duration: '10s', nodes: 3 }).at('4s').crash('n2').at('5s').crash('n2');
+  expect(await warningsOf(() => runScenario(scenario).idleSteps)).toEqual([]);
+  expect(await warningsOf(() => runScenario(scenario))).toEqual([
+    expect.stringMatching(/^The scenario's crash step .* had no effect/),
+  ]);
+  expect(() => runScenario(scenario, { strict: true })).toThrow('had no effect');
+});
+
+test('a check that stays undecided fails a strict run', () => {
+  const scenario = cluster({
+    duration: '10s',
+    nodes: 3,
+    replication: {},
+    expect: ['linearizable'],
+  });
+  expect(() => runScenario(scenario, { strict: true })).toThrow('linearizable: undecided');
+});
+
 test('a strict wait may wait for a violation', () => {
   const sim = simulation(BROKEN, { strict: true });
   sim.runUntil(() => sim.events.where({ kind: 'invariantViolated' })).settle();
@@ -194,6 +245,7 @@ test('a failure under `expectFailure` is none, but its absence is', () => {
 describe('test.seeds', () => {
   const options = { duration: '1s', nodes: 2 } as const;
   const scenario = cluster(options);
+  const shared = simulation(scenario);
   type Body = (context: { seed: string }) => unknown;
 
   function runSeeds(body: Body): Promise<unknown> {
@@ -209,6 +261,8 @@ describe('test.seeds', () => {
     ['takes no seed', () => simulation(scenario)],
     ['does not pass its seed on', ({ seed }) => [seed, runScenario(scenario)]],
     ['passes a fixed seed', () => simulation(scenario, { seed: 7 })],
+    ['reads its seed, but passes another', ({ seed }) => [seed, simulation(scenario, { seed: 1 })]],
+    ['uses the run of a hook', () => shared.runFor(1)],
     ['begins its run after an await', () => Promise.resolve().then(() => simulation(scenario))],
   ])('warns once of a test that %s', async (_, body) => {
     expect(await warningsOf(() => runSeeds(body))).toEqual([
@@ -220,12 +274,20 @@ describe('test.seeds', () => {
     ['passes its seed to the run', ({ seed }) => simulation(scenario, { seed })],
     ['passes it to the scenario', ({ seed }) => simulation(cluster(options, { seed }))],
     ['also has a baseline', ({ seed }) => [simulation(scenario), simulation(scenario, { seed })]],
+    ['derives a seed', ({ seed }) => simulation(scenario, { seed: 7 * Number(seed) })],
+    [
+      'has a strict baseline, and awaits',
+      async ({ seed }) => {
+        await Promise.resolve(simulation(scenario, { strict: true }));
+        simulation(scenario, { seed, strict: true });
+      },
+    ],
     ['has no run', () => undefined],
   ])('accepts a test that %s', async (_, body) => {
     expect(await warningsOf(() => runSeeds(body))).toEqual([]);
   });
 
-  test('with `strict`, the run throws', () => {
+  test('with `strict`, the test throws', () => {
     expect(() => runSeeds(() => simulation(scenario, { strict: true }))).toThrow('ignores the');
   });
 });

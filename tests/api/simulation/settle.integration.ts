@@ -2,7 +2,13 @@
 
 import quorumStore from '../../../examples/quorum-store';
 import gossip from '../../../examples/gossip-membership';
-import { cluster, membershipProtocol, simulation, type Simulation } from '../../../src/index';
+import {
+  cluster,
+  type InjectedStep,
+  membershipProtocol,
+  simulation,
+  type Simulation,
+} from '../../../src/index';
 import { scaledTrials, sweep } from '../../support/trials';
 import { CLUSTERS as KINDS, settleAfterRandomCalls } from './settled-future';
 
@@ -98,6 +104,45 @@ test.each([
     const from = sim.settle().now;
     expect(sim.runFor('3s').events.where({ kind: 'suspected', time: { from } })).toEqual([]);
   }
+});
+
+describe('under a lasting fault', () => {
+  function under(options: object, step: InjectedStep): Simulation {
+    const sim = simulation(cluster({ duration: '10min', nodes: 4, ...options })).settle();
+    sim.inject(step);
+    return sim;
+  }
+  const doubtsInNextMinute = (sim: Simulation, from = sim.now) =>
+    sim.runFor('1min').events.where({ kind: ['suspected', 'removed'], time: { from } });
+
+  test.each<[object, InjectedStep]>([
+    [{ preset: 'production' }, { link: { from: 'n3', latency: '30s' } }],
+    [{ preset: 'production' }, { link: { from: 'n3', bandwidth: '1B' } }],
+    [{ membership: 'swim' }, { link: { to: 'n3', latency: '8s' } }],
+    [{ membership: 'swim' }, { link: { from: 'n3', loss: '99%' } }],
+    [{ membership: 'swim', cpu: { perMessage: '1ms' } }, { slow: { nodes: 'n3', by: 5000 } }],
+    [{}, { clock: { nodes: 'n3', drift: '-900000ppm' } }],
+  ])('settle gives up, and names it: %j, %j', (options, step) => {
+    expect(() => under(options, step).settle({ within: '1min' })).toThrow(
+      /Faults in effect:\n.*n3/,
+    );
+  });
+
+  test('settle returns once heartbeats get through a slow link again', () => {
+    const sim = under({}, { link: { from: 'n3', latency: '30s' } });
+    expect(doubtsInNextMinute(sim.settle())).toEqual([]);
+  });
+
+  test.each<[InjectedStep, `${number}s`]>([
+    [{ link: { from: 'n3', latency: '100ms' } }, '1s'],
+    [{ link: { from: 'n3', bandwidth: '1MB' } }, '1s'],
+    [{ link: { operations: ['put'], latency: '30s' } }, '1s'],
+    [{ clock: { nodes: 'n3', drift: '10000ppm' } }, '1s'],
+    [{ link: { from: 'n3', latency: '400ms' } }, '4s'],
+  ])('settle soon returns if it is mild: %j', (step, within) => {
+    const sim = under({ membership: 'swim', replication: {} }, step);
+    expect(doubtsInNextMinute(sim.settle({ within }))).toEqual([]);
+  });
 });
 
 test('settle waits for a node that is stopping, and not for an operation that a starting node drops', () => {

@@ -88,6 +88,9 @@ const STEPS: Record<
       { from: a, to: b, cut: true },
       { to: a, loss: '50%' },
       { from: a, latency: '2s' },
+      { from: a, latency: '30s' },
+      { to: a, latency: '100ms' },
+      { from: a, bandwidth: '1B' },
       { to: a, duplicate: '50%', reorder: '50%' },
       { to: a, operations: ['put'], cut: true },
     ].map((link) => ({ ...link, ...lasting })),
@@ -95,7 +98,8 @@ const STEPS: Record<
   lose: ({ a, b }) => [{ from: a, to: b }],
   clock: ({ a }) => [
     { nodes: a, step: '100ms' },
-    { nodes: a, drift: '0.1%' },
+    { nodes: a, drift: '1000ppm' },
+    { nodes: a, drift: '-900000ppm' },
   ],
   addOwner: ({ a, spare }) => [spare, { node: spare, replaces: a }],
   removeOwner: ({ a }) => [a],
@@ -202,6 +206,13 @@ export function settleAfterRandomCalls(kind: string, seed: string): Trial {
   return new Judge(sim, all, faults, story, attempt).judge();
 }
 
+const isLasting = (step: InjectedStep) =>
+  ['link', 'partition', 'slow', 'disk', 'clock'].some((kind) => kind in step);
+
+/** A disk fails when it is next used, and these links lose only some of the messages between two nodes. */
+const isUnpredictable = (step: InjectedStep) =>
+  'disk' in step || ('link' in step && /"loss":"50%"|"cut"/.test(JSON.stringify(step)));
+
 class Judge {
   constructor(
     private readonly sim: Simulation,
@@ -223,6 +234,9 @@ class Judge {
         // No step brings back the disks of a majority.
         const wipes = story.filter((call) => /wipe"?: ?true|restore/.test(call)).length;
         if (wipes > 1 && message.includes('lost the ring state')) return { result: 'lost', story };
+        // Nor does one recall the messages that a link without bandwidth has queued for hours.
+        if (story.join().includes('bandwidth') && message.includes('is on its way'))
+          return { result: 'lost', story };
         return { result: 'stuck', story: [...story, message] };
       }
       const steps = sim.record().plan.faults.length;
@@ -235,15 +249,18 @@ class Judge {
       sim.runFor('1min');
       const changes = this.changesSince(from, before, held);
       if (changes.length === 0) return { result, story };
-      // The minute was not undisturbed if a fault ended in it, or if one let only some messages through.
-      if (sim.record().plan.faults.length > steps || this.endLastingFaults()) continue;
+      // The minute was not undisturbed if a fault ended in it, or if one strikes only by chance or on use.
+      if (sim.record().plan.faults.length > steps) continue;
+      if (this.endLastingFaults(isUnpredictable)) continue;
       return { result: 'early', story: [...story, `settled at ${from}`, ...changes] };
     }
   }
 
   private trySettle(): string | undefined {
     try {
-      this.sim.settle({ within: '2min' });
+      // A timer that was set on a slow clock stays ten times as long after the drift has ended.
+      const hadSlowClock = this.story.join().includes('-900000ppm');
+      this.sim.settle({ within: hadSlowClock ? '10min' : '2min' });
       this.story.push('settle');
       return undefined;
     } catch (error) {
@@ -274,10 +291,8 @@ class Judge {
     return (namesOtherFault && this.endLastingFaults()) || undone.includes(true);
   }
 
-  private endLastingFaults(): boolean {
-    const lasting = [...this.faults].filter(([, step]) =>
-      ['link', 'partition', 'slow', 'disk'].some((kind) => kind in step),
-    );
+  private endLastingFaults(isEnded = isLasting): boolean {
+    const lasting = [...this.faults].filter(([, step]) => isEnded(step));
     for (const [id] of lasting) this.faults.delete(id);
     return lasting
       .map(([id]) =>
@@ -340,6 +355,9 @@ class Judge {
     const { scenario, plan } = this.sim.record();
     const failTicks = Number(parameterOf(scenario.cluster.membership, 'failTicks') ?? Infinity);
     const outages = plan.faults.filter((step) => hasEffect(step, 'links', 'heal', 'resume', 'up'));
-    return kind === 'suspected' && time - failTicks >= (outages.at(-1)?.at ?? 0);
+    const hasSlowClock = [...this.faults.values()].some((step) =>
+      JSON.stringify(step).includes('-900000ppm'),
+    );
+    return kind === 'suspected' && !hasSlowClock && time - failTicks >= (outages.at(-1)?.at ?? 0);
   }
 }

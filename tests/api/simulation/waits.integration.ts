@@ -5,6 +5,7 @@ import {
   cluster,
   type InjectedStep,
   loadScenario,
+  searchScenario,
   simulation,
   WaitError,
 } from '../../../src/index';
@@ -270,4 +271,21 @@ test('a simulation and its nodes print briefly, and equal only the same run', ()
   expect(() => {
     expect(sim).toEqual({});
   }).toThrow(fingerprint);
+});
+
+test('a condition that returns `expect` without a matcher is refused', () => {
+  const sim = simulation(cluster({ duration: '1s', nodes: 2 }));
+  expect(() => sim.runUntil(() => expect(false))).toThrow('returned expect(...)');
+});
+
+test('as in a wait, a list with `false` fails the assertion of a search', () => {
+  const search = (answers: unknown[]) => () => {
+    searchScenario(
+      cluster({ duration: '1s', nodes: 2 }),
+      { seeds: 1, shrink: false },
+      () => answers,
+    );
+  };
+  expect(search([true, [false]])).toThrow('a list that contains false');
+  expect(search([true, undefined])).not.toThrow();
 });
