@@ -8,7 +8,7 @@ import type { Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './checks/check-explainers';
 import { explainStabilization, withMissingCopy } from './checks/explain-stabilization';
-import { traitsOfCheck } from '../scenario/model/check-traits';
+import { isConvergenceCheck, traitsOfCheck } from '../scenario/model/check-traits';
 import { isTransparent } from '../scenario/model/cluster-plugins';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import type { JudgedCheck } from './trace/judge-check';
@@ -73,8 +73,8 @@ function* findSections(judged: JudgedCheck, about: Address | undefined): Task<Ex
     return ACCEPTS_SIBLINGS.includes(check) ? ((yield* explainSiblings(scenario)) ?? []) : [];
   if (notApplicable(check, scenario)) return [];
   // The story of a missing copy follows one key, and needs no evidence of the check's.
-  const readsRecords = traitsOfCheck(check)?.reads === 'records';
-  if (check === 'stabilizes' || (readsRecords && isTransparent(scenario.cluster)))
+  const isOfCopies = traitsOfCheck(check)?.reads === 'records' && isConvergenceCheck(check);
+  if (check === 'stabilizes' || (isOfCopies && isTransparent(scenario.cluster)))
     return yield* explainStabilization(judged);
   const isTold = verdict.verdict === 'fail' && check !== 'appsPass' && hasStory(scenario, check);
   const told = isTold ? yield* tell(scenario, verdict) : undefined;

@@ -14,7 +14,7 @@ import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from '../common/system-error';
 import { withAnchors } from '../scenario/builder/step-lines';
-import type { ExplainedFailure } from '../search/shrink/explain-shrunk';
+import type { ExplainedFailure } from '../search/explain-shrunk';
 
 const DIRECTORY = 'shrunk';
 /** Stands for an unknown module. Without any path, the file would silently run built-in code. */

@@ -20,8 +20,7 @@ export function unconditionalChecks({ cluster, workload }: Scenario): Expectatio
     stabilizes: isIntact,
     readsWereWritten: isIntact && hasPlainWrites,
     versionsNeverFall: isIntact && isBuiltIn,
-    writesReachQuorum:
-      isBuiltIn && hasPlainWrites && store.quorum !== 'sloppy' && !store.startsSmall,
+    writesReachQuorum: hasPlainWrites && store.quorum !== 'sloppy' && !store.startsSmall,
   });
 }
 

@@ -17,6 +17,7 @@ import {
 } from './generate/checks';
 import { omitsWrittenFaults } from './generate/cluster/overload';
 import { generateForRing, type GenerateOptions } from './generate/generate-scenario';
+import { growth } from './generate/ring/growth';
 import { ringChanges } from './generate/ring/ring-changes';
 import { hasRingRuns } from './generate/ring/ring-run';
 import { steadyRing } from './generate/ring/steady-ring';
@@ -47,8 +48,8 @@ type OptionalRun = Task<SeedRun | undefined>;
 /** The seeds that get `localRun`. They make a search 2.5% longer. */
 const LOCAL_SEEDS = { first: 10, every: 40 };
 
-/** Seeds take turns at these, so that even a search of a few seeds has each. */
-const RING_RUNS = [steadyRing, ringChanges, ringChanges];
+/** Seeds take turns at these, so that even a short search has each. */
+const RING_RUNS = [steadyRing, ringChanges, ringChanges, steadyRing, ringChanges, growth];
 
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,

@@ -83,11 +83,11 @@ test('a saved run replays only with the store that it was made with', async () =
 });
 
 test('a check that needs the built-in store is undecided, and says why', async () => {
-  a.here.write('x.yaml', STORE_SCENARIO.replace('acknowledgedWritesSurvive', 'replicasAgree'));
+  a.here.write('x.yaml', STORE_SCENARIO.replace('acknowledgedWritesSurvive', 'quorumsMeet'));
   const { code, stdout } = await runCli(a.here, 'run', 'x.yaml', ...MINE);
   expect([code, stdout]).toEqual([
     3,
-    expect.stringContaining('replicasAgree: undecided: does not apply to the custom store'),
+    expect.stringContaining('quorumsMeet: undecided: does not apply to the custom store'),
   ]);
   expect((await runCli(a.here, 'search', 'x.yaml', '--seeds', '1', ...MINE)).code).toBe(3);
 });

@@ -11,7 +11,8 @@ test.each([
 ])("the %s template's scenario fails until the skeleton is solved", async (name, kind, solved) => {
   const run = () => runCli(a.here, 'run', 'scenario.yaml', '--no-logs');
   expect((await runCli(a.here, 'init', '--template', name)).code).toBe(0);
-  expect(await run()).toMatchObject({ code: 1, stderr: '' });
+  // The store's skeleton puts no key on all replicas, which leaves `stabilizes` undecided.
+  expect(await run()).toMatchObject({ code: name === 'store' ? 3 : 1, stderr: '' });
   a.here.write(`${kind}.ts`, solved);
   expect(await run()).toMatchObject({ code: 0, stderr: '' });
 });

@@ -66,6 +66,11 @@ test.each<[bug: Bug, code: string, seed: number, replicas?: number]>([
   ['keeps an old version', 'oldCopy', 4],
   ['breaks no ties', 'diverged', 3],
   ['counts a reply twice', 'missingValue', 18],
+  ['hands off without a confirmation', 'dropped', 11],
+  ['shrinks its quorum to its view', 'belowQuorum', 1],
+  ['takes an empty value for a delete', 'missingValue', 6],
+  ['recovers no tombstones', 'olderValue', 3],
+  ['confirms a copy before the sync', 'missingValue', 5],
   ['acknowledges before the sync', 'missingValue', 3],
 ])('a search finds a store that %s, as %s', (...[bug, code, seed, replicas]) => {
   expectFound(ring({ store: ringStore({ bug }) }, replicas), seed, { code });

@@ -28,6 +28,10 @@ export type Bug =
   | (typeof STABILIZATION_BUGS)[number]
   | 'breaks no ties'
   | 'counts a reply twice'
+  | 'shrinks its quorum to its view'
+  | 'takes an empty value for a delete'
+  | 'recovers no tombstones'
+  | 'confirms a copy before the sync'
   | 'acknowledges before the sync';
 
 export interface Variant {
@@ -87,7 +91,8 @@ export class RingNode {
     this.bug = bug;
     if (placesKeys) this.replicasOf = (key) => ownPlacement(key, host.members(), options.replicas);
     for (const { kind, ...entry } of host.disk.recovered) {
-      if (kind === 'kept') this.entries.set(entry.key, entry);
+      const isForgotten = bug === 'recovers no tombstones' && entry.state === 'tombstone';
+      if (kind === 'kept' && !isForgotten) this.entries.set(entry.key, entry);
       else this.entries.delete(entry.key);
     }
     for (const entry of this.entries.values()) host.record({ kind: 'kept', ...entry });
@@ -142,7 +147,8 @@ export class RingNode {
 
   private newEntry(key: string, value: string | undefined): Entry {
     this.time = Math.max(this.time + 1, this.host.wallNow() * 100);
-    const state = value === undefined ? 'tombstone' : 'value';
+    const isEmpty = this.bug === 'takes an empty value for a delete' && value === '';
+    const state = value === undefined || isEmpty ? 'tombstone' : 'value';
     return { key, value: value ?? '', state, time: this.time, writer: this.host.self };
   }
 
@@ -163,7 +169,9 @@ export class RingNode {
     const { operation, respond, replies } = this.pending.get(id) ?? {};
     if (!operation || !respond || !replies) return;
     if (this.bug !== 'counts a reply twice' && replies.some(([node]) => node === from)) return;
-    if (replies.push([from, entry]) < operation.quorum) return;
+    const most =
+      this.bug === 'shrinks its quorum to its view' ? this.place(entry.key).length : Infinity;
+    if (replies.push([from, entry]) < Math.min(operation.quorum, most)) return;
     this.pending.delete(id);
     const newest = replies.map(([, each]) => each).reduce((a, b) => (this.isNewer(b, a) ? b : a));
     if (operation.type !== 'read') respond('ok');
@@ -179,7 +187,9 @@ export class RingNode {
   }
 
   private sendWhenDurable(to: Address, message: Message): void {
-    const isEarly = this.bug === 'acknowledges before the sync';
+    const isEarly =
+      this.bug === 'acknowledges before the sync' ||
+      (this.bug === 'confirms a copy before the sync' && message.kind === 'confirm');
     if (isEarly) this.host.send(to, message);
     this.host.disk.sync(() => {
       if (!isEarly) this.host.send(to, message);

@@ -218,7 +218,7 @@ faults: [{ at: 0s, interrupt: { with: reset, call: send, apps: [store] } }]`,
     a.here.write('x.conf', readFileSync('testcases/singlefailure.conf', 'utf8'));
     await open('view', 'x.conf', '--protocol', 'mine.ts');
     expect((await texts('.words h2')).join()).toMatch(/^\w+ failed: n\d+ removed .* was alive/);
-    expect((await texts('.source .current')).join()).toContain("'removed'");
+    expect((await texts('.source .current')).join()).toContain('updateView(member, state)');
     const rows = await texts('.row');
     expect(rows.length).toBeLessThan(10);
     await open('explain', 'x.conf', '--protocol', 'mine.ts', '--check', 'accuracy');

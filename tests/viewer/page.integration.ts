@@ -28,7 +28,7 @@ describeInBrowser('the viewer in a browser', () => {
     await tab.page.locator('.keys tr', { hasText: /^cart"v1" n1"v0" n2 n3$/ }).waitFor();
     await tab.page.getByText('Full explanation').click();
     const full = tab.page.locator('.story pre', { hasText: 'Causal chain' });
-    const check = ['--check', 'acknowledgedWritesSurvive', '--no-reruns'];
+    const check = ['--check', 'acknowledgedWritesSurvive', '--no-reruns', '--full'];
     const { stdout } = await runCli(a.here, 'explain', STALE, '--seed', '7', ...check);
     expect(stdout).toContain((await full.textContent())!);
   });

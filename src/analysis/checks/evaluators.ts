@@ -32,6 +32,7 @@ import { StorageKeepsAcknowledged } from './store/storage-keeps-acknowledged';
 import type { RawVerdict } from '../../history/verdict';
 import { VersionsNeverFall } from './store/versions-never-fall';
 import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
+import { WritesCanReachQuorum } from './store/writes-can-reach-quorum';
 import { WritesReachQuorum } from './store/writes-reach-quorum';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import { CorruptRecords } from '../trackers/corrupt-records';
@@ -134,8 +135,10 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   deletesStayDeleted: freshReads,
   readsWereWritten: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new ReadsWereWritten(tickMicros))),
-  writesReachQuorum: (sinks, { cluster, tickMicros }) =>
-    verdictOf(sinks.add(new WritesReachQuorum(cluster.store?.writeQuorum ?? 0, tickMicros))),
+  writesReachQuorum: (sinks, { cluster, tickMicros }) => {
+    const Check = cluster.customStore ? WritesCanReachQuorum : WritesReachQuorum;
+    return verdictOf(sinks.add(new Check(cluster.store?.writeQuorum ?? 0, tickMicros)));
+  },
   replicasAgree: replicasConverge(replicasAgree, findOldDisagreement),
   goesQuiet: (sinks, scenario, { withinTicks }) =>
     verdictOf(sinks.add(new GoesQuiet(scenario, sinks.health(scenario), withinTicks))),

@@ -7,7 +7,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../host/base/events';
 import { ClusterHealth } from '../state/cluster-health';
 import { ReplicaTracker } from '../state/replica-tracker';
-import { earlyExpiryTicks } from '../trackers/early-expiry';
+import { earlyExpiryTicks } from '../state/early-expiry';
 import { PurgeTracker } from '../trackers/purge-tracker';
 import { SiblingTracker } from '../trackers/sibling-tracker';
 import { StaleReadDetector } from '../trackers/stale-read-detector';

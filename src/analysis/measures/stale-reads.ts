@@ -12,7 +12,7 @@ import {
 } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { hasAtomicOperations } from '../trackers/atomic-workload';
-import { earlyExpiryTicks } from '../trackers/early-expiry';
+import { earlyExpiryTicks } from '../state/early-expiry';
 import { withForgottenRequests } from '../trackers/forgotten-requests';
 import { SiblingTracker } from '../trackers/sibling-tracker';
 import { StaleReadDetector } from '../trackers/stale-read-detector';

@@ -9,7 +9,7 @@ import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
 import { NO_VERSION } from '../../hash-table/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
-import { earlyExpiryTicks } from '../trackers/early-expiry';
+import { earlyExpiryTicks } from './early-expiry';
 import { type KeyReplication, ReplicaTracker } from './replica-tracker';
 
 /** A write that all replicas of its key have held. */

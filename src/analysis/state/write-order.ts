@@ -9,7 +9,7 @@ import { requestKey } from '../../history/request-key';
 import type { EventView } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
 import type { Scenario } from '../../scenario/model/scenario';
-import { ClockBounds } from '../trackers/clock-bounds';
+import { ClockBounds } from './clock-bounds';
 import type { Write } from './acknowledged-writes';
 
 /** The ticks in which a write can have taken effect. If its outcome is unknown, they never end. */

@@ -19,6 +19,8 @@ interface ExecutedWrite {
   readonly version: Version;
   /** A retry can have another version in the store, so only a write with one attempt has one rank. */
   attempts: number;
+  /** Undefined or 0 unless the operation has a quorum of its own. */
+  readonly quorum: number | undefined;
   /** The nodes that have executed it and have not lost the result, and the events that say so. */
   readonly executions: Map<Address, { readonly event: number; readonly time: number }>;
 }
@@ -55,16 +57,30 @@ export class ConflictOutcomes {
     else if (kind === 'crashed' || kind === 'stopped')
       for (const { executions } of [...this.keys.values()].flat())
         if (time - (executions.get(node)?.time ?? 0) < this.applyTicks) executions.delete(node);
-    if ((kind !== 'invoked' && kind !== 'served') || data.operation !== 'put') return;
+    if (kind !== 'invoked' && kind !== 'served' && kind !== 'completed') return;
+    if (data.operation !== 'put') return;
     const { key, value } = data;
     const writes = this.keys.get(key) ?? [];
     const known = writes.find((write) => write.value === value);
     if (kind === 'served') {
       if (data.outcome === 'ok') known?.executions.set(node, { event: id, time });
+    } else if (kind === 'completed') {
+      // A store need not report every execution, but a quorum of all replicas shows them.
+      const replicas = this.copies.replicasOf(key);
+      if (data.outcome !== 'ok' || known?.quorum !== replicas.length || this.copies.hasDiverged)
+        return;
+      for (const replica of replicas)
+        if (!known.executions.has(replica)) known.executions.set(replica, { event: id, time });
     } else if (known !== undefined) known.attempts++;
     else {
       const version = order.valueVersion(key, value)!;
-      const write = { value, version, attempts: 1, executions: new Map() };
+      const write = {
+        value,
+        version,
+        attempts: 1,
+        quorum: data.options?.quorum,
+        executions: new Map(),
+      };
       this.keys.set(key, [...writes.slice(1 - WRITES_MAX), write]);
     }
   }

@@ -23,7 +23,7 @@ import { requestKey, type RequestKey } from '../../history/request-key';
 import { isAnswered, type OperationStart, type OperationEnd } from '../../history/operation-span';
 import { decodeChange } from '../../history/change';
 import type { Scenario } from '../../scenario/model/scenario';
-import { earlyExpiryTicks } from './early-expiry';
+import { earlyExpiryTicks } from '../state/early-expiry';
 import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
 

@@ -15,7 +15,7 @@ import { requestKey, type RequestKey } from '../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
-import { earlyExpiryTicks } from './early-expiry';
+import { earlyExpiryTicks } from '../state/early-expiry';
 import { decodeChange } from '../../history/change';
 import { parseInteger } from '../../hash-table/data/numbers';
 

@@ -27,7 +27,7 @@ import type { AssertionFailure } from '../../search/assertion';
 import { causeOf } from '../../search/cause';
 import type { FailedRun } from '../../search/search-report';
 import { SEARCH_EFFORT } from '../../search/shrink/effort';
-import { type ExplainedFailure, shrinkAndExplain } from '../../search/shrink/explain-shrunk';
+import { type ExplainedFailure, shrinkAndExplain } from '../../search/explain-shrunk';
 import { type AssertedRun, shrinkAssertion } from '../../search/shrink/shrink-assertion';
 import { MESSAGE_LINES_MAX } from './seeds';
 

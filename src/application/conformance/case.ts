@@ -53,6 +53,8 @@ export interface ConformanceCase {
    * or of message loss (`loss`). A protocol that does not declare it may remove live nodes.
    */
   readonly requires?: 'patience' | 'loss';
+  /** Whether live nodes must seldom be suspected, because nothing disturbs the network. */
+  readonly isCalm?: true;
   /** A node that other nodes must never suspect of having failed. */
   readonly unsuspected?: number;
   /** A node that can reach all others as soon as it restarts or resumes. */

@@ -126,14 +126,16 @@ function timingOf(scenario: Scenario): {
 }
 
 function expected(
-  { removals, requires }: ConformanceCase,
+  { removals, requires, isCalm }: ConformanceCase,
   promised: OptionalGuarantees,
-  { faults }: Scenario,
+  { faults, cluster }: Scenario,
 ): Pick<Scenario, 'expect' | 'expectFailure'> {
   // Expect `failedRemoved` only if a node crashes or leaves; otherwise it has nothing to check.
   const isLeft = faults.some((step) => hasEffect(step, 'down'));
   const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
-  const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed];
+  // Random gossip is sometimes late, so each node may be wrong about one member.
+  const calm: Expectation[] = isCalm ? [{ check: 'falseSuspicions', atMost: cluster.nodes }] : [];
+  const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed, ...calm];
   const noRemovals: Expectation = { check: 'noFalseRemovals' };
   const isNone = removals === 'none' && (requires === undefined || promised[requires]);
   return {

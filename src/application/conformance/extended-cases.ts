@@ -66,6 +66,7 @@ const CASES: readonly ConformanceCase[] = [
   {
     name: 'size',
     what: 'a large cluster forms, and loses a third of its nodes',
+    isCalm: true,
     removals: 'none',
     nodes: 'many',
     faults: (pace) => [{ at: ms(pace.settle), crash: third(pace, 2) }],

@@ -3,7 +3,7 @@
  * replay, and the caller runs the scenario.
  */
 
-import { earlyExpiryTicks } from '../../analysis/trackers/early-expiry';
+import { earlyExpiryTicks } from '../../analysis/state/early-expiry';
 import { SinkRegistry } from '../../analysis/checks/sink-registry';
 import { type ReadResult, ReadsAreMonotone } from '../../analysis/checks/store/reads-are-monotone';
 import { SiblingTracker } from '../../analysis/trackers/sibling-tracker';

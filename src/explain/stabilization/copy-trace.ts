@@ -23,7 +23,8 @@ export interface Lifecycle extends Act {
 /** A handler after which a node had another record of the key. */
 export interface Rewrite extends Act {
   readonly isDrop: boolean;
-  /** Undefined for a tombstone, and in the built-in store. */
+  /** The values before and after. Undefined for a tombstone, and in the built-in store. */
+  readonly before?: string | undefined;
   readonly value?: string | undefined;
 }
 
@@ -140,7 +141,14 @@ export class CopyTrace implements EventSink {
     if (now?.has(key) === true) records.set(node, { value });
     else records.delete(node);
     if (before !== undefined && (before.value !== value || !records.has(node)))
-      this.rewrites.push({ id, time: this.now, node, isDrop: !records.has(node), value });
+      this.rewrites.push({
+        id,
+        time: this.now,
+        node,
+        isDrop: !records.has(node),
+        before: before.value,
+        value,
+      });
   }
 
   private hasRecord(sender: Address, message: Message): boolean {

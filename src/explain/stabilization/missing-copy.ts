@@ -17,6 +17,7 @@ import {
   type FindLacking,
   type Lifecycle,
   type Notice,
+  type Rewrite,
   type Shortage,
 } from './copy-trace';
 import { locate, type Row, timeline } from './timeline';
@@ -85,11 +86,25 @@ class Report {
 
   finding(): string {
     const isStored = this.trace.owed.copies.nodesStoring(this.key).includes(this.replica);
-    return `${this.name} ${isStored ? 'has an old version of' : 'lacks'} ${quoteValue(this.key)}.`;
+    const key = quoteValue(this.key);
+    if (!isStored) return `${this.name} lacks ${key}.`;
+    const { owed } = this.trace;
+    const { held } = owed.copies.keys.get(this.key)!;
+    const tombstone = owed.copies.order?.tombstoneVersion(this.key);
+    const holders = owed.holders(this.key);
+    const isDeleted = holders.length > 0 && holders.every((node) => held.get(node) === tombstone);
+    return isDeleted
+      ? `${this.name} still has a value of ${key}, although the others have its tombstone.`
+      : `${this.name} has an old version of ${key}.`;
   }
 
   sentences(rows: readonly Row[]): string[] {
     const sourceOf = ({ id }: Act) => rows.find((row) => row.id === id)?.source;
+    const [regression] = this.regressions();
+    if (regression !== undefined) {
+      const who = `${nodeName(regression.node)} had the newer write, but at ${this.timeOf(regression)}`;
+      return [`${withSource(`${who} it ${this.rewriteOf(regression)}`, sourceOf(regression))}.`];
+    }
     const { holders, cause } = this.shortage;
     const held = holders.length === 0 ? 'No live node' : formatNodes(holders);
     const reactions = new Map<string, Address[]>();
@@ -127,6 +142,12 @@ class Report {
       const input = `${formatNodes(owed.replicas)} hold ${quoteValue(this.key)}`;
       rows.push({ id: owed.event, time: owed.time, node: 0, input, effects: [], isFault: true });
     }
+    const regressions = this.regressions();
+    if (regressions.length > 0)
+      return [
+        ...rows,
+        ...regressions.map((each) => ({ ...each, effects: [this.rewriteOf(each)] })),
+      ];
     if (cause !== undefined && 'kind' in cause) {
       const effects = [`${name} is a replica of the key`];
       rows.push({ ...cause, input: cause.kind, effects, isFault: true });
@@ -201,6 +222,28 @@ class Report {
     return `${handler} sent ${name} nothing about the key${misplaced}, and no later handler did`;
   }
 
+  /** The handlers that replaced what is owed with an older record, which explains all that follows. */
+  private regressions(): Rewrite[] {
+    const { owed, rewrites } = this.trace;
+    const { copies } = owed;
+    const write = owed.writes.get(this.key);
+    if (write === undefined) return [];
+    const isOwed = (value: string | undefined) => {
+      const order = copies.order!;
+      const version =
+        value === undefined
+          ? order.tombstoneVersion(this.key)
+          : order.valueVersion(this.key, value);
+      return version !== undefined && copies.covers(version, write.version);
+    };
+    return rewrites
+      .filter(
+        ({ id, isDrop, before, value }) =>
+          id > write.event && !isDrop && isOwed(before) && !isOwed(value),
+      )
+      .slice(0, NAMED_MAX);
+  }
+
   /** The holders that gave up the key while the replica lacked it. */
   private drops() {
     const { since, holders } = this.shortage;
@@ -247,7 +290,7 @@ function fateOf(copies: readonly Copy[]): string {
   if (copies.some(({ delivery }) => delivery !== undefined)) return '';
   return copies.length === 1
     ? ', which was lost and never sent again'
-    : `, but all ${copies.length} attempts were lost`;
+    : ', but every attempt was lost';
 }
 
 function outcomeOf({ hasRecord }: Copy): string {

@@ -55,7 +55,7 @@ export const CHECK_TRAITS = {
   noLostUpdates: row('replicas', 'safety', 'effect', ['plainWrites']),
   deletesStayDeleted: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
   readsWereWritten: row('clients', 'safety', 'effect', ['plainWrites']),
-  writesReachQuorum: row('replicas', 'safety', 'effect', ['plainWrites']),
+  writesReachQuorum: row('records', 'safety', 'effect', ['plainWrites']),
   replicasAgree: row('records', 'convergence', 'cause', ['antiEntropy']),
   goesQuiet: row('replicas', 'convergence', 'effect', ['readmission']),
   readsAreMonotone: row('replicas', 'safety', 'effect', ['freshReads']),

@@ -6,7 +6,7 @@ import { EFFECTS } from '../../../hash-table/requests/operations';
 import type { HistoryOperation } from '../../linearizability/model';
 import { type ExpiringOutput, NEVER, type TimeRange } from '../../linearizability/models/expiring';
 import type { WatchedInput } from '../../linearizability/models/watched';
-import type { ClockBounds } from '../../trackers/clock-bounds';
+import type { ClockBounds } from '../../state/clock-bounds';
 import type { RecordedOperation } from '../../trackers/operation-recorder';
 
 export interface ExpiryRules {

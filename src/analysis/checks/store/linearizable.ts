@@ -23,7 +23,7 @@ import {
   type RecordedOperation,
 } from '../../trackers/operation-recorder';
 import { storeBehind } from '../../../plugins/running/attached-store';
-import { ClockBounds } from '../../trackers/clock-bounds';
+import { ClockBounds } from '../../state/clock-bounds';
 import { Tally } from '../violations';
 import { FORGOTTEN_RETRY, withForgottenRequests } from '../../trackers/forgotten-requests';
 import { Proposals } from '../../trackers/proposals';

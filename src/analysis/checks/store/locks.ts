@@ -5,7 +5,7 @@ import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { ClockBounds } from '../../trackers/clock-bounds';
+import { ClockBounds } from '../../state/clock-bounds';
 import type { Moment } from '../last-fault';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';

@@ -193,7 +193,7 @@ export class Stabilizes implements EventSink {
     const [has, lacks] = lacking.length > 1 ? ['have', 'lack'] : ['has', 'lacks'];
     const what = `${formatNodeList(lacking)} ${isOutdated ? `${has} an old version of` : lacks}`;
     const others = `${formatNodeList(holders)} ${holders.length > 1 ? 'have' : 'has'}`;
-    const where = holders.length === 0 ? 'every holder has dropped' : others;
+    const where = holders.length === 0 ? 'no node has any longer' : others;
     const code = holders.length === 0 ? 'dropped' : isOutdated ? 'oldCopy' : 'missingCopy';
     const description = `${what} ${quoteValue(key)}, which ${where}`;
     return { code, key, description, tick, event: owed.writes.get(key)!.event };

@@ -6,7 +6,7 @@ import { changeLines } from '../../../search/changes';
 import { UNCLASSIFIED } from '../../../search/saved-search';
 import type { FailedRun } from '../../../search/search-report';
 import { SEARCH_EFFORT } from '../../../search/shrink/effort';
-import { shrinkAndExplain } from '../../../search/shrink/explain-shrunk';
+import { shrinkAndExplain } from '../../../search/explain-shrunk';
 import { formatCommand } from '../../files/scenario-file';
 import { warn } from '../../terminal/terminal';
 import { driveCommand } from '../../runs/drive-command';

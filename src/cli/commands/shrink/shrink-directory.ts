@@ -9,7 +9,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../run/failure-identity';
 import type { ShrunkFailure } from '../../../search/needed-faults';
-import type { ExplainedFailure } from '../../../search/shrink/explain-shrunk';
+import type { ExplainedFailure } from '../../../search/explain-shrunk';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';

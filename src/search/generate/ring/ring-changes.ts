@@ -6,21 +6,16 @@
 import { settleTicksOf } from '../../../analysis/measures/settle-time';
 import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
-import { noticeTicksOf, serves } from '../../../scenario/model/cluster-plugins';
+import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
 import type { Expectation } from '../../../scenario/model/expectation';
-import type { Scenario } from '../../../scenario/model/scenario';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
-import type { OperationStep } from '../../../scenario/parts/workload';
 import type { Stream } from '../../../simulation/random';
 import { isolating } from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
-import { FRESH_READS, type RingPlan, type RingSetting } from './ring-run';
+import { FRESH_READS, lossRatesOf, type RingPlan, type RingSetting } from './ring-run';
+import { Writer } from './writer';
 
-/** Enough that any node has a few. More keys find a bug that depends on the size of a batch. */
-const KEY_COUNTS = [16, 48, 128];
 const CHANGES_MAX = 4;
-/** Without `partition`, a plug-in need survive only the loss of the course's scenarios. */
-const LOSS_RATES = { mild: [0.1], any: [0.1, 0.3, 0.6, 1] };
 
 /** Requests in a quiet cluster must be answered, unless a few meet the tail of a random latency. */
 const SERVES: Expectation = { check: 'availability', atLeast: 0.9 };
@@ -104,7 +99,7 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
   const draw = random.stream('search: ring changes');
   const nodes: Nodes = {
     running: [...targets.nodes],
-    spare: [...cluster.later, cluster.nodes + 1],
+    spare: [...cluster.later, ...(targets.newcomer === undefined ? [] : [targets.newcomer])],
     expendable: [...targets.expendable],
   };
   const kinds = Object.entries(CHANGES).filter(
@@ -116,7 +111,6 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
   // A store that tolerates only lasting crashes is promised time to recover between them.
   const mayOverlap = allows('restart') || allows('partition');
   const mayBeBrief = allows('restart') || !allowsJoins('restart');
-  const rates = cluster.customStore && !allows('partition') ? LOSS_RATES.mild : LOSS_RATES.any;
   const writer = new Writer(draw, scenario);
   const faults: FaultStep[] = [];
   let at = writer.writeAll(targets.firstTick);
@@ -141,7 +135,7 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
       faults.push({
         id: `generated lost copies ${i}`,
         at: lastChange,
-        link: { loss: oneOf(draw, rates) },
+        link: { loss: oneOf(draw, lossRatesOf(setting)) },
         messages: targets.storeMessages,
         for: lossTicks,
       });
@@ -191,47 +185,4 @@ function temporary(
     return { id, at, ...action(turn, [oneOf(draw, nodes.running)]) } as FaultStep;
   };
   return { needs, isTemporary: true, step };
-}
-
-/** Lists the run's writes. Each method returns the tick by which its writes have ended. */
-class Writer {
-  readonly operations: OperationStep[] = [];
-  endTick = 0;
-  private readonly keys: readonly string[];
-
-  constructor(
-    private readonly draw: Stream,
-    private readonly scenario: Scenario,
-  ) {
-    // Other names give other positions on the ring.
-    const first = draw.below(1000);
-    this.keys = Array.from({ length: oneOf(draw, KEY_COUNTS) }, (_, i) => `k${first + i}`);
-  }
-
-  writeAll(at: number): number {
-    return this.write(this.keys, at, false);
-  }
-
-  rewriteSome(at: number): number {
-    return this.write(
-      someOf(this.draw, this.keys, this.keys.length / 2),
-      at,
-      serves(this.scenario.cluster, 'delete'),
-    );
-  }
-
-  private write(keys: readonly string[], first: number, mayDelete: boolean): number {
-    const { operations, draw } = this;
-    const { cluster, disk } = this.scenario;
-    // Writes must not queue up at a disk.
-    const gapTicks = Math.max(1, 2 * (disk.latencyTicks + (disk.fsyncTicks ?? 0)));
-    for (const [i, key] of keys.entries()) {
-      const number = operations.length + 1;
-      const step = { id: `write ${number}`, at: first + i * gapTicks, key };
-      if (mayDelete && draw.below(4) === 0)
-        operations.push({ ...step, operation: 'delete', value: '' });
-      else operations.push({ ...step, operation: 'put', value: `v${number}` });
-    }
-    return (this.endTick = first + keys.length * gapTicks + cluster.store!.operationTimeoutTicks);
-  }
 }

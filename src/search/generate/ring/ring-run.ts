@@ -5,6 +5,8 @@
 
 import { settleTicksOf } from '../../../analysis/measures/settle-time';
 import type { FaultKindName } from '../../../common/fault-kinds';
+import { hasWal } from '../../../hash-table/storage/storage-options';
+import type { Address } from '../../../host/base/address';
 import { customProtocolOf } from '../../../membership/protocols';
 import { storeBehind } from '../../../plugins/running/attached-store';
 import { CHECK_TRAITS } from '../../../scenario/model/check-traits';
@@ -14,7 +16,12 @@ import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { type Scenario, startingNodes, startTick } from '../../../scenario/model/scenario';
 import type { OperationStep } from '../../../scenario/parts/workload';
 import type { RandomRoot } from '../../../simulation/random';
-import { type FaultTolerance, hasOverlappingQuorums, isGuarantee } from '../../fault-tolerance';
+import {
+  type FaultTolerance,
+  hasOverlappingQuorums,
+  isGuarantee,
+  syncsItsLog,
+} from '../../fault-tolerance';
 import { checksOf } from '../checks';
 import { faultTargetsOf, roundTripTicksOf } from '../cluster/fault-targets';
 import { withFastMembership } from '../cluster/small-limits';
@@ -48,6 +55,38 @@ export const FRESH_READS: readonly Expectation[] = [
   { check: 'acknowledgedWritesSurvive' },
   { check: 'deletesStayDeleted' },
 ];
+
+/** Without `partition`, a plug-in need survive only the loss of the course's scenarios. */
+export function lossRatesOf({ scenario, allows }: RingSetting): number[] {
+  return scenario.cluster.customStore && !allows('partition') ? [0.1] : [0.1, 0.3, 0.6, 1];
+}
+
+/** Whether the store must keep every acknowledged write through a power failure of all nodes. */
+export function survivesBlackout({ scenario, allows }: RingSetting): boolean {
+  const { customStore, storage } = scenario.cluster;
+  const isDurable =
+    storeBehind(customStore)?.usesDisk ?? (hasWal(storage) && syncsItsLog(scenario));
+  return isDurable && allows('power-failure');
+}
+
+/** Makes syncs from `at` on too slow to end, if the faults allow it, and cuts the nodes' power at `cutAt`. */
+export function blackoutOf(
+  { targets, allows }: RingSetting,
+  nodes: readonly Address[],
+  at: number,
+  cutAt: number,
+): FaultStep[] {
+  const id = 'generated blackout';
+  const all = { nodes };
+  const cut: FaultStep = { id, at: cutAt, crash: all, unsynced: 'lost', restartAfter: 1 };
+  if (!allows('slow-disk')) return [cut];
+  const slowSyncTicks = Math.min(2 * (cutAt - at), targets.bounds.diskDelayTicks ?? Infinity);
+  return [
+    cut,
+    { id: `${id} slow syncs`, at, disk: all, slowSyncTicks },
+    { id: `${id} ends`, at: cutAt, disk: all, slowSyncTicks: 0 },
+  ];
+}
 
 /** Larger clusters would take too long for the time that these runs simulate. */
 const NODES_MAX = 100;
@@ -99,13 +138,16 @@ export function generateRingRun(
   });
   if (plan === undefined) return undefined;
   const { cluster } = scenario;
-  const newcomer = cluster.nodes + 1;
-  const grows = plan.faults.some(
-    (step) => 'start' in step && 'nodes' in step.start && step.start.nodes.includes(newcomer),
-  );
+  const added = plan.faults
+    .flatMap((step) => ('start' in step && 'nodes' in step.start ? step.start.nodes : []))
+    .filter((node) => node > cluster.nodes);
   const planned: Scenario = {
     ...scenario,
-    cluster: grows ? { ...cluster, nodes: newcomer, later: [...cluster.later, newcomer] } : cluster,
+    cluster: {
+      ...cluster,
+      nodes: cluster.nodes + added.length,
+      later: [...cluster.later, ...added],
+    },
     workload: { announcements: [], operations: plan.operations },
     faults: plan.faults,
     durationTicks: plan.endTick,

@@ -3,23 +3,30 @@
  * and overlapping quorums must return every acknowledged write. Some of its writes are simultaneous.
  */
 
-import { hasWal } from '../../../hash-table/storage/storage-options';
-import { storeBehind } from '../../../plugins/running/attached-store';
+import { nodeName } from '../../../host/base/address';
+import type { Stream } from '../../../simulation/random';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { OperationStep } from '../../../scenario/parts/workload';
-import { syncsItsLog } from '../../fault-tolerance';
 import { guaranteedChecks } from '../../guaranteed-checks';
 import { byLink, LINK_KINDS } from '../cluster/episode-kinds';
 import { episodesOf } from '../cluster/episodes';
 import { withGeneratedWorkload } from '../cluster/workload';
 import type { FaultKinds, Period } from '../fault-kind';
-import { logUniform } from '../random-choice';
-import { FRESH_READS, type RingPlan, type RingSetting } from './ring-run';
+import { logUniform, someOf } from '../random-choice';
+import {
+  blackoutOf,
+  FRESH_READS,
+  type RingPlan,
+  type RingSetting,
+  survivesBlackout,
+} from './ring-run';
 
 const WAVES = 4;
 const EPISODES_PER_WAVE = 12;
 const WAVE_ROUND_TRIPS = { min: 12, max: 48 };
+const TIES_PER_WAVE = 3;
+const LAST_KEYS = 16;
 
 const KINDS: FaultKinds = {
   ...LINK_KINDS,
@@ -52,8 +59,17 @@ export function steadyRing(setting: RingSetting): RingPlan | undefined {
     perWave: EPISODES_PER_WAVE,
     isSimultaneous: () => draw.below(3) === 0,
   });
+  if (scenario.cluster.customStore) operations.push(...ties(setting, waves, draw));
+  // A store must not take an empty value for a missing one.
+  operations.push({
+    id: 'empty value',
+    at: targets.firstTick,
+    operation: 'put',
+    key: 'empty',
+    value: '',
+  });
   const calmAt = targets.firstTick + (WAVES + 1) * ticks + targets.shortTicks;
-  const last = blackout(setting, calmAt);
+  const last = blackout(setting, calmAt, clients.mix.delete > 0);
   return {
     faults: [...faults, ...(last?.faults ?? [])],
     operations: [...operations, ...(last?.operations ?? [])],
@@ -62,36 +78,67 @@ export function steadyRing(setting: RingSetting): RingPlan | undefined {
   };
 }
 
+/** Lists pairs of puts that start in one tick on two nodes, and that every replica must execute. */
+function ties(
+  { scenario, targets }: RingSetting,
+  waves: readonly Period[],
+  draw: Stream,
+): OperationStep[] {
+  const quorum = scenario.cluster.store!.replicas;
+  return waves.flatMap(({ at }, wave) =>
+    Array.from({ length: TIES_PER_WAVE }, (_, i) => `tie${wave * TIES_PER_WAVE + i + 1}`).flatMap(
+      (key) =>
+        someOf(draw, targets.nodes, 2).map((coordinator): OperationStep => {
+          const value = `from ${nodeName(coordinator)}`;
+          return {
+            id: `${key} ${value}`,
+            at: at + 1,
+            operation: 'put',
+            key,
+            value,
+            coordinator,
+            quorum,
+          };
+        }),
+    ),
+  );
+}
+
 /**
- * Cuts the power of all nodes just after some writes, whose syncs are slow. The ring then forms again
- * as it was, so the final reads must find every write that was acknowledged.
+ * Cuts the power of all nodes after two kinds of write: some that one node misses, and some whose syncs
+ * are slow. The ring then forms again as it was, so the final reads must find every acknowledged write.
  */
-function blackout({ scenario, targets, allows }: RingSetting, at: number): RingPlan | undefined {
-  const { customStore, storage } = scenario.cluster;
-  const isDurable =
-    storeBehind(customStore)?.usesDisk ?? (hasWal(storage) && syncsItsLog(scenario));
-  if (!isDurable || !allows('power-failure')) return undefined;
-  const all = { nodes: targets.nodes };
-  const cutAt = at + 4 * targets.roundTripTicks;
-  const id = 'generated blackout';
-  const slowSyncTicks = Math.min(2 * (cutAt - at), targets.bounds.diskDelayTicks ?? Infinity);
-  const slowSyncs: FaultStep[] = [
-    { id: `${id} slow syncs`, at, disk: all, slowSyncTicks },
-    { id: `${id} ends`, at: cutAt, disk: all, slowSyncTicks: 0 },
-  ];
-  const operations = Array.from({ length: cutAt - at }, (_, i): OperationStep => {
-    return {
-      id: `last write ${i + 1}`,
-      at: at + i,
-      operation: 'put',
-      key: `last${i + 1}`,
-      value: `${i}`,
-    };
-  }).filter((_, i) => i % Math.ceil(targets.roundTripTicks / 4) === 0);
-  const cut: FaultStep = { id, at: cutAt, crash: all, unsynced: 'lost', restartAfter: 1 };
+function blackout(setting: RingSetting, at: number, mayDelete: boolean): RingPlan | undefined {
+  if (!survivesBlackout(setting)) return undefined;
+  const { nodes, victim, storeMessages: messages, roundTripTicks, shortTicks } = setting.targets;
+  const coordinator = nodes.find((node) => node !== victim)!;
+  const phaseTicks = LAST_KEYS * roundTripTicks + shortTicks;
+  const writes = (phase: number, gapTicks: number, prefix: string, deletes = false) =>
+    Array.from({ length: LAST_KEYS }, (_, i): OperationStep => {
+      const step = { id: `last write ${phase}.${i + 1}`, key: `${prefix}${i + 1}`, coordinator };
+      const timed = { ...step, at: at + phase * phaseTicks + i * gapTicks };
+      if (deletes && i % 2 === 0) return { ...timed, operation: 'delete', value: '' };
+      return { ...timed, operation: 'put', value: `${phase}.${i + 1}` };
+    });
+  const gapTicks = Math.ceil(roundTripTicks / 4);
+  const slowAt = at + 2 * phaseTicks;
+  const cutAt = slowAt + LAST_KEYS * gapTicks;
+  const missed: FaultStep = {
+    id: 'generated missed writes',
+    at: at + phaseTicks - 1,
+    link: { loss: 1 },
+    to: { nodes: [victim] },
+    messages,
+    for: cutAt - at - phaseTicks + 1,
+  };
+  const mayMiss = setting.allows('loss', 'partition') && messages.length > 0;
   return {
-    faults: [cut, ...(allows('slow-disk') ? slowSyncs : [])],
-    operations,
+    faults: [...(mayMiss ? [missed] : []), ...blackoutOf(setting, nodes, slowAt, cutAt)],
+    operations: [
+      ...writes(0, roundTripTicks, 'missed'),
+      ...writes(1, roundTripTicks, 'missed', mayDelete),
+      ...writes(2, gapTicks, 'last'),
+    ],
     endTick: cutAt + 2,
   };
 }

@@ -51,6 +51,7 @@ test('reports success if no seed fails', async () => {
   expect(code).toBe(0);
   expect(lines).toEqual([
     'good: 3 seeds, 5 to 7; built-in protocol heartbeat, no store, 3 nodes',
+    'Checked: viewsAgree',
     'All 3 runs met the expectations. Rerun: ./Application search good.yaml --seeds 5..7',
   ]);
 });

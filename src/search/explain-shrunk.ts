@@ -1,12 +1,12 @@
 /** Shrinks the failed run of a search, and says why the result fails. */
 
-import { formatExplanation } from '../../explain/render/format-explanation';
-import type { Task } from '../../run/task';
-import { advise, describeAdvice } from '../advice/advise';
-import { causeOf } from '../cause';
-import type { ShrunkFailure } from '../needed-faults';
-import type { FailedRun } from '../search-report';
-import { shrink, type ShrinkOptions } from './shrink';
+import { formatExplanation } from '../explain/render/format-explanation';
+import type { Task } from '../run/task';
+import { advise, describeAdvice } from './advice/advise';
+import { causeOf } from './cause';
+import type { ShrunkFailure } from './needed-faults';
+import type { FailedRun } from './search-report';
+import { shrink, type ShrinkOptions } from './shrink/shrink';
 
 export interface ExplainedFailure extends ShrunkFailure {
   readonly check: string;

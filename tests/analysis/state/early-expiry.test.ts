@@ -1,4 +1,4 @@
-import { earlyExpiryTicks } from '../../../src/analysis/trackers/early-expiry';
+import { earlyExpiryTicks } from '../../../src/analysis/state/early-expiry';
 import { StaleReadDetector } from '../../../src/analysis/trackers/stale-read-detector';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { feed } from '../../support/feed-event';
