@@ -31,6 +31,12 @@ const maxNodes = (text: string): Patch => ['maxNodes: 1000,', text];
 /** Each bug, with the case and the text that must report it. */
 const BUGS: [string, string, RegExp, Patch[]][] = [
   ['only ten nodes get heartbeats', 'size', /viewsAgree/, [TEN_CONTACTS]],
+  [
+    'a large cluster keeps suspecting live nodes',
+    'size',
+    /falseSuspicions/,
+    [[ALIVE, `${ALIVE} if (this.contacts.size > 9) host.updateView(from, 'suspected'); ${ALIVE}`]],
+  ],
   ['a rejoin starts a second loop', 'traffic', /messages per second/, [onRejoin('this.period();')]],
   [
     'a rejoin leaks a silent timer',
