@@ -86,7 +86,7 @@ export function isGuarantee({ check }: Expectation, scenario: Scenario): boolean
   if (assumes(check, 'readmission') && !readmitsNodes(scenario)) return false;
   if (assumes(check, 'oneStamp') && !isStampedOnce(scenario)) return false;
   const { cluster } = scenario;
-  // Whoever lists such a check for a transparent store claims that it has anti-entropy.
+  // A scenario that lists such a check for a transparent store claims that it has anti-entropy.
   if (assumes(check, 'antiEntropy') && !cluster.store?.antiEntropy && !isTransparent(cluster))
     return false;
   if (check === 'stabilizes' && cluster.store?.rebalance === false) return false;

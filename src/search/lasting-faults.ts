@@ -34,7 +34,7 @@ export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
   };
 }
 
-/** Whether the scenario tests only a user's membership protocol, and itself stops a node for good. */
+/** Whether the scenario tests only a user's membership protocol, and itself stops a node permanently. */
 export function stopsProtocolNodes(scenario: Scenario): boolean {
   const { cluster } = scenario;
   const isProtocol = hasPlugins(cluster) && !runsOnlyPlugin(cluster) && cluster.store === undefined;

@@ -174,7 +174,7 @@ const CASES: readonly ConformanceCase[] = [
   },
   {
     name: 'late-farewell',
-    what: 'a farewell that arrives late does not undo a rejoin for good',
+    what: 'a farewell that arrives late does not permanently undo a rejoin',
     removals: 'any',
     faults: ({ notice, blink }) => [
       { at: ms(notice - blink), link: { from: 'n3', latency: ms(notice), for: ms(1.5 * blink) } },
