@@ -88,7 +88,7 @@ function replicaItem(
   placement: KeyPlacement,
   node: Address,
   state: ClusterState,
-  name = nodeName(node),
+  name: string = nodeName(node),
   token = '',
 ): HTMLElement {
   const rank = placement.replicas.indexOf(node);
