@@ -127,10 +127,10 @@ export class Offers {
   }
 
   /**
-   * Called when a node comes back up. Schedules a retry, because no keys were advertised to it
+   * Advertises the tracked keys with the next retry, such as those that a node was not offered
    * while it was down.
    */
-  onUp(): void {
+  offerLater(): void {
     if (this.unacknowledged.size > 0) this.retryLater();
   }
 

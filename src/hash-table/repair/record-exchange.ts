@@ -137,10 +137,11 @@ export class RecordExchange {
     return !(this.lacksPurgeGuard(from) && this.requests.has(key));
   }
 
-  onCopy(key: string): void {
+  /** Ends the request for a record that has arrived. Returns whether there was one. */
+  onCopy(key: string): boolean {
     const asked = this.requests.get(key);
     if (asked !== undefined) this.backlog.onDelivered(asked.at);
-    this.requests.delete(key);
+    return this.requests.delete(key);
   }
 
   /** Removes timed-out requests, so that records that never arrive do not leak memory. */

@@ -164,10 +164,22 @@ export class Stabilizer {
   /** Called when a record from another node has been stored. Acknowledges it to the sender. */
   onCopyStored(key: string, from: Address): void {
     const { replica, exchange } = this.state;
-    exchange.onCopy(key);
+    const wasRequested = exchange.onCopy(key);
     const stored = replica.get(key);
     if (stored !== undefined) exchange.sendHeld(from, [{ key, version: stored.version }]);
-    this.handOffIfUnowned(key);
+    if (!this.isOwnedHere(key)) this.onWritten(key, []);
+    else if (wasRequested && stored !== undefined) this.confirmWithOtherReplicas(key, from);
+  }
+
+  /**
+   * Advertises a received key to its other replicas. The sender may stop before it has reached
+   * them, and this node would then take them for old replicas, which are offered nothing.
+   */
+  private confirmWithOtherReplicas(key: string, sender: Address): void {
+    if (this.rules.syncsOnReturn || this.options.rebalance === false) return;
+    const known = this.owners(key).filter(({ address }) => address === sender);
+    this.reviewKey(key, known);
+    this.state.offers.offerLater();
   }
 
   /** Hands a newly stored record over to its owners, unless this node is one of them. */

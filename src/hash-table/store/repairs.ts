@@ -168,7 +168,7 @@ export class Repairs {
 
   /** Called when the failure detector marks a node up. */
   onUp(node: Address): void {
-    this.offers.onUp();
+    this.offers.offerLater();
     if (this.syncsOnReturn) this.antiEntropy?.onUp(node);
     this.hints?.onUp(node);
   }

@@ -48,7 +48,7 @@ test('offers go to live nodes that lack a key, and to down nodes once they retur
   for (; host.now < 4 * RETRY; host.now++) fire();
   expect([offered(), host.timers]).toEqual([[], []]);
   down.delete(3);
-  offers.onUp();
+  offers.offerLater();
   host.now += RETRY;
   fire();
   expect(offered()).toEqual(['a to n3', 'b to n3']);
