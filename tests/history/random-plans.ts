@@ -53,10 +53,10 @@ export function testRandomPlans(numRuns: number): void {
       ['-e', ELSEWHERE, join(ROOT, 'dist', 'index.js')],
       { input: JSON.stringify(stories), encoding: 'utf8', env: ENVIRONMENT, maxBuffer: 1 << 28 },
     );
-    // Some plans have a step that is never triggered.
-    expect(stderr.replace(/^random, seed .*\nsteps that had no effect:.*\n( {2}.*\n)*/gm, '')).toBe(
-      '',
-    );
+    // Some plans have a step that is never triggered, or that finds no node to act on.
+    const neverTriggered = /^random, seed .*\nsteps that had no effect:.*\n( {2}.*\n)*/gm;
+    const refused = /^The scenario's .* had no effect: .*\n(.*\n){3}At: .*\n/gm;
+    expect(stderr.replace(neverTriggered, '').replace(refused, '')).toBe('');
     expect(stdout.trim().split('\n')).toEqual(here);
     expect(new Set(here).size).toBeGreaterThan(numRuns * 0.9);
   }, 600_000);

@@ -177,7 +177,10 @@ export class Stabilizer {
    */
   private confirmWithOtherReplicas(key: string, sender: Address): void {
     if (this.rules.syncsOnReturn || this.options.rebalance === false) return;
-    const known = this.owners(key).filter(({ address }) => address === sender);
+    const owners = this.owners(key);
+    // A pending replica is streaming, and its source owes the other replicas nothing.
+    if (!owners.some(({ address }) => address === this.host.self)) return;
+    const known = owners.filter(({ address }) => address === sender);
     this.reviewKey(key, known);
     this.state.offers.offerLater();
   }

@@ -302,6 +302,7 @@ const BENDS: readonly Bend[] = [
     changes: NEWCOMER,
     bend: skipStreaming,
     also: ['quorumsKeepAcknowledged'],
+    seed: '3',
   },
   {
     breaks: 'quorumsKeepAcknowledged',

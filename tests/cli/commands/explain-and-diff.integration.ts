@@ -105,7 +105,7 @@ describe('a saved run', () => {
   test.each([
     [['testcases/create.conf'], 'the explain command requires --event or --check, for example: '],
     [['kept', '--event', '0'], '--event: must be an integer from 1 to 100000000, got "0"'],
-    [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30080'],
+    [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30139'],
     [
       ['kept', '--event', '7', '--seed', '1'],
       '--seed: this flag cannot be used with a saved run; use it with a scenario file',
@@ -146,7 +146,7 @@ describe('a saved run', () => {
   test('diff reports identical runs, and requires two runs', async () => {
     const { here } = a;
     expect((await runCli(here, 'diff', 'kept', 'kept/run.json')).lastLine).toBe(
-      'The runs are identical: 30080 events. Rerun: ./Application diff kept kept/run.json',
+      'The runs are identical: 30139 events. Rerun: ./Application diff kept kept/run.json',
     );
     expect((await runCli(here, 'diff', 'kept')).stderr).toMatch(
       /the diff command requires exactly two saved runs, for example: /,
