@@ -47,6 +47,24 @@ const PACKED_FIELDS = {
   selector: 'ObjectExpression > SpreadElement > ObjectExpression',
   message: 'Write these fields in the outer object.',
 };
+/** Forbids `[a, b] = [x, y]`, in which the reader must pair the names with the values, except in a swap. */
+const noParallelAssignment = {
+  create(context) {
+    const textsOf = ({ elements }) =>
+      elements.map((element) => element && context.sourceCode.getText(element)).sort();
+    const check = (node, names, given) => {
+      const values = given?.type === 'TSAsExpression' ? given.expression : given;
+      if (names.type !== 'ArrayPattern' || values?.type !== 'ArrayExpression') return;
+      if (values.elements.some((element) => element?.type === 'SpreadElement')) return;
+      if (textsOf(names).join() === textsOf(values).join()) return;
+      context.report({ node, message: 'Assign each value in a statement of its own.' });
+    };
+    return {
+      VariableDeclarator: (node) => check(node, node.id, node.init),
+      AssignmentExpression: (node) => check(node, node.left, node.right),
+    };
+  },
+};
 const deterministic = {
   'no-restricted-globals': [
     'error',
@@ -105,7 +123,9 @@ export default tseslint.config(
         tsconfigRootDir: import.meta.dirname,
       },
     },
+    plugins: { ringsim: { rules: { 'no-parallel-assignment': noParallelAssignment } } },
     rules: {
+      'ringsim/no-parallel-assignment': 'error',
       // The kernel constantly indexes typed arrays within known bounds.
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],

@@ -145,7 +145,10 @@ class Raft implements StoreNode<Message> {
 
   private load(record: DiskRecord): void {
     if (record.kind === 'entry') this.log.splice(record.index - 1, Infinity, record.entry);
-    else [this.term, this.votedFor] = [record.term, record.votedFor];
+    else {
+      this.term = record.term;
+      this.votedFor = record.votedFor;
+    }
   }
 
   /** Sends a message once the state that it reports can no longer be lost. */

@@ -34,7 +34,10 @@ function create(host: Host, { nodes, periodTicks }: OptionsOf<typeof parameters>
       host.record({ kind: 'attached', parent });
       host.measure('depth', message.depth + 1);
     }
-    if (from === parent) [depth, unanswered] = [message.depth + 1, 0];
+    if (from === parent) {
+      depth = message.depth + 1;
+      unanswered = 0;
+    }
   }
 
   if (host.self !== ROOT) ping();

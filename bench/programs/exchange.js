@@ -12,7 +12,8 @@ exports.server = () =>
 exports.client = async (url, requests) => {
   let count = 0;
   for (let sent = 0; sent < requests; sent++) {
-    const [body, signal] = [JSON.stringify({ count }), AbortSignal.timeout(500)];
+    const body = JSON.stringify({ count });
+    const signal = AbortSignal.timeout(500);
     const reply = await fetch(url, { method: 'POST', body, signal });
     count = (await reply.json()).next;
   }

@@ -52,7 +52,8 @@ export function describeAtScale(name: ScaleScenario): string {
 }
 
 export function describeValueCost(name: ScaleScenario): string {
-  const [tiny, large] = [runAtScale(name), runAtScale(name, '.', { valueSize: '1000B' })];
+  const tiny = runAtScale(name);
+  const large = runAtScale(name, '.', { valueSize: '1000B' });
   const ratio = (figure: 'seconds' | 'megabytes') => formatNumber(large[figure] / tiny[figure], 2);
   return `${ratio('seconds')} times the CPU time, ${ratio('megabytes')} times the memory`;
 }

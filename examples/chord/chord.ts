@@ -16,7 +16,8 @@ import { between, clockwise, distance, idOf, idOfKey, SIZE, within } from './cir
 import { baseSize, CHECKS, properties, RULES } from './properties';
 
 const { address, counter, optional, struct } = fields;
-const [list, text] = [fields.listOf(address, 64), fields.text(1024)];
+const list = fields.listOf(address, 64);
+const text = fields.text(1024);
 const dead = () => undefined; // A node that does not reply in time counts as dead.
 
 export default keyValueStore({
@@ -65,7 +66,10 @@ export default keyValueStore({
         const reply = await host.call(node, { kind: 'route', id }, replyTicks).catch(dead);
         if (!reply) via = via.slice(1);
         else if (within(node, id, reply.successors[0]!)) return { node, hops, ...reply };
-        else [via, hops] = [reply.closer, hops + 1];
+        else {
+          via = reply.closer;
+          hops++;
+        }
       }
       return undefined;
     }
@@ -124,7 +128,8 @@ export default keyValueStore({
     const version = rules === 'original' ? original : corrected;
 
     async function reconcile() {
-      const [asked, reply] = [successor, await query(successor)];
+      const asked = successor;
+      const reply = await query(successor);
       if (reply && asked === successor) adopt(...new Set([asked, ...reply.successors]));
     }
 
@@ -136,7 +141,8 @@ export default keyValueStore({
     function adopt(...next: Address[]) {
       if (!next[0]) return; // A node keeps its last successor, even a dead one.
       if (next[0] !== successor) host.record({ kind: 'adopted', successor: next[0] });
-      [successor, successors] = [next[0], next.slice(0, r)];
+      successor = next[0];
+      successors = next.slice(0, r);
     }
 
     function transferKeys(to: Address) {

@@ -130,7 +130,8 @@ export const CHECKS = ['required', 'none', ...Object.keys(CLAIMS)];
 function observe(run: Run): Network | undefined {
   const { byAddress, memory, now, options } = run;
   const [last] = memory.recent;
-  let [members, isSame] = [0, true];
+  let members = 0;
+  let isSame = true;
   for (const [node, { successors }] of byAddress) {
     if (successors.length === 0) continue;
     const old = last?.lists.get(node);

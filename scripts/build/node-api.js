@@ -100,10 +100,13 @@ function hasParts(path, key, value) {
 
 /** Returns a `Shape`, as `complete-api.ts` defines it. */
 function describe(path, object, keys = chainOf(object).flatMap(Reflect.ownKeys)) {
-  const [members, constants, parts] = [{}, {}, {}];
+  const members = {};
+  const constants = {};
+  const parts = {};
   const chain = chainOf(object);
   for (const key of new Set(keys.filter(nameOf))) {
-    const [name, owner] = [nameOf(key), chain.find((each) => Object.hasOwn(each, key))];
+    const name = nameOf(key);
+    const owner = chain.find((each) => Object.hasOwn(each, key));
     if (OMITTED.some((each) => each.test(`${typeof object} ${path}.${name}`))) continue;
     const hasValue = !(path.endsWith('.prototype') && object.__lookupGetter__(key));
     // Reading comes first, because Node.js then replaces the getter of a lazy member.

@@ -21,7 +21,8 @@ const gate = recorded.filter(({ path }) => times.has(path));
 
 const countOf = (suites: readonly RecordedSuite[]) =>
   new Set(suites.flatMap(({ functions }) => [...functions])).size;
-const [all, inGate] = [countOf(recorded), countOf(gate)];
+const all = countOf(recorded);
+const inGate = countOf(gate);
 const percent = (count: number) => `${((100 * count) / all).toFixed(2)}%`;
 
 console.log('Suites that could leave CI, in this order, with the share of functions that remains:');

@@ -25,7 +25,8 @@ export const runLimits = {
 /** Calls `work` with other limits for the runs in it. */
 export function withRunLimits<T>(handlerMs: number, events: number, work: () => T): T {
   const before = [timeLimit.ms, runLimits.events] as const;
-  [timeLimit.ms, runLimits.events] = [handlerMs, events];
+  timeLimit.ms = handlerMs;
+  runLimits.events = events;
   try {
     return work();
   } finally {

@@ -43,7 +43,8 @@ export function* minimizeSingly<T>(items: readonly T[]): Search<readonly T[]> {
 
 /** Finds the smallest integer that reproduces the failure by binary search. */
 export function* bisect(tooSmall: number, largeEnough: number): Search<number> {
-  let [low, high] = [tooSmall, largeEnough];
+  let low = tooSmall;
+  let high = largeEnough;
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (yield middle) high = middle;

@@ -103,7 +103,8 @@ function namesOf(members: ReadonlySet<Address>): string {
   for (let i = 0; i < sorted.length && list.length <= LIST_WIDTH;) {
     let end = i + 1;
     while (sorted[end] === sorted[end - 1]! + 1) end++;
-    const [from, to] = [nodeName(sorted[i]!), nodeName(sorted[end - 1]!)];
+    const from = nodeName(sorted[i]!);
+    const to = nodeName(sorted[end - 1]!);
     list += `${list === '' ? '' : ', '}${from === to ? from : `${from}..${to}`}`;
     const fitting = end === sorted.length ? list : `${list} +${sorted.length - end}`;
     if (fitting.length <= LIST_WIDTH) shown = fitting;

@@ -147,7 +147,8 @@ function resolveTime(time: unknown, scenario: Scenario | undefined): number | As
   if (!isObject(time) || Array.isArray(time)) return tickOf(time);
   requireKnownOptions(place, time, ['from', 'to']);
   const { from = 0, to = Infinity } = time;
-  const [first, last] = [tickOf(from), tickOf(to)];
+  const first = tickOf(from);
+  const last = tickOf(to);
   if (first > last) throw new InputError(place, 'the window ends before it starts');
   return { asymmetricMatch: (tick) => first <= Number(tick) && Number(tick) <= last };
 }

@@ -85,7 +85,8 @@ function watch(watched: ReturnType<typeof describeThisThread>): void {
   setInterval(() => {
     const limitMs = Atomics.load(state, 0);
     if (limitMs === watched.IDLE || limitMs === watched.ABORTING) return;
-    const [at, cpuMs] = [Atomics.load(progress, 0), cpuMsOf(directory)];
+    const at = Atomics.load(progress, 0);
+    const cpuMs = cpuMsOf(directory);
     if (stall?.at !== at) stall = { at, cpuMs, spentMs: 0 };
     // A virtual machine may count the time for which it was paused as CPU time.
     stall.spentMs += Math.min(cpuMs - stall.cpuMs, POLL_MS);

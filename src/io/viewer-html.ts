@@ -138,7 +138,8 @@ function renderPage(
   hasLua: boolean,
   worker = 'simulator',
 ): string {
-  const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
+  const style = readViewerAsset(`${name}.css`);
+  const script = readViewerAsset(`${name}.js`);
   const parts: Readonly<Record<string, string>> = {
     policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,

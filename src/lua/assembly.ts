@@ -15,9 +15,21 @@ export interface Patch {
   readonly replace: string;
 }
 
-const [BLOCK, LOOP, IF, BR, BR_IF, BR_TABLE] = [0x02, 0x03, 0x04, 0x0c, 0x0d, 0x0e];
-const [CALL, CALL_INDIRECT, MEMORY_SIZE, F32_CONST, F64_CONST] = [0x10, 0x11, 0x3f, 0x43, 0x44];
-const [EXTENDED, MEMORY_COPY, MEMORY_FILL, VOID] = [0xfc, 10, 11, 0x40];
+const BLOCK = 0x02;
+const LOOP = 0x03;
+const IF = 0x04;
+const BR = 0x0c;
+const BR_IF = 0x0d;
+const BR_TABLE = 0x0e;
+const CALL = 0x10;
+const CALL_INDIRECT = 0x11;
+const MEMORY_SIZE = 0x3f;
+const F32_CONST = 0x43;
+const F64_CONST = 0x44;
+const EXTENDED = 0xfc;
+const MEMORY_COPY = 10;
+const MEMORY_FILL = 11;
+const VOID = 0x40;
 const WITH_ONE_OPERAND = new Set([BLOCK, LOOP, IF, BR, BR_IF, CALL]);
 
 /** The instructions that patches use. Blocks have no result. */
@@ -113,7 +125,8 @@ function assemble(text: string): number[] {
 export function applyPatches(original: Reader, patches: readonly Patch[]): Reader {
   return patches.reduce((body, { find, replace }) => {
     const { bytes } = body;
-    const [sought, replacement] = [assemble(find), assemble(replace.replace('$&', find))];
+    const sought = assemble(find);
+    const replacement = assemble(replace.replace('$&', find));
     const output: number[] = [];
     let copied = 0;
     body.skipLocals();

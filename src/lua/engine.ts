@@ -10,7 +10,8 @@ import { RedisLibrary } from './redis-library';
 import { VirtualMachine } from './virtual-machine';
 
 /** The stack indexes of the error handler, and of the script and then its result. */
-const [HANDLER, RESULT] = [1, 2];
+const HANDLER = 1;
+const RESULT = 2;
 
 class Interpreter {
   readonly vm = new VirtualMachine(readLuaBinary());

@@ -20,17 +20,45 @@ export interface Instrumentation {
 const CALL_BYTES = 512;
 
 /** Globals. The module has two, and the first is its stack pointer. The others are added. */
-const [STACK, FUEL, LOWEST_STACK, LENGTH, FLOAT] = [0, 2, 3, 4, 5];
+const STACK = 0;
+const FUEL = 2;
+const LOWEST_STACK = 3;
+const LENGTH = 4;
+const FLOAT = 5;
 /** Scratch globals for patches, of the types f64 and i64. */
 export const SCRATCH = { float: FLOAT, integer: 6 };
 const IMPORTED_FUNCTIONS = 21;
-const [GLOBAL_SECTION, EXPORT_SECTION, CODE_SECTION] = [6, 7, 10];
-const [UNREACHABLE, LOOP, IF, END] = [0x00, 0x03, 0x04, 0x0b];
-const [CALL, CALL_INDIRECT, SELECT, GET, SET, MEMORY_SIZE] = [0x10, 0x11, 0x1b, 0x23, 0x24, 0x3f];
-const [I32_CONST, I64_CONST, F64_CONST, LESS, F64_NE] = [0x41, 0x42, 0x44, 0x48, 0x62];
-const [ADD, SUBTRACT, SHIFT_RIGHT, DROP] = [0x6a, 0x6b, 0x76, 0x1a];
-const [F64_SQRT, F64_MUL, F64_DIV] = [0x9f, 0xa2, 0xa3];
-const [EXTENDED, MEMORY_COPY, VOID, I32, I64, F64] = [0xfc, 10, 0x40, 0x7f, 0x7e, 0x7c];
+const GLOBAL_SECTION = 6;
+const EXPORT_SECTION = 7;
+const CODE_SECTION = 10;
+const UNREACHABLE = 0x00;
+const LOOP = 0x03;
+const IF = 0x04;
+const END = 0x0b;
+const CALL = 0x10;
+const CALL_INDIRECT = 0x11;
+const SELECT = 0x1b;
+const GET = 0x23;
+const SET = 0x24;
+const MEMORY_SIZE = 0x3f;
+const I32_CONST = 0x41;
+const I64_CONST = 0x42;
+const F64_CONST = 0x44;
+const LESS = 0x48;
+const F64_NE = 0x62;
+const ADD = 0x6a;
+const SUBTRACT = 0x6b;
+const SHIFT_RIGHT = 0x76;
+const DROP = 0x1a;
+const F64_SQRT = 0x9f;
+const F64_MUL = 0xa2;
+const F64_DIV = 0xa3;
+const EXTENDED = 0xfc;
+const MEMORY_COPY = 10;
+const VOID = 0x40;
+const I32 = 0x7f;
+const I64 = 0x7e;
+const F64 = 0x7c;
 
 class Writer {
   readonly bytes: Uint8Array;

@@ -154,7 +154,8 @@ export class VirtualMachine {
 
   /** Pushes the compiled chunk and returns true, or pushes an error message and returns false. */
   compile(source: string, name: string): boolean {
-    const [code, title] = [this.allocate(source), this.allocate(name)];
+    const code = this.allocate(source);
+    const title = this.allocate(name);
     return this.api.luaL_loadbuffer(this.main, code, source.length, title) === 0;
   }
 

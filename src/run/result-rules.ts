@@ -132,7 +132,8 @@ export function judgeSearch<Group extends Counted<Finding>>(
     isAlwaysExcused(group) || (group.code === NOTHING_TO_CHECK && isDecidedElsewhere(group.check));
   const excuses = found.undecided.filter(isExcused);
   const undecided = found.undecided.filter((group) => !isExcused(group));
-  const [failed, excused] = [runsIn(found.failures), runsIn(excuses)];
+  const failed = runsIn(found.failures);
+  const excused = runsIn(excuses);
   const unknown = found.unknown - excused;
   const gaps = gapsOf(found, extent);
   // A search with more shards than seeds has empty shards.

@@ -35,7 +35,8 @@ export function generationLines(written: Scenario, generated: Scenario): string[
 }
 
 export function changeLines(written: Scenario, generated: Scenario, shrunk: Scenario): string[] {
-  const [own, searched] = [fieldsOf(written), fieldsOf(generated)];
+  const own = fieldsOf(written);
+  const searched = fieldsOf(generated);
   const all = differences(searched, fieldsOf(shrunk));
   const undone = differences(searched, own);
   const others = all.filter((change) => !undone.includes(change));
@@ -75,7 +76,8 @@ function differences(before: Fields, after: Fields, prefix = ''): string[] {
       ? Object.keys({ ...before, ...after })
       : ['clients', 'operations'];
   return keys.flatMap((key) => {
-    const [a, b] = [before[key], after[key]];
+    const a = before[key];
+    const b = after[key];
     if (isMap(a) && isMap(b)) return differences(a, b, `${prefix}${key}.`);
     const [from, to] = [a, b].map((value) => {
       if (COUNTED.includes(key)) return (value as unknown[] | undefined)?.length ?? 0;

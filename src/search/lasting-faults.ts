@@ -48,7 +48,8 @@ function listed(step: FaultStep): readonly Address[] | undefined {
 
 /** Returns the steps that may run after the last repetition of a step. */
 function stepsAfter(step: FaultStep, all: readonly FaultStep[]): FaultStep[] {
-  const [tick, index] = [lastTickOf(step) ?? -Infinity, all.indexOf(step)];
+  const tick = lastTickOf(step) ?? -Infinity;
+  const index = all.indexOf(step);
   return all.filter((other, i) => ((lastTickOf(other) ?? Infinity) - tick || i - index) > 0);
 }
 

@@ -17,7 +17,8 @@ export function programLines({ coverage, runs: all }: SearchResults, firstSeed =
     FAULT_KINDS.filter((name) =>
       faults.some(({ kind, runs }) => kind === name && runs > 0 === haveRun),
     );
-  const [injected, idle] = [kinds(true), kinds(false)];
+  const injected = kinds(true);
+  const idle = kinds(false);
   if (calls === undefined || injected.length === 0) return [];
   const hit = calls.filter(({ runs }) => runs > 0);
   const missed = calls.filter(({ runs }) => runs === 0);

@@ -135,7 +135,8 @@ export class Cpu {
     if (this.current === undefined) return [];
     const time = this.pausedAt ?? now;
     const served = Math.max(0, this.serviceParts - Math.max(0, this.endParts - time * PARTS));
-    const [serviceTicks, waitTicks] = [served / PARTS, this.waitOf(this.current)];
+    const serviceTicks = served / PARTS;
+    const waitTicks = this.waitOf(this.current);
     return [{ node: this.node, time, serviceTicks, waitTicks }];
   }
 

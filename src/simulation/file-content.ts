@@ -28,7 +28,8 @@ export class FileContent {
 
   resize(size: number): void {
     if (size < this.size) {
-      const [index, start] = [Math.floor(size / BLOCK_BYTES), size % BLOCK_BYTES];
+      const index = Math.floor(size / BLOCK_BYTES);
+      const start = size % BLOCK_BYTES;
       this.blocks.splice(start === 0 ? index : index + 1);
       if (start > 0) this.writable(index, 0).fill(0, start);
     }

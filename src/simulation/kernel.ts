@@ -354,7 +354,8 @@ export class Kernel {
 
   /** Returns the largest clock step and disk delay that any machine has had. */
   largestFaults(): { readonly clockStepTicks: number; readonly diskDelayTicks: number } {
-    let [clockStepTicks, diskDelayTicks] = [0, 0];
+    let clockStepTicks = 0;
+    let diskDelayTicks = 0;
     for (const host of this.hosts) {
       const machine = host?.machineIfAny;
       if (machine === undefined) continue;

@@ -183,7 +183,8 @@ export function liftLeakGuard(): void {
 }
 
 export function withoutLeakGuard<T>(work: () => T): T {
-  const [wasGuarding, wasSilent] = [isGuarded(), console.log === discard];
+  const wasGuarding = isGuarded();
+  const wasSilent = console.log === discard;
   liftLeakGuard();
   try {
     return work();

@@ -19,7 +19,10 @@ const FIRST_PAIR = 2;
  * offsets.
  */
 const LIST_WORDS = 4;
-const [HEAD, BEGIN, TAIL, END] = [0, 1, 2, 3] as const;
+const HEAD = 0;
+const BEGIN = 1;
+const TAIL = 2;
+const END = 3;
 
 export class PairLists {
   /** The second number of the pair that `shift` last removed. */

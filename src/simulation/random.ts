@@ -42,7 +42,8 @@ export class RandomRoot {
 
   /** Derives two hash keys from the seed and the name of a random stream. */
   keys(name: string): [number, number] {
-    let [a, b] = [this.words[0], this.words[1]];
+    let a = this.words[0];
+    let b = this.words[1];
     for (let i = 0; i < name.length; i++) {
       const unit = name.charCodeAt(i);
       a = round(a ^ unit);

@@ -45,8 +45,14 @@ const SWEEP_FROM = 1024;
 /** The size of an entry's record in 32-bit words. The first four words hold two 64-bit floats. */
 const RECORD_WORDS = 10;
 const RECORD_DOUBLES = RECORD_WORDS / 2;
-const [DATA, CAUSE] = [0, 1] as const;
-const [NODE, X, Y, TAG, BUCKET, GENERATION] = [4, 5, 6, 7, 8, 9] as const;
+const DATA = 0;
+const CAUSE = 1;
+const NODE = 4;
+const X = 5;
+const Y = 6;
+const TAG = 7;
+const BUCKET = 8;
+const GENERATION = 9;
 
 /** Identifies a queued entry for `cancel`. */
 export type Handle = number;
@@ -487,7 +493,8 @@ class OverflowHeap {
 
   private swapIfBefore(child: number, parent: number): boolean {
     if (!this.before(child, parent)) return false;
-    [this.items[child], this.items[parent]] = [this.items[parent]!, this.items[child]!];
+    this.items[child] = this.items[parent]!;
+    this.items[parent] = this.items[child]!;
     return true;
   }
 }

@@ -39,7 +39,8 @@ duration: 6s
 cluster: { nodes: 5, ring: { hash: murmur3 }, replication: { n: 3, r: 1, w: 1, timeout: 1s } }
 network: { latency: ${exponential('1ms')} }`;
     // In the paper's model, a coordinator is not a replica.
-    const [writer, reader] = [1, 3];
+    const writer = 1;
+    const reader = 3;
     const link = `{ at: 0s, link: { from: n${writer}, latency: ${exponential(writeDelay)} } }`;
     const scenario = scenarioOf(`${text}\nfaults: [${link}]`);
     const { space, owners } = ringPlan(scenario.cluster);

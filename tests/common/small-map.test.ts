@@ -3,10 +3,12 @@ import { RandomRoot } from '../../src/simulation/random';
 
 test.each([3, 9, 40])('behaves like a Map with up to %i keys', (keys) => {
   const random = new RandomRoot('1').stream('small map');
-  const [small, plain] = [new SmallMap<number | undefined, number>(), new Map<unknown, number>()];
+  const small = new SmallMap<number | undefined, number>();
+  const plain = new Map<unknown, number>();
   for (let i = 0; i < 500; i++) {
     // The values overlap with the keys, which must not be confused.
-    const [key, value] = [random.below(keys) || undefined, random.below(keys)];
+    const key = random.below(keys) || undefined;
+    const value = random.below(keys);
     if (random.below(5) < 3) for (const map of [small, plain]) map.set(key, value);
     else for (const map of [small, plain]) map.delete(key);
     expect([...small]).toEqual([...plain]);

@@ -31,7 +31,8 @@ export type Definitions = { readonly [Check in CheckName]?: Definition<Check> };
 const selections = memoized<Log, Map<string, readonly EventView[]>>(() => new Map());
 
 export function eventsOf<K extends EventName>(log: Log, ...kinds: K[]): readonly EventView<K>[] {
-  const [known, name] = [selections(log), kinds.join()];
+  const known = selections(log);
+  const name = kinds.join();
   if (!known.has(name))
     known.set(
       name,

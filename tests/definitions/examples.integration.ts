@@ -36,7 +36,8 @@ test.each([
 });
 
 test('a delete whose retry a later round answers does not hide a newer value', () => {
-  const [ballot, idle] = [versionAt(2000), versionAt(3000)];
+  const ballot = versionAt(2000);
+  const idle = versionAt(3000);
   const effects = [{ isApplied: true, after: 'v', expiresAt: 0 }];
   const log = logWith(PRODUCTION, [
     [2000, 'proposed', { ballot, base: versionAt(1000), changes: 1, effects }],

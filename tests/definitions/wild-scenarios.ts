@@ -149,7 +149,8 @@ class WildScenario {
 
   private fault(): Document {
     const { random } = this;
-    const [one, other] = [random.pick(this.nodes), random.pick(this.nodes)];
+    const one = random.pick(this.nodes);
+    const other = random.pick(this.nodes);
     const nodes = random.chance(70) ? [one] : [...new Set([one, other])];
     const others = this.nodes.filter((node) => !nodes.includes(node));
     const length = this.time(10, random.pick([500, 3000, 12_000]));

@@ -14,7 +14,8 @@ const EXAMPLE = join(ROOT, 'examples/existing-code');
 const BANK = join(ROOT, 'examples/http-server');
 const BLOCKS = codeBlocksOf('docs/guides/existing-code.md');
 const blockWith = (text: string) => BLOCKS.find(({ content }) => content.includes(text))!.content;
-const [adapter, search] = [blockWith("name: 'bank'"), blockWith('test.search')];
+const adapter = blockWith("name: 'bank'");
+const search = blockWith('test.search');
 
 /** Runs a command of the guide in a project that has ringsim and Jest installed. */
 function run(command: string) {

@@ -40,7 +40,8 @@ const ports = { resp: 0, metrics: 0 };
 beforeAll(async () => {
   writeFileSync(join(folder, 'password'), 'client password\n');
   writeFileSync(join(folder, 'secret'), 'a sufficiently long secret\n');
-  [ports.resp, ports.metrics] = [await freePort(), await freePort()];
+  ports.resp = await freePort();
+  ports.metrics = await freePort();
 });
 
 afterAll(() => {

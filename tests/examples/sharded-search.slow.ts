@@ -55,7 +55,8 @@ function gitHubActions(): Merge {
     const text = JSON.stringify(jobs.shard)
       .replaceAll('${{ matrix.shard }}', String(shard))
       .replaceAll('${{ strategy.job-total }}', String(shards.length));
-    const [job, runner] = [JSON.parse(text) as WorkflowJob, checkOut()];
+    const job = JSON.parse(text) as WorkflowJob;
+    const runner = checkOut();
     const step = searchOf(job);
     const { code } = shell(runner, step.run!, { ...env, ...job.env });
     if (code !== 0 && step['continue-on-error'] !== true) continue;

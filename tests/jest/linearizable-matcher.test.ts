@@ -6,7 +6,8 @@ const runOf = (variant: string) =>
   runScenario(loadScenario(`testcases/anomalies/S02-new-then-old.${variant}.yaml`));
 
 test('a run passes, or fails with its conflicting operations', () => {
-  const [good, bad] = [runOf('cure'), runOf('fault')];
+  const good = runOf('cure');
+  const bad = runOf('fault');
   expect(good).toBeLinearizable({ conditions: true });
   expect(bad).not.toBeLinearizable();
   const message = messageOf(() => {

@@ -45,11 +45,13 @@ module.exports = membershipProtocol({
     fs.mkdirSync('votes', { recursive: true });
     const saved = fs.existsSync(FILE) ? fs.readFileSync(FILE, 'utf8') : '';
     let [term, votedFor] = /^\d+ \d+\n$/.test(saved) ? saved.split(' ').map(Number) : [0, 0];
-    let [leadsTerm, stored] = [0, Promise.resolve()];
+    let leadsTerm = 0;
+    let stored = Promise.resolve();
 
     async function vote(asked, candidate) {
       if (asked < term || (asked === term && votedFor !== candidate)) return false;
-      [term, votedFor] = [asked, candidate];
+      term = asked;
+      votedFor = candidate;
       await (stored = stored.then(() => STORE[form](`${asked} ${candidate}\n`, synced)));
       return true;
     }

@@ -188,7 +188,9 @@ function recordWorkload(seed: number, kills: number): void {
     latencyMicros: () => (random.below(100) === 0 ? 30_000 : random.integer(100, 2000)),
   });
   const submit = () => {
-    const [node, key, operand] = [random.below(3), `k${random.below(2)}`, `${random.below(4)}`];
+    const node = random.below(3);
+    const key = `k${random.below(2)}`;
+    const operand = `${random.below(4)}`;
     const changes: Partial<Change>[] = [
       INCREMENT,
       { action: 'append', operand },

@@ -28,7 +28,8 @@ function roundTrip(value: unknown, omitsBytes = false): unknown {
 
 test('a stream of plain values decodes to equal values, across blocks', () => {
   const property = fc.property(fc.array(plainData), (values) => {
-    const [encoder, decoder] = [new ValueEncoder(), new ValueDecoder()];
+    const encoder = new ValueEncoder();
+    const decoder = new ValueDecoder();
     for (const value of [...values, ...values]) {
       encoder.write(value);
       const decoded = decoder.load(encoder.take()).read();

@@ -13,7 +13,8 @@ function stepOf(family: string, i: number): FaultStep {
 /** Returns the result, and the number of candidates. */
 function reduce(steps: readonly FaultStep[], fails: (kept: readonly FaultStep[]) => boolean) {
   const search = reduceSteps(steps, (step) => ('at' in step ? step.at : 0));
-  let [asked, count] = [search.next(), 0];
+  let asked = search.next();
+  let count = 0;
   for (; asked.done !== true; count++) asked = search.next(fails(asked.value));
   return { kept: asked.value, count };
 }

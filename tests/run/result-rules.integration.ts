@@ -24,11 +24,9 @@ type Seed = string[][];
 
 function resultOf(codes: string[], reason: string, requirement: Requirement = 'pass') {
   const expected = codes.map((code, i): ExpectationResult => {
-    const [check, result] = [
-      CHECKS[i]!,
-      code === 'pass' || code === 'fail' ? code : 'unknown',
-    ] as const;
-    const verdict = { check, verdict: result, reason, evidence: [] };
+    const check = CHECKS[i]!;
+    const result = code === 'pass' || code === 'fail' ? code : 'unknown';
+    const verdict = { check, verdict: result, reason, evidence: [] } as const;
     return { expectation: { check }, isToFail: false, verdict, result };
   });
   const unmet = codes.map((code, index): UnmetExpectation => ({

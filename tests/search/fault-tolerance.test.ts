@@ -59,7 +59,8 @@ test.each(['crash: { nodes: n2, wipe: true }', 'restore: n2', 'disk: { nodes: n2
 );
 
 test('a heal ends each repetition of its partition, as a saved run lists them', () => {
-  const [cut, heal] = [{ partition: [{ nodes: [1] }, { nodes: [2] }] }, { heal: 'cut' }];
+  const cut = { partition: [{ nodes: [1] }, { nodes: [2] }] };
+  const heal = { heal: 'cut' };
   const steps: ResolvedFault[] = [
     { id: 'cut #1', at: 1, ...cut, rule: cut },
     { id: 'end', at: 2, ...heal, rule: heal },

@@ -9,7 +9,8 @@ const ORDERED = 'invariants: { ordered: every(({ isOrdered }) => isOrdered) }';
 const PROMPT = 'invariants: { prompt: every(({ slowest }) => slowest < 200) }';
 const COMPLETE = 'eventually: { complete: every(({ count }) => count === 20) }';
 const NETWORK = "tolerates: ['loss', 'delay', 'duplicate', 'reorder', 'partition', 'pause']";
-const [FIFO, RELIABLE] = ['links: { fifo: true }', 'links: { reliable: true }'];
+const FIFO = 'links: { fifo: true }';
+const RELIABLE = 'links: { reliable: true }';
 const BOTH = 'links: { fifo: true, reliable: true }';
 
 /** From its boot on, each node sends 20 numbered messages of two kinds to its predecessor. */

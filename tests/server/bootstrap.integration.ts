@@ -87,7 +87,8 @@ test('the cluster re-forms on new ports', async () => {
 });
 
 test('a backup is rejected beside the original, and rebuilt in its place', async () => {
-  const [live, backup] = [join(root, 'us-1'), join(root, 'backup')];
+  const live = join(root, 'us-1');
+  const backup = join(root, 'backup');
   await nodes[2]!.stop();
   cpSync(live, backup, { recursive: true });
   await start(2);

@@ -105,8 +105,10 @@ test('peers exchange a handshake, keep-alives and messages', () =>
       fc.boolean(),
       chunkSizes,
       async (messages, hasSecret, sizes) => {
-        const [near, far] = [fakeSocket(sizes), fakeSocket(sizes)];
-        const [from, to] = [peerOn(near.socket, hasSecret), peerOn(far.socket, hasSecret)];
+        const near = fakeSocket(sizes);
+        const far = fakeSocket(sizes);
+        const from = peerOn(near.socket, hasSecret);
+        const to = peerOn(far.socket, hasSecret);
         to.peers.accept(far.socket, () => undefined);
         from.peers.greet(CONTACT, greetingAt(0));
         for (const [i, message] of messages.entries()) {

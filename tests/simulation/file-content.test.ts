@@ -25,7 +25,8 @@ function read(content: FileContent, offset: number, length: number): Buffer {
 test('any writes and truncations leave the same bytes as in one buffer', () => {
   const write = fc.tuple(position, position, fc.constantFrom(1, 8, 13, 1_000, SIZE_MAX));
   const property = fc.property(fc.array(fc.oneof(position, write)), position, (changes, from) => {
-    const [content, plain] = [new FileContent(), Buffer.alloc(SIZE_MAX + 2)];
+    const content = new FileContent();
+    const plain = Buffer.alloc(SIZE_MAX + 2);
     for (const change of changes) {
       if (typeof change === 'number') {
         content.resize(change);

@@ -716,7 +716,8 @@ describe('the fingerprint of a run', () => {
         world,
       };
     };
-    const [one, other] = [run(false), run(true)];
+    const one = run(false);
+    const other = run(true);
     expect(other.outcomes).toEqual(one.outcomes);
     expect(other.mail).toEqual(one.mail);
     expect(other.world.net.counts).toEqual(one.world.net.counts);
@@ -732,7 +733,8 @@ describe('the fingerprint of a run', () => {
   test('is not affected by earlier or interleaved runs in the same process', () => {
     const first = fingerprintOf(toyRun());
     for (const seed of ['a', 'b', 'c']) expect(fingerprintOf(toyRun({ seed }))).not.toBe(first);
-    const [one, other] = [toyRun(), toyRun({ seed: 'a' })];
+    const one = toyRun();
+    const other = toyRun({ seed: 'a' });
     for (let tick = 0; tick <= TOY_TICKS; tick += 10) {
       one.advance(tick);
       other.advance(tick);

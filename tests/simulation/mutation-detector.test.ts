@@ -50,7 +50,9 @@ test.each(['sender', 'receiver'])(
 
 test('every message that a node handled is checked exactly once', () => {
   const sent = new MutationDetector(words);
-  const [, second] = [sendWord(sent, 1), sendWord(sent, 2), sendWord(sent, 3)];
+  sendWord(sent, 1);
+  const second = sendWord(sent, 2);
+  sendWord(sent, 3);
   second.value = 0;
   expect(() => {
     sent.release();
@@ -76,7 +78,8 @@ test('a later mutation is detected when the message is delivered or sent again',
 });
 
 test('a message is left as it was, and can be frozen or shared by runs', () => {
-  const [first, second] = [new MutationDetector(words), new MutationDetector(words)];
+  const first = new MutationDetector(words);
+  const second = new MutationDetector(words);
   const message = sendWord(first, 1);
   expect(Reflect.ownKeys(message)).toEqual(['kind', 'value']);
   message.value = 2;

@@ -28,7 +28,8 @@ test('any sequence of append, peek and shift matches plain arrays', () => {
         expect([...seen.slice(0, count)]).toEqual(expected.slice(0, times).map(([first]) => first));
       }
       // Collect the results and compare once, because `expect` is slower than the code under test.
-      const [found, right]: [unknown[], unknown[]] = [[], []];
+      const found: unknown[] = [];
+      const right: unknown[] = [];
       for (let i = 0; i < times && what !== 'peek'; i++) {
         if (what === 'append') {
           expected.push([number, ~number]);

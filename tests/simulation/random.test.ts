@@ -78,8 +78,11 @@ describe('a stream', () => {
   });
 
   test('has unbiased bits that do not correlate with the previous value or with other streams', () => {
-    const [alone, serial, across] = [new BitBalance(), new BitBalance(), new BitBalance()];
-    const [one, other] = [root.stream('node 1'), root.stream('node 2')];
+    const alone = new BitBalance();
+    const serial = new BitBalance();
+    const across = new BitBalance();
+    const one = root.stream('node 1');
+    const other = root.stream('node 2');
     let before = one.next();
     for (let i = 0; i < 50_000; i++) {
       const word = one.next();
@@ -210,7 +213,8 @@ describe('names and seeds that differ in one bit', () => {
     text.slice(index + 1);
 
   test('give streams and keyed values that differ in half of their bits', () => {
-    const [streams, keyed] = [new BitBalance(), new BitBalance()];
+    const streams = new BitBalance();
+    const keyed = new BitBalance();
     for (let i = 0; i < 200; i++) {
       const name = `node ${i * 7}`;
       for (let index = 0; index < name.length; index++) {
@@ -226,7 +230,8 @@ describe('names and seeds that differ in one bit', () => {
   });
 
   test('give distinct first values for every bit position', () => {
-    const [ofName, ofSeed] = [new Set<number>(), new Set<number>()];
+    const ofName = new Set<number>();
+    const ofSeed = new Set<number>();
     for (let index = 0; index < 6; index++) {
       for (let bit = 0; bit < 16; bit++) {
         ofName.add(root.stream(changed('node 1', index, bit)).next());
@@ -240,7 +245,8 @@ describe('names and seeds that differ in one bit', () => {
   });
 
   test('consecutive seeds give uncorrelated values', () => {
-    const [streams, keyed] = [new BitBalance(), new BitBalance()];
+    const streams = new BitBalance();
+    const keyed = new BitBalance();
     let before = new RandomRoot('0');
     for (let seed = 1; seed <= 1000; seed++) {
       const next = new RandomRoot(`${seed}`);

@@ -108,7 +108,8 @@ test('an undeclared message or event kind throws an error that names it', () => 
 
 test('each node has an independent random stream', () => {
   const draw = (host: Host) => Array.from({ length: 10 }, () => host.random.below(1000));
-  const [one, two] = [hosted(), hosted()];
+  const one = hosted();
+  const two = hosted();
   const first = draw(one.host);
   draw(two.other);
   expect(draw(two.host)).toEqual(first);

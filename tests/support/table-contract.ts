@@ -77,7 +77,8 @@ export function describeTableContract(create: () => TableSubject): void {
   });
 
   test('stores the longest keys and the largest values', async () => {
-    const [key, value] = ['k'.repeat(1_700), new Uint8Array(3_000_000).fill(7)];
+    const key = 'k'.repeat(1_700);
+    const value = new Uint8Array(3_000_000).fill(7);
     await write([key, value]);
     await flush();
     expect(Buffer.compare(subject.table.get(key) as Uint8Array, value)).toBe(0);

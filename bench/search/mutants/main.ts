@@ -50,7 +50,8 @@ async function compile(scenario: string, mutants: readonly Mutant[]) {
     outfile: bundle,
   });
   const counts = mutants.map(() => 0);
-  let [active, start]: [readonly Mutant[], number] = [[], 0];
+  let active: readonly Mutant[] = [];
+  let start = 0;
   const isMutated = (i: number) => {
     const isPolled = ++counts[i]! % 1024 === 0;
     if (!active.includes(mutants[i]!)) return false;
@@ -60,7 +61,8 @@ async function compile(scenario: string, mutants: readonly Mutant[]) {
   Object.assign(globalThis, { isMutated });
   const program = createRequire(__filename)(resolve(bundle)) as { searchSeed: typeof searchSeed };
   return (seed: number, applied: readonly Mutant[]) => {
-    [active, start] = [applied, cpuSeconds()];
+    active = applied;
+    start = cpuSeconds();
     counts.fill(0);
     const check = program.searchSeed(scenario, String(seed));
     const reached = mutants.filter((_, i) => counts[i]! > 0);

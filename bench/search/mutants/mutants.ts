@@ -23,7 +23,8 @@ export function mutantsOf(file: string, text: string): Mutant[] {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
   const mutants: Mutant[] = [];
   const add = (change: Mutant['change'], node: ts.Node) => {
-    const [code, start] = [node.getText(), node.getStart()];
+    const code = node.getText();
+    const start = node.getStart();
     if (KEPT_CALLS.test(code) || !ts.findAncestor(node, ts.isFunctionLike)) return;
     const line = source.getLineAndCharacterOfPosition(start).line + 1;
     mutants.push({ file, line, change, code, start });

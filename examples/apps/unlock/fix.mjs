@@ -14,7 +14,8 @@ async function release(owner) {
 }
 
 async function runJob() {
-  const [owner, start] = [randomUUID(), performance.now()];
+  const owner = randomUUID();
+  const start = performance.now();
   if (!(await redis.set('lock', owner, 'PX', TTL_MS, 'NX'))) return;
   await sleep(400);
   const holder = await redis.get('lock');

@@ -376,7 +376,8 @@ function locate({ source, callers = [] }: Pick<AppAsserted, 'source' | 'callers'
 }
 
 function describeUnfinished({ name, run, event, calls }: Unfinished): Problem {
-  const [site, what] = [siteOf([run]), `${name} did not finish`];
+  const site = siteOf([run]);
+  const what = `${name} did not finish`;
   if (event === 0) return { code: 'notStarted', site, description: `${what}: it never started` };
   const last = calls.map(
     ({ command, key, source, isAnswered }) =>

@@ -106,7 +106,8 @@ export function formatTimeline({
   const scale = Math.max(1, Math.min(3, Math.floor(BARS_WIDTH / columns)));
   const width = (columns - 1) * scale + 3;
   const lines = rows.flatMap(({ text, isContext, from, to }) => {
-    const [start, end] = [from * scale, to === undefined ? width - 1 : to * scale];
+    const start = from * scale;
+    const end = to === undefined ? width - 1 : to * scale;
     const fill = (isContext ? '-' : '=').repeat(Math.max(0, end - start - 1));
     const [open, close] = isContext ? ['(', ')'] : ['[', ']'];
     const bar = start === end ? '|' : `${open}${fill}${to === undefined ? '>' : close}`;
@@ -126,7 +127,8 @@ function describe<Input, Output>(
   model: Describer<Input, Output>,
   operation: HistoryOperation<Input, Output>,
 ): string {
-  const [input, output] = [operation.input, outputOf(operation)];
+  const input = operation.input;
+  const output = outputOf(operation);
   const result = output === undefined ? '' : ` returned ${formatValue(output)}`;
   return model.describe?.(input, output) ?? `${formatValue(input)}${result}`;
 }

@@ -94,7 +94,8 @@ export class Partition {
     const { model, meter, traits } = this;
     meter.steps += traits.length;
     const isMandatory = new Uint8Array(traits.length);
-    let [start, end] = [Infinity, -Infinity];
+    let start = Infinity;
+    let end = -Infinity;
     for (const index of mandatory) {
       isMandatory[index] = 1;
       start = Math.min(start, traits[index]!.call);

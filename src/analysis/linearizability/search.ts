@@ -154,7 +154,10 @@ export class Search {
         return { verdict: 'pass', writes: [...path, next].flatMap(({ last }) => last ?? []) };
       } else if (!this.isDeadEnd(next, isGreedy)) {
         const { deadline } = next.pending[0]!;
-        if (deadline > stuckAt) [stuckAt, stallLimit] = [deadline, meter.steps + stalledSteps];
+        if (deadline > stuckAt) {
+          stuckAt = deadline;
+          stallLimit = meter.steps + stalledSteps;
+        }
         // The search ends if the configuration succeeds, so it can count as a dead end already. That
         // also cuts off optional operations that lead back to it.
         this.addDeadEnd(next);

@@ -23,7 +23,8 @@ export class CustomMeasureCollector implements EventSink {
       const sorted = [...histogram].sort(([a], [b]) => a - b);
       const count = sorted.reduce((sum, [, times]) => sum + times, 0);
       const mean = sorted.reduce((sum, [value, times]) => sum + value * times, 0) / count;
-      const [min, max] = [sorted[0]![0], sorted.at(-1)![0]];
+      const min = sorted[0]![0];
+      const max = sorted.at(-1)![0];
       return [name, { count, mean, min, ...percentiles(sorted, count)!, max }] as const;
     });
     return entries.length === 0 ? undefined : Object.fromEntries(entries);

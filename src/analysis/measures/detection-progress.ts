@@ -66,7 +66,8 @@ export class DetectionProgress {
 
   times(): DetectionTimes {
     const { first, last } = this;
-    let [by, missing] = [this.by, 0];
+    let by = this.by;
+    let missing = 0;
     for (const observer of this.pending) {
       const hasDetected = this.hasDetected(observer);
       if (hasDetected === true) by++;

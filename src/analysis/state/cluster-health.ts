@@ -433,7 +433,8 @@ function isRestart({ cause }: Impairment): boolean {
 
 /** Returns for how long at least one of some impairments lasts within a period. */
 function ticksIn(impairments: readonly Impairment[], period: Period): number {
-  let [ticks, counted] = [0, period.from];
+  let ticks = 0;
+  let counted = period.from;
   for (const { from, until } of [...impairments].sort((a, b) => a.from - b.from)) {
     const end = Math.max(counted, Math.min(until, period.until));
     ticks += Math.max(0, end - Math.max(from, counted));

@@ -66,7 +66,8 @@ export class FaultSpans implements EventSink {
   private onRingChanged(ring: RingNames, time: number): void {
     if (ring.epoch <= this.ring.epoch) return;
     for (const list of ['added', 'taken', 'moving'] as const) {
-      const [before, after] = [this.ring[list], ring[list]];
+      const before = this.ring[list];
+      const after = ring[list];
       for (const member of [...before, ...after])
         if (before.includes(member) !== after.includes(member))
           this.decisions.push({ member, time });
@@ -172,7 +173,8 @@ function rollingRestarts(steps: readonly ResolvedFault[], { faults }: Scenario):
 /** Loss that lasts for the whole run is a property of the network, and not a fault. */
 function lossWindowOf({ network: { loss }, durationTicks }: Scenario): TickSpan[] {
   if (!loss?.probability) return [];
-  const [from, until] = [loss.firstTick, loss.lastTick + 1];
+  const from = loss.firstTick;
+  const until = loss.lastTick + 1;
   return from > 0 || until < durationTicks ? [{ from, until }] : [];
 }
 

@@ -65,7 +65,8 @@ function countFatal(
   const partners = new Map(Array.from(new Set(sets.flat()), (node) => [node, new Set<Address>()]));
   let count = 0;
   for (const [a, b] of groups.values()) {
-    const [ofA, ofB] = [partners.get(a!)!, partners.get(b!)!];
+    const ofA = partners.get(a!)!;
+    const ofB = partners.get(b!)!;
     // A third node makes a new triple unless it already forms a pair with one of the two.
     count += nodes - 2 - ofA.size - ofB.size;
     for (const node of ofA) if (ofB.has(node)) count++;

@@ -86,7 +86,8 @@ function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
   return [['crashes', `${length + failuresLeftOut}: ${[...times, ...apart].join('; ')}`]];
 
   function span(what: string, firstName: RunMetricName, lastName: RunMetricName): string[] {
-    const [first, last] = [metric(firstName, measures), metric(lastName, measures)];
+    const first = metric(firstName, measures);
+    const last = metric(lastName, measures);
     if (first === undefined) return [];
     if (first === Infinity) return [`not ${what}`];
     if (last === 0) return [`already ${what} at the crash`];

@@ -198,7 +198,8 @@ function movedKeys(
     const key = `k${i}`;
     const old = before.preferenceList(key, replicas);
     const now = after.preferenceList(key, replicas);
-    const [was, is] = [old[0]?.address, now[0]?.address];
+    const was = old[0]?.address;
+    const is = now[0]?.address;
     if (was !== is) moved++;
     if (was !== is && was !== address && is !== address) movedElsewhere++;
     copied += now.filter((owner) => !old.some((each) => each.address === owner.address)).length;

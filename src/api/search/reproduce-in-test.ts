@@ -66,7 +66,8 @@ export function* reproduceAssertion(
     ? result
     : { run: asserted.run(whole), failure: original, isMinimal: false, neededSteps: [] };
   const { check, events = [], frames } = failure;
-  const [message, before] = [summaryOf(failure), summaryOf(original)];
+  const message = summaryOf(failure);
+  const before = summaryOf(original);
   const saved: Expectation = failure.expectation ?? {
     check: 'assertion',
     source: siteOfStack(frames) || siteOf(/[^(\s]+:\d+(?=:\d+\)?$)/m.exec(callStack) ?? []),

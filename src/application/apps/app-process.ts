@@ -115,7 +115,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     readonly version: AppOptions,
   ) {
     this.address = host.self;
-    [this.app, this.index, this.name] = [app, index, name];
+    this.app = app;
+    this.index = index;
+    this.name = name;
     this.restartAfter = restartDelayOf(app);
     this.machine = context.hasPrograms
       ? new ProgramMachine(
@@ -249,7 +251,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
 
   interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {
     const { id, step, call } = hit;
-    const [fault, before] = [step.interrupt, isBeforeCall(step) ? 'send' : 'reply'] as const;
+    const fault = step.interrupt;
+    const before = isBeforeCall(step) ? 'send' : 'reply';
     const ticks = step.for ?? step.stepTicks ?? 0;
     hit.onHit();
     this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
@@ -257,7 +260,10 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     if (fault === 'reset') for (const socket of sockets) socket.reset();
     else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
     else if (fault === 'terminate') this.replace();
-    else [this.stopping, this.backlog] = [hit, []];
+    else {
+      this.stopping = hit;
+      this.backlog = [];
+    }
   }
 
   private applyStop(): void {

@@ -199,7 +199,8 @@ export class Interrupts implements CallFaults {
     ticks: number,
   ): CallFault | undefined {
     const { kernel } = this;
-    const [{ interrupt: kind }, { host }] = [step, call];
+    const { interrupt: kind } = step;
+    const { host } = call;
     const process = this.processOf(host);
     if (kind === 'clock') kernel.machineOf(host).clock.step(ticks);
     else if (kind === 'terminate') process!.replace();

@@ -122,7 +122,8 @@ export class Tcp {
     const connection = ++this.connections;
     const near = new Endpoint(this, connection, client);
     const far = new Endpoint(this, connection, node);
-    [near.peer, far.peer] = [far, near];
+    near.peer = far;
+    far.peer = near;
     this.open.add(near).add(far);
     return near;
   }

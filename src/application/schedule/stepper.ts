@@ -27,7 +27,8 @@ const TIMERS_MAX = 50;
 const UNMARKED = -1;
 const NOT_QUEUED = -1;
 /** An event's place among those that are queued for the same tick. */
-const [LAST, FIRST] = [0, 1];
+const LAST = 0;
+const FIRST = 1;
 /** The next step waits for a TCP handshake, which has this many segments. */
 const HANDSHAKE_SEGMENTS = 2;
 

@@ -76,7 +76,8 @@ export class UntimedRunner implements SteppedCluster, EventSink {
         this.holdLastSent(self, to, message);
       },
       setTimer: (delay, ref, data = 0) => {
-        const [x, cause] = [++this.timersSet, kernel.log.cause];
+        const x = ++this.timersSet;
+        const cause = kernel.log.cause;
         const event = { tag: ENTRY.timer, lane: LANE.store, x, handle: -1, boot, data, cause, ref };
         timers.set(x, this.current().setTimer(self, clock.wait(delay), event));
         return x;
@@ -165,7 +166,8 @@ export class UntimedRunner implements SteppedCluster, EventSink {
   /** The note tells explanations when the step acted. */
   onStep(tick: number, why?: IdleReason): void {
     const { kernel, stepper } = this;
-    const [id, node] = [stepId(stepper.steps.length - 1), nodeOfStep(stepper.steps.at(-1)!)];
+    const id = stepId(stepper.steps.length - 1);
+    const node = nodeOfStep(stepper.steps.at(-1)!);
     if (why !== undefined) this.skipped.push({ id, why });
     if (node > 0) kernel.at(tick, 'plan', kernel.note.bind(kernel, node, id));
   }

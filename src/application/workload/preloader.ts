@@ -92,7 +92,8 @@ export class Preloader {
     const puts: Put[] = [];
     const next = first + BATCH_KEYS;
     for (const number of this.order.slice(first, next)) {
-      const [key, request] = [`k${number}`, FIRST_PRELOAD_REQUEST + number];
+      const key = `k${number}`;
+      const request = FIRST_PRELOAD_REQUEST + number;
       if (this.taken.has(key)) continue;
       const value = this.padder.preloaded(number);
       const put = { request, key, record: recordOf(number, value, clock === 'vector'), copies: 0 };

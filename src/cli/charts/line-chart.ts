@@ -220,9 +220,13 @@ export function arrange(
 ): Omit<Picture, 'label'> {
   let bottom = 6;
   const placed = groups.map((pictures) => {
-    let [x, y] = [0, bottom];
+    let x = 0;
+    let y = bottom;
     return pictures.map((picture) => {
-      if (x + picture.width > width) [x, y] = [0, bottom];
+      if (x + picture.width > width) {
+        x = 0;
+        y = bottom;
+      }
       const transform = `translate(${x} ${y})`;
       x += picture.width;
       bottom = Math.max(bottom, y + picture.height);

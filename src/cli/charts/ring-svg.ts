@@ -85,7 +85,8 @@ function pathOf(
 ): string {
   return arcs
     .map(({ first, last }) => {
-      const [startAngle, endAngle] = [angleOf(ring, first), angleOf(ring, last + 1)];
+      const startAngle = angleOf(ring, first);
+      const endAngle = angleOf(ring, last + 1);
       return arcPath({ innerRadius, outerRadius, startAngle, endAngle })!;
     })
     .join('');

@@ -37,7 +37,8 @@ function parseOnlySteps(text: string, steps: RemovableSteps): StepSelection {
   const count = steps.ids.length;
   const ranges = (text === NONE ? [] : text.split(',')).map((range) => {
     const [, first = NaN, last = first] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
-    const [from, to] = [Number(first), Number(last)];
+    const from = Number(first);
+    const to = Number(last);
     if (from >= 1 && from <= to && to <= count) return { from, to };
     const expected = count === 0 ? '' : `positions from 1 to ${count}, such as 1,3-5, or `;
     throw new InputError(FLAG, `must be ${expected}${NONE}, got ${quoteInput(text)}`);

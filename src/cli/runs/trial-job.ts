@@ -45,7 +45,8 @@ export const trialJob: WorkerJob<PluginPaths, TrialAnswer, string> = {
 
 function answer(request: TrialRequest): TrialAnswer {
   const limitsHit = () => runLimits.exceeded + timeLimit.timeouts;
-  const [hitBefore, before] = [limitsHit(), { ...workMeter }];
+  const hitBefore = limitsHit();
+  const before = { ...workMeter };
   try {
     const { run, ...trial } = withLimitsOf(request);
     if (limitsHit() > hitBefore) return undefined;

@@ -58,7 +58,8 @@ const TESTS: readonly FailureTest[] = [
     what: `fail lines for ${INVALID_KEY}`,
   },
 ];
-const [T4, T5] = [4, 5];
+const T4 = 4;
+const T5 = 5;
 
 /** The operation and log lines that a test examines. */
 interface Subject {

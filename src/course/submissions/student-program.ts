@@ -20,7 +20,8 @@ const ERRORS_SHOWN = 5;
 /** Number of bytes read from the start or the end of the captured stderr. */
 const ERROR_BYTES = 1 << 16;
 /** Exit codes of sh for a program that is not executable or not found. */
-const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
+const NOT_EXECUTABLE = 126;
+const NOT_FOUND = 127;
 /**
  * Highest normal exit code. A shell reports a process killed by a signal as 128 plus the signal
  * number.

@@ -65,11 +65,10 @@ export function candidatesOf(
   const { trace, describer, clients } = context;
   const episodes = episodesOf(trace).flatMap((episode): Candidate | [] => {
     const { acts, turns } = episode;
-    const [text, marks] = [describeEpisode(episode, context), unusualOf(marksOf(turns))];
-    const [hasInput, isRecovery] = [
-      text.briefInput !== undefined || acts.some(isReply),
-      turns[0]!.isRestart === true,
-    ];
+    const text = describeEpisode(episode, context);
+    const marks = unusualOf(marksOf(turns));
+    const hasInput = text.briefInput !== undefined || acts.some(isReply);
+    const isRecovery = turns[0]!.isRestart === true;
     const isStuck = turns.some((turn) => stuck.includes(turn));
     const isSilent = text.actions.length === 0 && !hasInput && !isRecovery;
     if (isSilent && marks.size === 0 && !isStuck) return [];

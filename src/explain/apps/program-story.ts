@@ -145,7 +145,8 @@ function linksOf(
   unrelated: ReadonlySet<Candidate>,
 ): Link<Candidate>[] {
   const { episode, key, text } = step;
-  const [earlier, later] = [all.slice(0, all.indexOf(step)), all.slice(all.indexOf(step) + 1)];
+  const earlier = all.slice(0, all.indexOf(step));
+  const later = all.slice(all.indexOf(step) + 1);
   const isOwn = (each: Candidate) => each.text.node === text.node;
   const withTurn = (turn: unknown) =>
     earlier.findLast((each) => each.episode?.turns.some((t) => t === turn));
@@ -193,10 +194,12 @@ function fold(steps: readonly Candidate[], scenario: Scenario) {
     const data = [...values, ...marks.keys()];
     return JSON.stringify([node, input, actions, source, data, role && !episode && event]);
   });
-  const [hidden, repeats] = [new Set<Candidate>(), new Map<Candidate, string>()];
+  const hidden = new Set<Candidate>();
+  const repeats = new Map<Candidate, string>();
   for (const group of groups.filter(({ length }) => length > REPEATS_MAX)) {
     // An unusual step matters when it begins, and a poll when the failure reads it.
-    const [first, last] = [group[0]!, group.at(-1)!];
+    const first = group[0]!;
+    const last = group.at(-1)!;
     const [kept, other] = first.marks.size > 0 ? [first, last] : [last, first];
     const time = `${kept === first ? 'until' : 'since'} ${timeOf(other.text.time, scenario)}`;
     repeats.set(kept, ` (${group.length} times ${time})`);

@@ -37,7 +37,8 @@ export class Versions implements EventSink {
 }
 
 function withoutSharedDirectory(a: string, b: string): [string, string] {
-  const [first, second] = [a.split('/'), b.split('/')];
+  const first = a.split('/');
+  const second = b.split('/');
   const shared = first.findIndex((name, i) => name !== second[i]);
   return [first.slice(shared).join('/'), second.slice(shared).join('/')];
 }

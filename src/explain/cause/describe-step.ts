@@ -36,7 +36,8 @@ export function describeStep(executed: readonly ResolvedFault[], scenario: Scena
   const isRepeat = (step: ResolvedFault) =>
     kindOf(step) === kindOf(first) && !/ ends?$/.test(step.id);
   const count = series ? 1 : all.filter(isRepeat).length;
-  const [from, to] = [timeOf(first.at, scenario), timeOf(all.at(-1)!.at, scenario)];
+  const from = timeOf(first.at, scenario);
+  const to = timeOf(all.at(-1)!.at, scenario);
   const isEnd = (step: ResolvedFault) => hasEffect(step, 'up', 'resume', 'heal');
   const isMeantToEnd = all.some(isEnd) || (series !== undefined && !hasEffect(first, 'ring'));
   const span = from === to ? `at ${from}` : `from ${from} to ${to}`;

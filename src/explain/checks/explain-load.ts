@@ -19,7 +19,8 @@ const SETTINGS: Readonly<Record<string, string>> = {
 };
 
 export function* explainLoad(run: RunRecord, reason: string): Task<Explanation> {
-  const [all, usual] = [new MessageLoadCounter(), new MessageLoadCounter()];
+  const all = new MessageLoadCounter();
+  const usual = new MessageLoadCounter();
   const { innocent } = yield* replay(wholeRun([all]));
   const steps = new RemovableSteps(run);
   const needed = innocent === undefined ? [] : steps.except(innocent);

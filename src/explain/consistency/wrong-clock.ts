@@ -14,7 +14,8 @@ export function explainTimestamps(
   history: KeyHistory,
   context: ExplainContext,
 ): string[] {
-  const [won, lost] = [history.stampOf(winner), history.stampOf(loser)];
+  const won = history.stampOf(winner);
+  const lost = history.stampOf(loser);
   if (won === undefined || lost === undefined) return [];
   if (won.time > lost.time) {
     const when = `${nodeName(won.node)} stamped the winner at ${timeOf(won.time, context)}`;

@@ -54,7 +54,8 @@ export class MembershipMistakes implements PluginSink {
     if (kind === 'crashed' || kind === 'timer') return;
     const member = kind === 'delivered' ? view.from : view.data.member;
     const contact = this.contactOf(node, member);
-    const [observer, other] = [nodeName(node), nodeName(member)];
+    const observer = nodeName(node);
+    const other = nodeName(member);
     const crash = this.crashes.get(member);
     if (kind === 'removed' && crash === undefined) {
       const silence =

@@ -43,7 +43,8 @@ export class FingerprintTrail implements EventSink {
       if (id > this.count || id > other.count) return id;
       const index = id - this.after - 1;
       const place = 2 * (index & (PAGE - 1));
-      const [mine, theirs] = [this.pages[index >> 16], other.pages[index >> 16]];
+      const mine = this.pages[index >> 16];
+      const theirs = other.pages[index >> 16];
       if (mine === undefined || theirs === undefined) return id;
       if (mine[place] !== theirs[place] || mine[place + 1] !== theirs[place + 1]) return id;
     }

@@ -13,9 +13,11 @@ const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {
 
 /** Returns one line per difference: `viewsAgree passed in A, failed in B: <reason>`. */
 export function differingVerdicts(a: Finished, b: Finished): string[] {
-  const [ofA, ofB] = [byName(a), byName(b)];
+  const ofA = byName(a);
+  const ofB = byName(b);
   return [...new Set([...ofA.keys(), ...ofB.keys()])].flatMap((name) => {
-    const [inA, inB] = [ofA.get(name), ofB.get(name)];
+    const inA = ofA.get(name);
+    const inB = ofB.get(name);
     if (inA?.verdict === inB?.verdict) return [];
     const worse = [inA, inB].find((verdict) => verdict !== undefined && verdict.verdict !== 'pass');
     const why = worse === undefined ? '' : `: ${worse.reason}`;

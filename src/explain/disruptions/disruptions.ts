@@ -35,7 +35,8 @@ export function findDisruptions({ nodes, since }: Subject, context: ExplainConte
     .filter(({ end }) => end === undefined || end.time >= since);
   const ended = spans.flatMap(({ step, start, end }) => {
     if (end === undefined) return [];
-    const [from, to] = [timeOf(start.time, context), timeOf(end.time, context)];
+    const from = timeOf(start.time, context);
+    const to = timeOf(end.time, context);
     const when = from === to ? `at ${from}` : `from ${from} to ${to}`;
     const text = `${describeFault(step, tickMicros)}, ${when}${idSuffix(formatStepName(step), context)}.`;
     return { id: start.id, text: text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase()) };

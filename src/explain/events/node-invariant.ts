@@ -61,7 +61,8 @@ export class NodeInvariantExplainer implements Explainer {
     if (hasKind(view, ['delivered', 'lost', 'dropped'])) this.messages.recordFate(view);
     else if (view.kind === 'sent') {
       if (view.node !== this.node && view.to !== this.node) return;
-      const [type, isOwn] = [messageTypeOf(view), view.node === this.node];
+      const type = messageTypeOf(view);
+      const isOwn = view.node === this.node;
       const log = this.logOf(type, view.data ?? {}, [nodeName(isOwn ? view.to : view.node)]);
       this.messages.all.delete(log?.get(`${type} ${isOwn}`)?.id ?? 0);
       log?.set(`${type} ${isOwn}`, this.messages.track(view)!);
@@ -121,7 +122,8 @@ export class NodeInvariantExplainer implements Explainer {
     const { key, members, requests, latest } = this;
     const isAboutMember = peers.some((peer) => members.includes(peer));
     if (members.length > 0 && peers.length > 0 && !isAboutMember) return undefined;
-    const [keys, request] = [keysOf(fields), requestOf(fields)];
+    const keys = keysOf(fields);
+    const request = requestOf(fields);
     if (keys.includes(key) && request !== undefined) requests.add(request);
     if (keys.includes(key) || (keys.length === 0 && requests.has(request ?? '')))
       return latest.subject;

@@ -62,7 +62,8 @@ function mergeCauses(
   i: number,
   plan: TimedPlan,
 ): [count: number, suffix: string] {
-  const [event, cause] = [events[i]!, events[i + 1]];
+  const event = events[i]!;
+  const cause = events[i + 1];
   if (cause?.kind === 'sent' && event.kind !== 'sent')
     return [2, `, sent at ${timeOf(cause.time, plan)}`];
   let count = 1;

@@ -58,9 +58,11 @@ export function readable(whole: string): string {
 }
 
 function joinChunks(bytes: string): string {
-  let [body, at] = ['', 0];
+  let body = '';
+  let at = 0;
   for (let size; (size = /^([\da-f]+)\r\n/i.exec(bytes.slice(at, at + 20))) !== null;) {
-    const [start, length] = [at + size[0].length, parseInt(size[1]!, 16)];
+    const start = at + size[0].length;
+    const length = parseInt(size[1]!, 16);
     body += bytes.slice(start, start + length);
     at = start + length + 2;
   }
@@ -147,12 +149,11 @@ function excerptOfJson(
   const whole = formatJson(json);
   if (whole.length <= width || width < LEAD || typeof json !== 'object' || json === null)
     return cutAround(whole, width, formatJson(other ?? ''), values);
-  const [isArray, before] = [Array.isArray(json), Object(other) as Record<string, unknown>];
+  const isArray = Array.isArray(json);
+  const before = Object(other) as Record<string, unknown>;
   const entries = Object.entries(json).map(([key, value]: [string, unknown], index) => {
-    const [name, text] = [
-      isArray ? '' : `${formatJson(key).replace(/^"(\w+)"$/, '$1')}: `,
-      formatJson(value),
-    ];
+    const name = isArray ? '' : `${formatJson(key).replace(/^"(\w+)"$/, '$1')}: `;
+    const text = formatJson(value);
     const isCited = wordsIn(JSON.stringify(isArray ? value : [key, value])).includes(values[0]!);
     const isNew = !Object.hasOwn(before, key) || text !== formatJson(before[key]);
     return {

@@ -44,7 +44,8 @@ export function diffStates(before: unknown, after: unknown, path = ''): Change[]
     return items.length > 0 && isShort(before) && isShort(after) ? whole() : items;
   }
   if (!isCompound(before) || !isCompound(after)) return whole();
-  const [old, current] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  const old = new Map(Object.entries(before));
+  const current = new Map(Object.entries(after));
   return [...new Set([...old.keys(), ...current.keys()])].flatMap((key) =>
     diffStates(old.get(key), current.get(key), path === '' ? key : `${path}.${key}`),
   );

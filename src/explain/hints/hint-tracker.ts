@@ -98,7 +98,8 @@ export class HintTracker implements EventSink {
   }
 
   private onHint({ id, time, node: address }: EventView, data: HintEvent): void {
-    const [node, home] = [nodeName(address), nodeName(data.home)];
+    const node = nodeName(address);
+    const home = nodeName(data.home);
     const before = this.open.get(`${node} ${home}`);
     if (data.kind !== 'hinted') {
       const how = data.kind === 'hintDelivered' ? 'delivered' : 'expired';

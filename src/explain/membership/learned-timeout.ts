@@ -59,7 +59,8 @@ export class LearnedTimeout {
       options.distribution === 'normal'
         ? ` and a standard deviation of ${format(intervals.deviation)}`
         : '';
-    const [observer, member] = [nodeName(this.observer), nodeName(this.member)];
+    const observer = nodeName(this.observer);
+    const member = nodeName(this.member);
     const basis = `a mean heartbeat interval of ${format(intervals.mean)}${deviation}`;
     if (this.measured === 0)
       return [

@@ -56,7 +56,8 @@ export class SignsOfLife {
   withheldFrom(node: Address, isAlive: boolean): TrackedMessage[] {
     const own = this.known.get(node);
     return [...this.messages.all.values()].filter(({ id, to, fate }) => {
-      const [claim, receiver] = [this.claims.get(id)!, parseAddress(to)!];
+      const claim = this.claims.get(id)!;
+      const receiver = parseAddress(to)!;
       const theirs = this.known.get(receiver);
       if (claim.isAlive !== isAlive || !isNewer(claim, own)) return false;
       return receiver === node || (fate !== 'nobody there' && !(theirs && isNewer(theirs, own)));
@@ -73,7 +74,8 @@ export class SignsOfLife {
     const { arrival, observer } = this;
     if (arrival === undefined) return;
     this.arrival = undefined;
-    const [claim, receiver] = [this.claims.get(arrival.id)!, parseAddress(arrival.to)!];
+    const claim = this.claims.get(arrival.id)!;
+    const receiver = parseAddress(arrival.to)!;
     const isNews = receiver === observer && isNewer(claim, this.known.get(observer));
     this.learn(receiver, claim);
     this.forget(arrival.id);

@@ -188,7 +188,8 @@ export function describeLongWait(
   style: Innocence & TickLength,
 ): string {
   const subject = `${nameOf(message)}, sent at ${timeOf(message.sentAt, style)},`;
-  const [time, why] = [durationOf(wait.ticks, style), describeWait(wait, message, style)];
+  const time = durationOf(wait.ticks, style);
+  const why = describeWait(wait, message, style);
   const hasStep = wait.steps.length > 0;
   const waited = wait.isOngoing ? `was still waiting after ${time}` : `waited ${time}`;
   if (wait.place === 'cpu')

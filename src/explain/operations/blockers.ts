@@ -114,7 +114,8 @@ export class Blockers {
 
   /** Returns the latest attempt that lacked a quorum, or else the one that came closest to that. */
   private worstOf(operation: OpenOperation): QuorumBlockage {
-    const [earlier, latest] = [this.attempts.get(operation), this.ofReplicas(operation)];
+    const earlier = this.attempts.get(operation);
+    const latest = this.ofReplicas(operation);
     return earlier === undefined || latest.missing >= Math.min(1, earlier.missing)
       ? latest
       : earlier;
@@ -158,7 +159,8 @@ export class Blockers {
     const branches = new Map<Address, TrackedMessage[][]>();
     for (const copies of this.operations.of(operation)) {
       const { type } = copies[0]!;
-      const [from, to] = [parseAddress(copies[0]!.from)!, parseAddress(copies[0]!.to)!];
+      const from = parseAddress(copies[0]!.from)!;
+      const to = parseAddress(copies[0]!.to)!;
       if (NOTICE_TYPES.includes(type) || isOnRoute(copies[0]!, operation) !== isRoute) continue;
       const isToCoordinator = this.scenario.cluster.customStore && !isRoute && to === coordinator;
       const node = isReply(type) || isToCoordinator ? from : to;

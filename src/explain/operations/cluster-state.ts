@@ -76,7 +76,8 @@ function describeUndelivered(
   const byCause = new Map<string, { types: Set<string>; receivers: Address[] }>();
   for (const message of context.trace.ringTraffic?.latest.values() ?? []) {
     const { fate, type, sentAt } = message;
-    const [from, to] = [parseAddress(message.from)!, parseAddress(message.to)!];
+    const from = parseAddress(message.from)!;
+    const to = parseAddress(message.to)!;
     if (fate === 'arrived' || fate === 'nobody there' || sentAt < since) continue;
     const obstacle = lossOf(message) ?? longDelayOf(message, context);
     if (!obstacle || isInnocent(obstacle, context) || !isSelected(from, to)) continue;

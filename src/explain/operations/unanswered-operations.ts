@@ -198,10 +198,8 @@ export class UnansweredOperations implements EventSink {
 
   /** Returns a table with a row for each period in which an operation began. */
   private timeline(tallies: readonly Tally[], innocent: readonly Tally[]): Section {
-    const [shown, others] = [
-      tallies.slice(0, COLUMNS_MAX),
-      [...tallies.slice(COLUMNS_MAX), ...innocent],
-    ];
+    const shown = tallies.slice(0, COLUMNS_MAX);
+    const others = [...tallies.slice(COLUMNS_MAX), ...innocent];
     const columns = [{ name: 'answered', starts: this.answered }, ...shown];
     if (others.length > 0)
       columns.push({ name: 'other', starts: others.flatMap(({ starts }) => starts) });

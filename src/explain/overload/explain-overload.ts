@@ -116,7 +116,8 @@ function describeTrigger(queue: BusyQueue, calmTicks: number, context: ExplainCo
   const all = disruptionsOf(context).filter(({ step }) => !innocent?.has(step ?? ''));
   const recorded = all.filter(({ step }) => queue.steps.has(step ?? ''));
   // The first message that waited long may have arrived just before the fault.
-  const [earliest, latest] = [from - calmTicks, from + calmTicks / 8];
+  const earliest = from - calmTicks;
+  const latest = from + calmTicks / 8;
   const recent = all.filter(({ start, end = from }) => start <= latest && end >= earliest);
   const isSurge = ({ step }: Disruption) =>
     context.faults.some((each) => each.id === step && 'surge' in each);

@@ -83,7 +83,8 @@ export class Overloads implements EventSink {
     if (!queue || !purpose || wait.until > queue.until + this.longTicks) return;
     queue.workTicks += wait.workTicks;
     for (const by of ['type', 'key', 'use'] as const) {
-      const [work, name] = [queue.work[by], purpose[by]];
+      const work = queue.work[by];
+      const name = purpose[by];
       if (name !== undefined) work.set(name, (work.get(name) ?? 0) + wait.workTicks);
     }
   }

@@ -66,7 +66,8 @@ export class QueueWaits {
     const waits = transit
       .waitsUntil(Math.floor(until))
       .filter(({ place }) => place === 'bandwidth');
-    const [queue, steps] = [`${nodeName(node)}'s link`, waits.flatMap((wait) => wait.steps)];
+    const queue = `${nodeName(node)}'s link`;
+    const steps = waits.flatMap((wait) => wait.steps);
     this.onWait({ node, queue, message: id, until, ticks: until - time, workTicks, steps });
   }
 }

@@ -34,7 +34,8 @@ export function* explainSlowRingChange(scenario: Scenario): Task<Section[]> {
     } else if (event.kind !== 'command' || event.data.kind !== 'operation') {
       const next = ring.unfinished();
       if (next && !isRunning) messages = new MessageTracker();
-      [change, isRunning] = [next ?? change, next !== undefined];
+      change = next ?? change;
+      isRunning = next !== undefined;
     }
   };
   const kinds = ['command', 'ringChanged', 'sent', 'delivered', 'lost', 'dropped'] as const;

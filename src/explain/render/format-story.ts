@@ -19,11 +19,14 @@ const FAULTS_MAX = 5;
 /** The lines of one step of a program. */
 const PROGRAM_STEP_LINES = 3;
 const HEAD_LINES_MAX = 6;
-const [INPUT_COLUMN_MAX, SOURCE_COLUMN_MAX, SUSPECT_COLUMN_MAX] = [24, 22, 28];
+const INPUT_COLUMN_MAX = 24;
+const SOURCE_COLUMN_MAX = 22;
+const SUSPECT_COLUMN_MAX = 28;
 /** Wider columns would leave no room for the outcome. */
 const INPUT_AND_SOURCE_MAX = 46;
 /** If the columns are wider than this, a long text continues below them. */
-const [WIDE_HEAD, WIDE_INDENT] = [34, 8];
+const WIDE_HEAD = 34;
+const WIDE_INDENT = 8;
 const INPUT_MAX = 90;
 /** A liveness failure describes fewer nodes if its steps would otherwise get fewer lines. */
 const STEP_LINES = 10;
@@ -181,7 +184,8 @@ function formatSteps(
   });
   type Column = keyof (typeof rows)[number];
   const widthOf = (column: Column) => Math.max(...rows.map((row) => row[column].length));
-  const [input, source] = [widthOf('input'), widthOf('source')];
+  const input = widthOf('input');
+  const source = widthOf('source');
   const isNarrow = input <= inputMax && input + source <= INPUT_AND_SOURCE_MAX;
   const table = rows.flatMap((row, i) => {
     const left = (column: Column) =>

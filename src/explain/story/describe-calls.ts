@@ -22,7 +22,8 @@ import type { Detail, Source } from '../model/story';
 /** The number of characters for the body of a message, and for the content of a file. */
 const WIDTH = { message: 52, file: 32 };
 /** A message that took longer says when it was sent, and a connection that was silent for longer is idle. */
-const [LATE_TICKS, IDLE_TICKS] = [100, 1000];
+const LATE_TICKS = 100;
+const IDLE_TICKS = 1000;
 /** The number of characters that the viewer shows of each text of a step. */
 const DETAIL_MAX = 4000;
 const FILE_VERBS: Partial<Record<Act['name'], string>> = {
@@ -275,7 +276,8 @@ export class CallDescriber {
     if (name === 'stdout' || name === 'stderr')
       return `logged ${JSON.stringify(shorten(firstLineOf(data)))}`;
     if (name === 'send' && message !== undefined) {
-      const [title, content] = [this.payloadOf(message).name, this.contentOf(message)];
+      const title = this.payloadOf(message).name;
+      const content = this.contentOf(message);
       const status = /^\d+/.exec(title)?.[0];
       const isAsked = acts.some((each) => each.message === message.request);
       const request = isAsked ? '' : `to${title.slice(status?.length)}`;
@@ -304,7 +306,8 @@ export class CallDescriber {
   private describeFileCall(act: Act, acts: readonly Act[]): string | undefined {
     const { name, target, data, result, args, previous } = act;
     if (result === undefined) return undefined;
-    const [before, after] = [acts.slice(0, acts.indexOf(act)), acts.slice(acts.indexOf(act) + 1)];
+    const before = acts.slice(0, acts.indexOf(act));
+    const after = acts.slice(acts.indexOf(act) + 1);
     const isWriteTo = (path: unknown) => (each: Act) =>
       each.name === 'write' && each.target === path && each.result?.value !== undefined;
     if (result.code === 'ENOENT')

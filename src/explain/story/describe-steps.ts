@@ -106,7 +106,8 @@ function nameOf({ type, fields }: Message): string {
 }
 
 function contentOf(message: Message): string {
-  const [name, fields] = [nameOf(message), message.fields()];
+  const name = nameOf(message);
+  const fields = message.fields();
   const { call, body, value, data, ...rest } = fields;
   if (message.type === 'operation') return describeRequest(fields);
   if (message.type === 'answer') return name;

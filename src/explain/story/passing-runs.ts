@@ -60,7 +60,8 @@ export class PassingRuns {
     ].slice(0, faults.length < VARIANTS.min ? VARIANTS.min : VARIANTS.max);
     const passed: SeededScenario[] = [];
     for (const variant of variants) {
-      const [checks, trace] = [new RunChecks(variant.scenario), new SystemTrace(() => false)];
+      const checks = new RunChecks(variant.scenario);
+      const trace = new SystemTrace(() => false);
       const run = yield* replay({
         sinks: [...checks.sinks, trace],
         isEnough: () => false,

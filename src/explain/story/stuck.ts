@@ -137,7 +137,8 @@ export class StuckWatcher implements PluginSink {
   finish(run: PassResult, states: ReadonlyMap<Address, unknown>, suspects: string[]): Stuck {
     const { trace, changes } = this;
     const nodes = [...states].map(([address, state]): StuckNode => {
-      const [node, condition] = [nodeName(address), trace.lifecycles.stateOf(address)];
+      const node = nodeName(address);
+      const condition = trace.lifecycles.stateOf(address);
       const boot = condition === 'down' ? undefined : this.boots.get(node);
       const calls = boot ? [...boot.awaited, ...boot.failed.values()] : [];
       const { timers, lastTimer, restartedAt } = boot ?? {};

@@ -255,7 +255,8 @@ export class SystemTrace implements PluginSink, Tracer {
     turn.acts.push(act);
     if (act.connection === undefined) return act;
     const end = this.endOf(act);
-    [act.previous, end.last] = [end.last, act];
+    act.previous = end.last;
+    end.last = act;
     return act;
   }
 

@@ -11,9 +11,15 @@ import type { Task } from '../../run/task';
  * @param first ID of the event that reports the violation
  */
 export function* findViolationEnd(first: number): Task<number> {
-  let [name, tick, beforeTick, end] = ['', 0, 0, Infinity];
+  let name = '';
+  let tick = 0;
+  let beforeTick = 0;
+  let end = Infinity;
   const on = ({ id, time, kind, data }: EventView) => {
-    if (time > tick) [tick, beforeTick] = [time, id - 1];
+    if (time > tick) {
+      tick = time;
+      beforeTick = id - 1;
+    }
     if (kind !== 'propertyChanged') return;
     if (id === first) name = data.name;
     if (data.holds && data.name === name) end = Math.min(end, Math.max(first, beforeTick));

@@ -15,7 +15,8 @@ export function parseInteger(text: string): bigint | undefined {
 }
 
 export function addIntegers(a: string, b: string): Sum {
-  const [x, y] = [parseInteger(a), parseInteger(b)];
+  const x = parseInteger(a);
+  const y = parseInteger(b);
   if (x === undefined || y === undefined) return { error: 'not an integer' };
   const sum = x + y;
   return BigInt.asIntN(64, sum) === sum ? { text: String(sum) } : { error: 'overflow' };
@@ -35,7 +36,8 @@ const DECIMALS = 17;
 
 /** Adds two floating-point numbers, and prints the sum with up to 17 decimal places. */
 export function addFloats(a: string, b: string): Sum {
-  const [x, y] = [parseFloat(a), parseFloat(b)];
+  const x = parseFloat(a);
+  const y = parseFloat(b);
   if (x === undefined || y === undefined) return { error: 'not a float' };
   if (x === 'infinite' || y === 'infinite') return { error: 'not finite' };
   const sum = toLongDouble([x[0] * y[1] + y[0] * x[1], x[1] * y[1]]);

@@ -260,7 +260,8 @@ export function stepResult(
  * nodes of earlier releases execute without any effect.
  */
 export function cancellationOf({ cluster, client, request, key }: ClientCommit): ClientPrepare {
-  const [kind, operation] = ['clientPrepare', 'change'] as const;
+  const kind = 'clientPrepare';
+  const operation = 'change';
   return {
     kind,
     cluster,

@@ -210,7 +210,8 @@ export function changeCostOf(facts: RingFacts): ChangeCost {
   const quorum = quorumSizeOf(facts);
   const { size } = ring.space;
   const nodes = new Set<Address>();
-  let [lost, atRisk] = [0, 0];
+  let lost = 0;
+  let atRisk = 0;
   for (const { first, last } of splitRanges([{ first: 0, last: size - 1 }], [ring, next])) {
     const usual = ring.preferenceListAt(last, replicas).filter((each) => !isLost(each)).length;
     const votes = votesAt(version, last, replicas, isLost, facts.pending);

@@ -29,7 +29,8 @@ export function clientEntries(file: string, parsed: readonly Located[]): Entry[]
     const { process, key, value } = fields;
     if (nameOf(process) === 'nemesis') return [];
     requireShallow(entry, place);
-    const [type, f] = [nameOf(fields['type']), nameOf(fields['f'])];
+    const type = nameOf(fields['type']);
+    const f = nameOf(fields['f']);
     if ((typeof process !== 'number' && typeof process !== 'string') || f === undefined)
       throw new InputError(
         place,

@@ -37,7 +37,8 @@ export class MemberStates {
   /** Applies the updates piggybacked on a message. */
   applyUpdates(from: Address, { words, start, end }: Updates): void {
     for (let at = start; at < end; at += UPDATE_WORDS) {
-      const [state, member] = [words[at + STATE]!, words[at + MEMBER]!];
+      const state = words[at + STATE]!;
+      const member = words[at + MEMBER]!;
       if (this.isStale(member, state, words[at + INCARNATION]!)) continue;
       this.applyUpdate(from, updateAt(words, at));
     }

@@ -120,7 +120,8 @@ class Instance {
   reset(): boolean {
     if (!this.isUsable) return false;
     for (const [name, fact] of this.facts) if (factOf(current.host, name) !== fact) return false;
-    [this.position, this.isOpen] = [0, false];
+    this.position = 0;
+    this.isOpen = false;
     const isThorough = THOROUGH.at.includes(++this.boots) || this.boots % THOROUGH.thenEvery === 0;
     if (isThorough) this.cache.bytes += libraryBytes;
     return (this.isUsable = this.state.restore(isThorough));
@@ -188,14 +189,18 @@ class Instance {
       return bind.apply(this, args) as unknown;
     };
 
-    [recording, libraries.expose, this.isLoading] = [this, expose, true];
+    recording = this;
+    libraries.expose = expose;
+    this.isLoading = true;
     let hasReturned = false;
     try {
       const result = evaluate();
       hasReturned = true;
       return result;
     } finally {
-      [recording, libraries.expose, this.isLoading] = [undefined, undefined, false];
+      recording = undefined;
+      libraries.expose = undefined;
+      this.isLoading = false;
       // The replacement of `bind` must not count as the original of a change.
       changesSoFar();
       current.host = host;

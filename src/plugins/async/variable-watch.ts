@@ -13,7 +13,8 @@ const CHECKED = { first: 1000, thenEvery: 64 };
 
 /** Returns a value and everything in it. It calls no getter. */
 function contentsOf(root: unknown): unknown[] {
-  const [contents, seen] = [[root], new Set()];
+  const contents = [root];
+  const seen = new Set();
   for (const value of contents) {
     if (!isObject(value) || seen.has(value)) continue;
     seen.add(value);

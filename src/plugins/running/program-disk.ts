@@ -30,7 +30,8 @@ export function programDisk(
       steps.set(host.disk.submit({ ...DISK_OPERATIONS[operation] }), done);
     },
     exit: (failed, path) => {
-      const [operation, file] = [DISK_OPERATIONS[failed].kind, path.slice(-PATH_CHARACTERS_MAX)];
+      const operation = DISK_OPERATIONS[failed].kind;
+      const file = path.slice(-PATH_CHARACTERS_MAX);
       recordEvent(host, { kind: 'diskFailed', operation, file });
       return host.abort();
     },

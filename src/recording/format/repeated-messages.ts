@@ -31,7 +31,10 @@ export class RepeatedMessages {
 
   /** Removes and returns the message that the node should receive from itself next. */
   takeOwn(): Message | undefined {
-    if (this.older.length === 0) [this.older, this.newer] = [this.newer.reverse(), this.older];
+    if (this.older.length === 0) {
+      [this.older, this.newer] = [this.newer, this.older];
+      this.older.reverse();
+    }
     return this.older.pop();
   }
 }

@@ -119,10 +119,8 @@ function withFailingImports(errors: readonly Message[], given: Record<string, st
     const rest = Buffer.from(lines[location!.line - 1]!)
       .subarray(location!.column)
       .toString();
-    const [text, end] = [
-      lines.join('\n'),
-      lines.slice(0, location!.line).join('\n').length - rest.length,
-    ];
+    const text = lines.join('\n');
+    const end = lines.slice(0, location!.line).join('\n').length - rest.length;
     texts[file] =
       text.slice(0, end).replace(/.*\b(?=(require|import)\s*\()/s, '$&$$sim.absent.') +
       text.slice(end);

@@ -17,7 +17,8 @@ export class ExternalImports {
 
   /** @param isCommonJs whether `tsc` would compile the file to CommonJS, which sees later patches */
   add({ source, specifiers }: ImportDeclaration, file: string, isCommonJs: boolean): void {
-    const [name, quoted] = [String(source.value), JSON.stringify(source.value)];
+    const name = String(source.value);
+    const quoted = JSON.stringify(source.value);
     // What TypeScript takes from a missing module is a type, unless the program reads it.
     const isLive = isBuiltin(name) ? isCommonJs : TYPESCRIPT.test(file) && !/^ringsim\b/.test(name);
     for (const each of specifiers) {

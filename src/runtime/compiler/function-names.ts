@@ -61,7 +61,8 @@ export class FunctionNames {
       return [];
     if (target.id && target.id.name !== name) return [];
     // An anonymous function takes the name of its property.
-    const [{ editor }, key] = [this, JSON.stringify(name)];
+    const { editor } = this;
+    const key = JSON.stringify(name);
     editor.replace({ start: node.start, end: target.start }, `({ ${key}: `);
     return [editor.replace.bind(editor, { start: target.end, end: node.end }, ` })[${key}]`)];
   }

@@ -197,7 +197,9 @@ class Rewriter implements Editor {
    */
   result(): { runs: string[]; moved: string } {
     const runs: string[] = [];
-    let [text, other, position] = ['', '', 0];
+    let text = '';
+    let other = '';
+    let position = 0;
     for (const edit of this.edits.sort((a, b) => a.start - b.start || a.end - b.end)) {
       text += this.copy(position, edit.start) + edit.text;
       position = edit.end;

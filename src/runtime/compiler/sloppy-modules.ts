@@ -39,7 +39,8 @@ export class SloppyModules {
     const globals = JSON.stringify([...new Set(implicitGlobals(node))]);
     this.editor.insert(node.body.start + 1, `$sim.declareGlobals(${globals});`);
     return () => {
-      const [name, names] = [`$sloppy${node.start}`, [...used]];
+      const name = `$sloppy${node.start}`;
+      const names = [...used];
       // The bundler assigns the loader of a partly computed path only once the module has started.
       const values = names.map((each) =>
         /^glob(Require|Import)/.test(each) ? `($at) => ${each}($at)` : each,

@@ -52,7 +52,8 @@ export function parseBundle(code: string): { code: string; program: Program } {
     if (word)
       return parseBundle(code.slice(0, pos) + word + SUFFIX + code.slice(pos + word.length));
     if (!message.startsWith('Argument name clash')) throw error;
-    const [start, end] = [code.lastIndexOf('(', pos) + 1, code.indexOf(')', pos)];
+    const start = code.lastIndexOf('(', pos) + 1;
+    const end = code.indexOf(')', pos);
     const names = code.slice(start, end).split(', ');
     const unique = names.map((name, i) => (names.includes(name, i + 1) ? `$unused${i}` : name));
     if (!unique.some((name, i) => name !== names[i])) throw error;

@@ -24,7 +24,8 @@ export function anchor(start: number, end: number): string {
 
 /** Returns a script without its anchors, and a function that maps its offsets to the bundle's. */
 export function removeAnchors(anchored: string) {
-  const [offsets, ranges] = [[] as number[], [] as [number, number][]];
+  const offsets = [] as number[];
+  const ranges = [] as [number, number][];
   let removed = 0;
   const script = anchored.replace(ANCHOR, (text, start: string, end: string, offset: number) => {
     offsets.push(offset - removed);
@@ -82,7 +83,8 @@ function compose(
 ): string {
   const { decodedMappings, encodedMappings, presortedDecodedMap, traceSegment } =
     loadTraceMapping();
-  const [scriptLines, bundleLines] = [lineStarts(script), lineStarts(bundle)];
+  const scriptLines = lineStarts(script);
+  const bundleLines = lineStarts(bundle);
   const lines = decodedMappings(lowering).map((segments) => {
     const composed: SourceMapSegment[] = [];
     for (const [column, , scriptLine = 0, scriptColumn = 0] of segments) {

@@ -118,7 +118,8 @@ export class Connection implements HostSocket, OpenConnection {
   /** @param listener returns the server, which may close before a paused process accepts */
   accept(listener: () => Accept | undefined, site: SystemCall['site'], client?: Connection): void {
     this.isEstablished = this.isServer = this.hasHeard = true;
-    [this.site, this.other] = [site, client];
+    this.site = site;
+    this.other = client;
     if (client !== undefined) client.other = this;
     this.send({ type: 'accept' });
     this.whenRunning(() => {
@@ -130,7 +131,8 @@ export class Connection implements HostSocket, OpenConnection {
 
   write(bytes: Uint8Array, _origins: unknown, given?: WriteLabel): void {
     const { calls } = this.owner;
-    const [data, site] = [byteStringOf(bytes), calls.caller.site()];
+    const data = byteStringOf(bytes);
+    const site = calls.caller.site();
     const label = given?.name.slice(0, LABEL_LENGTH_MAX);
     const summary = given?.summary?.slice(0, LABEL_LENGTH_MAX);
     if (!this.isServer) this.site = site;
@@ -254,7 +256,8 @@ export class Connection implements HostSocket, OpenConnection {
   }
 
   receive(segment: Segment): void {
-    [this.hasHeard, this.secondsUnanswered] = [true, 0];
+    this.hasHeard = true;
+    this.secondsUnanswered = 0;
     this.setKeepAlive(this.keepAliveMs);
     if (segment.type === 'probe') this.send({ type: 'alive' });
     else if (segment.type !== 'alive') this.whenRunning(this.handle.bind(this, segment));
@@ -267,8 +270,10 @@ export class Connection implements HostSocket, OpenConnection {
       this.early.set(segment.sequence, segment);
       for (let next; (next = this.early.get(this.received)) !== undefined;) {
         this.early.delete(this.received++);
-        if (this.other)
-          [this.other.acknowledged, this.other.secondsUnanswered] = [this.received, 0];
+        if (this.other) {
+          this.other.acknowledged = this.received;
+          this.other.secondsUnanswered = 0;
+        }
         this.receiveInOrder(next);
       }
     } else if (type === 'window') {

@@ -43,7 +43,8 @@ export interface Place {
 }
 
 const UMASK = 0o022;
-const [NAME_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
+const NAME_BYTES_MAX = 255;
+const PATH_BYTES_MAX = 4095;
 
 function requireLength(text: string, bytesMax: number): void {
   // A UTF-16 code unit takes at most three bytes, so most texts need no encoding.
@@ -72,7 +73,8 @@ export class FileTree {
     const { directory = WORKING_DIRECTORY } = this.hardware.project;
     if (path === '') fail('ENOENT');
     requireLength(path, PATH_BYTES_MAX);
-    const [ancestors, names]: [Directory[], string[]] = [[], []];
+    const ancestors: Directory[] = [];
+    const names: string[] = [];
     let entry: Entry | undefined = root;
     for (const name of (path.startsWith('/') ? path : `${directory}/${path}`).split('/')) {
       if (name === '') continue;
@@ -87,7 +89,8 @@ export class FileTree {
         entry = this.filled(entry.names.get(name));
       }
     }
-    const [parent, name] = [ancestors.at(-1) ?? root, names.at(-1) ?? ''];
+    const parent = ancestors.at(-1) ?? root;
+    const name = names.at(-1) ?? '';
     return { ancestors, parent, name, entry, absolute: `/${names.join('/')}` };
   }
 

@@ -130,7 +130,8 @@ export class Machine implements SystemCalls {
   }
 
   awaitDisk(operation: DiskError, done: () => void): void {
-    const [disk, { caller }] = [this.hardware.disk(), this.calls];
+    const disk = this.hardware.disk();
+    const { caller } = this.calls;
     if (disk.wait === undefined) {
       caller.soon(done);
       return;

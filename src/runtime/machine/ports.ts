@@ -8,7 +8,8 @@ import type { Lan } from './lan';
 import type { BindError, Binding } from './system-calls';
 
 /** The range of Linux. */
-const [FIRST, COUNT] = [32768, 28232];
+const FIRST = 32768;
+const COUNT = 28232;
 
 export class EphemeralPorts {
   used = 0;
@@ -70,7 +71,8 @@ export class PortTable<Socket> {
   /** Returns the sockets that accept what is sent to an address, starting with the best match. */
   reachedBy(port: number, destination = ipOf(this.self)): (Socket & Binding)[] {
     const { checksListenAddress, isLocalhostShared } = this.lan.options;
-    const [ip, isLenient] = [canonical(destination), isLocalhostShared || !checksListenAddress];
+    const ip = canonical(destination);
+    const isLenient = isLocalhostShared || !checksListenAddress;
     const rankOf = ({ address }: Binding) =>
       [
         address === destination,

@@ -187,7 +187,8 @@ export interface DatagramSocket extends HostListener {
 }
 
 export const O = { WRONLY: 1, RDWR: 2, CREAT: 64, EXCL: 128, TRUNC: 512, APPEND: 1024 };
-export const [O_DSYNC, O_DIRECTORY] = [4096, 65536];
+export const O_DSYNC = 4096;
+export const O_DIRECTORY = 65536;
 
 export const canWrite = (flags: number): boolean => (flags & (O.WRONLY | O.RDWR)) !== 0;
 

@@ -29,7 +29,8 @@ export class NativeTrace extends Error {}
 export function captureAdvice(isMissingApi = false): (problem: string) => string {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
-  const [trace, last] = [new NativeTrace(), latest.package];
+  const trace = new NativeTrace();
+  const last = latest.package;
   Error.stackTraceLimit = limit;
   return (problem) => {
     const packages = packagesIn(String(trace.stack));

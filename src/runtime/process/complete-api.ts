@@ -85,7 +85,8 @@ function completeMember(
   const own = propertyOf(api, key);
   const found: Descriptor | undefined =
     key === Symbol.toStringTag ? own : (own ?? inherited(api, key));
-  const [enumerable, configurable] = [flags.includes('e'), flags.includes('c')];
+  const enumerable = flags.includes('e');
+  const configurable = flags.includes('c');
   const writable = flags.includes('w');
   const isField = flags.includes('a') && path.endsWith('.prototype');
   // A getter stays one, because it may stand for a value that is slow to evaluate.
@@ -154,7 +155,8 @@ const doneGlobals = new Set<unknown>();
 
 /** Completes the globals that a file exports together, because an instance of one leads to the others. */
 export function completeGlobals(file: unknown): Record<string, unknown> {
-  const [all, { parts }] = [file as Record<string, object>, NODE_API['global']!];
+  const all = file as Record<string, object>;
+  const { parts } = NODE_API['global']!;
   for (const name in all) {
     if (parts![name] === undefined || doneGlobals.has(name)) continue;
     doneGlobals.add(name);

@@ -238,9 +238,11 @@ let isDraining = false;
 /** Runs the jobs in the middle of a callback, as Node.js does in some. A job cannot run others. */
 export function interleaveJobs(): void {
   if (isDraining) return;
-  const [{ scope }, { site }] = [active, execution];
+  const { scope } = active;
+  const { site } = execution;
   drainJobs();
-  [active.scope, execution.site] = [scope, site];
+  active.scope = scope;
+  execution.site = site;
 }
 
 function drainJobs(): void {
@@ -307,7 +309,8 @@ function handleUncaught(error: unknown, site: number, origin = 'uncaughtExceptio
     processEvents.emit('uncaughtExceptionMonitor', error, origin);
     if (processEvents.emit('uncaughtException', error, origin)) return;
   } catch (second) {
-    [error, site] = [second, originOf(second, execution.site)];
+    error = second;
+    site = originOf(second, execution.site);
   }
   if (execution.stop === undefined && isDiskFailure(error)) crashIfInjected();
   const message = error instanceof Error ? describeError(error) : format('%O', error);

@@ -74,7 +74,8 @@ function addFrame(caller: number): number {
 
 /** Keeps only the latest round of a recursion. That one may be a wrapper that is used inside itself. */
 function bounded(path: number[]): number[] {
-  const [second, last] = [path.indexOf(path[0]!, 1), path.lastIndexOf(path[0]!)];
+  const second = path.indexOf(path[0]!, 1);
+  const last = path.lastIndexOf(path[0]!);
   if (second > 0) path.splice(second, last - second);
   const hasRoom = paths.length < PATHS_MAX[second > 0 ? 'recursive' : 'all'];
   return path.slice(0, hasRoom ? CALLERS_MAX : NEAR_CALLERS);

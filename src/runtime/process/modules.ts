@@ -300,7 +300,8 @@ export function requireNamespace(all: object): unknown {
 
 export function importMeta(file: string, main: boolean): object {
   const urlOf = (path: string) => new URL(`file://${virtualPath(path)}`).href;
-  const [url, filename] = [urlOf(file), virtualPath(file)];
+  const url = urlOf(file);
+  const filename = virtualPath(file);
   const resolve = (given: unknown) => {
     const name = String(given);
     if (/^(\.\.?$|\.{0,2}\/|\w+:)/.test(name)) return new URL(name, url).href;

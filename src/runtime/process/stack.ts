@@ -105,7 +105,8 @@ function awaitingFrames(error: object, frames: readonly Frame[]): Frame[] {
   const found: Frame[] = [];
   for (const index of chain.slice(own.length)) {
     const awaiter = program.stackMap.awaiters[index];
-    const [site, callee] = [program.sites[index]!, found.at(-1) ?? own.at(-1)];
+    const site = program.sites[index]!;
+    const callee = found.at(-1) ?? own.at(-1);
     if (awaiter === undefined || (callee !== undefined && !calls(site, callee))) break;
     found.push(new Frame({ file: awaiter.file, line: site.line }, awaiter.name, true));
   }

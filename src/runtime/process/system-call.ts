@@ -37,7 +37,8 @@ export function callerOf(turn: (callback: () => void) => void): Caller {
       execution.onBranch = (index) => {
         onBranch(program.branches[index]!);
       };
-      const [blocks, known] = [Object.values(BLOCKS), new Map<number, Branch>()];
+      const blocks = Object.values(BLOCKS);
+      const known = new Map<number, Branch>();
       const { files } = program.stackMap;
       execution.onBlock = (file, line, block) => {
         const key = (line * files.length + file) * blocks.length + block;

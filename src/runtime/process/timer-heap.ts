@@ -27,7 +27,8 @@ export class TimerHeap<Timer> {
     const { entries } = this;
     for (;;) {
       const parent = hole === 0 ? undefined : entries[(hole - 1) >> 1];
-      const [left, right] = [entries[2 * hole + 1], entries[2 * hole + 2]];
+      const left = entries[2 * hole + 1];
+      const right = entries[2 * hole + 2];
       const child = isBefore(right, left) ? right : left;
       const moved = isBefore(entry, parent) ? parent! : isBefore(child, entry) ? child! : entry;
       entries[hole] = moved;

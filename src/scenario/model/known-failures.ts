@@ -19,7 +19,8 @@ export function requireKnownFailures({ knownFailures, apps }: Scenario): void {
  */
 export function containsEntry(text: string, entry: string): boolean {
   const parts = text.split(entry);
-  const [hasLine, hasFile] = [/:\d+$/.test(entry), /^[\w.-]\S*\.\w+:\d+$/.test(entry)];
+  const hasLine = /:\d+$/.test(entry);
+  const hasFile = /^[\w.-]\S*\.\w+:\d+$/.test(entry);
   return parts
     .slice(1)
     .some((after, i) => !(hasLine && /^\d/.test(after)) && !(hasFile && /[\w.-]$/.test(parts[i]!)));

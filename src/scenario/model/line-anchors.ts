@@ -33,11 +33,9 @@ class Words {
 
   /** Returns each place that has the anchor's code, with its lines and whether each side matches. */
   placesOf(anchor: Anchor): { lines: number[]; above: boolean; below: boolean }[] {
-    const [code, above, below] = [
-      wordsOf(anchor.code),
-      wordsOf(anchor.above),
-      wordsOf(anchor.below),
-    ];
+    const code = wordsOf(anchor.code);
+    const above = wordsOf(anchor.above);
+    const below = wordsOf(anchor.below);
     const isAt = (some: readonly string[], start: number): boolean =>
       some.length > 0 && some.every((word, i) => this.words[start + i]?.word === word);
     return this.words.flatMap(({ line: first }, start) => {

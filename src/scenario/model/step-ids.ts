@@ -48,7 +48,8 @@ export function parentStepOf(id: string, byId: ReadonlyMap<string, FaultStep>) {
     series ??
     [byId.get(occurrence), byId.get(withoutRepetition(occurrence))].find((step) => {
       if (step === undefined || step.id === id) return false;
-      const [isRepeated, isNumbered] = [!('at' in step), occurrence !== step.id];
+      const isRepeated = !('at' in step);
+      const isNumbered = occurrence !== step.id;
       const isUndone = 'for' in step || 'restartAfter' in step;
       return isRepeated === isNumbered && (id === occurrence || isUndone);
     })

@@ -37,7 +37,8 @@ const place =
     calls,
     ...options,
   });
-const [at, after] = [place('call'), place('return')];
+const at = place('call');
+const after = place('return');
 
 /**
  * The faults that find the most bugs come first. A crash before a call is the same as one after the

@@ -58,7 +58,8 @@ export class BareCluster implements SteppedCluster {
 
   get lan(): Lan {
     const { settings, plugin, scenario } = this.setup;
-    const [hasTcp, { seed = 0 }] = [plugin.messages.hasSegments, this.stepper.schedule];
+    const hasTcp = plugin.messages.hasSegments;
+    const { seed = 0 } = this.stepper.schedule;
     return (this.ownLan ??= lanOf(settings.nodes, scenario.network, {
       hasTcp,
       seed,

@@ -112,7 +112,9 @@ export class BareSetup {
       create: (host) => {
         const bootTick = host.wallNow();
         const record = (change?: MembershipChange) => {
-          const [node, tick, members] = [host.self, host.wallNow(), host.members()];
+          const node = host.self;
+          const tick = host.wallNow();
+          const members = host.members();
           views.push({ node, isAtBoot: tick === bootTick, tick, members, change });
         };
         record();

@@ -79,7 +79,8 @@ export class BareShrinker {
     for (let before = Infinity; this.items.length < before;) {
       const { until: _until, ...endless } = this.schedule;
       yield this.attempt(this.items, endless);
-      const [{ from, pause }, atBoot] = [this.schedule, { ...this.schedule, from: 0 }];
+      const { from, pause } = this.schedule;
+      const atBoot = { ...this.schedule, from: 0 };
       if (!this.attempt(this.items, atBoot) && pause === true)
         yield this.attempt(this.items, atBoot, (stepper) => normalStep(stepper, from));
       before = this.items.length;
@@ -167,7 +168,9 @@ export class BareShrinker {
     const failure = cluster.play(this.lastTick);
     this.work += 1 + cluster.handlers;
     if (failure === undefined || identityKey(failure) !== identityKey(this.failure)) return false;
-    [this.schedule, this.items, this.lastTick] = [schedule, ran, stepper.now];
+    this.schedule = schedule;
+    this.items = ran;
+    this.lastTick = stepper.now;
     return (this.hasFailed = true);
   }
 }

@@ -110,7 +110,8 @@ export class Explorer {
     const bootCost = COST.boot + Math.floor(setup.plugin.bootBytes / BYTES_PER_CALL);
     this.ownWork += 1 + cluster.handlers + bootCost * cluster.boots;
     if (setup.views !== views) {
-      [this.states, this.changes] = [new Visits(), new Visits()];
+      this.states = new Visits();
+      this.changes = new Visits();
       this.witnesses.clear();
       return false;
     }

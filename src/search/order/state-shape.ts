@@ -15,8 +15,10 @@ const PLACES_MAX = 64;
 /** A leaf is 0 if its value is falsy, positive if it has a size, and otherwise negative. */
 const TRUTHY = -1;
 const STRING_BITS = -0x4000_0000;
-const [RISEN, FALLEN] = [1, 2];
-const [HIGHEST, LOWER] = [0, 1];
+const RISEN = 1;
+const FALLEN = 2;
+const HIGHEST = 0;
+const LOWER = 1;
 
 type Nodes = readonly (BareNode | undefined)[];
 

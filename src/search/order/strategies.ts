@@ -86,7 +86,8 @@ class Gates extends Strategy {
   }
 }
 
-const [CURRENT, OLD] = [0, 1];
+const CURRENT = 0;
+const OLD = 1;
 
 /**
  * Finds bugs that need majorities which barely overlap, or a stale reply. Only a bare majority reacts

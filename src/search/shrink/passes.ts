@@ -162,7 +162,8 @@ function* shorter(trials: Trials, parts = Infinity): Task<void> {
   if (apps.some(mustFinish)) return;
   const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
   const cutAt = (grains: number) => endingAt(whole, Math.min(grains * grain, durationTicks));
-  let [tooShort, enough] = [0, Math.ceil(durationTicks / grain)];
+  let tooShort = 0;
+  let enough = Math.ceil(durationTicks / grain);
   // The run can usually end at the violation, which two trials confirm.
   const likely = Math.floor((trials.result.tick ?? Infinity) / grain) + 1;
   for (const grains of [likely, likely - 1]) {

@@ -55,7 +55,8 @@ export function* shrinkAssertion(
   const differs = 'the assertion gave different results for the same run';
   const isSame = (found?: AssertionFailure): found is AssertionFailure =>
     found?.frames === original.frames && identityKey(found) === identityKey(original);
-  const [second, third] = [assert(scenario).failure, assert(scenario).failure];
+  const second = assert(scenario).failure;
+  const third = assert(scenario).failure;
   if (!isSame(second) || second.message !== third?.message || repeatPass?.().failure)
     return differs;
   let dependsOnRun = repeatPass !== undefined || original.events !== undefined;

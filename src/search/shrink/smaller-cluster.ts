@@ -95,7 +95,8 @@ class Cause {
 
   private *findNeeded(): Task<Parts> {
     const { trials, whole } = this;
-    const [steps, settings]: [number[], Path[]] = [[], []];
+    const steps: number[] = [];
+    const settings: Path[] = [];
     for (const index of whole.faults.keys())
       if ((yield* trials.fails(() => withoutStep(whole, index))) === false) steps.push(index);
     for (const path of this.settings.explicit.filter((each) => this.isOwn(each)))

@@ -129,7 +129,8 @@ export class Trials {
       !this.hasSkippedControl;
     if (isKept) {
       if (scenario.faults.length !== this.smallest.faults.length) this.needed.clear();
-      [this.smallest, this.result] = [scenario, trial];
+      this.smallest = scenario;
+      this.result = trial;
     }
     yield* this.checkpoint();
     return isKept;
@@ -185,7 +186,8 @@ export class Trials {
   ): Task<{ trial: Trial; outcome: Outcome }> {
     this.runs++;
     const request = this.requestFor(scenario);
-    const [{ exceeded }, { timeouts }] = [runLimits, timeLimit];
+    const { exceeded } = runLimits;
+    const { timeouts } = timeLimit;
     // A test's assertion cannot be sent to another thread.
     const offered = this.options.evaluate
       ? undefined
@@ -225,7 +227,8 @@ export class Trials {
 
   /** A step is needed if a candidate that lacks only this step does not fail. */
   private noteRejected(candidate: Scenario): void {
-    const [{ smallest }, { faults }] = [this, candidate];
+    const { smallest } = this;
+    const { faults } = candidate;
     const [index, second] = smallest.faults.flatMap((step, i) => (faults.includes(step) ? [] : i));
     if (index === undefined || second !== undefined || faults.length === smallest.faults.length)
       return;

@@ -157,7 +157,8 @@ export class RecordingWriter {
     const { queue, options, directory } = this;
     for (let nextCheck = 0; queue.length > 0 || !this.isEnded;) {
       if (queue.length === 0) await new Promise<void>((resolve) => (this.wake = resolve));
-      const [blocks, end] = [[...queue], this.acceptedBytes];
+      const blocks = [...queue];
+      const end = this.acceptedBytes;
       await directory.shrinkTo(options.maxBytes - end);
       if (end >= nextCheck) {
         nextCheck = end + FREE_SPACE_CHECK_BYTES;

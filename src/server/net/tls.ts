@@ -37,7 +37,10 @@ export function perRenewal<T>(certificates: Certificates | undefined, create: ()
   let cert = certificates?.cert;
   let current = create();
   return () => {
-    if (cert !== certificates?.cert) [cert, current] = [certificates?.cert, create()];
+    if (cert !== certificates?.cert) {
+      cert = certificates?.cert;
+      current = create();
+    }
     return current;
   };
 }
@@ -113,7 +116,8 @@ export function findCertificateProblem(
  * this runs one in memory. With a CA, it verifies both directions, as peers do.
  */
 export function verifyChain(pems: Certificates): Promise<string | undefined> {
-  const [up, down] = [new PassThrough(), new PassThrough()];
+  const up = new PassThrough();
+  const down = new PassThrough();
   const socket = Duplex.from({ readable: down, writable: up });
   const options = { socket, rejectUnauthorized: false, checkServerIdentity: () => undefined };
   const client = connectTls({ ...(pems as Record<keyof Certificates, Buffer>), ...options });

@@ -79,7 +79,10 @@ export function buildColumns(
 ): EventColumns {
   const { length, kinds } = history;
   const numbers = () => new Int32Array(length);
-  const [node, cause, peer, key] = [numbers(), numbers(), numbers(), numbers()];
+  const node = numbers();
+  const cause = numbers();
+  const peer = numbers();
+  const key = numbers();
   const end = numbers().fill(-1);
   const columns = {
     at: new Float64Array(length),

@@ -28,7 +28,8 @@ export const HOSTS_MAX = 40;
 /** Maximum number of events drawn. If the time range contains more, the diagram shortens it. */
 export const EVENTS_MAX = 6000;
 /** A host's name takes this many pixels per character, and a margin. */
-const [CHARACTER_WIDTH, LABEL_MARGIN] = [7, 13];
+const CHARACTER_WIDTH = 7;
+const LABEL_MARGIN = 13;
 const LABEL_CHARACTERS_MIN = 3;
 const AXIS_HEIGHT = 24;
 const HEIGHT = 320;
@@ -172,7 +173,8 @@ export class Diagram {
       const last = this.scenario.durationTicks - 2 * half;
       const from = Math.max(0, Math.min(middle - half, last));
       const to = from + 2 * half;
-      const [first, next] = [indexAfter(at, from), indexAfter(at, to)];
+      const first = indexAfter(at, from);
+      const next = indexAfter(at, to);
       if (next - first <= EVENTS_MAX || half < 1e-3) {
         return { from, to, first, next: Math.min(next, first + EVENTS_MAX) };
       }
@@ -229,7 +231,8 @@ export class Diagram {
     const { at, node, end, subtype } = this.columns;
     const y = lines.get(node[i]!);
     if (y === undefined) return;
-    const [from, to] = [x(at[i]!), x(at[end[i]!]!)];
+    const from = x(at[i]!);
+    const to = x(at[end[i]!]!);
     context.fillStyle = color(OUTCOME_COLORS[OUTCOMES[subtype[end[i]!]! - 1]!]);
     context.globalAlpha = 0.4 / concurrency;
     context.fillRect(from, y - 4, Math.max(2, to - from), 8);
@@ -250,7 +253,8 @@ export class Diagram {
     const bottom = lines.get(peer[i]!);
     if (top === undefined || bottom === undefined) return;
     const highlight = isHighlighted(i) === true && isHighlighted(end) === true;
-    const [from, to] = [x(at[i]!), x(at[end]!)];
+    const from = x(at[i]!);
+    const to = x(at[end]!);
     context.globalAlpha = highlight || isHighlighted(i) === undefined ? 1 : 0.35;
     const arrives = kinds[kind[end]!] === 'delivered';
     // If a message is lost right after it is sent, draw part of the way to the receiver to show its
@@ -328,7 +332,8 @@ function drawArrowhead(
 ): void {
   const length = Math.hypot(x - x1, y - y1);
   if (length < 8) return;
-  const [dx, dy] = [(x - x1) / length, (y - y1) / length];
+  const dx = (x - x1) / length;
+  const dy = (y - y1) / length;
   context.beginPath();
   context.moveTo(x, y);
   context.lineTo(x - 7 * dx + 3 * dy, y - 7 * dy - 3 * dx);
@@ -347,7 +352,8 @@ function drawCross(context: CanvasRenderingContext2D, [x, y]: Position): void {
 
 /** Returns the distance from a point to a line segment. */
 function distanceTo([x, y]: Position, [x1, y1]: Position, [x2, y2]: Position): number {
-  const [dx, dy] = [x2 - x1, y2 - y1];
+  const dx = x2 - x1;
+  const dy = y2 - y1;
   const square = dx * dx + dy * dy;
   const share =
     square === 0 ? 0 : Math.min(1, Math.max(0, ((x - x1) * dx + (y - y1) * dy) / square));

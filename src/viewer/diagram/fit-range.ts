@@ -28,7 +28,8 @@ export function fitRange(
   limits: { readonly ticks: number; readonly events: number },
 ): TimeRange {
   for (let span = to - from; ; span *= SHRINK) {
-    const [middle, length] = [to - span / 2, span * (1 + 2 * MARGIN)];
+    const middle = to - span / 2;
+    const length = span * (1 + 2 * MARGIN);
     const events = indexAfter(at, middle + length / 2) - indexAfter(at, middle - length / 2);
     const fits = length <= limits.ticks && events <= limits.events;
     if (fits || span < MIN_SPAN_TICKS) return { middle, length };

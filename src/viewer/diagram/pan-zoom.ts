@@ -57,7 +57,8 @@ export class TimeZoom {
    */
   sync(x: TimeScale): void {
     if (this.isGestureActive) return;
-    const [[from = 0, to = 0], [left = 0, right = 0]] = [x.domain(), x.range()];
+    const [from = 0, to = 0] = x.domain();
+    const [left = 0, right = 0] = x.range();
     this.whole = scaleLinear([0, this.durationTicks], [left, right]);
     const factor = this.durationTicks / (to - from);
     const area: [[number, number], [number, number]] = [

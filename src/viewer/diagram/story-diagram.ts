@@ -51,7 +51,9 @@ export interface Sequence {
 }
 
 /** Sizes in pixels. */
-const [WIDTH, LINE, CHARACTER] = [800, 17, 7.2];
+const WIDTH = 800;
+const LINE = 17;
+const CHARACTER = 7.2;
 /** The rows of a short story share the spare height of the screen, which untangles curved arrows. */
 const PADDING = { min: 4, max: 14, total: 150 };
 const LANES = { left: 130, widthMax: 200, widthForArrows: 300, gapMax: 76 };
@@ -113,7 +115,8 @@ export function drawSequence(
   let height = top;
   const rows = steps.map((step, i) => {
     const { cause, time, arrow, title } = step;
-    const [input, outcome] = [wrap(step.input), wrap(step.outcome)];
+    const input = wrap(step.input);
+    const outcome = wrap(step.outcome);
     const spans = outcome.map((line) => element('tspan', { class: 'outcome' }, line));
     const isShort = wrap(`${step.input} ⇒ ${step.outcome}`).length === 1 && spans.length > 0;
     const lines = isShort ? [[`${input[0]!} ⇒ `, spans[0]!]] : [...input, ...spans].map((l) => [l]);
@@ -156,7 +159,8 @@ export function drawSequence(
   // The labels come last, so that no arrow crosses them.
   const labels = steps.flatMap((step, i) =>
     step.nodes.map((node) => {
-      const [x, y] = [xOf(node), middles[i]!];
+      const x = xOf(node);
+      const y = middles[i]!;
       const half = radiusOf(node);
       const box = { x: x - half, y: y - LINE / 2, width: 2 * half, height: LINE, rx: 8 };
       return element('g', { class: 'node' }, element('rect', box), element('text', { x, y }, node));
@@ -188,7 +192,8 @@ function straightArrow(from: number, to: number, y: number, fate: Arrow['fate'])
 
 /** A message from a node to itself loops to the right of its line. */
 function curvedArrow(x1: number, y1: number, x2: number, y2: number): string {
-  const [leaves, arrives] = [Math.sign(x2 - x1) || 1, Math.sign(x1 - x2) || 1];
+  const leaves = Math.sign(x2 - x1) || 1;
+  const arrives = Math.sign(x1 - x2) || 1;
   const bend = x1 === x2 ? x1 + 2.5 * RADIUS : (x1 + x2) / 2;
   const curve = `M${x1 + leaves * RADIUS} ${y1}C${bend} ${y1} ${bend} ${y2} ${x2 + arrives * RADIUS} ${y2}`;
   return curve + arrowhead(arrives);

@@ -109,7 +109,8 @@ export function svgOf({ name, attributes, content }: Shape): Element {
 /** Centers an element in its pane if it is hidden. `scrollIntoView` would also move the page. */
 function reveal(target: Element | null, pane: Element): void {
   if (target === null) return;
-  const [box, frame] = [target.getBoundingClientRect(), pane.getBoundingClientRect()];
+  const box = target.getBoundingClientRect();
+  const frame = pane.getBoundingClientRect();
   if (box.top < frame.top || box.bottom > frame.bottom)
     pane.scrollTop += box.top - frame.top - Math.max(0, frame.height - box.height) / 2;
   if (box.right > frame.right) pane.scrollLeft += box.right - frame.right;

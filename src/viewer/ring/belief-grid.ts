@@ -75,7 +75,8 @@ export class BeliefGrid {
         // Without gaps, equal neighbors are one rectangle. A large grid then takes few.
         while (gap === 0 && beliefs[next] === belief) next++;
         const { fill, ink, sign } = CELLS[belief];
-        const [x, y] = [LEFT + column * width, TOP + row * height];
+        const x = LEFT + column * width;
+        const y = TOP + row * height;
         context.fillStyle = color(fill);
         context.fillRect(x + gap / 2, y + gap / 2, (next - column) * width - gap, height - gap);
         // Text is slow to draw, and most cells of a large grid are of live members.

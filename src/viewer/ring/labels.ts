@@ -60,11 +60,13 @@ export class Labels {
     const halfHeight = (lines.length * LINE_HEIGHT) / 2 + 1;
     for (const [gap, swing] of PLACES) {
       const angle = 2 * Math.PI * (turn + swing);
-      const [dx, dy] = [this.side * Math.sin(angle), -this.side * Math.cos(angle)];
+      const dx = this.side * Math.sin(angle);
+      const dy = -this.side * Math.cos(angle);
       const anchor = { x: mark.x + dx * (markRadius + gap), y: mark.y + dy * (markRadius + gap) };
       // The box touches the anchor with a corner, or with an edge if it is straight beside it.
       const lean = (share: number) => Math.max(-1, Math.min(1, 4 * share));
-      const [x, y] = [anchor.x + lean(dx) * halfWidth, anchor.y + lean(dy) * halfHeight];
+      const x = anchor.x + lean(dx) * halfWidth;
+      const y = anchor.y + lean(dy) * halfHeight;
       const box = { x, y, halfWidth, halfHeight };
       const apart = (point: Point) => Math.hypot(point.x - x, point.y - y);
       const isCrowded = (other: Point) =>
@@ -87,10 +89,8 @@ export class Labels {
   private isFree(box: Box): boolean {
     const { width, height, radius } = this.layout;
     const { x, y, halfWidth, halfHeight } = box;
-    const [right, bottom] = [
-      Math.abs(x - width / 2) + halfWidth,
-      Math.abs(y - height / 2) + halfHeight,
-    ];
+    const right = Math.abs(x - width / 2) + halfWidth;
+    const bottom = Math.abs(y - height / 2) + halfHeight;
     const isOffBand =
       this.side < 0
         ? Math.hypot(right, bottom) <= radius - BAND_WIDTH / 2

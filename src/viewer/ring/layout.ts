@@ -107,7 +107,8 @@ export function spread<T>(turns: ReadonlyMap<T, number>, gap: number): Map<T, nu
   }
   const offsets = runs.flatMap((run) => Array<number>(run.count).fill(meanOf(run)));
   // Keep the two ends apart as well.
-  const [middle, reach] = [(offsets[0]! + offsets.at(-1)!) / 2, (1 - line.length * gap) / 2];
+  const middle = (offsets[0]! + offsets.at(-1)!) / 2;
+  const reach = (1 - line.length * gap) / 2;
   const clamp = (offset: number) => Math.max(middle - reach, Math.min(middle + reach, offset));
   return new Map(line.map(([item], i) => [item, clamp(offsets[i]!) + i * gap]));
 }

@@ -63,9 +63,11 @@ export function drawMessages(
   const scale = Math.max(0.55, Math.min(1, layout.nodeRadius / 14));
   const base = context.getTransform();
   for (const i of messages) {
-    const [sender, receiver] = [layout.points.get(node[i]!), layout.points.get(peer[i]!)];
+    const sender = layout.points.get(node[i]!);
+    const receiver = layout.points.get(peer[i]!);
     if (sender === undefined || receiver === undefined || sender === receiver) continue;
-    const [sentAt, endAt] = [at[i]!, at[end[i]!]!];
+    const sentAt = at[i]!;
+    const endAt = at[end[i]!]!;
     const isOver = endAt <= moment;
     const isLost = isOver && kinds[kind[end[i]!]!] !== 'delivered';
     const share =
@@ -118,7 +120,8 @@ export function drawMessages(
 
 /** Returns the point of a way that is nearest to another point. */
 export function nearestOnWay({ from, here }: Way, { x, y }: Point): Point {
-  const [dx, dy] = [here.x - from.x, here.y - from.y];
+  const dx = here.x - from.x;
+  const dy = here.y - from.y;
   const along = ((x - from.x) * dx + (y - from.y) * dy) / (dx * dx + dy * dy || 1);
   const share = Math.max(0, Math.min(1, along));
   return { x: from.x + share * dx, y: from.y + share * dy };
@@ -142,7 +145,8 @@ function findMessages({ columns, moment, trailTicks, classes }: Traffic): number
  * @param tail the greatest distance between `from` and `here`
  */
 function wayOf(sender: Point, receiver: Point, clearance: number, share: number, tail: number) {
-  const [dx, dy] = [receiver.x - sender.x, receiver.y - sender.y];
+  const dx = receiver.x - sender.x;
+  const dy = receiver.y - sender.y;
   const length = Math.hypot(dx, dy);
   const inset = Math.min(0.4, clearance / length);
   const done = inset + (1 - 2 * inset) * share;

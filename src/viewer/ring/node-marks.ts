@@ -157,7 +157,8 @@ function drawToken(
   { ring }: NodeScene,
 ): SVGElement {
   const { radius, orbit, nodeRadius } = layout;
-  const [angle, edge] = [layout.angles.get(node)!, radius - BAND_WIDTH / 2];
+  const angle = layout.angles.get(node)!;
+  const edge = radius - BAND_WIDTH / 2;
   const isOwner = ring?.ownerOf(node) !== undefined;
   const start = layout.coordinates(turn, isOwner ? radius + BAND_WIDTH / 2 : ring ? edge : radius);
   const d = `M${start}L${layout.coordinates(turn, edge - 2)}L${layout.coordinates(angle, orbit + nodeRadius + 2)}L${layout.coordinates(angle, orbit)}`;

@@ -19,7 +19,8 @@ export function drawPointers(
     context.lineWidth = kind === 'other' ? 1 : 2;
     context.setLineDash(kind === 'dead' ? [5, 4] : kind === 'skips' ? [2, 2] : []);
     for (const pointer of pointers.filter((each) => each.kind === kind)) {
-      const [from, to] = [points.get(pointer.from)!, points.get(pointer.to)];
+      const from = points.get(pointer.from)!;
+      const to = points.get(pointer.to);
       if (to === undefined) continue;
       context.beginPath();
       if (from === to) {

@@ -23,7 +23,8 @@ export function faultLane(faults: readonly FaultBand[]): Lane {
     draw: (pen, x, top) => {
       for (const [i, row] of rows.entries()) {
         for (const [place, band] of row.entries()) {
-          const [before, after] = [row[place - 1], row[place + 1]];
+          const before = row[place - 1];
+          const after = row[place + 1];
           const from = before === undefined ? 0 : x(before.to) + MIN_WIDTH;
           const to = after === undefined ? pen.width : x(after.from);
           drawBand(pen, band, x, top + i * ROW, [from, to]);

@@ -28,7 +28,8 @@ export interface Latencies {
 
 export function latenciesOf({ at, end, subtype }: EventColumns): Latencies {
   const fills: string[] = [];
-  const [ends, ticks]: [number[], number[]] = [[], []];
+  const ends: number[] = [];
+  const ticks: number[] = [];
   for (let begun = 0; begun < end.length; begun++) {
     const ended = end[begun]!;
     // Sent messages also have an end event, but their `subtype` is not 0.
@@ -81,7 +82,8 @@ function drawPoints(
   const colors = new Map(Object.values(OUTCOME_COLORS).map((name) => [name, color(name)]));
   const drawn = new Set<number>();
   for (const [i, x] of across.entries()) {
-    const [left, top] = [Math.round(x - size / 2), Math.round(down[i]! - size / 2)];
+    const left = Math.round(x - size / 2);
+    const top = Math.round(down[i]! - size / 2);
     // Skip points that fall on a pixel that is already drawn.
     const pixel = top * width + left;
     if (drawn.has(pixel)) continue;

@@ -17,11 +17,15 @@ export interface Legend {
 
 /** Lays out `items` between the x coordinates `left` and `right`. */
 export function layOutLegend(items: readonly LegendItem[], left: number, right: number): Legend {
-  let [x, line] = [left, 0];
+  let x = left;
+  let line = 0;
   const placed = items.map(([text, swatch, sign]) => {
     const indent = swatch === undefined ? 0 : SWATCH_ADVANCE;
     const width = indent + measureText(text);
-    if (x > left && x + width > right) [x, line] = [left, line + 1];
+    if (x > left && x + width > right) {
+      x = left;
+      line = line + 1;
+    }
     const item = { text, swatch, sign, indent, x, y: TOP_MARGIN + (line + 0.5) * LINE_HEIGHT };
     x += width + ITEM_GAP;
     return item;

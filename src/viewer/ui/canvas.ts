@@ -24,7 +24,8 @@ export function measureText(text: string): number {
 export function prepareCanvas(canvas: HTMLCanvasElement, height: number): DrawingContext {
   const width = canvas.parentElement!.clientWidth;
   const scale = devicePixelRatio;
-  const [across, down] = [Math.round(width * scale), Math.round(height * scale)];
+  const across = Math.round(width * scale);
+  const down = Math.round(height * scale);
   const context = canvas.getContext('2d')!;
   // Resizing reallocates the bitmap, which is slow, so do it only when the size has changed.
   if (canvas.width !== across || canvas.height !== down) {

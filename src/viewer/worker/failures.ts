@@ -134,7 +134,8 @@ export function* explainFailure(
   const shown = { needs, report, picture, story: story && formatForPage(story, run) };
   const diagram = sectionOf(explanation, 'diagram');
   if (diagram === undefined) {
-    const [first, last] = [story?.steps[0], story?.steps.at(-1)];
+    const first = story?.steps[0];
+    const last = story?.steps.at(-1);
     const cause = first && { event: last!.event - 1, from: first.time, messages: [] };
     return { ...shown, reason: '', sections: [], ...(cause && { cause }) };
   }

@@ -42,7 +42,8 @@ export class KeyMoves {
       return this.findRingChange(event, subject, subject, key[event]!) ?? '';
     const copy = this.messageBehind(event);
     if (this.typeOf(copy) !== 'copy') return '';
-    const [from, to] = [nodeName(node[copy]!), nodeName(subject)];
+    const from = nodeName(node[copy]!);
+    const to = nodeName(subject);
     if (this.kindOf(copy - 1) === 'repairing')
       return `A read through ${from} found that ${to} lacked the newest version (read repair).`;
     const request = this.messageBehind(copy);

@@ -143,7 +143,10 @@ class DetectorLog {
     const { time: at } = event;
     switch (event.kind) {
       case 'started':
-        [this.isPaused, this.viewSize, this.periodAt, this.probe] = [false, 0, at, undefined];
+        this.isPaused = false;
+        this.viewSize = 0;
+        this.periodAt = at;
+        this.probe = undefined;
         break;
       case 'paused':
       case 'resumed':

@@ -68,7 +68,8 @@ interface SequenceSource {
  * @param verdict what failed, for the last row if no event shows it
  */
 export function* sequenceOf(explanation: Explanation, verdict: string): Task<Sequence | undefined> {
-  const [told, diagram] = [sectionOf(explanation, 'steps'), sectionOf(explanation, 'diagram')];
+  const told = sectionOf(explanation, 'steps');
+  const diagram = sectionOf(explanation, 'diagram');
   if (diagram === undefined) return undefined;
   const messages = diagram.marks.flatMap(({ message }) => message?.id ?? []);
   const ids = new Set([diagram.event, diagram.last, ...diagram.keyEvents, ...messages]);
@@ -210,7 +211,8 @@ class StepFinder {
 
   private addVerdict(): void {
     const { diagram, verdict: text } = this.source;
-    const [id, { time }] = [diagram.last + 1, this.eventOf(diagram.last)];
+    const id = diagram.last + 1;
+    const { time } = this.eventOf(diagram.last);
     const row = { banner: `In the end: ${text}`, look: 'failure', text } as const;
     this.found.set(id, { id, time, priority: PRIORITY.failure, notes: [], ...row });
   }

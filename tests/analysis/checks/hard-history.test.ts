@@ -9,7 +9,8 @@ test('a history that is too hard has a code that no search excuses, even beside 
   const check = new AppsPass(
     cluster({ nodes: 3, preset: 'production', duration: '2s', apps: [app('')] }),
   );
-  const [kind, node] = ['appAsserted', clientAddress(1)] as const;
+  const kind = 'appAsserted';
+  const node = clientAddress(1);
   for (const detail of [TOO_HARD, 'no recorded call completed']) {
     const data = { kind, assertion: 'linearizable', name: '', holds: true, detail, source: '' };
     feed(check, { id: 1, cause: 0, time: 0, a: 0, b: 0, c: 0, kind, node, data });

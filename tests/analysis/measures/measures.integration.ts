@@ -149,10 +149,8 @@ describe('in a summary', () => {
     const scenario = cluster({ nodes: 4, durationTicks: 200, store: { antiEntropy } });
     const { measures } = runScenario(scenario);
     const sent = measures.load.kinds.filter(({ kind }) => kind.startsWith('sync'));
-    const [messages, bytes] = [
-      sent.reduce((sum, each) => sum + each.sent, 0),
-      sent.reduce((sum, each) => sum + each.bytes, 0),
-    ];
+    const messages = sent.reduce((sum, each) => sum + each.sent, 0);
+    const bytes = sent.reduce((sum, each) => sum + each.bytes, 0);
     expect(messages).toBeGreaterThan(0);
     expect(Object.fromEntries(measureRows(measures, scenario))['anti-entropy']).toBe(
       `${messages} messages, ${bytes} bytes to compare replicas`,

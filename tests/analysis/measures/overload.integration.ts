@@ -6,7 +6,9 @@ import { runScenario } from '../../../src/index';
 import { trialSeeds } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
 
-const [SERVICE, LATENCY, LAST] = [10, 2, 9_000];
+const SERVICE = 10;
+const LATENCY = 2;
+const LAST = 9_000;
 
 function run(cluster: string, workload: string, seed = '1') {
   const yaml = `duration: 12s

@@ -37,8 +37,11 @@ function detection(log: Log, crash: SimulationEvent, kinds: readonly string[]) {
     log.find((each) => each.id > crash.id && each.node === node && isLifecycle(each))?.id ??
     Infinity;
   const isDetection = (event?: SimulationEvent) => kinds.includes(event?.kind ?? '');
-  const [reported, needed]: [number[], number[]] = [[], []];
-  let [by, missing, already] = [0, 0, 0];
+  const reported: number[] = [];
+  const needed: number[] = [];
+  let by = 0;
+  let missing = 0;
+  let already = 0;
   for (const node of upBefore(log, crash.id + 1)) {
     const said = opinions(log, node, victim, Math.min(next(node), next(victim)));
     const at = said.findIndex((each) => each.id > crash.id && isDetection(each));
@@ -47,8 +50,10 @@ function detection(log: Log, crash: SimulationEvent, kinds: readonly string[]) {
       reported.push(said[at]!.time - crash.time);
       if (!isDetection(said[at - 1])) needed.push(said[at]!.time - crash.time);
     } else if (said.length > 0 && next(node) >= next(victim)) {
-      if (isDetection(said.at(-1))) [by, already] = [by + 1, already + 1];
-      else missing++;
+      if (isDetection(said.at(-1))) {
+        by = by + 1;
+        already = already + 1;
+      } else missing++;
     }
   }
   const first = reported.length === 0 ? undefined : Math.min(...reported);
@@ -148,7 +153,8 @@ test.each([
             of(each) ?? (each.returnedAt === undefined && !each.isUnfinished ? Infinity : []),
         ),
       );
-    const [suspicions, removals] = [falseAlarms(log, 'suspected'), falseAlarms(log, 'removed')];
+    const suspicions = falseAlarms(log, 'suspected');
+    const removals = falseAlarms(log, 'removed');
     const pairHours = integrate(log, (up) => up * (up - 1)) / 3600;
     const nodeSeconds = integrate(log, (up) => up);
     const metrics = Object.fromEntries(RUN_METRICS.map(({ name, of }) => [name, of(measures)]));

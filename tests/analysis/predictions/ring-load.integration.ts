@@ -40,7 +40,8 @@ test('with two nodes, the share distribution is symmetric for any token count', 
 });
 
 test('with many tokens, a share is approximately normal', () => {
-  const [nodes, tokens] = [10, 1024];
+  const nodes = 10;
+  const tokens = 1024;
   const sigma = shareDeviation(nodes, tokens);
   expect(nodes * shareQuantile(nodes, tokens, 0.95)).toBeCloseTo(1 + 1.645 * sigma, 2);
 });

@@ -99,7 +99,8 @@ function costsWith(keys: number): Record<string, number> {
 }
 
 test.each(sweep([1000], [10_000]))('ten times as many as %i keys add no work', (keys) => {
-  const [few, many] = [costsWith(keys), costsWith(10 * keys)];
+  const few = costsWith(keys);
+  const many = costsWith(10 * keys);
   expect(few['crash']).toBeGreaterThan(OWN_KEYS);
   for (const [fault, work] of Object.entries(many))
     expect({ fault, isProportional: work <= 1.1 * few[fault]! }).toEqual({

@@ -38,7 +38,8 @@ test('compareAndSet tells a missing key from an empty one, and replaces the TTL'
 });
 
 test('compareAndSet takes two values of the maximum size', async () => {
-  const [old, value] = [Buffer.alloc(1 << 20, 0xff), Buffer.alloc(1 << 20, 0xfe)];
+  const old = Buffer.alloc(1 << 20, 0xff);
+  const value = Buffer.alloc(1 << 20, 0xfe);
   await client.put('large', old);
   expect(await client.compareAndSet('large', old, value)).toBe(true);
   expect(value.equals((await other.getBytes('large'))!)).toBe(true);

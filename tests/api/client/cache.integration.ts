@@ -54,7 +54,8 @@ async function untilRead(read: () => Promise<unknown>, value: unknown): Promise<
 
 test('each policy keeps its guarantee through writes, expiry and the death of a node', async () => {
   const port = await freePorts(5);
-  const [proxyPort, metricsPort] = [port + 3, port + 4];
+  const proxyPort = port + 3;
+  const metricsPort = port + 4;
   const { program, printed } = startCluster(a.here, 3, port);
   await printed(/^To connect: /);
   const writer = await clientOf(port);

@@ -43,7 +43,8 @@ describe('runUntil with a condition', () => {
   test('does not take an empty list, a missing member or a node that is down for true', () => {
     const sim = simulation(cluster({ duration: '5min', nodes: 3, later: ['n3'] })).settle();
     sim.crash('n2', { restartAfter: '1s' });
-    const [n1, n2] = [sim.node('n1'), sim.node('n2')];
+    const n1 = sim.node('n1');
+    const n2 = sim.node('n2');
     expect(
       sim.runUntil(() => n2.view()).events.where({ kind: 'started', node: 'n2' }),
     ).toHaveLength(2);

@@ -54,7 +54,8 @@ test('a planted value can be read, and the checks notice what that does to later
   const sim = simulation(
     cluster({ duration: '20s', nodes: 3, replication: { r: 1, w: 3 } }),
   ).settle();
-  const [n1, n2] = [sim.node('n1'), sim.node('n2')];
+  const n1 = sim.node('n1');
+  const n2 = sim.node('n2');
   sim.result(n1.put('k', 'old'));
   sim.inject({ plant: { nodes: 'n1', key: 'k', value: 'new' } });
   expect(() => n1.stored('k')).toThrow('has yet to store the planted record');

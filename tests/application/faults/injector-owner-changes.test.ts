@@ -119,7 +119,8 @@ test('replica targets use the latest ring', () => {
     const crash = moveRun(plan(at)).resolved.find(({ id }) => id === 'crash')!;
     return 'crash' in crash && 'nodes' in crash.crash ? crash.crash.nodes : [];
   };
-  const [before, after] = [struck(39), struck(60)];
+  const before = struck(39);
+  const after = struck(60);
   expect(before).not.toContain(5);
   expect(after).toContain(5);
   expect(after.filter((node) => !before.includes(node))).toEqual([5]);

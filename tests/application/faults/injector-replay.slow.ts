@@ -9,7 +9,8 @@ import { scaledTrials } from '../../support/trials';
 
 const NAMES = ['create', 'update', 'read', 'delete'] as const;
 const OPERATIONS = Array.from({ length: 12 }, (_, i): OperationStep => {
-  const [operation, key] = [NAMES[i % 4]!, PLAN_KEYS[i % PLAN_KEYS.length]!];
+  const operation = NAMES[i % 4]!;
+  const key = PLAN_KEYS[i % PLAN_KEYS.length]!;
   return { id: `op ${i}`, at: 8 + 4 * i, operation, key, value: `v${i}` };
 });
 

@@ -94,7 +94,9 @@ test('fsync latency adds to the base disk latency', () => {
     const { of } = runOf(scenarioOf(OPERATIONS, [], { fsync }, { disk }));
     return of('completed')[0]!.time - 50;
   };
-  const [plain, synced, slow] = [took(0, 'never'), took(0, 'always'), took(2, 'always')];
+  const plain = took(0, 'never');
+  const synced = took(0, 'always');
+  const slow = took(2, 'always');
   // The WAL's directory entry was already synced when the node stored its identity.
   expect([synced - plain, slow - plain]).toEqual([1, 3]);
 });

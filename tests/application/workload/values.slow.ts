@@ -38,7 +38,8 @@ describe('values', () => {
     const workload = `valueSize: 5kB, mix: { read: 50%, put: 50% }${clients}`;
     const check = settings === PRODUCTION ? 'linearizable' : 'readsWereWritten';
     const done = run(file(settings, workload, `expect: [${check}]`));
-    const [puts, reads] = [valuesOf(done, 'put'), valuesOf(done, 'read')];
+    const puts = valuesOf(done, 'put');
+    const reads = valuesOf(done, 'read');
     expect(new Set([...puts, ...reads].map(({ length }) => length))).toEqual(new Set([5_000]));
     expect(new Set(puts).size).toBe(puts.length);
     expect(reads).toContain('0'.padEnd(5_000, 'x'));

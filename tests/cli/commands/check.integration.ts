@@ -49,7 +49,8 @@ test('an unreadable file does not stop the others from being checked', async () 
 test('a failed cas is ignored with a notice, unless --failed-cas selects a rule', async () => {
   const log = '0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]\n';
   const check = (...flags: string[]) => runCli(a.here, 'check', a.here.write('h', log), ...flags);
-  const [unsaid, ignored] = [await check(), await check('--failed-cas', 'ignore')];
+  const unsaid = await check();
+  const ignored = await check('--failed-cas', 'ignore');
   expect([unsaid.code, ignored.code]).toEqual([0, 0]);
   expect(unsaid.stdout).toContain('Ignored 1 failed cas, as Jepsen does.');
   expect(ignored.stdout).not.toContain('Ignored');

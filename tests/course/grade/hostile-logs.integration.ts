@@ -134,7 +134,8 @@ test('an empty key or value does not match every line', () => {
 });
 
 test('a correct number of removals fails if further removals were discarded', () => {
-  const [failing, nodes] = [24, 48];
+  const failing = 24;
+  const nodes = 48;
   const grader = new Grader({ rubric: COURSE_RUBRICS.multifailure, cluster: { nodes } });
   const long = 'x'.repeat(27_000);
   for (let node = 1; node <= failing; node++) {

@@ -55,8 +55,11 @@ export function scriptedScenario(random: Choices): Document {
 /** One fault of each kind that the manual's section on health defines, as one or two steps. */
 export function healthFaults(random: Choices, all: readonly string[]): Document[][] {
   const nodes = [...new Set([random.pick(all), ...(random.chance(25) ? [random.pick(all)] : [])])];
-  const [from, ticks] = [random.between(2000, 5000), random.between(100, 1500)];
-  const [at, end, length] = [`${from}ms`, `${from + ticks}ms`, `${ticks}ms`];
+  const from = random.between(2000, 5000);
+  const ticks = random.between(100, 1500);
+  const at = `${from}ms`;
+  const end = `${from + ticks}ms`;
+  const length = `${ticks}ms`;
   const ending = random.maybe(60, { for: length });
   const restart = random.maybe(75, { restartAfter: length });
   const undone = (fault: Document, undo: Document) => [

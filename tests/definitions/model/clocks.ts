@@ -14,7 +14,8 @@ export function hadClockFault(log: Log, tick: number): boolean {
 /** Returns each node's drift at a tick, and the ticks by which its clock is ahead. */
 export function clocksAt(log: Log, tick: number) {
   return allNodes(log.scenario.cluster.nodes).map((node) => {
-    let [offset, drift] = [0, 0];
+    let offset = 0;
+    let drift = 0;
     for (const { at, clock, stepTicks = 0, driftPpm = drift } of clockStepsOf(log)) {
       if (at > tick || !('nodes' in clock && clock.nodes.includes(node))) continue;
       offset += stepTicks + ((driftPpm - drift) * (tick - at)) / 1e6;

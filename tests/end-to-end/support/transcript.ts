@@ -80,7 +80,8 @@ class Session {
       case 'put':
       case 'read':
       case 'increment': {
-        const [client, node] = [clientAddress(++this.clients), parseAddress(first)!];
+        const client = clientAddress(++this.clients);
+        const node = parseAddress(first)!;
         const id = { client, request: 1 };
         const request: Operation = { kind: 'operation', ...id, operation: name, key, value };
         application.kernel.at(tick, 'application', () => {

@@ -15,7 +15,8 @@ test('the fingerprint search finds the same first difference as a full compariso
       const { faults } = scenario;
       if (faults.length === 0) return;
       const other = { ...scenario, faults: faults.filter((_, i) => i !== pick % faults.length) };
-      const [a, b] = [eventsOf(scenario, seed), eventsOf(other, seed)];
+      const a = eventsOf(scenario, seed);
+      const b = eventsOf(other, seed);
       const upTo = Math.max(a.length, b.length);
       const plain = a.findIndex((event, i) => shown(event) !== shown(b[i]));
       const expected = plain < 0 ? Math.min(a.length, b.length) + 1 : plain + 1;

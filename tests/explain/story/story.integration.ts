@@ -230,7 +230,8 @@ test('a schedule has times only if a timer overtakes one of its messages', async
     setTimeout(() => (host.self === 1 ? host.send(2, { kind: 'knock' }) : (isOpen = true)), 100 * host.self);
     return { onMessage: () => void (isHeard = true), inspect: () => ({ isOpen, isHeard }) };
   }, invariants: { apart: (nodes) => [...nodes.values()].every((n) => !(n.isOpen && n.isHeard)) } });`;
-  const [wake, deliver] = ['{ wake: n2 }', '{ deliver: knock, from: n1, to: n2 }'];
+  const wake = '{ wake: n2 }';
+  const deliver = '{ deliver: knock, from: n1, to: n2 }';
   const reportOf = (...steps: string[]) => {
     const yaml = yamlOf(2, `schedule: { steps: [{ wake: n1 }, ${steps.join()}] }`);
     return output(code, yaml, 'run mine.yaml --no-logs');

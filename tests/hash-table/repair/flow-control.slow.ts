@@ -16,7 +16,8 @@ function measure(text: string, from = 0) {
   const sent = { records: 0, listed: 0, offered: 0 };
   const unacknowledged = new Map<string, number>();
   let peakBytes = 0;
-  let [startedAt, streamedAt] = [Infinity, Infinity];
+  let startedAt = Infinity;
+  let streamedAt = Infinity;
   const on = ({ node, to, time, data }: EventView<'sent'>) => {
     const message = data as StoreMessage | { kind: 'ringStreamed' };
     if (node === SLOW) {

@@ -143,11 +143,9 @@ describe('quorumOf()', () => {
           return others.every((other) => set.split(',').some((n) => other.split(',').includes(n)));
         });
       };
-      const [moving, before, after] = [
-        enough(write(MOVING, { pending })),
-        enough(write(ringOf([11, 12, 13, 16]), {})),
-        enough(write(ringOf([11, 12, 16]), {})),
-      ];
+      const moving = enough(write(MOVING, { pending }));
+      const before = enough(write(ringOf([11, 12, 13, 16]), {}));
+      const after = enough(write(ringOf([11, 12, 16]), {}));
       expect([meet(moving, before), meet(moving, after), meet(moving, moving)]).toEqual([
         true,
         true,

@@ -40,7 +40,8 @@ describe.each(['log', 'lsm'] as const)('%s storage', (kind) => {
   test('fails later writes, but not the torn one, until it has truncated the WAL', () => {
     const { machine, files, put, keysAfterRestart } = start();
     files.isFull = true;
-    const [torn, later] = [put('torn'), put('later')];
+    const torn = put('torn');
+    const later = put('later');
     expect(run(machine).done.slice(1)).toEqual([{ token: later, ok: false }]);
     files.isFull = false;
     put('after');

@@ -144,7 +144,8 @@ test('after a rebuild, a ring change streams only the missing ranges', () => {
   rebuild.onRing(versionOf(2, 4));
   expect([fake.open, ends]).toEqual([[], ['end', 'end']]);
   // n4 leaves again, so n1 requests only the ranges that it gains.
-  const [after, before] = [versionOf(3, 3).current, versionOf(3, 4).current];
+  const after = versionOf(3, 3).current;
+  const before = versionOf(3, 4).current;
   rebuild.onRing(new RingVersion(3, before, after));
   const gained = countPositions(after.rangesOf(1, 3)) - countPositions(before.rangesOf(1, 3));
   expect([countPositions(lacking), ends.at(-1)]).toEqual([gained, 'begin']);

@@ -314,7 +314,8 @@ test('a stream of hundreds of lists completes despite 5% loss', () => {
   const pair = streaming(keys, ALL, 400);
   const { inFlight, deliver } = exchanging(pair);
   const random = new RandomRoot('lossy').stream('network');
-  let [messages, rounds] = [0, 0];
+  let messages = 0;
+  let rounds = 0;
   for (; pair.ends.length === 0 && rounds < 40; rounds++) {
     for (let mail = inFlight(); mail.length > 0; mail = inFlight()) {
       for (const message of mail.splice(0)) {

@@ -266,7 +266,8 @@ describe('Digest', () => {
     const words = [1, 2, 3, 4, 5, 6, 7, 8, 9];
     const swaps = words.flatMap((_, i) =>
       words.slice(i + 1).map((_word, k) => {
-        const [a, b] = [words[i]!, words[i + 1 + k]!];
+        const a = words[i]!;
+        const b = words[i + 1 + k]!;
         return listed(words.with(i, b).with(i + 1 + k, a));
       }),
     );

@@ -60,10 +60,8 @@ describe('the fingerprint', () => {
   test('depends on the order of events', () => {
     const property = fc.property(fc.array(words), words, words, (before, one, other) => {
       fc.pre(one.join() !== other.join());
-      const [straight, swapped] = [
-        [...before, one, other],
-        [...before, other, one],
-      ];
+      const straight = [...before, one, other];
+      const swapped = [...before, other, one];
       expect(fingerprintOf(swapped)).not.toBe(fingerprintOf(straight));
     });
     fc.assert(property, { seed: 4, numRuns: scaledTrials(1000) });
@@ -123,7 +121,8 @@ describe('checkpoints', () => {
   });
 
   test('locate where two runs diverge', () => {
-    const [one, other] = [new Fingerprint(), new Fingerprint()];
+    const one = new Fingerprint();
+    const other = new Fingerprint();
     counted(one, 60_000);
     counted(other, 30_000);
     other.add(3, 30_000, 30_000, 1, 2, 4, 150_000, -30_000);

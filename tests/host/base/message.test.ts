@@ -113,7 +113,8 @@ test('the digest depends on content and kind, but not on property order', () => 
   const property = fc.property(notes, notes, (one, other) => {
     const reversed = Object.fromEntries(Object.entries(one).reverse()) as unknown as Note;
     expect(digestOf(reversed)).toBe(digestOf(one));
-    const [a, b] = [catalog.encode(one), catalog.encode(other)];
+    const a = catalog.encode(one);
+    const b = catalog.encode(other);
     expect(digestOf(one) === digestOf(other)).toBe(a.join() === b.join());
   });
   fc.assert(property, { seed: 17, numRuns: scaledTrials(1000) });

@@ -141,7 +141,8 @@ describe('packed rows', () => {
         writer.writePacked(1, words);
         const written = writer.writePacked(words[0]!, words.subarray(1));
         expect(widen(written)).toEqual(rowsOf(...rows));
-        const [packed, wide] = [gossip(written), gossip(rowsOf(...rows))];
+        const packed = gossip(written);
+        const wide = gossip(rowsOf(...rows));
         expect(digestOf(packed)).toBe(digestOf(wide));
         expect(heartbeatMessages.size(packed)).toBe(heartbeatMessages.size(wide));
         expect(heartbeatMessages.encode(packed)).toEqual(heartbeatMessages.encode(wide));

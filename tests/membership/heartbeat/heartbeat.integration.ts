@@ -733,7 +733,8 @@ describe('packed rows', () => {
   });
 
   test('a group behaves the same if every message is widened in transit', () => {
-    const [packed, wide] = [chunked(), chunked()];
+    const packed = chunked();
+    const wide = chunked();
     wide.order = (mail) =>
       mail.map((sent) => ({
         ...sent,

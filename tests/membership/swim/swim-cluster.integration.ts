@@ -198,7 +198,8 @@ test('Lifeguard cuts the false removals caused by a slow node tenfold', () => {
     expect(group.disagreeing()).toEqual([]);
     return group.events.filter(({ kind, member }) => kind === 'removed' && member !== 9).length;
   };
-  const [swim, lifeguard] = [removals(SWIM), removals(LIFEGUARD_LAN)];
+  const swim = removals(SWIM);
+  const lifeguard = removals(LIFEGUARD_LAN);
   expect(swim).toBeGreaterThan(10);
   expect(lifeguard * 10).toBeLessThan(swim);
 });

@@ -29,7 +29,9 @@ const SEED = 'seed:1';
 const SPACE = { hash: 'murmur3', tokens: 64, ties: 'address' } as const;
 const NODES = [1, 2, 3, 4, 5];
 /** The replicas of `KEY`, both in ring order and in the order that client 1 prefers. */
-const [FIRST, SECOND, THIRD] = ['n2:1', 'n4:1', 'n3:1'];
+const FIRST = 'n2:1';
+const SECOND = 'n4:1';
+const THIRD = 'n3:1';
 const KEY = Array.from({ length: 999 }, (_, i) => `key${i}`).find(
   (key) => replicasOf(NODES, key).join() === [FIRST, SECOND, THIRD].join(),
 )!;

@@ -142,7 +142,8 @@ const properties = (onNode('properties.js') as Property[]).filter(isDescribed);
 
 /** A member is public if the type declarations of Node.js have it. */
 const declarations = dirname(require.resolve('@types/node/package.json'));
-const [declared, declaredOptions] = [new Set<string>(), new Set<string>()];
+const declared = new Set<string>();
+const declaredOptions = new Set<string>();
 function collectMembers(node: ts.Node): void {
   if (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) {
     const isOptions = /Opts|Options|Args|Init/.test(node.name!.text);

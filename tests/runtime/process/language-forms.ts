@@ -43,7 +43,8 @@ const ASYNC_BODIES = [
 
 /** Every place in which a generator can be defined. */
 function generators(prefix: string, bodies: readonly string[]): string {
-  const [keyword, star] = [`${prefix} function*`, `${prefix} *`];
+  const keyword = `${prefix} function*`;
+  const star = `${prefix} *`;
   const base = `class Base { tag = 'base'; ${star} items() { yield* [1, 2]; } static ${star} items() { yield 3; } }`;
   return `await drive(${bodies.map((body) => `${keyword} () { ${body} }`).join()});
     ${base}

@@ -107,7 +107,8 @@ export class TestMachine implements ProcessHost {
         if (delivery !== undefined) delivery();
         else if (this.wakeMs > untilMs) return;
         else {
-          [this.nowMs, this.wakeMs] = [this.wakeMs, Infinity];
+          this.nowMs = this.wakeMs;
+          this.wakeMs = Infinity;
           this.process.wake();
         }
       }
@@ -192,7 +193,8 @@ export function expectSameAsNode(
   exitCode = 0,
   binary = process.execPath,
 ): void {
-  const [entry, cwd] = [Object.keys(files)[0]!, writeFiles(files)];
+  const entry = Object.keys(files)[0]!;
+  const cwd = writeFiles(files);
   const real = spawnSync(binary, [entry], { cwd, env: { TZ: 'UTC' }, encoding: 'utf8' });
   expect(real).toMatchObject({ status: exitCode });
   const { output, end } = new TestMachine(compileProgram(entry, cwd)).run();

@@ -150,7 +150,8 @@ describe('protocol() without stated bounds', () => {
 test('no combination of generated faults exceeds small bounds', () => {
   const members = 'tolerates: undefined, maxClockStepTicks: 3, maxDiskDelayTicks: 2';
   const scenario = loadScenario(write('ledger', 'none', members));
-  const [skews, delays] = [new Set<number>(), new Set<number>()];
+  const skews = new Set<number>();
+  const delays = new Set<number>();
   for (let seed = 1; seed <= 100; seed++) {
     const { faults } = generateScenario(scenario, String(seed));
     const steps = faults.flatMap((step) =>

@@ -1,7 +1,9 @@
 // n1 grants a lease of one second to one node at a time. The holder gives it up 300 ms early, which
 // covers clock drift.
 //   wallClock  the holder times its lease on the wall clock, so a step back prolongs it
-const [LEASE_TICKS, MARGIN_TICKS, POLL_TICKS] = [1000, 300, 20];
+const LEASE_TICKS = 1000;
+const MARGIN_TICKS = 300;
+const POLL_TICKS = 20;
 
 module.exports = ({ fields: { counter } }) => ({
   name: 'lease',
@@ -12,7 +14,10 @@ module.exports = ({ fields: { counter } }) => ({
   messages: { acquire: { fields: { round: counter } }, grant: { fields: { round: counter } } },
   create(host, { bug }) {
     const now = () => (bug === 'wallClock' ? host.wallNow() : host.monotonicNow());
-    let [round, askedAt, grantedUntil, holds] = [0, 0, 0, false];
+    let round = 0;
+    let askedAt = 0;
+    let grantedUntil = 0;
+    let holds = false;
     function poll() {
       holds &&= now() < askedAt + LEASE_TICKS - MARGIN_TICKS;
       if (!holds) {

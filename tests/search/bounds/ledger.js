@@ -3,7 +3,8 @@
 /* global setTimeout */
 const { fields, membershipProtocol } = require('ringsim');
 
-const [TIMEOUT_TICKS, PAUSE_TICKS] = [500, 200];
+const TIMEOUT_TICKS = 500;
+const PAUSE_TICKS = 200;
 
 module.exports = membershipProtocol({
   name: 'ledger',

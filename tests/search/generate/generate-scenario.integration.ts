@@ -9,7 +9,8 @@ import { SAFE } from './safe-scenario';
 
 test('shipped scenarios with generated faults round-trip through YAML', () => {
   const all = [...SHIPPED_YAML.entries()];
-  const [pinned, others] = [all.filter(([i]) => i % 7 === 0), all.filter(([i]) => i % 7 !== 0)];
+  const pinned = all.filter(([i]) => i % 7 === 0);
+  const others = all.filter(([i]) => i % 7 !== 0);
   for (const [i, [, text]] of sweep(pinned, others)) {
     const seed = String(i);
     const whole = generateScenario(scenarioOf(text, seed), seed, { beyond: i % 2 === 0 });

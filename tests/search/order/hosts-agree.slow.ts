@@ -26,7 +26,10 @@ function expectAgreement(written: Scenario): void {
   const update = jest.spyOn(PropertyMonitor.prototype, 'update');
   update.mockImplementation(function (this: PropertyMonitor, address, node) {
     // The explorer repeats some runs.
-    if (this.run !== run) [run, states.length] = [this.run, 0];
+    if (this.run !== run) {
+      run = this.run;
+      states.length = 0;
+    }
     const { now, faults } = this.run;
     const state = JSON.stringify(node.inspect?.(), plain);
     if (state !== latest.get(node)) states.push(`${now} n${address} ${faults.length} ${state}`);

@@ -111,7 +111,8 @@ test("the program's own work counts toward the limit, equally in every attempt",
   const effortMax = 2_000_000;
   expect(shrunk(counter(2), effortMax).isMinimal).toBe(true);
   const busy = counter(2, 'for (let i = 0; i < 5e6; i++);');
-  const [first, second] = [shrunk(busy, effortMax), shrunk(busy, effortMax)];
+  const first = shrunk(busy, effortMax);
+  const second = shrunk(busy, effortMax);
   expect(first.isMinimal).toBe(false);
   expect(first.percents).toEqual(second.percents);
 });
@@ -131,7 +132,8 @@ test('a partly shrunk scenario needs only the faults without which a run has pas
 test('a signal ends the shrinking of a search with the scenario so far, after one run', async () => {
   const scenario = counter(2);
   const failure = failureIn(scenario, '1')!;
-  const [before, directory] = [workMeter.bootBytes, a.here.at('out')];
+  const before = workMeter.bootBytes;
+  const directory = a.here.at('out');
   failureIn(scenario, '1');
   const ofRun = workMeter.bootBytes - before;
   const failed = { scenario, seed: '1', written: scenario, failure };

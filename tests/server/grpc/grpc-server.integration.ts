@@ -84,10 +84,8 @@ test('rejects a request that is cut off anywhere within a field', async () => {
     const code = await statusOf(PUT, put.slice(0, length));
     expect([length, code]).toEqual([length, isWhole ? status.ABORTED : status.INTERNAL]);
   }
-  const [unknownField, keyAsNumber] = [
-    [0xf8, 1, 7],
-    [0x08, 0],
-  ];
+  const unknownField = [0xf8, 1, 7];
+  const keyAsNumber = [0x08, 0];
   expect(await statusOf(PUT, [...put, ...unknownField])).toBe(status.ABORTED);
   expect(await statusOf(PUT, keyAsNumber)).toBe(status.INTERNAL);
   expect(await statusOf(PUT, [0x0a, 1, 0xff])).toBe(status.INVALID_ARGUMENT);
@@ -131,7 +129,8 @@ test('a health watch needs no password, follows the node, and ends when the node
   await start();
   const watch = begin(open(), '/grpc.health.v1.Health/Watch', '').end(EMPTY_MESSAGE);
   const nextStatus = async () => ((await once(watch, 'data')) as [Buffer])[0].at(-1);
-  const [SERVING, NOT_SERVING] = [1, 2];
+  const SERVING = 1;
+  const NOT_SERVING = 2;
   expect(await nextStatus()).toBe(NOT_SERVING);
   isHealthy = true;
   expect(await nextStatus()).toBe(SERVING);
@@ -145,7 +144,9 @@ test('a health watch needs no password, follows the node, and ends when the node
 test('closes connections that do not authenticate or do not finish a request', async () => {
   jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
   await start();
-  const [idle, anonymous, stalled] = [open(), open(), open()];
+  const idle = open();
+  const anonymous = open();
+  const stalled = open();
   const haveClosed = Promise.all([anonymous, stalled].map(closed));
   await errorCode(idle, PUT);
   begin(stalled, PUT);

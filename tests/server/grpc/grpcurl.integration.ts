@@ -67,7 +67,9 @@ describe('a cluster of three', () => {
   beforeAll(async () => {
     const settings = readSettings('', Buffer.from('cluster: { replication: { timeout: 2s } }'));
     const start = (number: number) => GrpcNode.start(nodes, number, { secret: SECRET, settings });
-    [one, two, three] = [await start(1), await start(2), await start(3)];
+    one = await start(1);
+    two = await start(2);
+    three = await start(3);
     const isSettled = ({ running }: GrpcNode) =>
       running.status().ring!.owners.length === 3 &&
       running.status().members.length === 3 &&

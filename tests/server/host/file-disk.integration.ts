@@ -52,7 +52,8 @@ test('FileDisk matches SimulatedDisk on random operations', async () => {
     for (const each of FILES) {
       const part = i % 2 === 0 ? {} : { range: { offset, length: random.below(80) } };
       const read = { kind: 'readFile', file: each, ...part } as const;
-      const [one, other] = [await perform(read), simulated.perform(read)];
+      const one = await perform(read);
+      const other = simulated.perform(read);
       expect(one.ok && one.bytes && [one.size, ...one.bytes]).toEqual(
         other.ok && other.bytes && [other.size, ...other.bytes],
       );

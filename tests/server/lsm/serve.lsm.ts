@@ -222,7 +222,9 @@ test('scripts and transactions use keys from the table, and their recordings rep
 });
 
 test('in a mixed cluster, a node with a corrupt table rebuilds from its peers', async () => {
-  const [first, second, third] = [create('n1'), create('n2'), create('n3')];
+  const first = create('n1');
+  const second = create('n2');
+  const third = create('n3');
   const options = { storage: 'kind: lsm, snapshotEvery: 500', timeout: '5s', join: first };
   await first.start({ storage: 'kind: log', timeout: '5s' });
   await Promise.all([second.start(options), third.start(options)]);

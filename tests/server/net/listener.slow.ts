@@ -179,12 +179,10 @@ test('pending connections time out, and the oldest is closed at the limit', asyn
     const [socket] = (await accepted) as [Socket];
     return socket;
   };
-  const [known, first, second, third] = [
-    await accept(),
-    await accept(),
-    await accept(),
-    await accept(),
-  ];
+  const known = await accept();
+  const first = await accept();
+  const second = await accept();
+  const third = await accept();
   const pending = new PendingConnections(2, 3_600_000);
   for (const socket of [known, first]) pending.add(socket);
   pending.release(known);

@@ -13,7 +13,8 @@ export let peer: ServeProcess;
 export const others: ChildProcess[] = [];
 
 beforeEach(() => {
-  [node, peer] = [new ServeProcess('n1'), new ServeProcess('n2')];
+  node = new ServeProcess('n1');
+  peer = new ServeProcess('n2');
   execFileSync('mkfifo', [a.here.at('fifo')]);
 });
 afterEach(async () => {

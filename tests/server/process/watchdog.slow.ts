@@ -18,7 +18,8 @@ test('a node is killed if a write to its WAL hangs, but not if it is busy, suspe
   });`;
   const breakpoint = `process.on('SIGUSR2', () => require('fs').openSync(${quoted('fifo')}));`;
   const wrapper = ['env', 'NODE_OPTIONS=--inspect=127.0.0.1:0'];
-  const [suspended, debugged] = [new ServeProcess('n3'), new ServeProcess('n4')];
+  const suspended = new ServeProcess('n3');
+  const debugged = new ServeProcess('n4');
   try {
     await start({ nodeFlags: preload(code) });
     await start({ nodeFlags: preload(busy) }, peer);

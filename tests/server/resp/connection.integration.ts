@@ -290,7 +290,8 @@ test('close finishes requests in flight and disconnects every client', async () 
   const store = new BlockingStore();
   const server = new RespServer(store);
   const { port } = await server.listen(0, '127.0.0.1');
-  const [idle, busy] = [await openConnection(port), await openConnection(port)];
+  const idle = await openConnection(port);
+  const busy = await openConnection(port);
   busy.write('SET a 1\r\n');
   await store.arrived(1);
   const closed = server.close();

@@ -253,7 +253,8 @@ test('a targeted loss affects only the targeted message', () => {
     world.advance(50);
     return { heard, lost: world.net.counts.lost };
   };
-  const [with_, without] = [run(true), run(false)];
+  const with_ = run(true);
+  const without = run(false);
   expect(with_.lost).toBe(1);
   expect(with_.heard).toEqual(
     without.heard.filter(({ from, to, sent }) => from !== 1 || to !== 2 || sent !== 7),

@@ -274,7 +274,8 @@ describe('a targeted loss', () => {
     for (log.time = 3; log.time <= 5; log.time++) {
       for (let i = 0; i < 5 * NODES * NODES; i++) {
         const link = i % (NODES * NODES);
-        const [from, to] = [1 + (link % NODES), 1 + Math.floor(link / NODES)];
+        const from = 1 + (link % NODES);
+        const to = 1 + Math.floor(link / NODES);
         const content = `${from} ${to} ${log.time} ${Math.floor(i / (NODES * NODES))}`;
         all.push(content);
         net.send(from, to, parcel(10, TYPE, content));

@@ -17,7 +17,9 @@ describeInBrowser("the playground's actions in a browser", () => {
   /** Clicks an action, and checks its step, the command line's run of the text, and the link. */
   async function expectStep(name: string, step: string): Promise<string> {
     await rerun(() => action(name).click());
-    const [written, shown, said] = [await text(), await fingerprint(), await note()];
+    const written = await text();
+    const shown = await fingerprint();
+    const said = await note();
     expect((await tab.page.locator('.added').allTextContents()).join('')).toBe(step);
     a.here.write('x.yaml', written);
     expect((await runCli(a.here, 'run', 'x.yaml', '--no-logs')).fingerprint).toBe(shown);
@@ -86,7 +88,8 @@ describeInBrowser("the playground's actions in a browser", () => {
     await goTo(5000);
     await tab.page.getByLabel('Key to write or read').fill('a: "b"');
     await tab.page.getByLabel('Value to write').fill('<img src=x>\n# c');
-    const [key, value] = ['"a: \\"b\\""', '"<img src=x>\\n# c"'];
+    const key = '"a: \\"b\\""';
+    const value = '"<img src=x>\\n# c"';
     const put = `{ at: 5s, operation: put, key: ${key}, value: ${value}, coordinator: n2 }`;
     expect(await expectStep('Write', put)).toBe(`The write of ${key} through n2 succeeded.`);
     const read = (at: string, node: string) =>

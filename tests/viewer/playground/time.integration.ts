@@ -81,7 +81,8 @@ describeInBrowser("the playground's time in a browser", () => {
     await type('14.15');
     await page.evaluate('performance.now = () => 0');
     await button('Play').click();
-    const [from, to] = [await boxOf('[data-node=n3] .disc'), await boxOf('[data-node=n1] .disc')];
+    const from = await boxOf('[data-node=n3] .disc');
+    const to = await boxOf('[data-node=n1] .disc');
     await page.getByLabel('membership').uncheck();
     await page.evaluate('new Promise(requestAnimationFrame)');
     await page.mouse.click((from.x + to.x + to.width) / 2, (from.y + to.y + to.height) / 2);

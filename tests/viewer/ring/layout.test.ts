@@ -24,7 +24,8 @@ test.each([2, 3, 10, 30, 100])('keeps %i nodes apart and in the order of their t
     let sum = 0;
     for (let i = 0; i < count; i++) {
       const next = (i + 1) % count;
-      const [a, b] = [layout.points.get(i)!, layout.points.get(next)!];
+      const a = layout.points.get(i)!;
+      const b = layout.points.get(next)!;
       expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(2 * layout.nodeRadius);
       sum += (layout.angles.get(next)! - layout.angles.get(i)! + 2) % 1;
     }

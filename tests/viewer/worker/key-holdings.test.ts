@@ -49,7 +49,8 @@ test('shows an expired value as expired while nodes still store it', () => {
 
 test('replies are attributed to the key of their request', () => {
   const { key, keys, types, subtype, kinds, kind } = buildColumns(events);
-  const [reply, heartbeat] = [types.indexOf('replicaReply'), types.indexOf('gossip')];
+  const reply = types.indexOf('replicaReply');
+  const heartbeat = types.indexOf('gossip');
   const ofType = (type: number) => {
     const places = [...subtype.keys()].filter(
       (i) => subtype[i] === type && kinds[kind[i]!] === 'sent',

@@ -81,7 +81,10 @@ async function append({ id }) {
 async function sendHeartbeats() {
   for (;;) {
     const latest = await call('views', '/heartbeat', { name: SELF, readyIn }).catch(() => view);
-    if (latest.number > view.number) [view, cursor] = [latest, log.length];
+    if (latest.number > view.number) {
+      view = latest;
+      cursor = log.length;
+    }
     if (view.primary === SELF && readyIn !== view.number)
       replicate().catch((error) => console.log(error.message));
     await sleep(600);

@@ -49,7 +49,8 @@ module.exports = ({ fields: { counter, address, listOf } }) => ({
     prefix(_, { byAddress }) {
       const up = [...byAddress].filter(([n]) => n > 1).sort(([a], [b]) => a - b);
       for (let i = 1; i < up.length; i++) {
-        const [[a, x], [b, y]] = [up[i - 1], up[i]],
+        const [a, x] = up[i - 1],
+          [b, y] = up[i],
           k = y.history.length - 1;
         if (
           k >= 0 &&

@@ -44,7 +44,10 @@ module.exports = ({ fields: { counter, boolean, optional } }) => ({
 function directory(host, bug) {
   const queue = [];
   let sharers = [];
-  let [owner, grant, value, awaited] = [0, 0, 0, 0];
+  let owner = 0;
+  let grant = 0;
+  let value = 0;
+  let awaited = 0;
   function serve() {
     while (queue.length > 0 && awaited === 0) {
       const { from, exclusive, hasCopy } = queue[0];
@@ -66,8 +69,11 @@ function directory(host, bug) {
       else if (message.kind === 'revoked') {
         sharers = sharers.filter((each) => each !== from);
         awaited--;
-      } else if (from === owner && (message.grant === grant || bug === 'staleWriteBack'))
-        [owner, value, awaited] = [0, message.value, 0];
+      } else if (from === owner && (message.grant === grant || bug === 'staleWriteBack')) {
+        owner = 0;
+        value = message.value;
+        awaited = 0;
+      }
       serve();
     },
     inspect: () => ({ owner, sharers, value, queue }),
@@ -76,7 +82,10 @@ function directory(host, bug) {
 
 function cache(host, bug) {
   let state = 'invalid';
-  let [grant, value, revoked, recalled] = [0, 0, 0, 0];
+  let grant = 0;
+  let value = 0;
+  let revoked = 0;
+  let recalled = 0;
   const think = () => host.setTimer(50 + host.random.below(50), access);
   function access() {
     const writes = host.random.below(2) === 1;
@@ -96,11 +105,13 @@ function cache(host, bug) {
       if (message.kind === 'data') {
         think();
         if (message.grant <= revoked && bug !== 'lateData') return;
-        [grant, value] = [message.grant, message.value ?? value];
+        grant = message.grant;
+        value = message.value ?? value;
         state = message.exclusive ? 'modified' : 'shared';
         if (recalled === grant) evict();
       } else if (message.kind === 'revoke') {
-        [revoked, state] = [message.grant, 'invalid'];
+        revoked = message.grant;
+        state = 'invalid';
         host.send(1, { kind: 'revoked' });
       } else if (message.grant > grant) recalled = message.grant;
       else if (message.grant === grant) {

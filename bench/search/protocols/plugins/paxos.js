@@ -73,7 +73,8 @@ module.exports = ({ fields: { counter } }) => ({
       accept(from, m) {
         if (m.ballot < promised) return;
         if (bug !== 'acceptKeepsPromise') promised = m.ballot;
-        [voted, value] = [m.ballot, m.value];
+        voted = m.ballot;
+        value = m.value;
         save(() => host.send(from, { kind: 'accepted', ballot: m.ballot }));
       },
       accepted(from, { ballot }) {

@@ -58,7 +58,8 @@ module.exports = ({ fields: { counter, boolean } }) => ({
         announced = true;
         host.record({ kind: 'announced' });
       }
-      [token, black] = [undefined, false];
+      token = undefined;
+      black = false;
     }
     later();
     return {

@@ -70,7 +70,10 @@ module.exports = ({ fields: { counter, text, optional, struct, listOf } }) => {
         arm();
       }
       function changeView(v) {
-        [view, status, starts, votes] = [v, 'viewChange', new Set(), new Map()];
+        view = v;
+        status = 'viewChange';
+        starts = new Set();
+        votes = new Map();
         others({ kind: 'startViewChange', view });
         arm();
       }
@@ -90,7 +93,11 @@ module.exports = ({ fields: { counter, text, optional, struct, listOf } }) => {
         }
       }
       function adopt(m) {
-        [view, lastNormal, status, log, acks] = [m.view, m.view, 'normal', [...m.log], new Map()];
+        view = m.view;
+        lastNormal = m.view;
+        status = 'normal';
+        log = [...m.log];
+        acks = new Map();
         commitTo(m.commit);
         arm();
       }

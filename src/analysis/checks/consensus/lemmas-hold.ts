@@ -250,7 +250,8 @@ export class LemmasHold implements EventSink {
 
   private writeOf(key: KeyLemmas, version: Version): Write {
     return getOrCreate(this.writes, requestIdOf(version), () => {
-      const [began, predecessor] = [this.event.id, key.newestCompleted];
+      const began = this.event.id;
+      const predecessor = key.newestCompleted;
       return { key, version, began, predecessor, ancestors: [], attempts: [], applies: [] };
     });
   }

@@ -172,7 +172,8 @@ function findConflict(
   if (compareVersions(a.version, b.version) !== 0)
     return { code: 'appliedTwice', description: `${what} was applied as two separate writes` };
   if (!isUncontended || a.replaced === undefined || b.replaced === undefined) return undefined;
-  const [[before], [after]] = [a.replaced, b.replaced];
+  const [before] = a.replaced;
+  const [after] = b.replaced;
   if (before === after) return undefined;
   const list = (value: string | undefined) => `[${value === undefined ? '' : quoteValue(value)}]`;
   const description = `${what} reported replacing ${list(before)}, then ${list(after)}`;

@@ -79,7 +79,8 @@ export class Recovers implements EventSink {
     if (clients === undefined) return undecided('load to carry; add `clients` under `workload`');
     const end = Math.min(now, clients.lastTick + 1);
     const faults = faultTicksOf(run).filter((tick) => tick > clients.firstTick && tick < end);
-    const [first, last] = [faults[0], faults.at(-1)!];
+    const first = faults[0];
+    const last = faults.at(-1)!;
     if (first === undefined) return undecided('fault occurred while the clients ran');
 
     const { periodTicks, allowedTicks } = recoveryTimesOf(clients, tickMicros);
@@ -100,7 +101,8 @@ export class Recovers implements EventSink {
       );
     // Once a surge has ended, the clients no longer ask for the earlier rate.
     const rate = before.rate * Math.min(1, surgeAt(run, last) / surgeAt(run, first - 1));
-    let [examined, answered] = [0, 0];
+    let examined = 0;
+    let answered = 0;
     for (let from = deadline; from + periodTicks <= end; from += periodTicks) {
       const after = this.measure(run, from, from + periodTicks);
       examined += after.count;

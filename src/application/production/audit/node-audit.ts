@@ -44,7 +44,8 @@ export class NodeAudit implements Audit {
 
   requireEnd(ticks: number, name: string, identity: unknown, subject?: AuditSubject): void {
     const { round } = this;
-    const [now, nowOnNode] = [this.kernel.now, this.host.monotonicNow()];
+    const now = this.kernel.now;
+    const nowOnNode = this.host.monotonicNow();
     const byIdentity = this.sightings.get(name) ?? new Map<unknown, Sighting>();
     const seen = byIdentity.get(identity) ?? {
       since: now,

@@ -336,7 +336,8 @@ interface Verdict {
 function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
   const results = runs.map(({ result }) => result);
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
-  const [failed, unknown] = [countOf('fail'), countOf('unknown')];
+  const failed = countOf('fail');
+  const unknown = countOf('unknown');
   if (failed + unknown === 0) {
     const isExpected = runs.some(({ result }) => result !== undefined);
     const text = isExpected

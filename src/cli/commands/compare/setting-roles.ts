@@ -50,7 +50,8 @@ export function axisOf(setting: Setting): Axis {
     const ticks = values.map((text, i) => ({ text, at: (100 * (i + 0.5)) / values.length }));
     return { title: name, isContinuous: false, ticks };
   }
-  const [low, high] = [Math.min(...numbers), Math.max(...numbers)];
+  const low = Math.min(...numbers);
+  const high = Math.max(...numbers);
   const isLog = low > 0 && high >= LOG_RATIO * low && numbers.length > 2;
   const at = (isLog ? scaleLog : scaleLinear)([low, high], [0, 100]);
   const ticks = values.map((text, i) => ({ text, at: at(numbers[i]!) }));

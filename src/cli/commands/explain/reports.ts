@@ -119,7 +119,8 @@ async function explainPart(
   const { check } = original.verdict;
   const confirmed = reruns && (await judgeReduced(original, reruns));
   const reduced = confirmed && reruns.reduced;
-  const [request, judged] = [reduced?.request ?? whole, confirmed ?? original];
+  const request = reduced?.request ?? whole;
+  const judged = confirmed ?? original;
   const options = {
     finder: reruns?.finder,
     cure: reruns?.advice ?? [],

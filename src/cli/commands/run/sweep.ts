@@ -55,7 +55,9 @@ export async function sweep(
   }
   const runs = results.length;
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
-  const [passed, failed, unknown] = [countOf('pass'), countOf('fail'), countOf('unknown')];
+  const passed = countOf('pass');
+  const failed = countOf('fail');
+  const unknown = countOf('unknown');
   const all = isGraded ? 'earned full points' : 'met the expectations';
   if (!flags.json) for (const line of tally.lines(flags.quiet)) printLine(line);
   if (flags.json) {

@@ -196,7 +196,8 @@ function requireYamlScenario(words: readonly string[]): string {
  */
 function selectShard({ first, last }: SeedRange, shard: string): SeedRange {
   const [, number, of] = /^([0-9]{1,6})\/([0-9]{1,6})$/.exec(shard) ?? [];
-  const [k, n] = [Number(number), Number(of)];
+  const k = Number(number);
+  const n = Number(of);
   const count = last - first + 1;
   if (!(k >= 1 && k <= n && n <= count)) {
     throw new InputError(

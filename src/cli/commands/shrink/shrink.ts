@@ -171,7 +171,8 @@ async function shrinkAndReport(
   if (advice.length > 0) print(`${advice.join('\n')}\n\n`);
   for (const note of describeTimeouts(shrunk)) printProse(note);
   const end = signal.aborted ? 'Interrupted' : 'Done';
-  const [before, after] = [describeSize(scenario), describeSize(shrunk.scenario)];
+  const before = describeSize(scenario);
+  const after = describeSize(shrunk.scenario);
   const became = `${end}: ${before === after ? 'the scenario still has' : `reduced ${before} to`} ${after}.`;
   const needed = isOfPlugin ? ` ${describeNeeded(neededFaults(shrunk))}` : '';
   printProse(escapeControlCharacters(became + needed), `Rerun: ${again}`);

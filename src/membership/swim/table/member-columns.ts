@@ -53,7 +53,8 @@ export class MemberColumns implements Members {
   write(index: number, accuser: Address, words: Int32Array, at: number): number {
     const state = this.stateAt(index);
     if (state === UNKNOWN) return UNKNOWN;
-    const [member, incarnation] = [this.addressAt(index), this.incarnationAt(index)];
+    const member = this.addressAt(index);
+    const incarnation = this.incarnationAt(index);
     writeUpdate(words, at, { state, member, incarnation, accuser });
     return state;
   }

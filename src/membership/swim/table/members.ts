@@ -61,7 +61,8 @@ export function stateOf(members: Members, address: Address): number {
  * the member, because the table does not store it.
  */
 export function updateOf(members: Members, index: number, accuser: Address): Update {
-  const [state, member] = [members.stateAt(index), members.addressAt(index)];
+  const state = members.stateAt(index);
+  const member = members.addressAt(index);
   return { state, member, incarnation: members.incarnationAt(index), accuser };
 }
 

@@ -27,14 +27,21 @@ const PAGE_FACTS = PAGE_WORDS * BITS;
  * member.
  */
 const MEMBER_WORDS = 4;
-const [STATE, INCARNATION, FIRST_FACT, UNKNOWN_TO] = [0, 1, 2, 3] as const;
+const STATE = 0;
+const INCARNATION = 1;
+const FIRST_FACT = 2;
+const UNKNOWN_TO = 3;
 /**
  * The size in 32-bit words of a fact, which overrides a member's default state for some nodes. It
  * holds the member's index, state and incarnation, a link to the member's next fact, and the number
  * of nodes that it applies to.
  */
 const FACT_WORDS = 5;
-const [FACT_MEMBER, FACT_STATE, FACT_INCARNATION, NEXT, HOLDERS] = [0, 1, 2, 3, 4] as const;
+const FACT_MEMBER = 0;
+const FACT_STATE = 1;
+const FACT_INCARNATION = 2;
+const NEXT = 3;
+const HOLDERS = 4;
 
 export class SharedMembers implements MemberStore {
   /** The number of facts (overrides of a member's default state) that at least one node holds. */

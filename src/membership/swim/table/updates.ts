@@ -23,7 +23,10 @@ export interface Updates {
 
 /** The size of one membership update in 32-bit words. */
 export const UPDATE_WORDS = 4;
-export const [STATE, MEMBER, INCARNATION, ACCUSER] = [0, 1, 2, 3] as const;
+export const STATE = 0;
+export const MEMBER = 1;
+export const INCARNATION = 2;
+export const ACCUSER = 3;
 
 export const NO_UPDATES: Updates = { words: new Int32Array(0), start: 0, end: 0 };
 

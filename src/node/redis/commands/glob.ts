@@ -53,7 +53,8 @@ function matchSet(pattern: string, start: number, character: string): number | u
   let isIn = false;
   for (; at < pattern.length && pattern[at] !== ']'; at++) {
     if (pattern[at] === '\\' && at + 1 < pattern.length) at++;
-    let [first, last] = [pattern.charAt(at), pattern.charAt(at)];
+    let first = pattern.charAt(at);
+    let last = pattern.charAt(at);
     if (pattern[at + 1] === '-' && at + 2 < pattern.length) {
       last = pattern.charAt(at + 2);
       at += 2;

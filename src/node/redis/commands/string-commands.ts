@@ -75,7 +75,8 @@ function strlen({ args, store, respond }: DataCall): void {
 }
 
 function getRange({ args, store, respond }: DataCall): void {
-  const [start, end] = [parseInt64(args[2]!), parseInt64(args[3]!)];
+  const start = parseInt64(args[2]!);
+  const end = parseInt64(args[3]!);
   store.read(parseKey(args[1]!), (found) => {
     const value = found.previous;
     // As in Redis, an offset before the start of the value selects its first byte.

@@ -29,8 +29,10 @@ import {
 
 export type Steps<T = unknown> = Generator<DiskError, T, undefined>;
 
-const [S_IFDIR, S_IFREG] = [0o040000, 0o100000];
-const [X_OK, COPYFILE_EXCL] = [1, 1];
+const S_IFDIR = 0o040000;
+const S_IFREG = 0o100000;
+const X_OK = 1;
+const COPYFILE_EXCL = 1;
 const OUTPUTS = [undefined, stdout, stderr];
 
 const join = (...paths: string[]) =>
@@ -153,7 +155,8 @@ const encodeName = (name: string, { encoding }: Options) =>
   encoding === 'buffer' ? Buffer.from(name) : Buffer.from(name).toString(encoding ?? 'utf8');
 
 function* open(given: unknown, flag?: unknown, givenMode?: unknown): Steps<number> {
-  const [flags, mode] = [flagsOf(flag ?? 'r'), modeOf(givenMode ?? 0o666)];
+  const flags = flagsOf(flag ?? 'r');
+  const mode = modeOf(givenMode ?? 0o666);
   const [path, call] = yield* begin(canWrite(flags) ? 'write' : 'read', 'open', given);
   return fileCall(call, 'open', path, flags, mode);
 }
@@ -295,7 +298,8 @@ function* rm(path: unknown, { force, recursive }: Options = {}): Steps<void> {
 function* readdir(given: unknown, givenOptions?: unknown, syscall = 'scandir'): Steps<unknown[]> {
   const options = optionsOf(givenOptions);
   const [path, call] = yield* begin('read', syscall, given);
-  const [prefixes, found]: [string[], unknown[]] = [[''], []];
+  const prefixes: string[] = [''];
+  const found: unknown[] = [];
   for (const prefix of prefixes) {
     const parentPath = prefix ? join(path, prefix, '.') : path;
     for (const [name, isDirectory] of fileCall(call, 'scandir', parentPath)) {

@@ -231,7 +231,8 @@ function exchange(
       onError(named(`${phase}Timeout`, `${phase.toUpperCase()}_TIMEOUT`, `${phase} Timeout Error`));
     });
     request.on('response', (message: IncomingMessage) => {
-      const [status, statusText] = [message.statusCode!, message.statusMessage!];
+      const status = message.statusCode!;
+      const statusText = message.statusMessage!;
       const hasBody = method !== 'HEAD' && !NO_BODY_STATUSES.includes(status);
       const decoders = decodersOf(hasBody ? message.headers['content-encoding'] : '');
       // Reading ahead frees the connection even if the program ignores a short body.

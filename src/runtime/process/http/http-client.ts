@@ -87,7 +87,8 @@ export class ClientRequest extends OutgoingMessage {
       throw failure('ERR_UNESCAPED_CHARACTERS', message, TypeError);
     }
     validateHeaderName(method, 'Method');
-    [this.method, this.path] = [method.toUpperCase(), path];
+    this.method = method.toUpperCase();
+    this.path = path;
     const host = (this.host = options.hostname ?? options.host ?? 'localhost');
     this.#endCall = simulator.onRequest?.(host, labelOf(this.method, path), currentSite());
     const defaultPort = options.defaultPort ?? this.agent?.defaultPort ?? 80;
@@ -125,7 +126,8 @@ export class ClientRequest extends OutgoingMessage {
   _implicitHeader(): void {
     for (const each of [this, this.#options]) rejectOptions('http', each, UNSUPPORTED_OPTIONS);
     const defaults: Pairs = [['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']];
-    const [line, label] = [`${this.method} ${this.path} HTTP/1.1`, labelOf(this.method, this.path)];
+    const line = `${this.method} ${this.path} HTTP/1.1`;
+    const label = labelOf(this.method, this.path);
     if (this.#options.setDefaultHeaders === false) this._storeHead(line, label, [], false);
     else this._storeHead(line, label, defaults, !USUALLY_WITHOUT_BODY.test(this.method));
   }
@@ -195,7 +197,8 @@ export class ClientRequest extends OutgoingMessage {
       } else if (!this.writableFinished) this.once('finish', onEnd);
       else {
         release();
-        [this.destroyed, this.res!.socket] = [true, null];
+        this.destroyed = true;
+        this.res!.socket = null;
         nextTick(() => {
           this._emitClose();
           socket.emit('free');
@@ -228,7 +231,8 @@ export class ClientRequest extends OutgoingMessage {
       onUpgrade: (response, rest) => {
         release();
         this.#settle();
-        [this.res, socket._httpMessage] = [response, null];
+        this.res = response;
+        socket._httpMessage = null;
         socket.emit('agentRemove');
         const event = this.method === 'CONNECT' ? 'connect' : 'upgrade';
         if (!this.emit(event, response, socket, rest)) socket.destroy();

@@ -248,7 +248,8 @@ export abstract class OutgoingMessage extends Stream {
   }
 
   write(chunk: unknown, ...rest: unknown[]): boolean {
-    const [body, done] = [bodyOf(chunk, rest[0]), callbackOf(rest)];
+    const body = bodyOf(chunk, rest[0]);
+    const done = callbackOf(rest);
     if (this.finished || this.destroyed) return this.#rejectWrite(done);
     if (this._header === null) this._implicitHeader();
     if (!this._hasBody) {
@@ -280,14 +281,16 @@ export abstract class OutgoingMessage extends Stream {
     const last = this.chunkedEncoding ? `0\r\n${linesOf(this.#trailers)}` : '';
     if (this._headerSent && !hasChunk && !last && this.writableLength === 0) nextTick(finish);
     else this.#enqueue(this._hasBody ? body : latin1(''), finish, last);
-    [this.finished, this.writableCorked] = [true, 0];
+    this.finished = true;
+    this.writableCorked = 0;
     this._flush();
     return this;
   }
 
   destroy(error?: Error): this {
     if (this.destroyed) return this;
-    [this.destroyed, this.errored] = [true, error];
+    this.destroyed = true;
+    this.errored = error;
     this._withSocket((socket) => socket.destroy(error));
     return this;
   }
@@ -319,8 +322,10 @@ export abstract class OutgoingMessage extends Stream {
     let before = this._headerSent ? '' : (this._header ?? '');
     this._headerSent = true;
     if (this.socket?.destroyed) return;
-    if (this.chunkedEncoding && body.length > 0)
-      [before, after] = [`${before}${body.length.toString(16)}\r\n`, `\r\n${after}`];
+    if (this.chunkedEncoding && body.length > 0) {
+      before = `${before}${body.length.toString(16)}\r\n`;
+      after = `\r\n${after}`;
+    }
     this.outputSize += before.length + body.length + after.length;
     this.#output.push({ bytes: [latin1(before), body, latin1(after)], body, done });
   }
@@ -329,8 +334,10 @@ export abstract class OutgoingMessage extends Stream {
     const { socket } = this;
     if (!socket || this.writableCorked > 0 || this.#output.length === 0) return;
     if (socket.writableEnded) return;
-    const [output, name] = [this.#output.splice(0), this.#label];
-    [this.outputSize, this.#label] = [0, undefined];
+    const output = this.#output.splice(0);
+    const name = this.#label;
+    this.outputSize = 0;
+    this.#label = undefined;
     if (name)
       labelNextWrite(socket, {
         name,

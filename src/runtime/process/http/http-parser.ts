@@ -168,8 +168,10 @@ export class Parser {
   }
 
   #onHead(): void {
-    const [start, isRequest] = [this.#start, this.kind === 'request'];
-    const [connection, coding] = [this.#field('connection'), this.#field('transfer-encoding')];
+    const start = this.#start;
+    const isRequest = this.kind === 'request';
+    const connection = this.#field('connection');
+    const coding = this.#field('transfer-encoding');
     const isEmpty = !isRequest && /^(1..|204|304)/.test(start[1]!);
     const isChunked = /(^|,) *chunked$/i.test(coding);
     const length = Number(this.#field('content-length') || (isRequest ? 0 : Infinity));
@@ -177,7 +179,8 @@ export class Parser {
     this.#keepsAlive = start.includes('HTTP/1.1')
       ? !/\bclose\b/i.test(connection)
       : /\bkeep-alive\b/i.test(connection);
-    [this.#remaining, this.#headBytes] = [length, 0];
+    this.#remaining = length;
+    this.#headBytes = 0;
     const next = this.sink.onHead({
       start,
       rawHeaders: this.#fields.splice(0),

@@ -200,10 +200,8 @@ export class Server extends NetServer {
       );
       if (startMs === undefined || limits.length === 0) return;
       // Node.js notices an expired limit only at its next periodic check.
-      const [dueMs, periodMs] = [
-        startMs + Math.min(...limits),
-        this.connectionsCheckingInterval || 1,
-      ];
+      const dueMs = startMs + Math.min(...limits);
+      const periodMs = this.connectionsCheckingInterval || 1;
       const checkMs = dueMs + periodMs - ((dueMs - this.#listeningSinceMs) % periodMs);
       deadline = timerFunctions.setTimeout(expire, checkMs - monotonicMs()).unref();
     };

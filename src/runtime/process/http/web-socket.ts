@@ -20,7 +20,8 @@ Object.assign(require('url') as object, { URL });
 const WsClient = asPackage(() => require('ws') as typeof Client);
 
 const STATES = { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 };
-const [NORMAL_CLOSURE, ABNORMAL_CLOSURE] = [1000, 1006];
+const NORMAL_CLOSURE = 1000;
+const ABNORMAL_CLOSURE = 1006;
 const REASON_BYTES_MAX = 123;
 
 type Protocols = string | string[];

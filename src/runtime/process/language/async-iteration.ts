@@ -119,7 +119,8 @@ class AsyncGenerator extends AsyncIterator {
     const { method, value } = this.#requests[0]!;
     if (method !== 'return') this.#send(method, value);
     else {
-      const [close, fail] = [this.#send.bind(this, method), this.#send.bind(this, 'throw')];
+      const close = this.#send.bind(this, method);
+      const fail = this.#send.bind(this, 'throw');
       VirtualPromise.resolve(value).then(close, fail);
     }
   }

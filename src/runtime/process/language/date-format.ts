@@ -19,7 +19,8 @@ function partsOf(date: Date, options: Options): { type: string; value: string }[
     parts.push({ type, value: style === '2-digit' ? `0${value}`.slice(-2) : String(value) });
   };
   const { hour, hour12, hourCycle = 'h12', fractionalSecondDigits: digits, timeZoneName } = options;
-  const [year, hours] = [date.getUTCFullYear(), date.getUTCHours()];
+  const year = date.getUTCFullYear();
+  const hours = date.getUTCHours();
   add('', 'weekday', date.toUTCString().slice(0, 3));
   add(', ', 'month', date.getUTCMonth() + 1);
   add('/', 'day', date.getUTCDate());

@@ -28,8 +28,11 @@ function add(a: Wide, b: Wide): Wide {
 
 function multiply(a: Wide, b: Wide): Wide {
   const upperHalf = (x: number) => x * SPLITTER - (x * SPLITTER - x);
-  const [product, a1, b1] = [a[0] * b[0], upperHalf(a[0]), upperHalf(b[0])];
-  const [a2, b2] = [a[0] - a1, b[0] - b1];
+  const product = a[0] * b[0];
+  const a1 = upperHalf(a[0]);
+  const b1 = upperHalf(b[0]);
+  const a2 = a[0] - a1;
+  const b2 = b[0] - b1;
   const error = a1 * b1 - product + a1 * b2 + a2 * b1 + a2 * b2;
   return add([product, 0], [error + a[0] * b[1] + a[1] * b[0], 0]);
 }

@@ -95,7 +95,8 @@ export function reserveNewerBuiltIns(): void {
     const global = Reflect.get(globalThis, type) as { prototype: object };
     const polyfills = () => coreJs().polyfills[prototype ? `${type}Prototype` : type];
     for (const member of newer!.split(' ')) {
-      const [key, name] = [keyOf(member), `${path}.${member}`];
+      const key = keyOf(member);
+      const name = `${path}.${member}`;
       if (key === undefined) continue;
       // The engine's `fromAsync` returns a native promise.
       realm.engineGaps.reserve(

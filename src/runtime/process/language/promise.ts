@@ -176,7 +176,10 @@ export class VirtualPromise {
   static withResolvers(): { promise: VirtualPromise; resolve: Settle; reject: Settle } {
     let resolve!: Settle, reject!: Settle;
     const promise = new this(
-      watchPromise((first, second) => ([resolve, reject] = [first, second])),
+      watchPromise((first, second) => {
+        resolve = first;
+        reject = second;
+      }),
     );
     return { promise, resolve, reject };
   }

@@ -20,7 +20,8 @@ function insertionSort(items: unknown[], overtakes: Overtakes): unknown[] {
   while (run < items.length && overtakes(items[run], items[run - 1]) === isDescending) run++;
   const sorted = isDescending ? items.slice(0, run).reverse() : items.slice(0, run);
   for (const item of items.slice(run)) {
-    let [low, high] = [0, sorted.length];
+    let low = 0;
+    let high = sorted.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (overtakes(item, sorted[middle])) high = middle;
@@ -35,7 +36,8 @@ function mergeSort(items: unknown[], overtakes: Overtakes, lengthMin: number): u
   if (items.length < lengthMin) return insertionSort(items, overtakes);
   const left = mergeSort(items.slice(0, items.length >> 1), overtakes, lengthMin);
   const right = mergeSort(items.slice(items.length >> 1), overtakes, lengthMin);
-  let [l, r] = [0, 0];
+  let l = 0;
+  let r = 0;
   return items.map(() =>
     l === left.length || (r < right.length && overtakes(right[r], left[l]))
       ? right[r++]

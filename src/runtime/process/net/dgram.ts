@@ -83,7 +83,8 @@ class Socket extends EventEmitter {
     super();
     const options = (typeof type === 'object' && type !== null ? type : { type }) as Options;
     const { signal, recvBufferSize: recv, sendBufferSize: send } = options;
-    [this.type, this.#lookup] = [options.type, options.lookup ?? lookup];
+    this.type = options.type;
+    this.#lookup = options.lookup ?? lookup;
     if (this.type !== 'udp4' && this.type !== 'udp6')
       throw failure(
         'ERR_SOCKET_BAD_TYPE',
@@ -128,7 +129,8 @@ class Socket extends EventEmitter {
         return;
       }
       this.#bound = bound;
-      [this.#local, this.#waiting] = [{ address, port: this.#bound.port }, undefined];
+      this.#local = { address, port: this.#bound.port };
+      this.#waiting = undefined;
       keepAlive(this, this.#hasRef);
       this.emit('listening');
       for (const call of waiting) call();
@@ -188,10 +190,8 @@ class Socket extends EventEmitter {
     if (bytes.length > BYTES_MAX) return 'EMSGSIZE';
     if (this.#bound!.isBroadcast(ip) && !broadcast) return 'EACCES';
     const kind = host.kindOfDatagram?.(bytes) ?? UNNAMED_DATAGRAM;
-    const [to, multicast] = [
-      { address: ip, port },
-      { own: loopback, others: multicastTtl > 0 },
-    ];
+    const to = { address: ip, port };
+    const multicast = { own: loopback, others: multicastTtl > 0 };
     const isSent = callHost(() => this.#bound!.send(kind, bytes.toString('latin1'), to, multicast));
     if (this.#peer && !isSent)
       timerFunctions.setImmediate(

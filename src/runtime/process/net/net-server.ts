@@ -34,7 +34,10 @@ export class Server extends EventEmitter {
 
   constructor(options?: Options | Listener | null, listener?: Listener) {
     super();
-    if (typeof options === 'function') [options, listener] = [{}, options];
+    if (typeof options === 'function') {
+      listener = options;
+      options = {};
+    }
     rejectOptions('net', options, ['blockList']);
     this.#options = options ?? {};
     this.allowHalfOpen = this.#options.allowHalfOpen ?? false;

@@ -172,12 +172,14 @@ export class Socket extends Duplex {
       throw failure('ERR_MISSING_ARGS', message, TypeError);
     }
     // eslint-disable-next-line @typescript-eslint/prefer-nullish-coalescing -- so does Node.js
-    const [name, port] = [target.host || 'localhost', portOf(target.port)];
+    const name = target.host || 'localhost';
+    const port = portOf(target.port);
     if (this.#connection !== undefined) refuse('net.Socket.connect needs an unused socket');
     (this as unknown as Internals)._undestroy();
     const listener = args.at(-1);
     if (typeof listener === 'function') this.once('connect', listener as () => void);
-    [this.#scope, this.#knownPeer] = [newScope(), undefined];
+    this.#scope = newScope();
+    this.#knownPeer = undefined;
     this.#bytesRead = this.#bytesSent = 0;
     const events = this.#events(execution.site, { address: name, port });
     this.#connection = systemCall((machine) => machine.connect(name, port, events));
@@ -348,7 +350,8 @@ export class Socket extends Duplex {
   }
 
   override _destroy(error: Error | null, done: Done): void {
-    const [connection, write] = [this.#connection, this.#pendingWrite];
+    const connection = this.#connection;
+    const write = this.#pendingWrite;
     this.connecting = this.#isReading = false;
     this.#idleTimer?.close();
     callHost(() => connection?.close(!this.writableFinished));

@@ -36,7 +36,9 @@ class LineReader extends EventEmitter {
     const options = 'input' in first ? first : { input: first, output: second };
     const { input, output, prompt = '> ', crlfDelay = 0, signal } = options;
     rejectOptions('readline', options, ['terminal']);
-    [this.input, this.output, this.#prompt] = [input, output, prompt];
+    this.input = input;
+    this.output = output;
+    this.#prompt = prompt;
     const decoder = new StringDecoder();
     let partial = '';
     /** Until this time, a line feed belongs to the carriage return that ended the last chunk. */

@@ -146,7 +146,8 @@ function writableToWeb(stream: Writable): WebWritable {
 
 /** Returns the methods of a stream that reads from or writes to web streams. */
 function methodsFor({ readable, writable }: { readable?: WebReadable; writable?: WebWritable }) {
-  const [reader, writer] = [readable?.getReader(), writable?.getWriter()];
+  const reader = readable?.getReader();
+  const writer = writable?.getWriter();
   const report = (work: Promise<unknown>, done: Done) =>
     void work.then(() => {
       done();

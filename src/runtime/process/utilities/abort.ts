@@ -50,7 +50,9 @@ export class Event {
     init?: EventInit | null,
   ) {
     const { bubbles = false, cancelable = false, composed = false } = init ?? {};
-    [this.bubbles, this.cancelable, this.composed] = [bubbles, cancelable, composed];
+    this.bubbles = bubbles;
+    this.cancelable = cancelable;
+    this.composed = composed;
   }
 
   preventDefault(): void {

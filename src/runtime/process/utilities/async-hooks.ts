@@ -32,7 +32,8 @@ export class AsyncLocalStorage {
   #name: string;
 
   constructor({ defaultValue, name = '' }: { defaultValue?: unknown; name?: string } = {}) {
-    [this.#defaultValue, this.#name] = [defaultValue, name];
+    this.#defaultValue = defaultValue;
+    this.#name = name;
   }
 
   get name(): string {

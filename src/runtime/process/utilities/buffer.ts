@@ -78,7 +78,8 @@ export function completeBuffer(): void {
     };
   }
   prototype['write'] = withBase64Url(prototype['write']!);
-  const [isEncoding, toString] = [statics['isEncoding']!, Reflect.get(prototype, 'toString')];
+  const isEncoding = statics['isEncoding']!;
+  const toString = Reflect.get(prototype, 'toString');
   statics['isEncoding'] = function (name) {
     return name === 'base64url' || isEncoding.call(this, name);
   };

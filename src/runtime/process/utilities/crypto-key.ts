@@ -76,7 +76,8 @@ export function algorithmOf(given: Given, known: object = USAGES): Algorithm {
 export const hashOf = ({ hash }: Algorithm) => algorithmOf(hash!, BLOCK_BITS).name;
 
 export function newKey(secret: Buffer, ...[given, extractable, listed]: KeySettings): CryptoKey {
-  const [algorithm, usages] = [algorithmOf(given), [...new Set(listed)]];
+  const algorithm = algorithmOf(given);
+  const usages = [...new Set(listed)];
   const { name, length = secret.length * 8 } = algorithm;
   if (usages.length === 0 || !usages.every((usage) => USAGES[name]!.includes(usage)))
     throw new DOMException(`Unsupported key usage for a ${name} key`, 'SyntaxError');

@@ -152,7 +152,8 @@ export const nodeCrypto: Record<string, unknown> = {
   createPrivateKey: keyParser('createPrivateKey'),
   createPublicKey: keyParser('createPublicKey'),
   timingSafeEqual(a: unknown, b: unknown): boolean {
-    const [first, second] = [bytesOf(a, 'buf1'), bytesOf(b, 'buf2')];
+    const first = bytesOf(a, 'buf1');
+    const second = bytesOf(b, 'buf2');
     if (first.length === second.length) return Buffer.compare(first, second) === 0;
     const message = 'Input buffers must have the same byte length';
     throw failure('ERR_CRYPTO_TIMING_SAFE_EQUAL_LENGTH', message, RangeError);

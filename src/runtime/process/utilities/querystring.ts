@@ -18,7 +18,8 @@ export function parse(
   const pairs = typeof text === 'string' ? text.split(separator ?? '&', maxKeys || undefined) : [];
   for (const pair of pairs.filter(Boolean)) {
     const [first, ...rest] = pair.replaceAll('+', ' ').split(equals ?? '=');
-    const [key, value] = [decode(first!), decode(rest.join(equals ?? '='))];
+    const key = decode(first!);
+    const value = decode(rest.join(equals ?? '='));
     query[key] = key in query ? [query[key]!, value].flat() : value;
   }
   return query;

@@ -21,7 +21,8 @@ export function random(): number {
 function fill<T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, size?: number): T {
   const all = bytesOf(target, 'buf');
   const unit = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1;
-  const [start, end] = [offset * unit, size === undefined ? all.length : (offset + size) * unit];
+  const start = offset * unit;
+  const end = size === undefined ? all.length : (offset + size) * unit;
   if (!(start >= 0 && start <= end && end <= all.length)) throw outOfRange('size + offset');
   callHost(() => {
     for (let index = start; index < end; index++) all[index] = host.random() * 256;

@@ -20,7 +20,8 @@ const ALIASES: Record<string, string> = {
   swapcolors: 'inverse',
   doubleUnderline: 'doubleunderline',
 };
-const [NORMAL_INTENSITY, DEFAULT_COLOR] = [22, 39];
+const NORMAL_INTENSITY = 22;
+const DEFAULT_COLOR = 39;
 
 function codesOf(format: string): Codes {
   const [, ...digits] = /^#(.)(.)(.)$/.exec(format) ?? /^#(..)(..)(..)$/.exec(format) ?? [];
@@ -37,7 +38,8 @@ function codesOf(format: string): Codes {
 }
 
 function resumeAfterNested(text: string, codes: Codes): string {
-  const [open, close] = [`\x1b[${codes[0]}m`, `\x1b[${codes[1]}m`];
+  const open = `\x1b[${codes[0]}m`;
+  const close = `\x1b[${codes[1]}m`;
   // Bold and dim add up, so the nested style must end first.
   const resume = codes[1] === NORMAL_INTENSITY ? close + open : open;
   const isLast = (index: number) => index + close.length === text.length;

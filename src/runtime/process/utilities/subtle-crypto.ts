@@ -33,7 +33,8 @@ function mac(given: Given, key: CryptoKey, data: unknown, usage: string): Buffer
 }
 
 function derive(algorithm: Algorithm, key: CryptoKey, bits: number | null, usage: string): Buffer {
-  const [secret, hash] = [secretOf(key, algorithm, usage), hashOf(algorithm)];
+  const secret = secretOf(key, algorithm, usage);
+  const hash = hashOf(algorithm);
   const { salt, info, iterations } = algorithm;
   const isHkdf = key.algorithm.name === 'HKDF';
   if (bits === null || bits % 8 !== 0 || (!isHkdf && iterations === 0))

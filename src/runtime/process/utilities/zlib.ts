@@ -16,7 +16,11 @@ type Options = Partial<
 > &
   Partial<Record<'flush' | 'finishFlush', Flush>>;
 
-const [Z_NO_FLUSH, Z_FULL_FLUSH, Z_FINISH, Z_DEFLATED, Z_BUF_ERROR] = [0, 3, 4, 8, -5] as const;
+const Z_NO_FLUSH = 0;
+const Z_FULL_FLUSH = 3;
+const Z_FINISH = 4;
+const Z_DEFLATED = 8;
+const Z_BUF_ERROR = -5;
 const Z_STREAM_END = 1;
 const GZIP_MAGIC = 0x1f;
 const CRC32_POLYNOMIAL = 0xedb88320;

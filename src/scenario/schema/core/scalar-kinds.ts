@@ -366,7 +366,8 @@ export function onOff(description: string, about: KeyOptions = {}): ValueKind<'o
 }
 
 function readAddress(found: Leaf): Located<Address> | undefined {
-  const [value, { path }] = [parseAddress(found()), found];
+  const value = parseAddress(found());
+  const { path } = found;
   if (value !== undefined) return { path, value };
   return found.mayNameHost && { path, value: NaN, hostName: found() };
 }

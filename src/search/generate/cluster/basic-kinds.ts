@@ -387,6 +387,7 @@ function triggeredStep(
 ): FaultStep {
   const kinds = storeEvents.length > 0 ? [...storeEvents, 'invoked'] : TRIGGER_EVENTS;
   const when: EventPattern = { kind: oneOf(draw, kinds), node };
-  const [after, times] = [logUniform(draw, 1, 20), draw.integer(1, 3)];
+  const after = logUniform(draw, 1, 20);
+  const times = draw.integer(1, 3);
   return { id, when, first: since, last: at, after, times, ...action };
 }

@@ -62,7 +62,8 @@ export function withOverlapKeys(
   for (let i = 1; i <= KEYS && waves.length > 1; i++) {
     const key = `s${i}`;
     if (taken.has(key)) continue;
-    const [at, later] = [during(waves[0]!), during(oneOf(draw, waves.slice(1)))];
+    const at = during(waves[0]!);
+    const later = during(oneOf(draw, waves.slice(1)));
     const coordinator = oneOf(draw, startingNodes(cluster));
     const put: OperationStep = { id: key, at, operation: 'put', key, value: key, coordinator };
     const fate = oneOf(draw, ['expires', 'expires', 'expires', 'deleted', 'stays'] as const);

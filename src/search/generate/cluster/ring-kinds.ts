@@ -89,7 +89,8 @@ export const RING_KINDS: FaultKinds = {
 
 function removal(draw: Stream, { id, at, ticks }: Span, { nodes }: FaultTargets): FaultStep[] {
   const owner = oneOf(draw, nodes);
-  const [first, second] = [oneOf(draw, nodes), oneOf(draw, nodes)];
+  const first = oneOf(draw, nodes);
+  const second = oneOf(draw, nodes);
   return [
     { id, at, removeOwner: owner, by: first },
     { id: `${id} ends`, at: at + ticks, addOwner: owner, by: second },

@@ -31,7 +31,8 @@ function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBo
     );
     return { call: 'any' as const, nodes: [oneOf(draw, targets.nodes)], distinct: true, skip };
   }
-  const [call, { line, via }] = [chosen.example.name, chosen];
+  const call = chosen.example.name;
+  const { line, via } = chosen;
   const skip = draw.integer(0, SKIPPED_MAX.someCalls);
   return { call, ...omitUndefined({ line, via }), nodes: [oneOf(draw, callers)], skip };
 }

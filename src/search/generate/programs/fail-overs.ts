@@ -119,7 +119,8 @@ function addOutage(context: Context, target: Target, at: number): number {
   const { plan, draw, replicas, timed, targets } = context;
   if (at >= plan.probe.ticks) return 0;
   const kinds = timed.filter(({ usesTarget }) => usesTarget);
-  const [{ name, steps }, ticks] = [oneOf(draw, kinds), outageTicks(context, at)];
+  const { name, steps } = oneOf(draw, kinds);
+  const ticks = outageTicks(context, at);
   const fault = { victim: replicas[0]!, target, ticks, shortTicks: ticks };
   plan.addTimed(name, at, steps(draw, fault, targets));
   return ticks;

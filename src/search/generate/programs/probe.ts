@@ -125,7 +125,8 @@ function probe(
   const application = createApplication(scenario, PROBE_SEED, [
     { kinds: ['appFaults', 'appCalled'], on },
   ]);
-  const [apps, { kernel }] = [application.apps!, application];
+  const apps = application.apps!;
+  const { kernel } = application;
   const timeouts = new Timeouts(openTicks, isOpen);
   const onCall = (call: SystemCall) => {
     if (!isOpen()) return;

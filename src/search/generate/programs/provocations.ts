@@ -34,12 +34,14 @@ export function provocationsOf(
   const victims = targets.servers.filter(
     (server, i, all) => all.findIndex((each) => appOf.get(each) === appOf.get(server)) === i,
   );
-  const [at, middle] = [Math.floor(SHARES.start * probe.ticks), probe.ticks >> 1];
+  const at = Math.floor(SHARES.start * probe.ticks);
+  const middle = probe.ticks >> 1;
   const lengthOf = (share: number, start = at) => {
     const lengths = new Lengths(scenario, probe);
     return lengths.long(share * lengths.span, start);
   };
-  const [outage, errors] = [lengthOf(SHARES.outage), lengthOf(SHARES.errors, probe.ticks - middle)];
+  const outage = lengthOf(SHARES.outage);
+  const errors = lengthOf(SHARES.errors, probe.ticks - middle);
   return victims.flatMap((victim: Address) => {
     const apps = [victim];
     const target = busiestOf(copiesOf(scenario, victim));

@@ -105,7 +105,8 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     name: 'slow-disk',
     on: 'writers',
     steps(draw, { ticks, shortTicks }, { writers }) {
-      const [disk, key] = [someNodes(draw, writers), oneOf(draw, ['slowTicks', 'slowSyncTicks'])];
+      const disk = someNodes(draw, writers);
+      const key = oneOf(draw, ['slowTicks', 'slowSyncTicks']);
       return [
         { disk, [key]: logUniform(draw, 1, shortTicks) },
         { after: ticks, disk, [key]: 0 },

@@ -78,7 +78,8 @@ describe.each(ENDS)('an operation with outcome %s and reason %j', (outcome, reas
 
 test('a client operation is unanswered if it times out or is rejected on a retry', () => {
   const story = new AvailabilityStory();
-  const [silent, refused] = [story.begins(1), story.begins(1)];
+  const silent = story.begins(1);
+  const refused = story.begins(1);
   story.answers(silent, 'unknown');
   story.completes(refused, 'fail', 'no such key').answers(refused, 'unknown', 'no such key');
   expect(story.reason).toBe('0 of 2 operations were answered');
@@ -86,7 +87,9 @@ test('a client operation is unanswered if it times out or is rejected on a retry
 
 test('a coordinator crash ends scripted operations unanswered, but not client operations', () => {
   const story = new AvailabilityStory();
-  const [, , clients] = [story.begins(0, 1), story.begins(0, 2), story.begins(5, 1)];
+  story.begins(0, 1);
+  story.begins(0, 2);
+  const clients = story.begins(5, 1);
   story.tell('crashed', 1);
   expect(story.reason).toBe('0 of 1 operations were answered');
   story.completes(clients, 'ok', '').answers(clients, 'ok');

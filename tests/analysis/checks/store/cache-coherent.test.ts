@@ -5,7 +5,10 @@ import { type EventSink, type EventName, createView } from '../../../../src/host
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { problemsIn, scenarioOf } from '../../../support/yaml-files';
 
-const [TTL, INVALIDATE, VALIDATE, WRITER] = [1, 2, 3, 4];
+const TTL = 1;
+const INVALIDATE = 2;
+const VALIDATE = 3;
+const WRITER = 4;
 const FILE = `duration: 60s
 cluster: { nodes: 3, preset: production }
 workload: { clients: 4, libraryClients: 3, thinkTime: 1s, cache: { policy: mixed, ttl: 5s } }`;

@@ -55,10 +55,8 @@ test('does not compare replaced values if an attempt omits them', () => {
 test('does not compare replaced values if another write is in flight or unacknowledged', () => {
   for (const outcome of ['ok', 'unknown'] as const) {
     const trace = story();
-    const [put, other] = [
-      trace.createRequest(1, 'put', 'k', 'v'),
-      trace.createRequest(2, 'put', 'k', 'w'),
-    ];
+    const put = trace.createRequest(1, 'put', 'k', 'v');
+    const other = trace.createRequest(2, 'put', 'k', 'w');
     trace.asks(other);
     if (outcome === 'unknown') trace.answers(other, { outcome });
     trace.asks(put).completes(1, put, { version: 3, replaced: ['a'] });
@@ -85,7 +83,8 @@ test('retains only the last 10,000 answered requests', () => {
     trace.asks(write).completes(1, write, { version: 3 }).answers(write);
     return write;
   };
-  const [evicted, oldest] = [put(), put()];
+  const evicted = put();
+  const oldest = put();
   for (let i = 0; i < 9999; i++) put();
   expect(verdictOf(trace.completes(2, evicted, { version: 4 }))).toBe('pass');
   expect(verdictOf(trace.completes(2, oldest, { version: 4 }))).toBe('fail');

@@ -16,7 +16,9 @@ type Type = StoreOperation['type'];
 type Step = readonly [Type, OperationResult, string?];
 
 const MISSING = undefined;
-const [OLD, NEW, SUM] = ['1', '5', '6'];
+const OLD = '1';
+const NEW = '5';
+const SUM = '6';
 
 /** Returns the verdicts on a store that gives the listed responses, one operation at a time. */
 function verdictsOn(steps: readonly Step[], atomic: boolean): Record<string, string> {

@@ -40,7 +40,8 @@ test('a node without TLS survives SIGHUP', async () => {
 
 test('a proxy reloads its certificate, and the CA with which it verifies the nodes', async () => {
   write(NODE_TLS);
-  const [nodePort, port] = [await freePort(), await freePort()];
+  const nodePort = await freePort();
+  const port = await freePort();
   const proxy = start(port, 'proxy', '--join', `${LOOPBACK}:${nodePort}`, ...TLS);
   await proxy.logs('listening');
   write(SERVER_ONLY_TLS);

@@ -78,7 +78,8 @@ test('the fields that release 0.3 lacks round-trip, and only extend its encoding
   };
   for (const old of MESSAGES) {
     const message = { ...old, ...added[old.kind] };
-    const [before, after] = [atomicMessages.encode(old), atomicMessages.encode(message)];
+    const before = atomicMessages.encode(old);
+    const after = atomicMessages.encode(message);
     expect(atomicMessages.decode(after)).toEqual(message);
     expect(after.slice(0, before.length)).toEqual(before);
   }

@@ -96,8 +96,10 @@ const shuffled = fc
   .map(([text, swaps]) => {
     const parts = text.split(/(\s+|[,:[\]{}])/);
     for (const [a, b] of swaps) {
-      const [i, j] = [a % parts.length, b % parts.length];
-      [parts[i], parts[j]] = [parts[j]!, parts[i]!];
+      const i = a % parts.length;
+      const j = b % parts.length;
+      parts[i] = parts[j]!;
+      parts[j] = parts[i]!;
     }
     return parts.join('');
   });
