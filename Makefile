@@ -13,7 +13,7 @@ MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
 EVERYDAY := build bundles package run check test lint clean
-LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model suite-coverage
+LONG_TESTS := test-integration test-lsm test-slow test-settings test-cluster grade-full model suite-coverage
 MAINTENANCE := schema golden docs api site screenshot distclean
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE)
 
@@ -289,6 +289,11 @@ suite-coverage: ## Shows which suites execute code that no other suite does
 suite-times slow-times: $(DEPENDENCIES)
 	$(BUNDLE) scripts/suites/update.ts --outfile=.build/update-times.js
 	node .build/update-times.js "$$RINGSIM_SUITE_TIMES" tests/$@.txt
+
+# Accepts SEEDS for each setting, and JOBS. Failures are saved in shrunk/.
+test-settings: bundles ## Searches the random ring settings SETTINGS=1..300
+	$(BUNDLE) tests/search/settings/main.ts $(LAZY) --outfile=.build/test-settings.js
+	node $(V8_FLAGS) .build/test-settings.js
 
 # SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
 test-cluster: bundles ## Injects faults into real nodes for MINUTES=60

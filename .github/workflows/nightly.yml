@@ -51,3 +51,21 @@ jobs:
           path: |
             search.json
             shrunk
+
+  settings:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: |
+          first=$((GITHUB_RUN_NUMBER * 1000))
+          make test-settings SETTINGS="$first..$((first + 299))"
+      # A job that times out is canceled, and leaves the setting that did not finish.
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reproducers-settings
+          path: shrunk

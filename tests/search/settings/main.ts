@@ -1,0 +1,85 @@
+/**
+ * `make test-settings`: searches random settings of the ring under generated faults. Each thread
+ * searches many settings, so that it compiles the simulator only once.
+ */
+
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
+import { isMainThread, parentPort, Worker } from 'node:worker_threads';
+import { stringify } from 'yaml';
+import type * as Library from '../../../src/index';
+import { randomSettings } from './random-settings';
+
+const { SETTINGS = '1..300', SEEDS = '20', JOBS = String(availableParallelism()) } = process.env;
+const FOLDER = 'shrunk/settings';
+
+/** Returns the path of the report and the command that replays the search, unless it passed. */
+function searchSetting(setting: number, library: typeof Library): string | undefined {
+  const file = `${FOLDER}/${setting}.yaml`;
+  const report = `${FOLDER}/${setting}.txt`;
+  // The search rotates through its types of run by seed, so each setting continues the rotation.
+  const seeds = Array.from({ length: +SEEDS }, (_, i) => String((setting - 1) * +SEEDS + i + 1));
+  const search = ['search', file, '--faults', '--seeds', `${seeds[0]!}..${seeds.at(-1)!}`];
+  const replay = `./Application ${search.join(' ')}`;
+  const text = stringify(randomSettings(setting), { aliasDuplicateObjects: false });
+  writeFileSync(file, `# ${replay}\n${text}`);
+  try {
+    library.searchScenario(library.loadScenario(file), { seeds, faults: true, shrink: false });
+    for (const path of [file, report]) rmSync(path, { force: true });
+    return undefined;
+  } catch (error) {
+    // The command also shrinks the failure and explains it.
+    const command = ['dist/ringsim.js', ...search, '--fail-fast', '--jobs', '1'];
+    const { stdout, stderr, status } = spawnSync(process.execPath, command, { encoding: 'utf8' });
+    writeFileSync(report, `$ ${replay}\n${stdout}${stderr}`);
+    if (status === 0) appendFileSync(report, `But in the library: ${String(error)}\n`);
+    return `${report}\n  ${replay}`;
+  }
+}
+
+function serveSearches(): void {
+  const library = createRequire(__filename)(resolve('dist/index.js')) as typeof Library;
+  // A search that passes prints its summary.
+  console.info = () => undefined;
+  parentPort!.on('message', (setting: number) => {
+    parentPort!.postMessage(searchSetting(setting, library));
+  });
+}
+
+async function sweep(first: number, last: number): Promise<number> {
+  mkdirSync(FOLDER, { recursive: true });
+  const total = last - first + 1;
+  let next = first;
+  let done = 0;
+  let failed = 0;
+  const runJob = async () => {
+    const worker = new Worker(__filename);
+    while (next <= last) {
+      const setting = next++;
+      worker.postMessage(setting);
+      const [report] = (await once(worker, 'message')) as [string | undefined];
+      if (report !== undefined) failed++;
+      const result = report === undefined ? 'passed' : `FAILED, see ${report}`;
+      console.log(`[${++done}/${total}, ${process.uptime().toFixed(0)} s] ${setting} ${result}`);
+    }
+    await worker.terminate();
+  };
+  await Promise.all(Array.from({ length: Math.min(+JOBS, total) }, runJob));
+  console.log(`${failed} of ${total} settings failed, with ${SEEDS} seeds each.`);
+  return failed === 0 ? 0 : 1;
+}
+
+async function main(): Promise<number> {
+  const [, first = '', last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(SETTINGS) ?? [];
+  const isValid = [first, last, SEEDS, JOBS].every((count) => /^[1-9]\d*$/.test(count));
+  if (isValid && +first <= +last) return sweep(+first, +last);
+  console.error('Use positive integers, as in: make test-settings SETTINGS=1..300 SEEDS=20 JOBS=2');
+  return 2;
+}
+
+if (isMainThread) void main().then((code) => (process.exitCode = code));
+else serveSearches();
