@@ -8,7 +8,7 @@ import { gradeLog } from '../../../course/submissions/log-grader';
 import { formatJson } from '../../terminal/json';
 import type { NamedScenario } from '../../../scenario/formats/conf/read';
 import {
-  findStudents,
+  findSubmissions,
   type FoundLog,
   type Student,
 } from '../../../course/submissions/student-directory';
@@ -34,16 +34,33 @@ export async function gradeClass(
   format: 'text' | 'json' | 'csv',
   again: (path: string) => string,
 ): Promise<number> {
-  const found = findStudents(directory);
+  const { students: found, skipped } = findSubmissions(directory);
   const count = found.reduce((sum, { logs }) => sum + logs.length, 0);
   const what = `${pluralize(count, 'log')} from ${pluralize(found.length, 'student')}`;
   if (format === 'text') printLine(escapeControlCharacters(`Grading ${directory}: ${what}`));
   const students = await gradeStudents(found, count, given);
   const bad = students.flatMap(({ logs }) => logs).filter((log) => !hasFullPoints(log));
-  const rows = buildRows(students, directory);
+  const rows = [
+    ...buildRows(students, directory),
+    ...skipped.map(({ path, why }) => [
+      '',
+      '',
+      '',
+      '',
+      relative(directory, path),
+      `skipped: ${why}`,
+    ]),
+  ];
   if (format === 'json') {
     const verdict = { logs: count, passed: count - bad.length, again: again(directory) };
-    printLine(formatJson({ folder: directory, students, ...verdict }));
+    printLine(
+      formatJson({
+        folder: directory,
+        students,
+        ...(skipped.length > 0 && { skipped }),
+        ...verdict,
+      }),
+    );
   } else if (format === 'csv') {
     process.stdout.write(formatCsv([COLUMNS.map(({ head }) => head), ...rows]));
   } else {

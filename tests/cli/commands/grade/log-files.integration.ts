@@ -352,6 +352,8 @@ describe('a directory', () => {
       ['bob', 'read', '31', '40', 'bob/dbg.read.log', 'lost: T2'],
       ['bob', 'store', '34', '90', 'no graded log for delete, update'],
       ['bob', 'total', '34', '180'],
+      ['', 'Ann/a/b/c/d', 'skipped: more than 3 levels deep'],
+      ['', 'list.txt', 'skipped: not a directory'],
     ]);
     const why = './Application grade --log class/bob/dbg.read.log';
     expect(result.lines.at(-2)).toBe(`To see why the first failing log lost points, run: ${why}`);
@@ -417,7 +419,7 @@ describe('a directory', () => {
     symlinkSync('ann', here.at('class/dan'));
     const { code, lines } = await runCli(here, 'grade', '--log', 'class');
     expect(code).toBe(1);
-    const rows = lines.slice(2, -3).map(cells);
+    const rows = lines.map(cells);
     expect(rows).toContainEqual(['ann', 'read', '40', '40', 'ann/dbg.log']);
     const noteOf = (log: string) => rows.find((row) => row.includes(log))?.at(-1);
     expect(noteOf('bob/dbg.log')).toMatch(/^not a valid dbg.log: expected lines such as/);
@@ -425,12 +427,33 @@ describe('a directory', () => {
     expect(noteOf('bob/link.log')).toBe('symbolic links are not followed');
     expect(noteOf('dan')).toBe('symbolic links are not followed');
     expect(noteOf('cyd')).toBe('contains no .log file');
-    expect(rows.some((row) => row.join().includes('loop') || row.join().includes('away'))).toBe(
-      false,
-    );
+    for (const link of ['ann/loop', 'bob/away'])
+      expect(noteOf(link)).toBe('skipped: symbolic links are not followed');
     // The superuser can read the file despite its mode.
     expect(noteOf('bob/secret.log')).toMatch(
       /^(cannot be read: permission denied|not a valid dbg.log: .*)$/,
+    );
+  });
+
+  test('has a row for every entry, and only a student without a log fails', async () => {
+    const { here } = a;
+    put(here, 'class/ann/dbg.log', fullMarks('read'));
+    const others = ['.dan/dbg.log', 'ann/mp1.zip', 'ann.tar.gz', 'cyd.pdf'];
+    for (const path of others) put(here, `class/${path}`, 'x');
+    const grade = (...flags: string[]) => runCli(here, 'grade', '--log', 'class', ...flags);
+    const json = await grade('--json');
+    expect(json.code).toBe(0);
+    expect(JSON.parse(json.stdout)).toMatchObject({
+      skipped: others.map((path) => ({ path: `class/${path.replace('/dbg.log', '')}` })),
+    });
+    put(here, 'class/bob.zip', 'PK');
+    const csv = await grade('--csv');
+    expect(csv.code).toBe(1);
+    expect(csv.stdout).toContain('bob,,,,bob.zip,an archive; extract it first\r\nbob,total,0,90');
+    expect(csv.stdout).toContain(',,,,cyd.pdf,skipped: not a directory');
+    put(here, 'packed/bob.zip', 'PK');
+    expect((await runCli(here, 'grade', '--log', 'packed')).stderr).toContain(
+      'extract the archives',
     );
   });
 
