@@ -44,6 +44,8 @@ export interface StaleRead {
   readonly failedWrite?: number | undefined;
   /** True if the superseding write was a delete. */
   readonly byDelete: boolean;
+  /** When a later read returned the value that this one missed, which shows that it was not lost. */
+  foundAt?: number;
 }
 
 /** Whether a value is superseded by another value or by a delete. */
@@ -64,7 +66,12 @@ interface Write {
 }
 
 /** Among a key's acknowledged writes of each kind, the one that started last. */
-type NewestWrites = Readonly<Record<Kind, { readonly begunAt: number; readonly event: number }>>;
+type NewestWrites = Readonly<
+  Record<
+    Kind,
+    { readonly begunAt: number; readonly event: number; readonly value?: string | undefined }
+  >
+>;
 
 interface KeyHistory {
   /** The writes in flight, and the acknowledged ones that a read may still return. */
@@ -135,6 +142,8 @@ export class StaleReadDetector implements EventSink {
   private hasClockFaults = false;
   private readonly provisional = new ProvisionalReads<Write>();
   private readonly keys = new Map<string, KeyHistory>();
+  /** The stale reads whose missed value no read has returned since, by key and missed value. */
+  private readonly missed = new Map<string, StaleRead[]>();
   /** The operations in flight that the scenario has submitted directly to a node. */
   private readonly scripted = new Set<TrackedOperation>();
   /** The eviction queue of each table, oldest first. */
@@ -194,7 +203,7 @@ export class StaleReadDetector implements EventSink {
   }
 
   /** Events of one tick are ordered, unless they come from different real machines. */
-  private positionOf({ id, time }: EventView): number {
+  private positionOf({ id, time }: Pick<EventView, 'id' | 'time'>): number {
     return this.versionClocks === 'real' ? time : id;
   }
 
@@ -207,6 +216,9 @@ export class StaleReadDetector implements EventSink {
     if (write !== undefined) {
       key.writes = key.writes.concat(write);
       this.provisional.begin(write);
+      // A read of a value that was written again says nothing about its earlier write.
+      if (this.missed.size > 0)
+        this.missed.delete(nameOf({ key: payload.key, value: write.value }));
     }
     if (isForgottenRetry(payload)) this.forgottenRetries++;
     const begunAt = this.positionOf(event);
@@ -238,7 +250,7 @@ export class StaleReadDetector implements EventSink {
       write.endedAt = Math.min(this.positionOf(event), this.endOf(write));
       const kind = write.value === undefined ? 'byDelete' : 'byWrite';
       if (begunAt >= key.newest[kind].begunAt)
-        key.newest = withNewest(key.newest, kind, { begunAt, event: event.id });
+        key.newest = withNewest(key.newest, kind, { begunAt, event: event.id, value: write.value });
       this.prune(key);
     } else key.writes = key.writes.filter((other) => other !== write);
     if (outcome === 'unknown') this.remember('unknown', key, write);
@@ -252,12 +264,13 @@ export class StaleReadDetector implements EventSink {
   private checkRead(
     event: EventView,
     payload: OperationEnd,
-    { newest }: TrackedOperation,
+    { newest, begunAt }: TrackedOperation,
     key: KeyHistory,
   ): void {
     const onStale = this.onRead?.(requestKey(payload), event.time);
     for (const kind of KINDS) if (newest[kind] !== NOTHING) this.examined[kind]++;
     const value = payload.outcome === 'ok' ? payload.value : undefined;
+    if (this.missed.size > 0) this.noteFound(nameOf({ key: payload.key, value }), begunAt, event);
     const isCurrent = (write: Write) => this.endOf(write) >= lastStart(newest);
     const sources = writesOf(key, value).filter(isCurrent);
     if (sources.some(({ endedAt }) => endedAt !== undefined)) return;
@@ -311,9 +324,24 @@ export class StaleReadDetector implements EventSink {
       if (evictedAt >= begunAt) this.undecidedCounts[kind]++;
       else {
         onStale?.();
-        if (++this.staleCounts[kind] <= STALE_READS_MAX) this.staleReads.push(read);
+        if (++this.staleCounts[kind] > STALE_READS_MAX) continue;
+        this.staleReads.push(read);
+        if (byDelete || supersededBy === 0) continue;
+        const name = nameOf({ key: found.key, value: newest[kind].value });
+        this.missed.set(name, [...(this.missed.get(name) ?? []), read]);
       }
     }
+  }
+
+  /** A read that overlaps a stale one may have fetched the value just before it was lost. */
+  private noteFound(name: string, begunAt: number, { time }: EventView): void {
+    const open = this.missed.get(name)?.filter((read) => {
+      if (begunAt <= this.positionOf({ id: read.event, time: read.time })) return true;
+      read.foundAt = time;
+      return false;
+    });
+    if (open?.length === 0) this.missed.delete(name);
+    else if (open !== undefined) this.missed.set(name, open);
   }
 
   /**

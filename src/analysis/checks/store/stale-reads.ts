@@ -81,7 +81,7 @@ function reportStaleReads(
 }
 
 function describeStaleRead(
-  { time, key, value, byDelete, supersededBy, failedWrite }: StaleRead,
+  { time, key, value, byDelete, supersededBy, failedWrite, foundAt }: StaleRead,
   tickMicros?: number,
 ): Problem {
   const what = value === undefined ? 'nothing' : quoteValue(value);
@@ -92,6 +92,11 @@ function describeStaleRead(
   }
   if (supersededBy === 0 && value !== undefined)
     return { code: 'neverWritten', key, description: `${read}, which was never written` };
-  const description = `${read}, though ${byDelete ? 'a delete' : 'a newer write'} had been acknowledged`;
+  const unknownFate = value === undefined ? ' (possibly lost: no later read returned it)' : '';
+  const fate =
+    foundAt === undefined
+      ? unknownFate
+      : ` (not lost: a read returned it at ${formatTime(foundAt, tickMicros)})`;
+  const description = `${read}, though ${byDelete ? 'a delete' : 'a newer write'} had been acknowledged${fate}`;
   return { code: value === undefined ? 'missingValue' : 'olderValue', key, description };
 }

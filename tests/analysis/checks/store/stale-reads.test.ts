@@ -54,8 +54,21 @@ test('a missing value fails acknowledgedWritesSurvive', () => {
   const trace = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', undefined);
   expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
     verdict: 'fail',
-    reason: 'a read of "k" returned nothing at tick 4, though a newer write had been acknowledged',
+    reason:
+      'a read of "k" returned nothing at tick 4, though a newer write had been acknowledged (possibly lost: no later read returned it)',
   });
+});
+
+test('a value is not lost if a later read returns it, unless it was written again', () => {
+  const missed = () => story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', undefined);
+  const reasonOf = ({ sink }: ReturnType<typeof story>) => acknowledgedWritesSurvive(sink).reason;
+  expect(reasonOf(missed().reads(5, 6, 'k', 'a').reads(7, 8, 'k', 'a'))).toContain(
+    '(not lost: a read returned it at tick 6)',
+  );
+  for (const value of ['a', 'b'])
+    expect(reasonOf(missed().writes(5, 6, 'k', value).reads(7, 8, 'k', value))).toContain(
+      '(possibly lost:',
+    );
 });
 
 test('a deleted value fails deletesStayDeleted', () => {
