@@ -54,9 +54,9 @@ expect: # the run fails if a check does
 
 ## Syntax
 
-- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. A time must be a multiple of \`tick\`;
+- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\`, \`2 days\` or \`7 ticks\`. A time must be a multiple of \`tick\`;
   default values are rounded up to the next multiple.
-- **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`1MB\`, and **percentages** like \`2.5%\`.
+- **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`2KB\` (2,000 bytes), and **percentages** like \`2.5%\`.
 - **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
   independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.

@@ -22,21 +22,37 @@ interface Unit {
   readonly shift: number;
 }
 
-const TIMES: ReadonlyMap<string, Unit> = new Map([
-  ['us', { factor: 1, shift: 0 }],
-  ['ms', { factor: 1, shift: 3 }],
-  ['s', { factor: 1, shift: 6 }],
-  ['min', { factor: 6, shift: 7 }],
-  ['h', { factor: 36, shift: 8 }],
-]);
+/** The units in which durations are written, smallest first. Every release can read them. */
+const WRITTEN_TIMES = ['us', 'ms', 's', 'min', 'h'];
 
-const SIZES: ReadonlyMap<string, Unit> = new Map([
-  ['B', { factor: 1, shift: 0 }],
-  ['kB', { factor: 1, shift: 3 }],
-  ['MB', { factor: 1, shift: 6 }],
-  ['KiB', { factor: 1024, shift: 0 }],
-  ['MiB', { factor: 1_048_576, shift: 0 }],
-]);
+/** `m` is left out, because it may be a misspelled `ms` as well as a minute. */
+const TIMES = unitsOf({
+  'us µs': { factor: 1, shift: 0 },
+  'ms msec': { factor: 1, shift: 3 },
+  's sec secs second seconds': { factor: 1, shift: 6 },
+  'min mins minute minutes': { factor: 6, shift: 7 },
+  'h hr hrs hour hours': { factor: 36, shift: 8 },
+  'd day days': { factor: 864, shift: 8 },
+  'w week weeks': { factor: 6048, shift: 8 },
+});
+
+/** `kb` and `mb` are left out, because they mean powers of 1,024 to Redis, and bits to others. */
+const SIZES = unitsOf({
+  'B byte bytes': { factor: 1, shift: 0 },
+  'kB KB': { factor: 1, shift: 3 },
+  MB: { factor: 1, shift: 6 },
+  GB: { factor: 1, shift: 9 },
+  KiB: { factor: 1024, shift: 0 },
+  MiB: { factor: 1_048_576, shift: 0 },
+  GiB: { factor: 1_073_741_824, shift: 0 },
+});
+
+/** Indexes units by each of their names, which spaces separate. */
+function unitsOf(units: Readonly<Record<string, Unit>>): ReadonlyMap<string, Unit> {
+  return new Map(
+    Object.entries(units).flatMap(([names, unit]) => names.split(' ').map((name) => [name, unit])),
+  );
+}
 
 const TIME_UNIT = `${[...TIMES.keys()].join('|')}|ticks?`;
 
@@ -111,11 +127,9 @@ export function formatDurationLiteral(ticks: number, tickMicros: number | undefi
   // safe integer.
   if (!Number.isSafeInteger(micros)) return pluralize(ticks, 'tick');
   if (micros === 0) return '0s';
-  const units = [...TIMES].reverse();
-  const [name, { factor, shift }] = units.find(
-    ([, unit]) => micros % (unit.factor * shifted('1', unit.shift)) === 0,
-  )!;
-  return `${micros / (factor * shifted('1', shift))}${name}`;
+  const lengthOf = (name: string) => TIMES.get(name)!.factor * shifted('1', TIMES.get(name)!.shift);
+  const name = WRITTEN_TIMES.findLast((each) => micros % lengthOf(each) === 0)!;
+  return `${micros / lengthOf(name)}${name}`;
 }
 
 function inUnit(number: string, unit: string): Time {

@@ -16,6 +16,11 @@ test.each([
   ['100us', { micros: 100 }],
   ['5min', { micros: 300_000_000 }],
   ['1.5h', { micros: 5_400_000_000 }],
+  ['2d', { micros: 172_800_000_000 }],
+  ['1 week', { micros: 604_800_000_000 }],
+  ['12 sec', { micros: 12_000_000 }],
+  ['2 minutes', { micros: 120_000_000 }],
+  ['3 hours', { micros: 10_800_000_000 }],
   ['0s', { micros: 0 }],
   ['1 s', { micros: 1_000_000 }],
   ['1e3ms', { micros: 1_000_000 }],
@@ -27,15 +32,27 @@ test.each([
   expect(parseTime(text)).toEqual(time);
 });
 
-test.each(['', '15', 's', '-1s', '1m', '1 day', '1S', '.5s', '1s ', 'NaNs', '0x1s', '1,5s', '１s'])(
-  'rejects %j as a duration',
-  (text) => {
-    expect(parseTime(text)).toBeUndefined();
-  },
-);
+test.each([
+  '',
+  '15',
+  's',
+  '-1s',
+  '1m',
+  '1 month',
+  '1S',
+  '.5s',
+  '1s ',
+  'NaNs',
+  '0x1s',
+  '1,5s',
+  '１s',
+])('rejects %j as a duration', (text) => {
+  expect(parseTime(text)).toBeUndefined();
+});
 
 test.each([
   ['50/s', { count: 50, per: { micros: 1_000_000 } }],
+  ['3/day', { count: 3, per: { micros: 86_400_000_000 } }],
   ['1/20ms', { count: 1, per: { micros: 20_000 } }],
   ['3/1000 ticks', { count: 3, per: { ticks: 1000 } }],
 ])('parses the rate %s', (text, rate) => {
@@ -53,13 +70,17 @@ test.each([
   ['1400B', 1400],
   ['4KiB', 4096],
   ['4kB', 4000],
+  ['2KB', 2000],
+  ['100 bytes', 100],
+  ['2GB', 2_000_000_000],
+  ['1GiB', 1_073_741_824],
   ['1.5MB', 1_500_000],
   ['1MiB', 1_048_576],
 ])('%s is %d bytes', (text, bytes) => {
   expect(parseSize(text)).toBe(bytes);
 });
 
-test.each(['1400', '4 KB', '-1B', 'B'])('rejects %j as a size', (text) => {
+test.each(['1400', '4 kb', '-1B', 'B'])('rejects %j as a size', (text) => {
   expect(parseSize(text)).toBeUndefined();
 });
 
@@ -104,6 +125,7 @@ test.each([
   [1, 100, '100us'],
   [0, 1000, '0s'],
   [36_000_000, 100, '1h'],
+  [172_800, 1_000_000, '48h'],
   [2.5, 1000, '2500us'],
   [1 / 3, 1000, '0.3333333333333333 ticks'],
   [700, undefined, '700 ticks'],

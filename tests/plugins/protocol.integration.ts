@@ -57,9 +57,9 @@ describe('times', () => {
   });
 
   test('that are malformed fail the run, even where a timeout is caught', () => {
-    const create = "create(host) { host.call(1, { kind: 'ask' }, '1 sec').catch(() => {}); }";
+    const create = "create(host) { host.call(1, { kind: 'ask' }, '1 month').catch(() => {}); }";
     expect(() => runScenario(loadScenario(write(`requests: { ask: {} }, ${create}`)))).toThrow(
-      "expected a number of ticks or a time such as '500ms', not '1 sec'",
+      "expected a number of ticks or a time such as '500ms', not '1 month'",
     );
   });
 });
@@ -171,7 +171,7 @@ test('types are inferred from the declarations', () => {
       // @ts-expect-error `term` is a number
       void host.call(1, { kind: 'vote', term: 'one' });
       // @ts-expect-error the unit is unknown
-      void host.sleep('1 sec');
+      void host.sleep('1 month');
       host.setTimer('1s', () => void host.sleep(waitTicks));
       return { onRequest: { vote: (_, { term }) => term > 0 }, inspect: () => ({ term: 1 }) };
     },

@@ -4,7 +4,7 @@ import { parseTime } from '../../common/quantities';
 
 /** A number of ticks, or a time such as `'500ms'`, which is rounded up to a whole tick. */
 export type PluginTime =
-  number | `${number}${'' | ' '}${'us' | 'ms' | 's' | 'min' | 'h' | 'ticks'}`;
+  number | `${number}${'' | ' '}${'us' | 'ms' | 's' | 'min' | 'h' | 'd' | 'w' | 'ticks'}`;
 
 export const TIME_EXPECTED = "a number of ticks or a time such as '500ms'";
 

@@ -4,7 +4,7 @@ import type { NodeName } from '../../host/base/address';
 import type { ReplicaRank } from './target';
 
 /** A unit of time. A tick is one step of the simulated clock. */
-export type TimeUnit = 'us' | 'ms' | 's' | 'min' | 'h' | 'tick' | 'ticks';
+export type TimeUnit = 'us' | 'ms' | 's' | 'min' | 'h' | 'd' | 'w' | 'tick' | 'ticks';
 /** A range `low..high`, from which the seed samples a value. */
 export type RangeText = `${number}${string}..${number}${string}`;
 
@@ -15,7 +15,8 @@ export type Percentage = `${number}%` | `${number} %` | RangeText;
 /** A rate such as `50/s` or `1/20ms`, or a range such as `10/s..50/s`. */
 export type Rate = `${number}/${string}`;
 /** A size such as `1400B` or `4KiB`, or a range such as `1kB..4kB`. */
-export type Size = `${number}${'B' | 'kB' | 'MB' | 'KiB' | 'MiB'}` | RangeText;
+export type Size =
+  `${number}${'B' | 'kB' | 'KB' | 'MB' | 'GB' | 'KiB' | 'MiB' | 'GiB'}` | RangeText;
 /** An integer, or a range such as `1..5`. */
 export type Count = number | `${number}` | RangeText;
 /**

@@ -85,6 +85,7 @@ function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
     unknown: placeholderTime,
     rule: (text: string) => {
       if (/^[0-9.]+$/.test(text)) return `add a unit, such as ${truncateInput(text)}s`;
+      if (/^[0-9.]+ ?m$/.test(text)) return 'write min for minutes, or ms for milliseconds';
       // Text that looks like a signed duration but failed to parse must be negative.
       if (!SIGNED_TIMES.test(text)) return undefined;
       return min === 0 ? 'must not be negative' : 'must be positive';
