@@ -449,7 +449,7 @@ describe('a directory', () => {
     put(here, 'class/bob.zip', 'PK');
     const csv = await grade('--csv');
     expect(csv.code).toBe(1);
-    expect(csv.stdout).toContain('bob,,,,bob.zip,an archive; extract it first\r\nbob,total,0,90');
+    expect(csv.stdout).toContain('bob,,,,bob.zip,"an archive; extract it first"\r\nbob,total,0,90');
     expect(csv.stdout).toContain(',,,,cyd.pdf,skipped: not a directory');
     put(here, 'packed/bob.zip', 'PK');
     expect((await runCli(here, 'grade', '--log', 'packed')).stderr).toContain(
