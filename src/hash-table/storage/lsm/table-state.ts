@@ -102,6 +102,8 @@ export class TableState implements WalState {
     const isLogTooLong = this.isCheckpointing && logBytes > LOG_BYTES_MAX.on(this.host);
     const bytesMax = BUFFER_BATCHES_MAX.on(this.host) * BATCH_BYTES.on(this.host);
     if (!isLogTooLong && this.records.rows.bytes <= bytesMax) return 'commit';
+    // Recovery fills the buffer without `apply`, so no write may have started yet.
+    this.writeIfDue();
     return this.writer.isFull ? 'full' : 'wait';
   }
 
