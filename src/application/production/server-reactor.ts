@@ -13,9 +13,7 @@ import { findDiskProblem, findHealthProblem } from '../../node/cluster/health';
 import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
 import type { Message } from '../../host/base/message';
 import type { ClientOperation } from '../../node/client/client-events';
-import type { RequestId } from '../../hash-table/messages/store-messages';
 import type { RedisOptions } from '../../node/redis/redis-service';
-import { ReplyCache } from '../../hash-table/replica/reply-cache';
 import { Envelope } from '../../simulation/envelope';
 import type { ActionTimer } from './action-timer';
 import { commandOfClient, responseTo } from './client-commands';
@@ -48,8 +46,8 @@ export class ServerReactor implements Reactor {
   clone: Clone | undefined;
   private readonly admission: AdmissionControl;
   private readonly connections = new Map<Address, ConnectionQueue>();
-  /** The latest attempt that each gRPC write has made on this node. */
-  private readonly calls = new ReplyCache<RequestId & { readonly attempt: number }>(() => 0);
+  /** Each attempt of a client is an object of its own, and a duplicate is the same object. */
+  private readonly received = new WeakSet<ClientOperation>();
   private redisPort: RedisPort | undefined;
   private isDrained = false;
   /** Ends the process. Set once it has begun to stop. */
@@ -224,7 +222,7 @@ export class ServerReactor implements Reactor {
       this.main.requests.execute('submit', command, done),
     );
     // A simulated client stands for many connections, so its commands on one key are concurrent. Its
-    // request may also be a duplicate, so rejecting it does not show that it had no effect.
+    // request may also be a retry, so rejecting it does not show that it had no effect.
     const rejected = (reason: Rejection) => failure('unknown', reason);
     this.connectionOf(from).submit({ ...queued, key: undefined, rejected }, (result) => {
       // Unlike `clock skew`, this reason makes a plain client try another node.
@@ -233,11 +231,10 @@ export class ServerReactor implements Reactor {
     });
   }
 
-  /** The simulated network can duplicate a gRPC call, which TCP cannot. */
-  private isDuplicate({ client, request, attempt }: ClientOperation): boolean {
-    if (attempt === undefined) return false;
-    if (attempt <= (this.calls.get({ client, request })?.attempt ?? 0)) return true;
-    this.calls.add({ client, request, attempt });
+  /** The simulated network can deliver one request twice, which TCP cannot. */
+  private isDuplicate(operation: ClientOperation): boolean {
+    if (this.received.has(operation)) return true;
+    this.received.add(operation);
     return false;
   }
 }

@@ -197,10 +197,11 @@ export class StoreClient implements Reactor {
     };
   }
 
+  /** Returns a new object, by which a simulated server tells a retry from a duplicate. */
   private beginAttempt(call: ClientOperation, attempt: number): ClientOperation {
     const { sendsRequestIds = false, marksRetries = false } = this.options;
     if (!sendsRequestIds || call.operation === 'read')
-      return attempt > 1 && marksRetries ? asRetry(call) : call;
+      return attempt > 1 && marksRetries ? asRetry(call) : { ...call };
     const { client, request } = call;
     if (attempt > 1) recordEvent(this.host, { kind: 'retried', client, request });
     return { ...call, attempt };
