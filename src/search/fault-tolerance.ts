@@ -11,7 +11,13 @@ import type { Expectation } from '../scenario/model/expectation';
 import { type Caveat, caveatsOf } from './caveats';
 import type { FaultKind } from './generate/fault-kind';
 import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
-import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
+import {
+  type FaultClass,
+  hasEffect,
+  risksOf,
+  takesDown,
+  targetOf,
+} from '../scenario/model/fault-traits';
 import { lastingFaultsOf, stopsProtocolNodes } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import {
@@ -25,6 +31,8 @@ export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
   /** Maximum number of nodes that can lose their disks without breaking a guarantee. */
   readonly lostDisks: number;
+  /** The limit that replaces `lostDisks` in a run that removes owners, if it is lower. */
+  readonly lostVotes?: number;
   /** Maximum number of nodes that can stop permanently. */
   readonly lostNodes: number;
   /** The only kinds to generate, if the user or a plug-in has named them. */
@@ -201,7 +209,21 @@ function toleranceOfSettings(scenario: Scenario): FaultTolerance {
     lostDisks,
     Math.min(replicas, nodes) - Math.max(readQuorum, writeQuorum),
   );
-  return { classes, lostDisks, lostNodes: Math.max(0, lostNodes) };
+  const lostVotes = Math.floor((fewestOwnersOf(scenario, classes) - 1) / 2);
+  return {
+    classes,
+    lostDisks,
+    lostNodes: Math.max(0, lostNodes),
+    ...(lostVotes < lostDisks && { lostVotes }),
+  };
+}
+
+/** Returns the size to which the scenario's own ring changes, or else generated ones, can shrink the ring. */
+function fewestOwnersOf({ cluster, faults }: Scenario, classes: ReadonlySet<FaultClass>): number {
+  const nodes = startingNodes(cluster).length;
+  const isGenerated = classes.has('ringChanges') && !faults.some((step) => hasEffect(step, 'ring'));
+  const removals = isGenerated ? nodes : faults.filter((step) => 'removeOwner' in step).length;
+  return Math.max(cluster.store!.replicas, nodes - removals);
 }
 
 /**

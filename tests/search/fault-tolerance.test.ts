@@ -2,8 +2,10 @@ import { estimatedLogBytes } from '../../src/course/log-size';
 import type { ResolvedFault } from '../../src/scenario/model/fault-plan';
 import { exceedsTolerance, faultToleranceOf } from '../../src/search/fault-tolerance';
 import { checksOf, skippedChecks } from '../../src/search/generate/checks';
+import { faultTargetsOf } from '../../src/search/generate/cluster/fault-targets';
 import { lastingFaultsOf } from '../../src/search/lasting-faults';
 import { guaranteesLess, trivialCauses } from '../../src/search/shrink/trivial-causes';
+import { RandomRoot } from '../../src/simulation/random';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
 
 function production(settings: string, ...actions: string[]) {
@@ -102,4 +104,19 @@ test.each([
   expect(lasts(fault, undo)).toBe(false);
   expect(lasts(fault, undo, fault)).toBe(true);
   expect(lasts(fault, fault.replace('n2', 'n3'), undo)).toBe(true);
+});
+
+test('the owners that lose their disks stay a minority of the smallest ring of a run', () => {
+  const scenario = production('replication: { w: 3 }');
+  const limits = Array.from({ length: 20 }, (_, seed) => {
+    const random = new RandomRoot(String(seed));
+    const window = { firstTick: 0, lastTick: 1 };
+    const targets = faultTargetsOf(scenario, random, faultToleranceOf(scenario), window);
+    return `${targets.wipeable.length} of ${5 - targets.spareOwners}`;
+  });
+  expect(new Set(limits)).toEqual(new Set(['1 of 3', '2 of 5']));
+  expect(faultToleranceOf(production('replication: { w: 3 }', 'removeOwner: n2')).lostVotes).toBe(
+    1,
+  );
+  expect(faultToleranceOf(production('')).lostVotes).toBeUndefined();
 });

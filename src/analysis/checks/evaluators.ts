@@ -152,6 +152,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   lemmasHold: (sinks, scenario) => {
     const lemmas = sinks.add(new LemmasHold(scenario));
     if (scenario.cluster.store?.atomic === true) sinks.add(lemmas.purge);
+    if (lemmas.corrections !== undefined) sinks.add(lemmas.corrections);
     return verdictOf(lemmas);
   },
   locksAreExclusive: (sinks, scenario) => {

@@ -12,7 +12,7 @@ import { knob, type KnobSource } from '../../host/knob';
  * The number of purged keys per map. When the current map is full, it replaces the previous one, so
  * at least this many recent keys are always remembered.
  */
-const KEYS_PER_GENERATION = knob('purgeRememberedKeys', 16_384, 1, 'causesErrors');
+export const KEYS_PER_GENERATION = knob('purgeRememberedKeys', 16_384, 1, 'causesErrors');
 
 export class PurgedVersions {
   /** Increases whenever this replica may lose track of purges. */

@@ -6,6 +6,7 @@
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import { hasPrograms, makesSystemCalls, testsBuiltInNode } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
+import { faultToleranceOf } from '../fault-tolerance';
 import { stopsProtocolNodes } from '../lasting-faults';
 
 export const GENERATOR_VERSION = 10;
@@ -21,6 +22,7 @@ const VERSIONS = {
   builtInNode: 20,
   programsBeyond: 21,
   stoppedProtocol: 22,
+  lostVotes: 24,
 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
@@ -32,6 +34,7 @@ export function generatorVersionOf(scenario: Scenario, isBeyond = false): number
   if (stopsProtocolNodes(scenario)) return VERSIONS.stoppedProtocol;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
   if (testsBuiltInNode(scenario)) return VERSIONS.builtInNode;
+  if (faultToleranceOf(scenario).lostVotes !== undefined) return VERSIONS.lostVotes;
   return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries
     : GENERATOR_VERSION;

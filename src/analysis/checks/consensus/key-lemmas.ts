@@ -60,6 +60,8 @@ export class KeyLemmas {
     /** The fewest replicas that the key has had. */
     public replicas: number,
     readonly report: (lemma: Lemma, problem: string, ...events: (number | undefined)[]) => void,
+    /** Whether the manual allows a command to be applied a second time. */
+    private readonly mayRepeat: (command: Write) => boolean,
   ) {}
 
   propose(write: Write, commands: readonly Write[], event: number): void {
@@ -152,10 +154,10 @@ export class KeyLemmas {
       if (isConflict(earlier, round) && !this.isCurrent(round.base!, earlier.version))
         this.reportConflict('Base', 'let a round pass over a write', earlier, round);
     }
-    for (const { attempts } of write.applies)
-      for (const other of attempts) {
+    for (const command of write.applies)
+      for (const other of command.attempts) {
         const [earlier, round] = inOrder(write, other);
-        if (isConflict(earlier, round))
+        if (isConflict(earlier, round) && !this.mayRepeat(command))
           this.reportConflict('Once', 'let a round repeat a write', earlier, round);
       }
   }

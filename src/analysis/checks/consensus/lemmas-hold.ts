@@ -25,6 +25,7 @@ import type {
   KeyPromise,
 } from '../../../hash-table/requests/linearizable/messages';
 import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import { ClockCorrections } from '../../state/clock-corrections';
 import { Violations } from '../violations';
 import { KeyLemmas, type Write } from './key-lemmas';
 import { PurgeLemma } from './purge-lemma';
@@ -59,6 +60,8 @@ export class LemmasHold implements EventSink {
   ] as const;
   /** A listener of its own, whose violations count toward this check. */
   readonly purge: PurgeLemma;
+  /** Another listener, if the scenario needs it. */
+  readonly corrections: ClockCorrections | undefined;
   private readonly replicaCount: number;
   private readonly violations = new Violations();
   private readonly keys = new Map<string, KeyLemmas>();
@@ -74,6 +77,7 @@ export class LemmasHold implements EventSink {
   constructor(private readonly scenario: Scenario) {
     const { cluster } = scenario;
     this.replicaCount = Math.min(cluster.store?.replicas ?? 0, startingNodes(cluster).length);
+    this.corrections = ClockCorrections.of(scenario);
     this.purge = new PurgeLemma(
       cluster.store?.replicas ?? 0,
       ringPlan(cluster),
@@ -264,7 +268,8 @@ export class LemmasHold implements EventSink {
   private keyOf(name: string): KeyLemmas {
     return getOrCreate(this.keys, name, () => {
       let isViolated = false;
-      return new KeyLemmas(this.replicaCount, (lemma, problem, ...events) => {
+      const mayRepeat = ({ began }: Write) => this.corrections?.mayRepeat(name, began) === true;
+      const report: KeyLemmas['report'] = (lemma, problem, ...events) => {
         // Later violations of the key usually follow from the first.
         if (isViolated) return;
         isViolated = true;
@@ -273,7 +278,8 @@ export class LemmasHold implements EventSink {
         const evidence = new Set([id, ...events.filter((each) => each !== undefined)]);
         const description = `${where}: ${nodeName(node)} ${problem}`;
         this.violations.add({ code: lemma, key: name, description }, ...evidence);
-      });
+      };
+      return new KeyLemmas(this.replicaCount, report, mayRepeat);
     });
   }
 }

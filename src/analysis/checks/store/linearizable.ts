@@ -73,10 +73,10 @@ export class LinearizableCheck {
       this.proposals,
     ];
     this.recorder = {
-      kinds: sinks.flatMap(({ kinds }) => kinds),
+      kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))],
       on: (event) => {
         this.known = undefined;
-        sinks.find(({ kinds }) => kinds.includes(event.kind))!.on(event);
+        for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
       },
     };
   }

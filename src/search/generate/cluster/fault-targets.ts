@@ -57,7 +57,7 @@ const NO_SCRIPT: Script = { announcements: [], operations: [] };
 export function faultTargetsOf(
   scenario: Scenario,
   random: RandomRoot,
-  { classes, lostDisks, lostNodes, kinds }: FaultTolerance,
+  { classes, lostDisks, lostVotes, lostNodes, kinds }: FaultTolerance,
   window: Pick<FaultTargets, 'firstTick' | 'lastTick'>,
   written = scenario,
   losesFirstNode = false,
@@ -81,6 +81,9 @@ export function faultTargetsOf(
     !lastingFaultsOf(scenario).stopsNodes;
   // A ring change cannot finish while an owner that gains keys is dead.
   const maxStopped = changesRing ? 0 : lostNodes;
+  // A run either removes owners, or loses more disks than the smaller ring can spare.
+  const keepsOwners =
+    lostVotes !== undefined && !changesRing && random.stream('search: owners').below(2) === 0;
   // Lost disks and lost nodes count toward the same limit, so both come from the front of one list.
   const unreliable = losesFirstNode
     ? nodes
@@ -107,7 +110,7 @@ export function faultTargetsOf(
       .slice(0, TARGETS_MAX),
     outsiders: [],
     removable: undefined,
-    wipeable: unreliable.slice(0, lostDisks),
+    wipeable: unreliable.slice(0, keepsOwners ? lostDisks : (lostVotes ?? lostDisks)),
     expendable: unreliable.slice(0, maxStopped).filter((node) => node !== introducer),
     zones: hasOperatorRing && maxStopped > 0 ? zoneTargetsOf(cluster, nodes) : [],
     victim: oneOf(random.stream('search: victim'), nodes),
@@ -151,7 +154,7 @@ export function faultTargetsOf(
         ? FIRST_WRITE_TICKS
         : 0,
     survivesClockJumps: survivesClockJumps(cluster),
-    spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
+    spareOwners: mayChangeRing && !keepsOwners ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalLinkTicks(network)),
     bounds: faultBoundsOf(scenario),
     timeoutScale: ownerOf(cluster)?.infersBounds ? () => timeoutScaleOf(scenario) : undefined,
