@@ -212,7 +212,7 @@ export class Coordinator {
     const { replies } = call;
     const found = isRead(call)
       ? (this.repairs.recordOf(call) ?? mergeFound(conflicts, replies))
-      : oldestWritten(replies);
+      : writtenBy(call);
     const isPut = outcome === 'ok' && operation.operation === 'put';
     // An expired value may still be stored, but must not be returned.
     const siblings = isRead(call) && outcome !== 'unknown' ? this.siblingsOf(found) : undefined;
@@ -293,6 +293,12 @@ function responseLength({ value, siblings }: OperationResponse): number {
     (sum, each) => sum + each.value.length,
     recordBytes('', siblings.context),
   );
+}
+
+/** With vector clocks, a reply can be that to another attempt, whose record has more dots. */
+function writtenBy({ request, replies }: QuorumCall): StoredRecord | undefined {
+  const oldest = oldestWritten(replies);
+  return oldest && (request.options?.record ?? oldest);
 }
 
 /**
