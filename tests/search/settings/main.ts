@@ -3,7 +3,6 @@
  * searches many settings, so that it compiles the simulator only once.
  */
 
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -17,27 +16,24 @@ import { randomSettings } from './random-settings';
 const { SETTINGS = '1..300', SEEDS = '20', JOBS = String(availableParallelism()) } = process.env;
 const FOLDER = 'shrunk/settings';
 
-/** Returns the path of the report and the command that replays the search, unless it passed. */
+/** Returns the failure and the command that replays and shrinks it, unless the search passed. */
 function searchSetting(setting: number, library: typeof Library): string | undefined {
   const file = `${FOLDER}/${setting}.yaml`;
-  const report = `${FOLDER}/${setting}.txt`;
   // The search rotates through its types of run by seed, so each setting continues the rotation.
   const seeds = Array.from({ length: +SEEDS }, (_, i) => String((setting - 1) * +SEEDS + i + 1));
-  const search = ['search', file, '--faults', '--seeds', `${seeds[0]!}..${seeds.at(-1)!}`];
-  const replay = `./Application ${search.join(' ')}`;
+  const replay = `./Application search ${file} --faults --seeds ${seeds[0]!}..${seeds.at(-1)!}`;
   const text = stringify(randomSettings(setting), { aliasDuplicateObjects: false });
+  // Written first, so that a search which never ends leaves its scenario too.
   writeFileSync(file, `# ${replay}\n${text}`);
   try {
+    // Shrinking can take as long as fifty settings.
     library.searchScenario(library.loadScenario(file), { seeds, faults: true, shrink: false });
-    for (const path of [file, report]) rmSync(path, { force: true });
+    rmSync(file);
     return undefined;
   } catch (error) {
-    // The command also shrinks the failure and explains it.
-    const command = ['dist/ringsim.js', ...search, '--fail-fast', '--jobs', '1'];
-    const { stdout, stderr, status } = spawnSync(process.execPath, command, { encoding: 'utf8' });
-    writeFileSync(report, `$ ${replay}\n${stdout}${stderr}`);
-    if (status === 0) appendFileSync(report, `But in the library: ${String(error)}\n`);
-    return `${report}\n  ${replay}`;
+    const { message } = error as Error;
+    appendFileSync(file, `\n${message.replace(/^/gm, '# ')}\n`);
+    return `${message.split('\n')[0]!}\n  ${replay}`;
   }
 }
 
@@ -63,7 +59,7 @@ async function sweep(first: number, last: number): Promise<number> {
       worker.postMessage(setting);
       const [report] = (await once(worker, 'message')) as [string | undefined];
       if (report !== undefined) failed++;
-      const result = report === undefined ? 'passed' : `FAILED, see ${report}`;
+      const result = report === undefined ? 'passed' : `FAILED: ${report}`;
       console.log(`[${++done}/${total}, ${process.uptime().toFixed(0)} s] ${setting} ${result}`);
     }
     await worker.terminate();

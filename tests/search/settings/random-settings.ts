@@ -131,15 +131,17 @@ class SettingsGenerator {
     const libraryClients = isProduction ? this.draw.integer(0, clients) : 0;
     const grpcClients = isProduction ? this.draw.integer(0, clients - libraryClients) : 0;
     const perSecond = Math.ceil(this.pick(5, 10, 20, 40) / clients);
-    const pace = this.pick<Settings>(
-      { ratePerClient: `${perSecond}/s` },
-      { thinkTime: `${Math.round(1000 / perSecond)}ms` },
-    );
+    const keys = this.pick(1, 2, 5, 20, 100);
+    // In an outage, an open loop piles up more writes of a hot key than `linearizable` can order.
+    const pace =
+      this.chance(60) && clients * perSecond <= 3 * keys
+        ? { ratePerClient: `${perSecond}/s` }
+        : { thinkTime: `${Math.round(1000 / perSecond)}ms` };
     return {
       clients,
       ...(isProduction && { libraryClients, grpcClients }),
       ...pace,
-      keys: { count: this.pick(1, 2, 5, 20, 100), distribution: this.maybe(25, 'zipf') },
+      keys: { count: keys, distribution: this.maybe(25, 'zipf') },
       mix: this.mix(!isAtomic ? PLAIN_WRITES : isProduction ? COMMANDS : ATOMIC_WRITES),
       retries: libraryClients < clients ? this.pick(0, 0, 2) : undefined,
     };
