@@ -86,6 +86,7 @@ export class ReplicatedStore {
       isReachable,
       isRingOutdated: () => dependencies.isRingOutdated?.() ?? false,
       roundTime: new RoundTime(host, options.operationTimeoutTicks),
+      roundTripTicks: () => clockGuard?.roundTrips.ticks ?? 0,
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
       sweepTicks: sweepTicksOf(options),
       nextRequestId: () => ({ client: FIRST_ROUTER_ID + host.self, request: nextRequest++ }),

@@ -261,6 +261,7 @@ export class Node implements Reactor {
     return new ClockGuard(this.host, options, {
       peers: () => this.otherOwners(),
       isUp: (peer) => this.isUp(peer),
+      zoneOf: (peer) => this.ring!.current.owners.find(({ address }) => address === peer)?.zone,
       isLegacy: (peer) => peers.isLegacy(peer),
       trusted: () => this.store?.replica.onClockTrusted(),
     });

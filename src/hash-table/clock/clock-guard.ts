@@ -11,6 +11,7 @@
 import type { Address } from '../../host/base/address';
 import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
+import { RoundTrips } from './round-trips';
 import type { StoreClock } from './wall-clock';
 import type { ClockMessage, ClockProbe, ClockReply, ClockState } from './clock-messages';
 import { recordEvent } from '../../host/base/events';
@@ -28,6 +29,7 @@ export interface ClockGuardView {
    */
   peers(): readonly Address[] | undefined;
   isUp(peer: Address): boolean;
+  zoneOf(peer: Address): string | undefined;
   /** Whether a peer runs an older release that does not answer clock probes. */
   isLegacy(peer: Address): boolean;
   /** Called when the local wall clock is confirmed to agree with the cluster's. */
@@ -65,6 +67,9 @@ const SAMPLE_LIFETIME_ROUNDS = 3;
 const BOOT_ROUNDS = 10;
 
 export class ClockGuard implements StoreClock {
+  readonly roundTrips = new RoundTrips(
+    () => new Map(this.voters?.map((peer) => [peer, this.view.zoneOf(peer)])),
+  );
   private state: ClockState = 'unchecked';
   /**
    * The cluster's wall-clock time minus this node's monotonic clock. Undefined until peers have
@@ -157,6 +162,7 @@ export class ClockGuard implements StoreClock {
   onReply(from: Address, { sentAt, boot, wall, state }: ClockReply): void {
     const roundTrip = this.host.monotonicNow() - sentAt;
     const isCurrent = boot === this.host.boot && sentAt >= this.skewedAt;
+    if (isCurrent) this.roundTrips.observe(from, roundTrip);
     // Discard slow replies, because the measured offset can be wrong by half the round-trip time.
     const isPrecise = 2 * roundTrip <= this.options.maxOffsetTicks;
     if (!isCurrent || !isPrecise || this.voters?.includes(from) !== true) return;

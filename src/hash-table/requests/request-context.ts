@@ -29,6 +29,8 @@ export interface RequestContext extends ClusterView {
   /** See `RingPolicy.isOutdated`. */
   isRingOutdated(): boolean;
   readonly roundTime: RoundTime;
+  /** See `RoundTrips.ticks`; 0 if clocks are not checked. */
+  roundTripTicks(): number;
   /** Whether the node has yet to complete its first clock offset check against its peers. */
   isCheckingClock(): boolean;
   /** The interval at which timeouts are checked, which is cheaper than a timer for each request. */

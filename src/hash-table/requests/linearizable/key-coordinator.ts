@@ -8,12 +8,18 @@ import { isProcedure } from '../../data/procedure';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
 import { deferral, type Done, failure } from '../command';
-import { LAST_FAILOVER_SWEEPS } from '../forwarder';
+import { RESERVE_SWEEPS } from '../forwarder';
 import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
 import { BUSY, KeyQueue, type QueueContext } from './key-queue';
-import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
+import {
+  type AcceptorReply,
+  isProbe,
+  type KeyCancel,
+  type KeyCommand,
+  type KeyResponse,
+} from './messages';
 import { ProcedureRunner } from './procedure-runner';
 import { SettleWindow } from './settle-window';
 import { IdleRounds } from './watch';
@@ -118,6 +124,10 @@ export class KeyCoordinator {
       host.send(from, response);
     };
     clock.observe(stamp);
+    if (isProbe(command)) {
+      this.answerProbe(command, respond);
+      return;
+    }
     if (isProcedure(command.change)) this.procedureSenders.add(from);
     this.attempts.run(
       requestIdOf(stamp),
@@ -164,12 +174,25 @@ export class KeyCoordinator {
   }
 
   /**
+   * Takes about as long as a round would, but starts none, which would interrupt the coordinator that
+   * has taken this node's place.
+   */
+  private answerProbe({ key, storedBytesMax }: KeyCommand, respond: Done): void {
+    const { context } = this;
+    const onFound: Done = (found) => {
+      if (found.reason !== 'no quorum')
+        context.after(context.roundTime.diskTicks, respond.bind(undefined, found));
+    };
+    this.fastPath.read(key, onFound, storedBytesMax);
+  }
+
+  /**
    * Whether a last failover leaves too little time for a round. Starting one would only interrupt the
    * first coordinator, whose response may still come in time.
    */
   private isTooLate({ isRetry, timeoutTicks = Infinity }: KeyCommand): boolean {
     const { roundTime, sweepTicks } = this.context;
-    const isLast = isRetry && timeoutTicks <= LAST_FAILOVER_SWEEPS * sweepTicks;
+    const isLast = isRetry && timeoutTicks <= RESERVE_SWEEPS * sweepTicks;
     // A disk that has stalled says nothing about those of the other replicas.
     return isLast && timeoutTicks < roundTime.diskTicks && !roundTime.isStalled;
   }

@@ -6,7 +6,7 @@
 
 import type { InFlightMap } from '../../../host/base/in-flight-map';
 import type { Reason } from '../../messages/store-messages';
-import { LAST_FAILOVER_SWEEPS } from '../forwarder';
+import { RESERVE_SWEEPS } from '../forwarder';
 import {
   compareTimes,
   laterVersion,
@@ -68,7 +68,7 @@ const FAST_PATH_SWEEPS = 2;
  * A node with a backlog of scripts rejects them this many sweeps before their deadline. That must
  * precede the forwarder's last failover, which would spread the backlog and make the outcome unknown.
  */
-const SHED_SWEEPS = LAST_FAILOVER_SWEEPS + 2;
+const SHED_SWEEPS = RESERVE_SWEEPS + 2;
 const BACKOFF_DOUBLINGS_MAX = 4;
 const LOSSES_BEFORE_HEAD_START = 4;
 /** How often per round time a coordinator checks whether a competing round has finished. */

@@ -9,6 +9,7 @@ import type { Entry } from '../../../host/procedure';
 import { type Change, digestOfChange } from '../../data/change';
 import { isProcedure } from '../../data/procedure';
 import { covers, isAlive, NO_VERSION, storedExpiry } from '../../data/record';
+import { SMALL_BYTES } from '../../data/record-size';
 import type { Version } from '../../../host/stored-record';
 import {
   blindWriteOptions,
@@ -17,7 +18,16 @@ import {
 } from '../../messages/operation-options';
 import type { OperationName } from '../../messages/store-messages';
 import { requestIdOf } from '../attempts';
-import { type Command, type Done, expiryTimeOf, failure, isDeferred, success } from '../command';
+import {
+  type Command,
+  type Done,
+  expiryTimeOf,
+  failure,
+  isDeferred,
+  readCommand,
+  success,
+} from '../command';
+import type { ProbeOf } from '../coordinator-choice';
 import type { Engine } from '../dispatcher';
 import type { Forwarder, Route } from '../forwarder';
 import { endOfOperation } from '../operations';
@@ -49,6 +59,7 @@ export class LinearizableEngine implements Engine {
         const isForeign = isBallot(version) && version.storageId !== context.host.storageId;
         return isForeign && covers(version, stamp);
       },
+      probeOf: this.probeOf.bind(this),
       messageOf: this.keyCommandOf.bind(this),
       // A deferral could not show that the earlier attempts had no effect.
       asRetry: (message) => ({ ...message, isRetry: true, storedBytesMax: undefined }),
@@ -112,6 +123,12 @@ export class LinearizableEngine implements Engine {
     const now = wall.now();
     const local = replica.get(key);
     return isNoOp(change, isAlive(local, now) ? local : undefined, now);
+  }
+
+  private probeOf(key: string): ReturnType<ProbeOf> {
+    const read = this.keyCommandOf({ ...readCommand(key), storedBytesMax: SMALL_BYTES }, undefined);
+    const message: KeyCommand = { ...read, timeoutTicks: 0 };
+    return { message, id: requestIdOf(read.stamp) };
   }
 
   private keyCommandOf(command: Command, above: Version | undefined): KeyCommand {

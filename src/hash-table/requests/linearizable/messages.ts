@@ -45,6 +45,11 @@ export interface KeyCommand {
   readonly storedBytesMax?: number | undefined;
 }
 
+/** A read without any time is a probe of its recipient. Older releases execute it as a read. */
+export function isProbe({ type, timeoutTicks }: KeyCommand): boolean {
+  return type === 'read' && timeoutTicks === 0;
+}
+
 /** A `Result`, whose `ChangeResult` is sent only if the outcome is `ok`, or to precede `storedBytes`. */
 export interface KeyResponse extends Pick<
   Result,
