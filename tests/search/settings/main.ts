@@ -31,7 +31,8 @@ function searchSetting(setting: number, library: typeof Library): string | undef
     rmSync(file);
     return undefined;
   } catch (error) {
-    const { message } = error as Error;
+    // The library ends its report with a command that would run this whole program again.
+    const message = (error as Error).message.replace(/\s*^Replay: .*/ms, '');
     appendFileSync(file, `\n${message.replace(/^/gm, '# ')}\n`);
     return `${message.split('\n')[0]!}\n  ${replay}`;
   }

@@ -15,7 +15,9 @@ test('the settings are distinct, and each depends only on its number', () => {
 test.each(['"log"', '"lsm"', '"n":5', '"zones"', '"later"', '"vector"', '"atomic":true'])(
   'some settings have %s, with and without the preset',
   (part) => {
-    const presets = texts.filter((text) => text.includes(part)).map((text) => text.includes('preset'));
+    const presets = texts
+      .filter((text) => text.includes(part))
+      .map((text) => text.includes('preset'));
     expect(new Set(presets).size).toBe(2);
   },
 );
