@@ -155,10 +155,18 @@ export class Stabilizer {
     for (const { key, version } of entries) {
       const stored = replica.get(key);
       if (stored === undefined || !covers(stored.version, version)) wanted.push(key);
-      else held.push({ key, version: stored.version });
+      else if (!this.isHandingOff(key)) held.push({ key, version: stored.version });
     }
     exchange.sendHeld(from, held);
     exchange.sendWant(from, wanted);
+  }
+
+  /**
+   * A node must not confirm a key that it is about to drop. Two nodes with different rings could
+   * otherwise each drop the key, on the word of the other.
+   */
+  private isHandingOff(key: string): boolean {
+    return this.state.offers.awaitedOwners(key) !== undefined && !this.isOwnedHere(key);
   }
 
   /** Called when a record from another node has been stored. Acknowledges it to the sender. */
