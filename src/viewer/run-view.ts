@@ -6,7 +6,7 @@ import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
 import { indexAfter } from './data/event-columns';
 import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram/diagram';
-import { element, link, findPart } from './ui/dom';
+import { element, link, findPart, reveal } from './ui/dom';
 import { fitRange, type TimeRange } from './diagram/fit-range';
 import { type CausalHighlight, findHighlight } from './data/causal-highlight';
 import { type Milestone, NotableEvents } from './data/notable-events';
@@ -635,7 +635,7 @@ export class RunView implements PlayerListener {
     this.memberView.draw(table, this.moment);
     if (table === undefined || !this.revealsMembers) return;
     this.revealsMembers = false;
-    findPart(this.view, 'member-card').scrollIntoView({ block: 'nearest' });
+    reveal(findPart(this.view, 'member-card'), findPart(this.view, 'side'));
   }
 
   private drawDiagram(): void {

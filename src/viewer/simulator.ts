@@ -34,15 +34,15 @@ import {
 } from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
 import { placementRuleOf } from './worker/key-placement';
-import { scriptedResults } from './worker/scripted-results';
+import { scriptedResults } from './worker/captions/scripted-results';
 import { pluginRingAt } from './worker/plugin-ring';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { runsOnlyPlugin } from '../scenario/model/under-test';
 import { pluginStateOf } from '../explain/story/state-changes';
 import { classOfMessage } from './worker/message-classes';
 import { MemberTimers } from './worker/member-timers';
-import { plainWords } from './worker/plain-words';
-import { Narrator } from './worker/narrator';
+import { plainWords } from './worker/captions/plain-words';
+import { Narrator } from './worker/captions/narrator';
 import { NodeInspector } from './worker/node-inspector';
 import { type StateTable, tabulate } from './worker/state-table';
 import type {

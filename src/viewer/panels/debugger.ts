@@ -2,7 +2,7 @@
 
 import type { Source } from '../../explain/model/story';
 import type { Shape } from '../diagram/story-diagram';
-import { element, svg } from '../ui/dom';
+import { element, svg, reveal } from '../ui/dom';
 import type { ViewerRun, ViewerStory } from '../worker/protocol';
 import type { StateTable } from '../worker/state-table';
 import { drawSource } from './source';
@@ -104,14 +104,4 @@ export class Debugger {
 export function svgOf({ name, attributes, content }: Shape): Element {
   const parts = content.map((each) => (typeof each === 'string' ? each : svgOf(each)));
   return svg(name, attributes, ...parts);
-}
-
-/** Centers an element in its pane if it is hidden. `scrollIntoView` would also move the page. */
-function reveal(target: Element | null, pane: Element): void {
-  if (target === null) return;
-  const box = target.getBoundingClientRect();
-  const frame = pane.getBoundingClientRect();
-  if (box.top < frame.top || box.bottom > frame.bottom)
-    pane.scrollTop += box.top - frame.top - Math.max(0, frame.height - box.height) / 2;
-  if (box.right > frame.right) pane.scrollLeft += box.right - frame.right;
 }

@@ -64,3 +64,13 @@ export function isEnter(event: KeyboardEvent): boolean {
   // eslint-disable-next-line @typescript-eslint/no-deprecated
   return event.key === 'Enter' && !event.isComposing && event.keyCode !== 229;
 }
+
+/** Centers an element in its pane if it is hidden. `scrollIntoView` would also move the page. */
+export function reveal(target: Element | null, pane: Element): void {
+  if (target === null) return;
+  const box = target.getBoundingClientRect();
+  const frame = pane.getBoundingClientRect();
+  if (box.top < frame.top || box.bottom > frame.bottom)
+    pane.scrollTop += box.top - frame.top - Math.max(0, frame.height - box.height) / 2;
+  if (box.right > frame.right) pane.scrollLeft += box.right - frame.right;
+}

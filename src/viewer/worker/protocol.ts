@@ -12,7 +12,7 @@ import type { QueueLengths } from '../data/queue-lengths';
 import type { FaultBand } from '../data/fault-bands';
 import type { Story } from '../../explain/model/story';
 import type { Shape } from '../diagram/story-diagram';
-import type { ScriptedResult } from './scripted-results';
+import type { ScriptedResult } from './captions/scripted-results';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
 import type { PlacementRule } from './key-placement';

@@ -86,8 +86,11 @@ export function studentPerTest() {
     },
 
     clickNode: async (node: string) => {
-      await tab.page.mouse.click(...(await centerOf(`[data-node=${node}] .disc`)));
+      const center = await centerOf(`[data-node=${node}] .disc`);
+      await tab.page.mouse.click(...center);
       await find('.member-title', node);
+      await frame();
+      expect(await centerOf(`[data-node=${node}] .disc`)).toEqual(center);
     },
 
     clickKey: async (key: string) => {

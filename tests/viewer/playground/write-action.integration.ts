@@ -5,7 +5,7 @@ import { faultBands } from '../../../src/viewer/data/fault-bands';
 import type { Action } from '../../../src/viewer/playground/action';
 import { convertToYaml, readDraft } from '../../../src/viewer/playground/parse-draft';
 import { runToEnd } from '../../../src/run/run-to-end';
-import { scriptedResults } from '../../../src/viewer/worker/scripted-results';
+import { scriptedResults } from '../../../src/viewer/worker/captions/scripted-results';
 import { sweep } from '../../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../../support/yaml-files';
 import { act, read, runOf } from './act';
@@ -125,7 +125,7 @@ test('each result is a sentence, also if there is no answer', () => {
     'The read of "k" through n1 found no value.',
     'The write of "k" through n1 succeeded.',
     'The read of "k" through n2 returned "v".',
-    'The read of "k" through n2 failed: it got no answer.',
+    'The read of "k" through n2 failed: n2 was paused.',
     'The read of "k" failed: its coordinator was down.',
     'The read of "k" through n1 failed: no quorum.',
   ]);

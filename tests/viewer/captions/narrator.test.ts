@@ -1,7 +1,7 @@
 import type { EventFilter } from '../../../src/history/history';
 import { buildColumns } from '../../../src/viewer/data/event-columns';
-import { Narrator } from '../../../src/viewer/worker/narrator';
-import { viewedRun } from './viewed-run';
+import { Narrator } from '../../../src/viewer/worker/captions/narrator';
+import { viewedRun } from '../worker/viewed-run';
 
 /**
  * Returns the caption of each event that matches. With the course's hash, `apple` is on n6, n4 and
@@ -46,7 +46,12 @@ test('names the change of the ring that moved a key, there and back', () => {
 });
 
 test.each([
-  ['restarts', AUTO, '{ at: 8s, crash: { nodes: n5, wipe: true } }, { at: 8500ms, start: n5 }', ''],
+  [
+    'a higher incarnation',
+    AUTO,
+    '{ at: 8s, crash: { nodes: n5, wipe: true } }, { at: 8500ms, start: n5 }',
+    '',
+  ],
   ['hinted handoff', 'replication: { n: 3, hints: {} }', MISSED, ''],
   ['anti-entropy', 'replication: { n: 3, antiEntropy: { every: 2s } }', MISSED, ''],
   [
@@ -87,6 +92,40 @@ test('names the faults, and not their steps', () => {
   ]);
 });
 
+const CUT = (node: string, others: string) =>
+  `{ at: 4s, id: ${node}, partition: { groups: [${node}, [${others}]] } }`;
+const CUT_N2 = CUT('n2', 'n1, n3, n4, n5, n6');
+
+test.each([
+  [
+    { kind: 'changed', time: 5000 },
+    AUTO,
+    `${CUT('n1', 'n2, n3, n4, n5, n6')}, ${CUT_N2}, { at: 5s, heal: n1 }`,
+    'At 5 s, n1 was no longer cut off from n3, n4, n5 and n6. Another partition still separated n1 from n2.',
+  ],
+  [
+    { kind: 'removed', node: 'n2' },
+    `${AUTO}, later: [n6]`,
+    '{ at: 4s, crash: n1 }, { at: 5s, start: n6 }',
+    'n6 knew no other member, and could not join through the introducer n1.',
+  ],
+  [
+    { kind: 'completed', node: 'n2' },
+    AUTO,
+    CUT_N2,
+    'failed: no quorum. It needed 2 answers, but n2 had only n2 on its ring. n1, n3, n4, n5 and n6 were running, but cut off from n2.',
+  ],
+  [
+    { kind: 'returned', node: 'n5' },
+    AUTO,
+    `${CUT_N2}, { at: 12s, heal: n2 }`,
+    /n5 saw a higher incarnation of (.*)\. Another node had removed \1, and a removed node raises/,
+  ],
+] as const)('gives the reason for %j', (filter, cluster, faults, words) => {
+  const write = '{ at: 11s, operation: put, key: apple, value: x, coordinator: n2 }';
+  expect(narrate(filter, cluster, faults, write)).toMatch(words);
+});
+
 test.each([
   ['read', 'for "apple"', 'read of "apple" through n4 failed'],
   [
@@ -102,6 +141,17 @@ test.each([
     `n4 asks n6 and n5 ${request}. It needs 2 answers.`,
     `At 6 s, the ${verdict}: no quorum. It needed 2 answers, but only n4 answered. n6 was down. n5 was running, but cut off from n4.`,
   ]);
+});
+
+test('does not blame a client that coordinates', () => {
+  const { history, run, timers } = viewedRun(`duration: 9s
+cluster: { nodes: 3, coordinator: client, replication: { timeout: 1s } }
+workload: { clients: 1, keys: 1, thinkTime: 1s, timeout: 2s }
+faults: [{ at: 3s, crash: [n2, n3] }]`);
+  const { id } = history.where({ kind: 'completed', reason: 'no quorum' })[0]!;
+  expect(new Narrator(history, run, timers).tell({ narrate: id - 1 }).why).toMatch(
+    /^It needed 2 answers, but only n1 answered\. n\d and n\d were down\.$/,
+  );
 });
 
 test('says what the messages of SWIM carry, and what they will change', () => {
