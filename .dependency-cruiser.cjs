@@ -22,6 +22,8 @@ const LAYERS = [
   'search',
   'viewer',
   'io',
+  'charts',
+  'comparison',
   'api',
   'cli',
 ];

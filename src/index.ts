@@ -85,6 +85,8 @@ export type {
   WithAnyNames,
 } from './api/simulation/simulation';
 export { WaitError, type WaitOptions } from './api/simulation/wait';
+export { type CompareOptions, compareScenario, type Comparison } from './api/compare-scenario';
+export type { ComparisonRow } from './comparison/json-rows';
 export { saveRun } from './api/save-run';
 export type { StoreReference } from './plugins/running/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';

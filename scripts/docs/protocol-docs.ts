@@ -79,8 +79,10 @@ function rangeOf(declared: Parameter): string {
       return `${declared.min} to ${declared.max}`;
     case 'flag':
       return 'boolean';
-    case 'word':
-      return declared.words.map((word) => `\`${word}\``).join(', ');
+    case 'word': {
+      const words = declared.words.map((word) => `\`${word}\``).join(', ');
+      return declared.countMax === undefined ? words : `${words}, or 1 to ${declared.countMax}`;
+    }
   }
 }
 

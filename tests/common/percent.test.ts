@@ -1,4 +1,4 @@
-import { formatMetricValue } from '../../src/cli/charts/scale';
+import { formatMetricValue } from '../../src/charts/scale';
 import { formatFixedPercent, formatPercent, formatShortPercent } from '../../src/common/percent';
 
 test.each([

@@ -66,6 +66,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'docs/retry-storm.svg',
     'docs/ring.png',
     'docs/stale-read.svg',
+    'docs/trade-off.svg',
     'docs/viewer.png',
     'docs/which-protocol.svg',
     'docs/zone-outage.svg',

@@ -7,7 +7,7 @@ import { exponentialSilence, normalSilence } from '../predictions/phi-accrual';
 import { allToAllLoad, gossipLoad, heartbeatDetection } from '../predictions/gossip';
 import { firstPingQuantile, messagesPerProbe } from '../predictions/swim-probing';
 import { firstDeadQuantile } from '../predictions/suspicion-timeout';
-import { fanOutFor } from '../../membership/heartbeat/fan-out';
+import { fanOutOf } from '../../membership/heartbeat/fan-out';
 import type { HeartbeatOptions } from '../../membership/heartbeat/heartbeat';
 import { rowsThatFit } from '../../membership/heartbeat/heartbeat-messages';
 import type { PhiOptions } from '../../membership/phi/phi';
@@ -54,10 +54,9 @@ function predictMembership(scenario: Scenario): Predictions {
 
 function predictHeartbeat(options: HeartbeatOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
-  const { periodTicks, failTicks, removeTicks } = options;
+  const { periodTicks, removeTicks } = options;
   const removePeriods = removeTicks / periodTicks;
-  const derived = fanOutFor(nodes, failTicks / periodTicks, removePeriods);
-  const fanOut = options.fanOut === 'all' ? nodes - 1 : derived;
+  const fanOut = fanOutOf(options, nodes);
   const arriving = fanOut * (1 - lossOf(scenario));
   if (arriving === 0) return {};
   const { first, all } = heartbeatDetection(nodes, arriving, removePeriods);

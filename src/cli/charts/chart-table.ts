@@ -1,7 +1,7 @@
 /** A table with a chart in each row. On narrow screens, the chart moves to its own line. */
 
-import { type Content, element, type Markup } from './markup';
-import type { ChartScale } from './scale';
+import { type Content, element, type Markup } from '../../charts/markup';
+import type { ChartScale } from '../../charts/scale';
 import { axis, STRIP_STYLE } from './strip-chart';
 
 export const TABLE_STYLE = `

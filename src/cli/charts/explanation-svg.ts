@@ -16,7 +16,7 @@ import {
   type Shape,
 } from '../../viewer/diagram/story-diagram';
 import { sequenceOf } from '../../viewer/worker/sequence';
-import { type Content, element, type Markup } from './markup';
+import { type Content, element, type Markup } from '../../charts/markup';
 import { type TickLength, timeOf } from '../../explain/format/times';
 import { formatLine } from '../../explain/render/format-explanation';
 import { readViewerAsset } from '../../io/viewer-html';

@@ -1,7 +1,7 @@
 /** Renders a report as one self-contained HTML file, with no scripts or network requests. */
 
 import { escapeControlCharacters } from '../../common/input-error';
-import { type Content, element, Markup } from './markup';
+import { type Content, element, Markup } from '../../charts/markup';
 
 export interface PageContent {
   readonly title: string;

@@ -4,7 +4,7 @@ import { arc, line, pointRadial } from 'd3-shape';
 import { type Address, nodeName } from '../../host/base/address';
 import type { TokenRange } from '../../hash-table/ring/placement/token-range';
 import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
-import { element, type Markup } from './markup';
+import { element, type Markup } from '../../charts/markup';
 
 const SIZE = 320;
 /** Inner and outer radius of the band that highlights token ranges whose primary has changed. */

@@ -1,7 +1,7 @@
 /** Draws a small chart that fits in a table cell: a marker line with intervals. */
 
-import { element, type Markup } from './markup';
-import type { ChartScale } from './scale';
+import { element, type Markup } from '../../charts/markup';
+import type { ChartScale } from '../../charts/scale';
 
 /**
  * Height of the SVG viewBox. The viewBox is 100 units wide and is stretched to fit the table cell.

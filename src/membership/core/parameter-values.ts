@@ -43,11 +43,15 @@ export function requireParameter(place: ErrorLocation, value: unknown, declared:
     case 'flag':
       if (typeof value === 'boolean') return;
       throw new InputError(place, `cannot be ${String(value)}: expected true or false`);
-    case 'word':
-      if (declared.words.includes(value as string)) return;
-      throw new InputError(
-        place,
-        `cannot be ${String(value)}: expected ${declared.words.join(' or ')}`,
-      );
+    case 'word': {
+      const { words, countMax } = declared;
+      if (words.includes(value as string)) return;
+      if (countMax !== undefined && typeof value === 'number') {
+        requireInteger(place, value, 1, countMax);
+        return;
+      }
+      const allowed = countMax === undefined ? words : [...words, 'an integer'];
+      throw new InputError(place, `cannot be ${String(value)}: expected ${allowed.join(' or ')}`);
+    }
   }
 }

@@ -42,7 +42,13 @@ export type Parameter = {
       readonly default: number;
     }
   | { readonly kind: 'flag'; readonly default: boolean }
-  | { readonly kind: 'word'; readonly words: readonly string[]; readonly default: string }
+  | {
+      readonly kind: 'word';
+      readonly words: readonly string[];
+      /** For a built-in protocol, also allows an integer from 1 to this limit. */
+      readonly countMax?: number;
+      readonly default: string;
+    }
 );
 
 /** The value of a protocol parameter. */

@@ -64,3 +64,18 @@ export function fanOutFor(members: number, failPeriods: number, removePeriods: n
   }
   return Math.max(0, members - 1);
 }
+
+interface FanOutOptions {
+  readonly fanOut: 'auto' | 'all' | number;
+  readonly periodTicks: number;
+  readonly failTicks: number;
+  readonly removeTicks: number;
+}
+
+/** Returns the number of peers to which a node gossips, if its view has `members` nodes. */
+export function fanOutOf(options: FanOutOptions, members: number): number {
+  const { fanOut, periodTicks, failTicks, removeTicks } = options;
+  if (fanOut === 'auto')
+    return fanOutFor(members, failTicks / periodTicks, removeTicks / periodTicks);
+  return Math.min(fanOut === 'all' ? Infinity : fanOut, members - 1);
+}

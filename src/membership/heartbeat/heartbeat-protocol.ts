@@ -6,6 +6,7 @@ import { heartbeatMessages } from './heartbeat-messages';
 
 /** Estimated memory per member in a node's table. */
 const ROW_BYTES = 45;
+const FAN_OUT_MAX = 10_000;
 
 export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   messages: heartbeatMessages,
@@ -40,9 +41,10 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
       inCourse: 5,
     },
     fanOut: {
-      what: 'Members to gossip to in each round. `auto` uses the fewest that make false removals unlikely.',
+      what: 'Members to gossip to in each round. `auto` uses the fewest that make false removals unlikely, so a shorter `remove` sends more messages.',
       kind: 'word',
       words: ['auto', 'all'],
+      countMax: FAN_OUT_MAX,
       default: 'auto',
     },
     incarnations: {

@@ -15,7 +15,7 @@ import type { Host, TimerKind } from '../../host/host';
 import { invariant } from '../../host/base/invariant';
 import type { Message } from '../../host/base/message';
 import { CONTACT } from './introducers';
-import { fanOutFor } from './fan-out';
+import { fanOutOf } from './fan-out';
 import { HeartbeatBase, PERIOD } from './heartbeat-base';
 import { bytesForRows, type HeartbeatMessage, rowsThatFit } from './heartbeat-messages';
 import { packedAddress, packedHeartbeat, packRow, ROW_WORDS, type Rows, RowWriter } from './rows';
@@ -36,10 +36,10 @@ export interface HeartbeatOptions {
   /** Ticks between join requests until the node receives a reply. */
   readonly joinRetryTicks: number;
   /**
-   * Gossip targets per round: `auto` picks the fewest random members that keep false removals rare,
+   * Gossip targets per round. `auto` picks the fewest random members that keep false removals rare,
    * and `all` sends to every member.
    */
-  readonly fanOut: 'auto' | 'all';
+  readonly fanOut: 'auto' | 'all' | number;
   /**
    * How a restarted node chooses its incarnation. `kept` derives it from the persisted boot count,
    * and `clock` from the wall clock. `learned` starts at 0 and raises it when a peer reports a
@@ -255,10 +255,9 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   private fanOut(): number {
-    if (this.options.fanOut === 'all') return this.viewSize;
     if (this.cachedViewSize !== this.viewSize) {
       this.cachedViewSize = this.viewSize;
-      this.cachedFanOut = fanOutFor(this.viewSize, this.failPeriods, this.removePeriods);
+      this.cachedFanOut = fanOutOf(this.options, this.viewSize);
     }
     return this.cachedFanOut;
   }

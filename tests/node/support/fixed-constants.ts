@@ -87,6 +87,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   ],
   'a documented limit on the input of clients or operators': [
     'membership/phi/phi-protocol THRESHOLD_MAX',
+    'membership/heartbeat/heartbeat-protocol FAN_OUT_MAX',
     'membership/swim/swim-protocol MULT_MAX TARGETS_MAX',
     'hash-table/data/change NUMBER_LENGTH_MAX',
     'hash-table/data/numbers',

@@ -1,13 +1,13 @@
-/** Formats the results of `compare` as a table, CSV or JSON. */
+/** Formats the results of `compare` as a table or as CSV. */
 
 import { groups } from 'd3-array';
 import { escapeControlCharacters } from '../../../common/input-error';
-import { type CompareRow, labelOf, unitLabel } from './compare-rows';
+import type { CompareRow } from '../../../comparison/compare-rows';
+import { formatStatistics, groupByMetric, STATISTICS } from '../../../comparison/row-text';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
-import { formatMetricValue } from '../../charts/scale';
-import { assignRoles, type Setting } from './setting-roles';
+import { formatMetricValue } from '../../../charts/scale';
+import { assignRoles, type Setting } from '../../../comparison/setting-roles';
 
-export const STATISTICS = ['median', '95% interval', 'predicted'];
 /** A table with more rows than this has only medians, in a column for each value of the x axis. */
 const FULL_ROWS_MAX = 60;
 const VALUE_COLUMNS_MAX = 8;
@@ -69,31 +69,6 @@ function shortNames(settings: readonly Setting[]): string[] {
   return paths.map((path) => path.join('.'));
 }
 
-export interface MetricRows {
-  /** The name of the metric, followed by its unit. */
-  readonly name: string;
-  readonly rows: readonly CompareRow[];
-}
-
-export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
-  return groups(rows, ({ figure }) => figure).map(([figure, ofOne]) => {
-    const { unit } = ofOne[0]!;
-    const isInName = unit === 'keys' || unit === 'bytes';
-    return { name: isInName ? figure : `${labelOf(figure)}, ${unitLabel(unit)}`, rows: ofOne };
-  });
-}
-
-/** Formats a metric's median, its confidence interval and its theoretically predicted range. */
-export function formatStatistics({ median, interval, predicted }: CompareRow): string[] {
-  return [formatMetricValue(median), formatRange(interval), formatRange(predicted)];
-}
-
-function formatRange(range: readonly [low: number, high: number] | undefined): string {
-  if (range === undefined) return '-';
-  const [low, high] = range.map(formatMetricValue);
-  return low === high ? low! : `${low!} to ${high!}`;
-}
-
 const CSV_HEADS = ['runs', 'median', 'low', 'high', 'mean', 'predicted low', 'predicted high'];
 
 export function csvCell(value: Cell | undefined): Cell {
@@ -112,28 +87,4 @@ export function csvRows(names: readonly string[], rows: readonly CompareRow[]): 
       ...[median, interval?.[0], interval?.[1], mean, predicted?.[0], predicted?.[1]].map(csvCell),
     ]),
   ];
-}
-
-/**
- * Converts the results to a JSON document. JSON cannot represent Infinity, so it becomes `"never"`.
- */
-export function toJsonDocument(
-  file: string,
-  names: readonly string[],
-  seeds: readonly string[],
-  rows: readonly CompareRow[],
-): object {
-  const finite = (value: number): number | 'never' => (value === Infinity ? 'never' : value);
-  return {
-    file,
-    seeds: { first: seeds[0], last: seeds.at(-1), count: seeds.length },
-    rows: rows.map(({ figure, values, median, interval, ...row }) => ({
-      measure: figure,
-      ...(labelOf(figure) !== figure && { label: labelOf(figure) }),
-      settings: Object.fromEntries(names.map((name, i) => [name, values[i]])),
-      ...row,
-      median: finite(median),
-      interval: interval?.map(finite),
-    })),
-  };
 }

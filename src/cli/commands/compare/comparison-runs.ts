@@ -2,16 +2,15 @@
 
 import { InputError, InputErrors } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { Override } from '../../../scenario/formats/yaml/overrides';
-import { type ComparedRun, measureRun } from './compared-run';
+import { comparedPlugins } from '../../../comparison/comparison';
+import type { Variant } from '../../../comparison/variants';
+import { driveCommand } from '../../runs/drive-command';
+import { type ComparedRun, measureRun } from '../../../comparison/compared-run';
 import { parseYamlFile } from '../../../io/load-scenario';
 import { Progress } from '../../terminal/terminal';
 import { runTasks, type WorkerJob } from '../../runs/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
 import { type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
-
-/** A combination of settings: one value for each `--vary` flag. */
-export type Combination = readonly Override[];
 
 /** Describes a comparison as plain data, so that it can be sent to worker threads. */
 export interface Comparison {
@@ -20,7 +19,7 @@ export interface Comparison {
    * The contents of the scenario file, read once so that later edits do not affect the comparison.
    */
   readonly bytes: Uint8Array;
-  readonly combinations: readonly Combination[];
+  readonly variants: readonly Variant[];
   readonly seeds: readonly string[];
   readonly paths: PluginPaths;
 }
@@ -45,7 +44,7 @@ class Runner {
     const combination = Math.floor(index / seeds.length);
     const seed = seeds[index % seeds.length]!;
     try {
-      return { run: await measureRun(this.scenarioFor(combination)(seed), seed) };
+      return { run: await driveCommand(measureRun(this.scenarioFor(combination)(seed), seed)) };
     } catch (error) {
       if (error instanceof InputError) return { problem: error.message };
       throw error;
@@ -55,26 +54,16 @@ class Runner {
   private scenarioFor(combination: number): (seed: string) => Scenario {
     const known = this.readings.get(combination);
     if (known !== undefined) return known;
-    const { file, bytes, combinations } = this.comparison;
-    const { scenarioFor } = parseYamlFile(file, bytes, combinations[combination], this.plugins);
+    const { file, bytes, variants } = this.comparison;
+    const { scenarioFor } = parseYamlFile(
+      file,
+      bytes,
+      variants[combination]!.overrides,
+      this.plugins,
+    );
     this.readings.set(combination, scenarioFor);
     return scenarioFor;
   }
-}
-
-/**
- * Loads the plug-ins of a comparison. If `--vary` lists the custom protocol as one of several, the
- * other combinations are allowed to select a different protocol.
- */
-export async function loadComparedPlugins(
-  paths: PluginPaths,
-  combinations: readonly Combination[],
-): Promise<Plugins> {
-  const plugins = await loadPlugins(paths);
-  const isVaried = combinations
-    .flat()
-    .some(({ path, text }) => path[1] === 'membership' && text === plugins.protocol);
-  return isVaried ? { ...plugins, protocol: undefined } : plugins;
 }
 
 export const compareJob: WorkerJob<Comparison, RunResult> = {
@@ -82,7 +71,7 @@ export const compareJob: WorkerJob<Comparison, RunResult> = {
   begin: async (comparison) => {
     const runner = new Runner(
       comparison,
-      await loadComparedPlugins(comparison.paths, comparison.combinations),
+      comparedPlugins(await loadPlugins(comparison.paths), comparison.variants),
     );
     return (index) => runner.execute(index);
   },
@@ -96,8 +85,8 @@ export async function executeComparison(
   comparison: Comparison,
   threads: number,
 ): Promise<ComparedRun[]> {
-  const { combinations, seeds } = comparison;
-  const count = combinations.length * seeds.length;
+  const { variants, seeds } = comparison;
+  const count = variants.length * seeds.length;
   const progress = new Progress(count, 'runs', true);
   const runs: ComparedRun[] = [];
   try {

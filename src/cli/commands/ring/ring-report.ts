@@ -25,10 +25,10 @@ import {
   theoryLines,
 } from './ring-output';
 import { type ChartRow, chartTable, legend, TABLE_STYLE } from '../../charts/chart-table';
-import { element, type Markup } from '../../charts/markup';
+import { element, type Markup } from '../../../charts/markup';
 import { renderHtmlPage } from '../../charts/html-page';
 import { nodeColorStyle, RING_STYLE, drawRingSvg } from '../../charts/ring-svg';
-import { type ChartScale, scaleOf } from '../../charts/scale';
+import { type ChartScale, scaleOf } from '../../../charts/scale';
 import { strip } from '../../charts/strip-chart';
 
 const STYLE = `

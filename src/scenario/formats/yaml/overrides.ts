@@ -19,7 +19,7 @@ export interface Override {
  * For each map that can be written as a single value, the key that this value sets. For example,
  * `cluster.membership: swim` sets `protocol`.
  */
-const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
+export const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
   ['cluster.membership', 'protocol'],
   ...Object.entries({ cluster, network, workload }).flatMap(([part, { form }]) => {
     return (form as MapForm).keys.flatMap(({ name, kind }): [string, string][] => {
@@ -30,11 +30,12 @@ const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns the tree with the overrides applied in order.
+ * Returns the tree with the overrides applied. A section is set before its keys, which it would
+ * otherwise replace.
  * @throws InputError if a path passes through a scalar or has an index out of range
  */
 export function withOverrides(tree: Tree, settings: readonly Override[]): Tree {
-  return settings.reduce((made, { path, text }) => {
+  return outermostFirst(settings).reduce((made, { path, text }) => {
     const leaf = Object.assign(() => text, { path });
     return withValue(made, path, 0, leaf);
   }, tree);
@@ -42,7 +43,13 @@ export function withOverrides(tree: Tree, settings: readonly Override[]): Tree {
 
 /** Returns the override that supplied the value at a path, if any. */
 export function overrideAt(path: Path, settings: readonly Override[]): Override | undefined {
-  return settings.findLast((setting) => setting.path.every((part, i) => part === path[i]));
+  return outermostFirst(settings).findLast((setting) =>
+    setting.path.every((part, i) => part === path[i]),
+  );
+}
+
+function outermostFirst(settings: readonly Override[]): Override[] {
+  return settings.toSorted((a, b) => a.path.length - b.path.length);
 }
 
 function withValue(tree: Tree, path: Path, depth: number, value: Tree): Tree {

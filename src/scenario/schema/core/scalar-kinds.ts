@@ -346,6 +346,34 @@ export function word<const W extends string>(
   });
 }
 
+/** Declares a value that is either a positive integer or one of the given keywords. */
+export function countOr<const W extends string>(
+  description: string,
+  words: readonly W[],
+  about: KeyOptions & { readonly max: number },
+) {
+  const limits = { min: 1, max: about.max };
+  const digits = '[0-9]{1,15}';
+  const readCount = (text: string) =>
+    new RegExp(`^${digits}$`).test(text) ? within(Number(text), limits) : undefined;
+  return scalarKind<Ranged<number> | W, number | W>(description, about, {
+    allowed: `${words.join(', ')}, an integer from 1 to ${about.max}, ${RANGE_HINT} 1..3`,
+    json: {
+      type: ['integer', 'string'],
+      minimum: 1,
+      maximum: about.max,
+      pattern: `^(?:${words.join('|')})$|${orRange(digits)}`,
+    },
+    read: (found) => findWord(words, found()) ?? parseRange(found, limits, readCount),
+    unknown: placeholderNumber,
+    hint: (given) => nearestWord(given, words),
+    build: (found, { values }) => (typeof found === 'string' ? found : values.count(found)),
+    write: (value) => value,
+    type: ['Count', ...words.map((each) => `'${each}'`)].join(' | '),
+    shape: 'natural',
+  });
+}
+
 /** Declares a boolean. Unless `about` is given, its documented default is `false`. */
 export function flag(description: string, about: KeyOptions = { implicitDefault: false }) {
   return scalarKind<boolean, boolean>(description, about, {

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import type { Parameter } from '../../../membership/core/parameters';
 import type { Protocols } from '../../../membership/protocols';
 import { fileKeyOf } from '../../../membership/core/parameter-values';
-import { count, decimal, duration, flag, node, word } from '../core/scalar-kinds';
+import { count, countOr, decimal, duration, flag, node, word } from '../core/scalar-kinds';
 import { withDescription, list, map } from '../core/zod-containers';
 
 /** The declarations of one scenario key by all the protocols that have that parameter. */
@@ -62,7 +62,9 @@ export function fieldOf(uses: ParameterUses): z.ZodType {
     case 'flag':
       return flag(description, limits).schema;
     case 'word':
-      return word(description, parameter.words, limits).schema;
+      return parameter.countMax === undefined
+        ? word(description, parameter.words, limits).schema
+        : countOr(description, parameter.words, { ...limits, max: parameter.countMax }).schema;
   }
 }
 

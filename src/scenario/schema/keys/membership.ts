@@ -148,6 +148,8 @@ function buildParameter(
     case 'number':
       return found === undefined ? (byDefault as number) : values.share(found as Ranged<number>);
     default:
+      // A parameter that takes words may also take a count.
+      if (typeof found === 'object') return values.count(found as Ranged<number>);
       return (found ?? byDefault) as ParameterValue;
   }
 }

@@ -113,7 +113,7 @@ test('--page contains the same figures as the table, with those that differ firs
   const rows = [...page.matchAll(/<tr>(<td>.*?)<\/tr>/g)].map(([, row = '']) =>
     [...row.matchAll(/<td>([^<]*)</g)].map(([, text]) => text),
   );
-  const printed = stdout.split('\n').slice(2, -3);
+  const printed = stdout.split('\nSettings derived')[0]!.split('\n').slice(2);
   expect(rows.map(String).sort()).toEqual(
     printed.map((line) => line.trim().split(/ {2,}/).slice(-4).join()).sort(),
   );

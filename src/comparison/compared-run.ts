@@ -1,16 +1,17 @@
 /** Executes one run of a comparison and collects its metrics and check results. */
 
-import type { Latency } from '../../../analysis/measures/operation-counts';
-import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-metrics';
-import type { Measures } from '../../../analysis/measures/measures';
-import type { PerNodeSecond } from '../../../analysis/measures/message-load';
-import type { Scenario } from '../../../scenario/model/scenario';
-import type { IdleStep } from '../../../application/faults/idle-steps';
-import { Assessment } from '../../../run/assessment';
-import { type RunEvaluation, RunEvaluator } from '../../../run/run-evaluator';
-import { simulated } from '../../../run/sources/simulated';
-import { runsOnlyPlugin } from '../../../scenario/model/under-test';
-import { driveCommand } from '../../runs/drive-command';
+import type { Latency } from '../analysis/measures/operation-counts';
+import { type MetricUnit, RUN_METRICS } from '../analysis/measures/run-metrics';
+import type { Measures } from '../analysis/measures/measures';
+import type { PerNodeSecond } from '../analysis/measures/message-load';
+import type { Scenario } from '../scenario/model/scenario';
+import type { IdleStep } from '../application/faults/idle-steps';
+import { Assessment } from '../run/assessment';
+import { type RunEvaluation, RunEvaluator } from '../run/run-evaluator';
+import { simulated } from '../run/sources/simulated';
+import { runsOnlyPlugin } from '../scenario/model/under-test';
+import type { Task } from '../run/task';
+import { keyNoiseOf } from './key-noise';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */
 export interface ComparedRun {
@@ -18,6 +19,8 @@ export interface ComparedRun {
   readonly figures: readonly (number | undefined)[];
   readonly custom?: Measures['custom'];
   readonly notes?: Measures['notes'];
+  /** The fraction by which chance alone can raise the largest key share. */
+  readonly keyNoise: number;
   /** Traffic sent per node per second, keyed by message type. */
   readonly load: Readonly<Record<string, PerNodeSecond>>;
   /** Latency of successful operations; undefined if none succeeded. */
@@ -33,9 +36,9 @@ export interface ComparedRun {
 
 const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
 
-export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
+export function* measureRun(scenario: Scenario, seed: string): Task<ComparedRun> {
   const assessment = new Assessment(scenario, new RunEvaluator(scenario), true);
-  const assessed = await driveCommand(assessment.play(simulated({ scenario, seed })));
+  const assessed = yield* assessment.play(simulated({ scenario, seed }));
   const { measures, idleSteps } = assessed;
   const { expected = [], result, unmet } = assessed.evaluation;
   const { ok, availability } = assessed.operations;
@@ -46,6 +49,7 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
     ),
     custom: measures.custom,
     notes: measures.notes,
+    keyNoise: keyNoiseOf(measures),
     load: Object.fromEntries(
       measures.load.kinds.map(({ kind, perNodeSecond }) => [kind, perNodeSecond]),
     ),

@@ -1,7 +1,7 @@
 /** Decides which varied setting is the x axis, which gives the lines, and which give the panels. */
 
 import { scaleLinear, scaleLog } from 'd3-scale';
-import { parsePercentage, parseRate, parseSize, parseTime } from '../../../common/quantities';
+import { parsePercentage, parseRate, parseSize, parseTime } from '../common/quantities';
 
 export interface Setting {
   readonly name: string;
@@ -18,14 +18,21 @@ export interface SettingRoles {
   readonly fixed: readonly Setting[];
 }
 
+/** The settings that are limited to some variants share this column. */
+export const LIMITED_COLUMN = 'setting';
+
 /** An axis is logarithmic if its largest value is at least this many times its smallest. */
 const LOG_RATIO = 16;
 
-/** The first numeric setting is the x axis. Lines go to a setting with names, if there is one. */
+/**
+ * The x axis is the column of limited settings, or else the first numeric setting. Lines go to a
+ * setting with names, if there is one.
+ */
 export function assignRoles(settings: readonly Setting[]): SettingRoles {
   const varied = settings.filter(({ values }) => values.length > 1);
   const isNumeric = (setting: Setting) => numbersOf(setting) !== undefined;
-  const x = varied.find(isNumeric) ?? varied[0] ?? settings[0]!;
+  const limited = varied.find(({ name }) => name === LIMITED_COLUMN);
+  const x = limited ?? varied.find(isNumeric) ?? varied[0] ?? settings[0]!;
   const others = varied.filter((setting) => setting !== x);
   const lines = others.find((setting) => !isNumeric(setting)) ?? others[0];
   return {

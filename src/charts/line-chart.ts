@@ -5,7 +5,7 @@
 
 import { area, line, symbol, symbolsFill } from 'd3-shape';
 import columnsOf from 'string-width';
-import { escapeControlCharacters } from '../../common/input-error';
+import { escapeControlCharacters } from '../common/input-error';
 import { type Content, element, type Markup } from './markup';
 import type { ChartScale } from './scale';
 
@@ -42,20 +42,20 @@ export interface Picture {
   readonly content: Content;
 }
 
-export const CHART_WIDTH = 340;
+const CHART_WIDTH = 340;
 const HEIGHT = 260;
 /** The edges of the plot. Above it is a row for the events that never happened. */
 const PLOT = { left: 64, right: CHART_WIDTH - 12, never: 30, top: 46, bottom: HEIGHT - 48 };
 /** The distance of the outermost points from the sides of the plot. */
 const INSET = 18;
 /** An upper estimate of a character's width, in pixels. */
-const CHARACTER = 7;
+export const CHARACTER = 7;
 /** The distance between the markers of lines that would otherwise hide each other. */
 const DODGE = 9;
 /** The palette of Okabe and Ito, which color-blind readers can tell apart, without yellow and black. */
 const COLORS = ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9'];
 const INK = '#1b1f27';
-const GRAY = '#7d8696';
+export const GRAY = '#7d8696';
 const DASHED = { fill: 'none', 'stroke-dasharray': '4 3' };
 
 export const LINE_CHART_STYLE = `
@@ -106,7 +106,7 @@ function drawAxes({ xTicks, y, lines, isContinuous }: LineChart): Content {
   const marks = xTicks.map(({ at }) => `M${xOf(at).toFixed(1)} ${bottom}v4`).join('');
   return [
     levels.map((level) => [
-      element('path', { d: `M${left} ${level.y}H${right}`, stroke: '#e2e5ea', class: 'grid' }),
+      gridLine(`M${left} ${level.y}H${right}`),
       text(level.name, { x: left - 6, y: level.y + 4, 'text-anchor': 'end' }),
     ]),
     element('path', { d: `M${left} ${bottom}H${right}${marks}`, stroke: GRAY }),
@@ -114,6 +114,10 @@ function drawAxes({ xTicks, y, lines, isContinuous }: LineChart): Content {
       text(tick.text, { x: xOf(tick.at), y: bottom + 18, 'text-anchor': 'middle' }, room),
     ),
   ];
+}
+
+export function gridLine(d: string): Markup {
+  return element('path', { d, stroke: '#e2e5ea', class: 'grid' });
 }
 
 function drawLine(points: readonly Point[], index: number, chart: LineChart): Markup {
@@ -154,28 +158,34 @@ function drawLine(points: readonly Point[], index: number, chart: LineChart): Ma
   );
 }
 
-function colorOf(index: number): Record<'fill' | 'stroke', string> {
+export function colorOf(index: number): Record<'fill' | 'stroke', string> {
   const color = COLORS[index % COLORS.length]!;
   return { fill: color, stroke: color };
 }
 
 /** Each line also has its own shape, for print in gray. */
-function marker(index: number, x: number, y: number, label: string): Markup {
+export function marker(index: number, x: number, y: number, label: string): Markup {
   const d = symbol(symbolsFill[index % symbolsFill.length], 36).digits(1)()!;
   const transform = `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
   return element('path', { d, transform }, element('title', {}, escapeControlCharacters(label)));
 }
 
 /** Text that is longer than `room` pixels gets a smaller font. */
-function text(words: string, place: Record<string, string | number>, room = Infinity): Markup {
+export function text(
+  words: string,
+  place: Record<string, string | number>,
+  room = Infinity,
+): Markup {
   const shown = escapeControlCharacters(words);
   const size = 12 * Math.min(1, room / (CHARACTER * columnsOf(shown) || 1));
   return element('text', { ...place, fill: INK, 'font-size': size }, shown);
 }
 
 /** Returns the legend's entries: the named lines, and then the marks that the charts use. */
-export function drawLegend(names: readonly string[], charts: readonly LineChart[]): Picture[] {
-  const points = charts.flatMap(({ lines }) => lines.flat());
+export function drawLegend(
+  names: readonly string[],
+  { hasInterval, hasPrediction }: Readonly<Record<'hasInterval' | 'hasPrediction', boolean>>,
+): Picture[] {
   const stroke = (look: object) => element('path', { d: 'M8 12h22', ...look });
   const entries = names.map((name, i) =>
     captioned(
@@ -184,9 +194,8 @@ export function drawLegend(names: readonly string[], charts: readonly LineChart[
     ),
   );
   const band = stroke({ stroke: GRAY, 'stroke-width': 10, 'stroke-opacity': '0.3' });
-  if (points.some(({ interval }) => interval)) entries.push(captioned('95% interval', band));
-  if (points.some(({ predicted }) => predicted))
-    entries.push(captioned('predicted', stroke({ stroke: GRAY, ...DASHED })));
+  if (hasInterval) entries.push(captioned('95% interval', band));
+  if (hasPrediction) entries.push(captioned('predicted', stroke({ stroke: GRAY, ...DASHED })));
   return entries;
 }
 

@@ -1,12 +1,12 @@
 /** Aggregates the runs of `compare` into one row per metric and combination of settings. */
 
-import { RUN_METRICS, type MetricUnit } from '../../../analysis/measures/run-metrics';
-import { medianInterval, wilsonInterval } from '../../../analysis/measures/confidence-intervals';
-import { type Predictions, predictMetrics } from '../../../analysis/measures/predicted-metrics';
-import type { Latency } from '../../../analysis/measures/operation-counts';
-import type { Scenario } from '../../../scenario/model/scenario';
+import { RUN_METRICS, type MetricUnit } from '../analysis/measures/run-metrics';
+import { medianInterval, wilsonInterval } from '../analysis/measures/confidence-intervals';
+import { type Predictions, predictMetrics } from '../analysis/measures/predicted-metrics';
+import type { Latency } from '../analysis/measures/operation-counts';
+import type { Scenario } from '../scenario/model/scenario';
 import type { ComparedRun } from './compared-run';
-import { runsOnlyPlugin } from '../../../scenario/model/under-test';
+import { runsOnlyPlugin } from '../scenario/model/under-test';
 
 /** All runs of one combination of settings. The runs differ only in their seed. */
 export interface ComparedRuns {

@@ -1,6 +1,6 @@
-import type { CompareRow } from '../../../../src/cli/commands/compare/compare-rows';
-import { renderComparisonSvg } from '../../../../src/cli/commands/compare/comparison-report';
-import { assignRoles, axisOf } from '../../../../src/cli/commands/compare/setting-roles';
+import type { CompareRow } from '../../src/comparison/compare-rows';
+import { renderComparisonSvg } from '../../src/comparison/comparison-charts';
+import { assignRoles, axisOf } from '../../src/comparison/setting-roles';
 
 function settingsOf(varied: Record<string, string>) {
   return Object.entries(varied).map(([name, values], index) => ({
@@ -31,6 +31,16 @@ test.each([
   expect(Object.fromEntries(ticks.map(({ text, at }) => [text, Math.round(at)]))).toEqual(expected);
 });
 
+const PLAIN = {
+  title: 'x',
+  seeds: ['1'],
+  variants: [],
+  fixed: [],
+  derived: [],
+  against: [],
+  offered: [],
+};
+
 function draw(medians: Record<string, number>, more: Partial<CompareRow> = {}): string {
   const rows = Object.entries(medians).map(([values, median]): CompareRow => {
     const interval = [median - 1, median + 1] as const;
@@ -38,7 +48,7 @@ function draw(medians: Record<string, number>, more: Partial<CompareRow> = {}): 
     return { ...row, values: values.split(' '), median, interval, ...more };
   });
   const settings = settingsOf({ loss: '4,0,1', protocol: 'a,<b>' });
-  return renderComparisonSvg({ title: 'x', facts: '', seeds: 9, settings, rows, offered: [] });
+  return renderComparisonSvg({ ...PLAIN, settings, shown: rows });
 }
 
 /** The vertices of each path of a class. */
@@ -74,7 +84,68 @@ test('a varied rate is drawn at the load that it offered', () => {
   });
   const offered = rows.map((row, i) => ({ ...row, median: 10 * (i + 1) }));
   const settings = settingsOf({ 'workload.ratePerClient': '1/s,2/s' });
-  const svg = renderComparisonSvg({ title: 'x', facts: '', seeds: 1, settings, rows, offered });
+  const svg = renderComparisonSvg({ ...PLAIN, settings, shown: rows, offered });
   expect(svg).toContain('offered load, ops/s');
   expect(pathsOf(svg, 'median')[0]!.map(([x]) => x)).toEqual([(82 + 310) / 2, 310]);
+});
+
+describe('a trade-off', () => {
+  /** Draws points such as `{ '5 a': [x, y] }`, in which NaN is a measure without a row. */
+  function drawPairs(points: Record<string, [number, number]>): string {
+    const rows = Object.entries(points).flatMap(([setting, medians]) => {
+      const row = { unit: 's', runs: 1, mean: 0, interval: undefined, predicted: undefined };
+      const values = setting.split(' ');
+      return medians.map((median, i): CompareRow => ({ ...row, figure: 'xy'[i]!, values, median }));
+    });
+    const shown = rows.filter(({ median }) => !Number.isNaN(median));
+    const against = shown.filter(({ figure }) => figure === 'x');
+    const settings = settingsOf({ timeout: '3,1,2,4', protocol: 'a,b' });
+    const variants = Object.keys(points).map((each) => ({
+      overrides: [],
+      values: each.split(' '),
+    }));
+    const svg = renderComparisonSvg({ ...PLAIN, variants, settings, shown, against });
+    expect(svg).not.toMatch(/NaN|Infinity|undefined/);
+    return svg;
+  }
+
+  test('joins the points of each line in the order of their setting', () => {
+    const svg = drawPairs({
+      '3 a': [5, 0],
+      '1 a': [0, 10],
+      '2 a': [10, 5],
+      '1 b': [5, 5],
+      '2 b': [0, 0],
+    });
+    // The plot spans x from 68 to 516, and y from 344 to 40.
+    expect(pathsOf(svg, 'median').map((line) => line.flat())).toEqual([
+      [68, 40, 516, 192, 292, 344],
+      [292, 192, 68, 344],
+    ]);
+  });
+
+  test('has a place for 0 on a logarithmic axis', () => {
+    const svg = drawPairs({ '1 a': [1, 100], '2 a': [2, 10], '3 a': [3, 1], '4 a': [4, 0] });
+    expect(svg).toContain('y, s (log scale)');
+    expect(pathsOf(svg, 'median')[0]!.map(([, y]) => y)).toEqual([40, 170.7, 301.4, 344]);
+  });
+
+  test('names equal points together, and separates those of different lines', () => {
+    const svg = drawPairs({ '1 a': [0, 0], '2 a': [0, 0], '1 b': [0, 0] });
+    expect(svg).toContain('>1, 2</text>');
+    expect(svg).toContain('translate(64.5 344.0)');
+    expect(svg).toContain('translate(71.5 344.0)');
+  });
+
+  test('marks an event that never happened, and names a point that it cannot draw', () => {
+    const svg = drawPairs({
+      '1 a': [1, 1],
+      '2 a': [Infinity, 2],
+      '3 a': [NaN, 3],
+      '4 a': [2, NaN],
+    });
+    expect(svg).toContain('>never</text>');
+    expect(pathsOf(svg, 'median')).toEqual([]);
+    expect(svg).toContain('2 points are missing');
+  });
 });

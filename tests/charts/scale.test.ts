@@ -1,4 +1,4 @@
-import { scaleOf } from '../../../src/cli/charts/scale';
+import { scaleOf } from '../../src/charts/scale';
 
 test.each([
   ['round numbers around the values', [321.4, 336.2], ['320', '325', '330', '335', '340']],
