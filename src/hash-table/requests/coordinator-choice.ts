@@ -15,6 +15,7 @@ import type { RequestId } from '../messages/store-messages';
 import type { Command } from './command';
 import type { RequestContext } from './request-context';
 import { SlowPeers } from './slow-peers';
+import { UsualTime } from './usual-time';
 
 /** Builds a read that shows whether its recipient could coordinate a key quickly. */
 export type ProbeOf = (key: string) => { readonly message: Message; readonly id: RequestId };
@@ -23,7 +24,6 @@ export type ProbeOf = (key: string) => { readonly message: Message; readonly id:
 interface Incident {
   readonly key: string;
   readonly probeOf: ProbeOf;
-  readonly at: number;
   /** How long the command took; infinite if its coordinator did not answer. */
   readonly ticks: number;
 }
@@ -49,10 +49,15 @@ const ROUND_TRIPS_PER_COMMAND = 3;
 
 export class CoordinatorChoice {
   private readonly slow: SlowPeers<Address>;
+  private readonly usual: UsualTime;
   private readonly probations = new Map<Address, Probation>();
 
   constructor(private readonly context: RequestContext) {
     this.slow = new SlowPeers(context.host);
+    // Neither distance nor a kind of disk that this node has too makes a peer slow.
+    this.usual = new UsualTime(
+      () => ROUND_TRIPS_PER_COMMAND * context.roundTripTicks() + context.roundTime.diskTicks,
+    );
   }
 
   /** The nodes to try, best first. This node is among them, even if it is not a replica. */
@@ -78,9 +83,8 @@ export class CoordinatorChoice {
   /** Records how long a command has spent with a coordinator. */
   observe(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): void {
     const { host, roundTime } = this.context;
-    // The other commands that were waiting for a slow node would make its times look usual.
-    if (host.monotonicNow() - ticks < (this.probations.get(node)?.incident.at ?? 0)) return;
-    const isSlow = this.slow.observe(ticks, this.expectedTicks);
+    if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return;
+    const isSlow = this.usual.observe(ticks);
     if (isSlow) this.avoid(node, key, probeOf, ticks);
     // A slow node's times would also make this node wait longer for the rounds of others.
     if (!isSlow || !this.isAvoided(node)) roundTime.observe(ticks);
@@ -94,14 +98,13 @@ export class CoordinatorChoice {
    * @param probeOf undefined for an engine whose coordinators do not compete, so that time suffices
    */
   avoid(node: Address, key: string, probeOf: ProbeOf | undefined, ticks = Infinity): void {
-    const { host, peers } = this.context;
     // Under overload, every node is slow at times, and competing coordinators would add to the work.
-    if (peers.isCongested() || this.isAvoided(node)) return;
+    if (this.context.peers.isCongested() || this.isAvoided(node)) return;
     if (probeOf === undefined || !this.canProbe(node)) {
       this.slow.avoid(node, 'after a time');
       return;
     }
-    const incident = { key, probeOf, at: host.monotonicNow(), ticks };
+    const incident = { key, probeOf, ticks };
     this.demote(node, this.beginProbation(node, incident));
     for (const other of this.replicasOf(key))
       if (this.canProbe(other) && !this.probations.has(other))
@@ -173,12 +176,6 @@ export class CoordinatorChoice {
 
   /** A probe has fewer steps than a command, and a node that barely passes would soon be slow again. */
   private get probeTicksMax(): number {
-    return this.slow.limitTicks(this.expectedTicks) / 2;
-  }
-
-  /** What a command takes with the usual links and this node's disk. Distance is thus not a fault. */
-  private get expectedTicks(): number {
-    const { context } = this;
-    return ROUND_TRIPS_PER_COMMAND * context.roundTripTicks() + context.roundTime.diskTicks;
+    return this.usual.limitTicks / 2;
   }
 }

@@ -78,7 +78,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'hash-table/requests/linearizable/receipts RECEIPT_BYTES SHORT_NUMBER_LENGTH',
     'hash-table/requests/quorum-call SPECULATIVE_BYTES_PER_TICK RESENDS_PER_TIMEOUT',
     'hash-table/requests/round-time WRITES_PER_ROUND',
-    'hash-table/requests/slow-peers SLOW_FACTOR SMOOTHING',
+    'hash-table/requests/usual-time SLOW_FACTOR SMOOTHING',
     'hash-table/storage/disk-budget SNAPSHOT_BYTES_PER_LOG_BYTE',
     'node/client/cache/predictors SUCCESSORS_PER_ENTRY',
     'node/client/cluster-client BYTES_PER_TICK',

@@ -1,0 +1,27 @@
+/** Decides whether a response was slow, compared with the recent ones. */
+
+/** A response is slow if it takes this many times as long as usual, and at least `SLOW_TICKS_MIN`. */
+const SLOW_FACTOR = 4;
+const SLOW_TICKS_MIN = 100;
+/** The number of responses over which the usual time is smoothed. */
+const SMOOTHING = 8;
+
+export class UsualTime {
+  private ticks = 0;
+
+  /** @param expectedTicks what a request should take, as far as is known from other sources */
+  constructor(private readonly expectedTicks: () => number = () => 0) {}
+
+  /** The longest time that is not slow. */
+  get limitTicks(): number {
+    return Math.max(SLOW_TICKS_MIN, SLOW_FACTOR * Math.max(this.ticks, this.expectedTicks()));
+  }
+
+  /** Records the time of a response, and returns whether it was slow. */
+  observe(ticks: number): boolean {
+    // Without a cap, one very slow peer would make another slow one look normal.
+    const capped = ticks <= SLOW_TICKS_MIN ? ticks : Math.min(ticks, this.limitTicks);
+    this.ticks += (capped - this.ticks) / SMOOTHING;
+    return capped < ticks;
+  }
+}

@@ -1,0 +1,160 @@
+/** The first part of the argument for progress, in docs/internals/consensus.md. */
+
+import seedrandom from 'seedrandom';
+import { cluster, runScenario, type ScenarioSpec, simulation } from '../../../src';
+import { trialSeeds } from '../../support/trials';
+
+type Step = Parameters<ReturnType<typeof simulation>['inject']>[0];
+
+const SLOW_TICKS = 100;
+
+const namesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
+
+function start(options: ScenarioSpec, seed = '1') {
+  const defaults = {
+    duration: '60min',
+    preset: 'production',
+    network: { latency: '1ms' },
+  } as const;
+  return simulation(cluster({ ...defaults, ...options }, { seed })).settle();
+}
+
+/** Increments a key through a node, and returns how long that took. */
+function increment(sim: ReturnType<typeof start>, node: string, key: string): number {
+  const { outcome, invokedAt, completedAt } = sim.result(sim.node(node).increment(key));
+  expect(outcome).toBe('ok');
+  return completedAt! - invokedAt;
+}
+
+const SICKNESSES: readonly ((node: string, peers: string[]) => Step)[] = [
+  (from, to) => ({ link: { from, to, latency: '400ms' } }),
+  (to, from) => ({ link: { from, to, latency: '150ms' } }),
+  (from, to) => ({ link: { from, to, loss: '50%' } }),
+  (node, peers) => ({ partition: { groups: [[node], peers.slice(1)] } }),
+  (node, peers) => ({ partition: { groups: [[node], peers.slice(0, peers.length >> 1)] } }),
+  (nodes) => ({ disk: { nodes, slowSync: '300ms' } }),
+];
+
+test.each(trialSeeds(96))('a sick node costs each other node one slow request: seed %s', (seed) => {
+  const random = seedrandom(seed);
+  const pick = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)]!;
+  const { nodes, n } = pick([
+    { nodes: 3, n: 3 },
+    { nodes: 5, n: 3 },
+    { nodes: 5, n: 5 },
+    { nodes: 7, n: 5 },
+  ]);
+  const quorum = (n + 1) / 2;
+  const sim = start({ nodes, replication: { n, r: quorum, w: quorum } }, seed);
+  const sick = namesOf(nodes).slice(0, n - quorum);
+  const healthy = namesOf(nodes).slice(n - quorum);
+  for (const node of sick)
+    for (const sickness of new Set([pick(SICKNESSES), pick(SICKNESSES)]))
+      sim.inject(sickness(node, healthy));
+  sim.runFor('10s');
+  const keys = pick([3, 100]);
+  const slow = new Map(healthy.map((node) => [node, 0]));
+  for (let i = 0; i < 200; i++) {
+    const node = pick(healthy);
+    const ticks = increment(sim, node, `k${Math.floor(random() * keys)}`);
+    if (ticks > SLOW_TICKS) slow.set(node, slow.get(node)! + 1);
+    sim.runFor(pick(['1ms', '20ms', '300ms']));
+  }
+  expect([...slow].filter(([, count]) => count > sick.length)).toEqual([]);
+});
+
+describe('with one key', () => {
+  const others = (node: string) => namesOf(5).filter((each) => each !== node);
+  /** Returns the nodes that ran rounds while all nodes incremented the key for a second. */
+  function coordinatorsDuringLoad(sim: ReturnType<typeof start>, nodes: string[]): string[] {
+    const from = sim.now;
+    while (sim.now < from + 1000) for (const node of nodes) increment(sim, node, 'k');
+    const rounds = sim.events.filter(({ kind, time }) => kind === 'proposed' && time >= from);
+    return [...new Set(rounds.map(({ node }) => node!))];
+  }
+
+  test('a coordinator gets its place back once it has recovered', () => {
+    const sim = start({ nodes: 5 });
+    const [primary] = coordinatorsDuringLoad(sim, namesOf(5)) as [string];
+    const rest = others(primary);
+    sim.inject({ link: { from: primary, to: rest, latency: '200ms', for: '8s' } });
+    sim.runFor('1ms');
+    for (const node of rest) increment(sim, node, 'k');
+    expect(coordinatorsDuringLoad(sim, rest)).not.toContain(primary);
+    sim.runFor('8s');
+    for (let i = 0; i < 2; i++) coordinatorsDuringLoad(sim, rest);
+    expect(coordinatorsDuringLoad(sim, namesOf(5))).toEqual([primary]);
+  });
+
+  test('it keeps its place if all disks become slow', () => {
+    const sim = start({ nodes: 5 });
+    const before = coordinatorsDuringLoad(sim, namesOf(5));
+    sim.inject({ disk: { nodes: namesOf(5), slowSync: '200ms' } });
+    sim.runFor('1ms');
+    for (let i = 0; i < 8; i++) expect(coordinatorsDuringLoad(sim, namesOf(5))).toEqual(before);
+  });
+});
+
+test('a distant zone keeps coordinating its keys', () => {
+  const near = ['n1', 'n2'] as const;
+  const faults = [
+    { at: '0s', link: { from: 'n3', to: near, latency: '75ms' } },
+    { at: '0s', link: { from: near, to: 'n3', latency: '75ms' } },
+  ] as const;
+  const sim = start({ nodes: 3, zones: { a: ['n1'], b: ['n2'], c: ['n3'] }, faults });
+  sim.runFor('3s');
+  const timesOf = () => namesOf(12).map((key) => increment(sim, 'n1', key) > SLOW_TICKS);
+  const first = timesOf();
+  expect(first.filter(Boolean).length).toBeGreaterThan(1);
+  expect(timesOf()).toEqual(first);
+});
+
+test('a command keeps time for a third coordinator if two only report that they are busy', () => {
+  const workload = { clients: 7, ratePerClient: '10/s', from: '2s', to: '9s', keys: 2000 } as const;
+  const run = runScenario(
+    cluster({
+      duration: '15s',
+      nodes: 7,
+      preset: 'production',
+      replication: { n: 5, r: 3, w: 3 },
+      network: { latency: '1ms' },
+      workload: { ...workload, mix: { increment: '100%' }, timeout: '8s', retries: 0 },
+      faults: [
+        { at: '4s', disk: { nodes: ['n1', 'n2'], slowSync: '300ms' } },
+        {
+          at: '6s',
+          partition: {
+            groups: [
+              ['n1', 'n2'],
+              ['n3', 'n4', 'n5'],
+            ],
+          },
+        },
+      ],
+      expect: ['healthyQuorumServes'],
+    }),
+  );
+  expect(run.expected).toMatchObject([{ result: 'pass' }]);
+});
+
+test('the client library avoids a node whose links to its peers are slow', () => {
+  const { events } = runScenario(
+    cluster({
+      duration: '20s',
+      nodes: 3,
+      preset: 'production',
+      network: { latency: '1ms' },
+      workload: { clients: 3, libraryClients: 3, from: '5s', to: '19s', thinkTime: '50ms' },
+      faults: [{ at: '4s', link: { from: 'n1', to: ['n2', 'n3'], latency: '400ms' } }],
+    }),
+    { events: 'outcomes' },
+  );
+  const askedAt = new Map<unknown, number>();
+  const times: number[] = [];
+  for (const { kind, node, time } of events) {
+    if (kind === 'asked') askedAt.set(node, time);
+    if (kind === 'answered' && time > 14_000) times.push(time - askedAt.get(node)!);
+  }
+  expect(times.length).toBeGreaterThan(200);
+  expect(Math.max(...times)).toBeLessThan(SLOW_TICKS);
+});
