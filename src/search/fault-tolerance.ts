@@ -1,5 +1,6 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
+import { spareRoundTripTicks } from '../analysis/state/cluster-health';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { storeBehind } from '../plugins/running/attached-store';
 import { customProtocolOf } from '../membership/protocols';
@@ -98,7 +99,19 @@ export function isGuarantee({ check }: Expectation, scenario: Scenario): boolean
   if (assumes(check, 'antiEntropy') && !cluster.store?.antiEntropy && !isTransparent(cluster))
     return false;
   if (check === 'stabilizes' && cluster.store?.rebalance === false) return false;
+  if (check === 'goesQuiet' && mayNeverSettle(scenario)) return false;
   return CHECK_TRAITS[check].property !== 'performance';
+}
+
+/**
+ * Whether the rounds that close abandoned promises may time out forever. With too short a timeout,
+ * they can saturate one replica's disk, which matters if no quorum can do without that replica.
+ */
+function mayNeverSettle(scenario: Scenario): boolean {
+  const { store } = scenario.cluster;
+  if (store?.atomic !== true) return false;
+  const needsAll = Math.max(store.readQuorum, store.writeQuorum) === store.replicas;
+  return needsAll && spareRoundTripTicks(scenario) < 0;
 }
 
 /** Whether a live node that was removed from its peers' views is certain to return to them. */

@@ -120,3 +120,14 @@ test('the owners that lose their disks stay a minority of the smallest ring of a
   );
   expect(faultToleranceOf(production('')).lostVotes).toBeUndefined();
 });
+
+test.each([
+  ['w: 3, timeout: 10ms', true],
+  ['w: 3', false],
+  ['timeout: 10ms', false],
+])('with `%s`, it is %s that rounds may be too slow to go quiet', (settings, isSkipped) => {
+  const scenario = production(`replication: { ${settings} }`);
+  expect(skippedChecks({ ...scenario, expect: [{ check: 'goesQuiet' }] })).toEqual(
+    isSkipped ? ['goesQuiet'] : [],
+  );
+});
