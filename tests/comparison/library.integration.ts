@@ -56,6 +56,12 @@ test('the table and the JSON give the fan-out that the nodes use', async () => {
   expect((await compare(`${flags} --csv`)).stderr).toBe(lines);
 });
 
+test('a run with a fixed fan-out can be saved and replayed', async () => {
+  write('cluster: { nodes: 4, membership: { fanOut: 1..2 } }');
+  await runCliCommand(a.here, './Application run x.yaml --save saved');
+  expect((await runCliCommand(a.here, './Application replay saved')).stdout).toContain('identical');
+});
+
 test('a derived setting is shown even if only a later seed makes it differ', async () => {
   write('cluster: { nodes: 9, membership: { remove: 8s..16s } }');
   const printed = async (seeds: string) => {

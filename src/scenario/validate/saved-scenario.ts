@@ -128,7 +128,8 @@ const PARAMETERS: Readonly<Record<Parameter['kind'], Validator>> = {
   count: natural,
   number,
   flag,
-  word: text,
+  // `validateScenario` checks whether the parameter also takes a count.
+  word: dynamic((value) => (typeof value === 'number' ? natural : text)),
 };
 
 function membershipValidator(protocols: Protocols): Validator {

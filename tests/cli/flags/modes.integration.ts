@@ -41,6 +41,7 @@ const OTHER_COMMANDS = 'serve cluster proxy kv owners load dump restore salvage 
 
 /** A valid value of each flag that needs one, unless the command has its own as `COMMAND FLAG`. */
 const VALUES: Readonly<Record<string, string>> = {
+  against: 'messages',
   at: '1s',
   budget: '1',
   case: 'crash',
