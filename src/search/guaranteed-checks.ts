@@ -1,7 +1,11 @@
 /** Selects the checks that a store must pass under faults. */
 
 import type { Expectation } from '../scenario/model/expectation';
-import { assumes, type GuaranteeOn } from '../scenario/model/check-traits';
+import {
+  assumes,
+  type AVAILABILITY_CHECKS,
+  type GuaranteeOn,
+} from '../scenario/model/check-traits';
 import { hasWal } from '../hash-table/storage/storage-options';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { hasAtomicOperations } from '../analysis/trackers/atomic-workload';
@@ -42,7 +46,10 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   const isAtomic = store.atomic === true;
   const hasLocks = (clients?.mix.lock ?? 0) > 0;
   return selectChecks<
-    Exclude<GuaranteeOn<'clients' | 'replicas' | 'records'>, 'healthyQuorumServes' | 'stabilizes'>
+    Exclude<
+      GuaranteeOn<'clients' | 'replicas' | 'records'>,
+      (typeof AVAILABILITY_CHECKS)[number] | 'stabilizes'
+    >
   >({
     acknowledgedWritesSurvive: true,
     noLostUpdates: false,

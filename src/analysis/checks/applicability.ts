@@ -2,7 +2,12 @@
 
 import { type RawVerdict, reportProblem } from '../../history/verdict';
 import type { Expectation } from '../../scenario/model/expectation';
-import { assumes, CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
+import {
+  assumes,
+  CHECK_TRAITS,
+  isAvailabilityCheck,
+  needsStore,
+} from '../../scenario/model/check-traits';
 import { isTransparent } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { hasAtomicOperations } from '../trackers/atomic-workload';
@@ -14,7 +19,7 @@ export function notApplicable(
 ): RawVerdict | undefined {
   const { customStore, preset, recorded } = cluster;
   const undecided = (reason: string) => reportProblem(check, 'unknown', 'notApplicable', reason);
-  const needsPreset = check === 'healthyQuorumServes' || check === 'goesQuiet';
+  const needsPreset = isAvailabilityCheck(check) || check === 'goesQuiet';
   if (needsPreset && preset === undefined && customStore === undefined)
     return undecided('needs `preset: production`');
   if (check === 'goesQuiet' && recorded !== undefined)

@@ -13,6 +13,7 @@ import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
 import { GoesQuiet } from './store/goes-quiet';
 import { HealthyQuorumServes } from './store/healthy-quorum-serves';
+import { HealthyQuorumStaysFast } from './store/healthy-quorum-stays-fast';
 import { LemmasHold } from './consensus/lemmas-hold';
 import { LinearizableCheck } from './store/linearizable';
 import { LockChecks } from './store/locks';
@@ -128,6 +129,8 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   },
   healthyQuorumServes: (sinks, scenario) =>
     verdictOf(sinks.add(new HealthyQuorumServes(scenario, sinks.health(scenario)))),
+  healthyQuorumStaysFast: (sinks, scenario) =>
+    verdictOf(sinks.add(new HealthyQuorumStaysFast(scenario, sinks.health(scenario)))),
   replicated: replicasConverge(replicated, findMissingCopies),
   stabilizes: (sinks, scenario) => verdictOf(sinks.add(new Stabilizes(scenario))),
   acknowledgedWritesSurvive: freshReads,

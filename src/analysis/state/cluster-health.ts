@@ -36,7 +36,7 @@ import { RingProgress } from './ring-progress';
  * the operation timeout. A write may try one round trip and then need the two phases of consensus.
  * With contention, it first waits for those of another batch. Each may wait for an earlier fsync.
  */
-const ROUND_TRIPS_PER_TIMEOUT = { uncontended: 7, contended: 12 };
+export const ROUND_TRIPS_PER_TIMEOUT = { uncontended: 7, contended: 12 };
 /** How many times faster they must be to leave time for a failover. */
 const FAILOVER_FACTOR = 3;
 /** The least time that a node gets to pass its health check after a fault. */
@@ -68,13 +68,19 @@ export type Contention = keyof typeof ROUND_TRIPS_PER_TIMEOUT;
 
 /** Returns how many ticks faults may add to a round trip before its nodes count as impaired. */
 export function spareRoundTripTicks(
-  { cluster: { store, storage }, network, disk }: Scenario,
+  scenario: Scenario,
   contention: Contention = 'contended',
 ): number {
+  const timeoutTicks = scenario.cluster.store?.operationTimeoutTicks ?? 0;
+  return Math.floor(
+    timeoutTicks / ROUND_TRIPS_PER_TIMEOUT[contention] - durableRoundTripTicks(scenario),
+  );
+}
+
+/** Returns the time for a round trip over the slowest link and a synced write, without faults. */
+export function durableRoundTripTicks({ cluster: { storage }, network, disk }: Scenario): number {
   const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
-  const stored = 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
-  const limit = (store?.operationTimeoutTicks ?? 0) / ROUND_TRIPS_PER_TIMEOUT[contention];
-  return Math.floor(limit - 2 * typicalLinkTicks(network) - stored);
+  return 2 * typicalLinkTicks(network) + 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
 }
 
 /** Returns the longest time for which a host still counts as impaired after its fault has ended. */
@@ -187,13 +193,19 @@ export class ClusterHealth implements EventSink {
     );
   }
 
-  /** Whether clocks were set back shortly before or during a period, and were a majority while ahead. */
-  hasFutureTimestamps({ plan }: RunRecord, { from, until }: Period): boolean {
+  /**
+   * Whether a key may have a future timestamp during a period: it was stored while most clocks were
+   * ahead, and they have not caught up since they were set back.
+   * @param storedAt when the key was last stored, if ever
+   */
+  hasFutureTimestamps({ plan }: RunRecord, { from, until }: Period, storedAt = -Infinity): boolean {
     const steps = plan.faults.flatMap((step) =>
       'clock' in step ? { at: step.at, nodes: nodesIn(step.clock), by: step.stepTicks ?? 0 } : [],
     );
     return steps.some(({ at, nodes, by }) => {
       if (by >= 0 || at > until || at + this.recoveryTicks < from) return false;
+      // The write's own stamp is in the future too, if the step came after it.
+      if (at < from && Math.min(at, storedAt) - by < from) return false;
       const isStepped = (node: Address) => nodes.includes(node);
       const forward = steps.filter((each) => each.by > 0 && each.nodes.some(isStepped));
       const ahead = { from: Math.min(at, ...forward.map((each) => each.at)), until: at };
@@ -210,11 +222,13 @@ export class ClusterHealth implements EventSink {
    * Returns a test for the healthy hosts at the start of a request, and whenever a node goes down
    * during it. Nodes may restart in turn, but any other outage counts for the whole request, which
    * may have lost a message or its time.
+   * @param key undefined if the request may need any key
    */
   healthDuring(
     outages: readonly Outage[],
     period: Period,
     contention: Contention,
+    key?: string,
   ): ((host: Address) => boolean)[] {
     const all = overlapping(outages, period);
     const backlogs = all.filter(isBacklog);
@@ -224,8 +238,29 @@ export class ClusterHealth implements EventSink {
     const starts = restarts.map(({ from }) => Math.max(from, period.from));
     return [...new Set([period.from, ...starts])].map((tick) => {
       const active = [...others, ...overlapping(restarts, { from: tick, until: tick })];
-      return this.healthyDespite(this.intolerable(active, contention), tick, contention);
+      return this.healthyDespite(this.intolerable(active, contention), tick, contention, key);
     });
+  }
+
+  /** Returns the time for a round trip with a synced write, on the slowest hosts that are still healthy. */
+  roundTripDuring(outages: readonly Outage[], period: Period): number {
+    const active = overlapping(outages, period);
+    const intolerable = new Set(this.intolerable(active));
+    return (
+      durableRoundTripTicks(this.scenario) +
+      addedTicks(active.filter((each) => !intolerable.has(each)))
+    );
+  }
+
+  /** Returns the last tick up to `until` at which a node's health or the ring changed. */
+  lastChange(outages: readonly Outage[], until: number): number {
+    const ticks = [
+      ...outages
+        .filter(({ hosts }) => hosts === 'all' || !hosts.every(isClient))
+        .flatMap(({ from, recoveredAt }) => [from, recoveredAt]),
+      ...this.epochs.map(({ at }) => at),
+    ];
+    return ticks.reduce((last, tick) => (tick <= until ? Math.max(last, tick) : last), 0);
   }
 
   /** A node that never passes its health check, because of a bug, must not excuse errors forever. */
@@ -247,10 +282,7 @@ export class ClusterHealth implements EventSink {
   private intolerable(active: Impairment[], contention?: Contention): Impairment[] {
     const spareTicks = spareRoundTripTicks(this.scenario, contention);
     const isSevere = ({ slowdown }: Impairment) => (slowdown?.ticks ?? Infinity) > spareTicks;
-    const worst = new Map<string, number>();
-    for (const { slowdown } of active.filter((each) => !isSevere(each)))
-      worst.set(slowdown!.of, Math.max(worst.get(slowdown!.of) ?? 0, slowdown!.ticks));
-    const total = [...worst.values()].reduce((sum, ticks) => sum + ticks, 0);
+    const total = addedTicks(active.filter((each) => !isSevere(each)));
     const severe = active.filter(isSevere);
     return total * (severe.length === 0 ? 1 : FAILOVER_FACTOR) > spareTicks ? active : severe;
   }
@@ -263,8 +295,9 @@ export class ClusterHealth implements EventSink {
     impairments: readonly Impairment[],
     tick = Infinity,
     contention?: Contention,
+    key?: string,
   ): (host: Address) => boolean {
-    const { conditions, rebuilt, epochs } = this;
+    const { conditions, rebuilt } = this;
     const isSlow = spareRoundTripTicks(this.scenario, contention) < 0;
     if (isSlow) return () => false;
     const impaired = new Set<Address>();
@@ -275,9 +308,23 @@ export class ClusterHealth implements EventSink {
     // A rebuild, or the startup from an old backup, may wait for any other node. A node that has
     // lost its data also rebuilds the ranges that it gains later.
     const mayWait = (node: Address) =>
-      conditions.hasAny(node, tick) || (rebuilt.has(node) && epochs.length > 1);
+      conditions.hasAny(node, tick) || (rebuilt.has(node) && this.hasMovedTo(node, key));
     const hasImpairedNode = [...impaired].some((host) => !isClient(host));
     return (host) => !impaired.has(host) && !(hasImpairedNode && mayWait(host));
+  }
+
+  /** Whether a ring change has given a node a key, or without one, whether there was a ring change. */
+  private hasMovedTo(node: Address, key: string | undefined): boolean {
+    const { epochs, scenario } = this;
+    if (key === undefined) return epochs.length > 1;
+    const holds = epochs
+      .flatMap(({ epoch }) => this.ringsOf(epoch))
+      .map((ring) =>
+        ring
+          .preferenceList(key, scenario.cluster.store!.replicas)
+          .some(({ address }) => address === node),
+      );
+    return holds.some((isHeld, i) => isHeld && holds[i - 1] === false);
   }
 
   /**
@@ -421,6 +468,14 @@ export class ClusterHealth implements EventSink {
 
 export function overlapping(outages: readonly Outage[], { from, until }: Period): Outage[] {
   return outages.filter((each) => each.from <= until && each.recoveredAt >= from);
+}
+
+/** Returns what some slowdowns add to a round trip: the sum of the worst of each kind. */
+function addedTicks(slowdowns: readonly Impairment[]): number {
+  const worst = new Map<string, number>();
+  for (const { slowdown } of slowdowns)
+    worst.set(slowdown!.of, Math.max(worst.get(slowdown!.of) ?? 0, slowdown!.ticks));
+  return [...worst.values()].reduce((sum, ticks) => sum + ticks, 0);
 }
 
 function isBacklog({ cause }: Impairment): boolean {

@@ -221,10 +221,11 @@ export class ServerReactor implements Reactor {
     const queued = commandOperation(commandOfClient(operation), (command, done) =>
       this.main.requests.execute('submit', command, done),
     );
-    // A simulated client stands for many connections, so its commands on one key are concurrent. Its
-    // request may also be a retry, so rejecting it does not show that it had no effect.
+    // A simulated client stands for many connections, so only its pipelined commands keep their order.
+    const key = operation.isPipelined === true ? operation.key : undefined;
+    // The request may be a retry, so rejecting it does not show that it had no effect.
     const rejected = (reason: Rejection) => failure('unknown', reason);
-    this.connectionOf(from).submit({ ...queued, key: undefined, rejected }, (result) => {
+    this.connectionOf(from).submit({ ...queued, key, rejected }, (result) => {
       // Unlike `clock skew`, this reason makes a plain client try another node.
       const reason = result.reason === 'clock skew' ? 'clock ahead' : result.reason;
       this.host.send(from, responseTo(operation, { ...result, reason }));

@@ -49,7 +49,7 @@ export class BurstRunner {
   begin(burst: Faults['burst']): void {
     const { kernel } = this;
     const clients = burst.burst.filter((client) => kernel.isUp(client));
-    const { keys = ['hot'], operations = ['increment'], overTicks = 0, valueBytes = 0 } = burst;
+    const { keys = ['hot'], operations = ['increment'], overTicks = 0 } = burst;
     const { count = keys.length * operations.length } = burst;
     for (const client of clients) {
       if (burst.scan === true)
@@ -59,13 +59,18 @@ export class BurstRunner {
         this.unsent++;
         kernel.at(kernel.now + Math.floor((i * overTicks) / count), 'application', () => {
           this.unsent--;
-          if (kernel.isUp(client)) this.send(client, operation, keys[i % keys.length]!, valueBytes);
+          if (kernel.isUp(client)) this.send(client, operation, keys[i % keys.length]!, burst);
         });
       }
     }
   }
 
-  private send(client: Address, name: BurstOperation, key: string, valueBytes: number): void {
+  private send(
+    client: Address,
+    name: BurstOperation,
+    key: string,
+    { valueBytes = 0, pipeline }: Faults['burst'],
+  ): void {
     const number = ++this.sent;
     // Like the workload's values, these are unique integers that leave room for increments.
     const unique = `${number}0000000`.padEnd(valueBytes, 'x');
@@ -76,6 +81,7 @@ export class BurstRunner {
       key,
       value: name === 'put' ? unique : name === 'increment' ? '1' : '',
       options: undefined,
+      ...(pipeline === true && { isPipelined: true }),
       ...(name === 'expire' ? { operation: 'update', command: EXPIRE } : { operation: name }),
     };
     this.unanswered.set(command.request, client);

@@ -64,6 +64,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
   availability: ({ scenario, expectation }) => explainAvailability(scenario, expectation),
   recovers: explainOutage,
   healthyQuorumServes: explainUnserved,
+  healthyQuorumStaysFast: byEvidence,
   goesQuiet: explainActivity,
   outcome: byEvidence,
 

@@ -21,9 +21,9 @@ export function* explainHealthyQuorum(scenario: Scenario): Task<Explanation> {
   const check = new HealthyQuorumServes(scenario, health);
   const run = yield* replay(wholeRun([health, check]));
   const request = check.violations(run, scenario.durationTicks)[0]!;
-  const { from, until, contention } = request;
+  const { from, until, contention, key } = request;
   const all = health.outages(run);
-  const tests = health.healthDuring(all, request, contention);
+  const tests = health.healthDuring(all, request, contention, key);
   const healthy = allNodes(scenario.cluster.nodes)
     .filter((node) => tests.every((isHealthy) => isHealthy(node)))
     .map(nodeName);

@@ -17,6 +17,8 @@ export interface ClientOperation extends Operation {
   readonly command?: AtomicCommand | undefined;
   /** For a write that carries its request ID as in gRPC, the number of the attempt, from 1. */
   readonly attempt?: number | undefined;
+  /** Whether it waits for the client's earlier pipelined operations on its key, as in Redis. */
+  readonly isPipelined?: boolean | undefined;
 }
 
 /** The response to a `ClientOperation`. */

@@ -232,7 +232,7 @@ export class StoreClient implements Reactor {
    * added, if those options are enabled. All retries reuse these values.
    */
   private withClientOptions(of: ClientOperation): ClientOperation {
-    const { kind, client, request, operation, key, value, options, command } = of;
+    const { kind, client, request, operation, key, value, options, command, isPipelined } = of;
     const { stamps, sendsSeenTime } = this.options;
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
     const seen = sendsSeenTime ? this.seen : NO_VERSION;
@@ -246,6 +246,7 @@ export class StoreClient implements Reactor {
       value,
       options: operationOptions({ quorum, ttlTicks, seen, version, context, expected }),
       ...(command && { command }),
+      ...(isPipelined && { isPipelined }),
     };
   }
 

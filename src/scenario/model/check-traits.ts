@@ -49,6 +49,7 @@ export const CHECK_TRAITS = {
   // Ring states spread only among the members of each other's views.
   ringChangesFinish: row('ring', 'convergence', 'cause', ['readmission']),
   healthyQuorumServes: row('replicas', 'safety', 'effect', []),
+  healthyQuorumStaysFast: row('replicas', 'safety', 'effect', []),
   replicated: row('records', 'convergence', 'cause', ['antiEntropy']),
   stabilizes: row('records', 'convergence', 'cause', ['readmission']),
   acknowledgedWritesSurvive: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
@@ -108,6 +109,13 @@ export function assumes(check: keyof CheckOptions, assumption: Assumption): bool
 
 export function needsStore(check: keyof CheckOptions): boolean {
   return !['counts', 'views'].includes(CHECK_TRAITS[check].reads);
+}
+
+/** The checks of the promises that limits.md makes under "Availability". */
+export const AVAILABILITY_CHECKS = ['healthyQuorumServes', 'healthyQuorumStaysFast'] as const;
+
+export function isAvailabilityCheck(name: string): boolean {
+  return AVAILABILITY_CHECKS.some((each) => each === name);
 }
 
 export function isConvergenceCheck(name: string): boolean {

@@ -48,6 +48,11 @@ function requireBurst(step: Faults['burst'] & StepName, workload: Scenario['work
     const number = isClient(host) ? clientNumber(host) : 0;
     if (number < 1 || number > count)
       throw new InputError(place, `${nodeName(host)} is not a client; see \`workload.clients\``);
+    if (step.pipeline === true && number <= libraryCount)
+      throw new InputError(
+        place,
+        `${nodeName(host)} cannot pipeline, because it runs the client library; name a client after the first ${libraryCount}`,
+      );
     if (step.scan === true && number > libraryCount)
       throw new InputError(
         place,

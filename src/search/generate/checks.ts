@@ -4,7 +4,12 @@ import { settleTicksOf } from '../../analysis/measures/settle-time';
 import type { FaultKindName } from '../../common/fault-kinds';
 import { canonicalJson } from '../../history/canonical-json';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
-import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
+import {
+  AVAILABILITY_CHECKS,
+  type GuaranteeOn,
+  isAvailabilityCheck,
+  isConvergenceCheck,
+} from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { triggersOf } from './cluster/overload';
 import { promisesAvailability, type RunShape } from './cluster/run-shape';
@@ -31,7 +36,7 @@ export function checksOf(scenario: Scenario): Expectation[] {
 }
 
 /**
- * Adds the availability check. A liveness run loses the checks that need every node to recover,
+ * Adds the availability checks. A liveness run loses the checks that need every node to recover,
  * and requires only the ring changes that its healthy nodes can finish.
  */
 export function withAvailabilityChecks(
@@ -39,11 +44,11 @@ export function withAvailabilityChecks(
   shape: RunShape,
 ): Expectation[] {
   const kept = checks.flatMap((each): Expectation[] => {
-    if (each.check === 'healthyQuorumServes') return [];
+    if (isAvailabilityCheck(each.check)) return [];
     if (shape !== 'liveness' || !isConvergenceCheck(each.check)) return [each];
     return each.check === 'ringChangesFinish' ? [{ ...each, healthyOnly: true }] : [];
   });
-  return [...kept, { check: 'healthyQuorumServes' }];
+  return [...kept, ...AVAILABILITY_CHECKS.map((check) => ({ check }))];
 }
 
 /** Returns the names of the scenario's checks that its settings do not guarantee under faults. */
@@ -53,7 +58,7 @@ export function skippedChecks(scenario: Scenario): string[] {
     .map(({ check }) => check)
     .filter(
       (check) =>
-        check !== 'healthyQuorumServes' ||
+        !isAvailabilityCheck(check) ||
         scenario.apps !== undefined ||
         promisesAvailability(scenario),
     );

@@ -16,6 +16,8 @@ export interface FaultTargets {
   readonly clients: readonly Address[];
   /** Whether the first client runs the client library. */
   readonly hasLibraryClient: boolean;
+  /** The clients that send each request to a single node, as Redis and gRPC clients do. */
+  readonly plainClients: readonly Address[];
   /** The machines that run programs without `mustFinish`. */
   readonly apps: readonly Address[];
   /** The nodes whose fault never ends. `nodes` omits them, so that no other fault ends it. */
@@ -35,6 +37,8 @@ export interface FaultTargets {
   readonly victim: Address;
   /** Returns a key with the given prefix, if possible one whose primary replica is `node`. */
   readonly keyOn: (node: Address, prefix: string) => string;
+  /** Returns the replicas of a key in the initial ring, in order. */
+  readonly replicasOf: (key: string) => readonly Address[];
   /** The address of a node that may be added to the cluster; undefined if none may be. */
   readonly newcomer: Address | undefined;
   /** A sample of the workload's keys. */

@@ -9,7 +9,7 @@ import {
 } from '../../analysis/measures/settle-time';
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { isConvergenceCheck } from '../../scenario/model/check-traits';
+import { isAvailabilityCheck, isConvergenceCheck } from '../../scenario/model/check-traits';
 import { hasPrograms, runsOnlyPlugin } from '../../scenario/model/under-test';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { QUEUE_DEFAULT } from '../../simulation/cpu';
@@ -31,6 +31,7 @@ import {
   mainFaultsOf,
 } from './cluster/fault-schedule';
 import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './cluster/fault-targets';
+import { isGrayRun, withClientPerNode, withTimeToAdapt } from './cluster/gray-failures';
 import { withEpisodes } from './cluster/episodes';
 import { maxClockSkew } from './cluster/clock-skew';
 import { fillsMemory, withMemoryLimit, withoutRetention } from './cluster/memory-pressure';
@@ -169,14 +170,16 @@ export function generateForRing(
 }
 
 function generateForCluster(
-  scenario: Scenario,
+  written: Scenario,
   random: RandomRoot,
   beyond: boolean,
   tolerance: FaultTolerance,
   turn: Turn | undefined,
 ): GeneratedScenario {
-  const drawn = runShapeOf(scenario, random, turn && shapeOfTurn(turn, random));
+  const drawn = runShapeOf(written, random, turn && shapeOfTurn(turn, random));
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
+  const isGray = isGrayRun(turn, shape);
+  const scenario = isGray ? withTimeToAdapt(written) : written;
   const limited = exceedsTolerance(scenario)
     ? scenario
     : withRealisticConnections(withVariedSettings(scenario, random, shape, turn), random);
@@ -199,20 +202,21 @@ function generateForCluster(
   const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
   const prefix = prefixFor(scenario.faults);
   const actions = generateActions(scenario, steps, random, prefix, roundTripTicksOf(scenario));
+  const mayFail = !keepsAvailability(scenario, joined, random);
   const generated: Scenario = {
     ...joined,
     cluster: beyond ? joined.cluster : withLongerGrace(joined, steps, durationTicks),
     durationTicks,
     workload: withTtls(withKeys(joined, waves, random), steps, random),
     faults: [...scenario.faults, ...steps, ...actions],
-    expect: keepsAvailability(scenario, joined)
-      ? withAvailabilityChecks(checksOf(joined), shape)
-      : checksOf(joined).filter(({ check }) => check !== 'healthyQuorumServes'),
+    expect: mayFail
+      ? checksOf(joined).filter(({ check }) => !isAvailabilityCheck(check))
+      : withAvailabilityChecks(checksOf(joined), shape),
     expectFailure: [],
     rubric: undefined,
   };
-  const mayFail = !keepsAvailability(scenario, joined);
-  return { scenario: withSmallKnobs(generated, random, mayFail), kinds, deferred, shape };
+  const work = isGray && { workTicks: scenario.durationTicks };
+  return { scenario: withSmallKnobs(generated, random, mayFail), kinds, deferred, shape, ...work };
 }
 
 /** A busy node answers so late that its peers can take it for dead. */
@@ -238,7 +242,7 @@ function generateOverload(
     ...loaded.expect,
     ...(promisesAvailability(loaded)
       ? withAvailabilityChecks(others, shape)
-      : others.filter(({ check }) => check !== 'healthyQuorumServes')),
+      : others.filter(({ check }) => !isAvailabilityCheck(check))),
   ];
   // The report must not say that the scenario rules out the kinds that other runs have.
   const possible = faultsFor(scenario, scenario, random, { beyond: false, shape, tolerance }).kinds;
@@ -349,14 +353,22 @@ function lastFaultTickOf(scenario: Scenario): number {
   return Math.min(Math.floor(scenario.durationTicks * 0.75), beforeAudit);
 }
 
-/** Whether a run has the time limits with which the scenario's settings guarantee availability. */
-function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario): boolean {
+/**
+ * Whether a run checks availability. The others may lower the knobs that make requests fail, so half of
+ * the runs with a shorter grace period are left to those.
+ */
+function keepsAvailability(
+  written: Scenario,
+  { cluster: { store } }: Scenario,
+  random: RandomRoot,
+): boolean {
   const before = written.cluster.store;
   return (
     promisesAvailability(written) &&
     !hasFailingKnob(written) &&
     store!.operationTimeoutTicks === before!.operationTimeoutTicks &&
-    store!.graceTicks === before!.graceTicks
+    (store!.graceTicks === before!.graceTicks ||
+      random.stream('search: availability').below(2) === 0)
   );
 }
 
@@ -375,6 +387,7 @@ function withVariedSettings(
   const served =
     shape === 'liveness' || shape === 'single fault' ? withLibraryClient(loaded) : loaded;
   const limited = withSmallLimits(served, random, roundTripTicksOf(scenario), shape);
+  if (isGrayRun(turn, shape)) return withoutRepair(withClientPerNode(limited), random);
   if (shape === 'overlap')
     return withoutRepair(withFastBackgroundWork(scenario, limited, random), random);
   const isTour = turn?.subject === 'tour';
@@ -409,6 +422,7 @@ function faultsFor(
     apps === undefined &&
     shape === 'recovery' &&
     !losesNode &&
+    turn?.subject !== 'zone' &&
     random.stream('search: bootstrap').below(8) === 0;
   const formedTick =
     cluster.preset === undefined ? startTick(scenario, nodes) + detectionTicks : BOOTSTRAP_TICKS;

@@ -19,7 +19,7 @@ const VERSIONS = {
   programs: 16,
   upgrades: 17,
   systemCalls: 18,
-  builtInNode: 20,
+  builtInNode: 23,
   programsBeyond: 21,
   stoppedProtocol: 22,
   lostVotes: 24,

@@ -79,6 +79,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   storageKeepsAcknowledged: [LOGS, 'recoveries', LOGS + CRASH],
   damageIsNotHidden: [LOGS, 'read', READ.replace('replication: {}', WITH_LOG) + ROT],
   healthyQuorumServes: [SERVERS.replace(/workload.*\n/, ''), 'request', SERVERS],
+  healthyQuorumStaysFast: [SERVERS.replace(/workload.*\n/, ''), 'request', SERVERS],
   goesQuiet: [
     SERVERS + GONE.replace('n3', '[n1, n2, n3]'),
     'healthy node',

@@ -1,4 +1,5 @@
 import type { Expectation } from '../../../src/scenario/model/expectation';
+import { AVAILABILITY_CHECKS } from '../../../src/scenario/model/check-traits';
 import type { Choices } from '../choices';
 import { compareWithDefinitions } from '../compare';
 import type { Log } from '../definition';
@@ -9,7 +10,9 @@ import { successesOf } from './service';
 import {
   productionScenario,
   scriptedScenario,
+  sickNodeScenario,
   withError,
+  withLateAnswers,
   withWrongGrant,
   withWrongRead,
 } from './sources';
@@ -55,7 +58,7 @@ function checks({ run, end }: Log, random: Choices): Expectation[] {
   );
   return [
     ...(
-      [...VALUES, ...LOCKS, 'readsAreMonotone', 'cacheCoherent', 'healthyQuorumServes'] as const
+      [...VALUES, ...LOCKS, 'readsAreMonotone', 'cacheCoherent', ...AVAILABILITY_CHECKS] as const
     ).map((check) => ({ check })),
     { check: 'availability', atLeast: random.pick([0.5, 0.9, 1]), firstTick, lastTick },
     ...run.plan.operations.slice(-4).map(({ id }): Expectation => ({
@@ -105,6 +108,12 @@ compareWithDefinitions({
       edit: withWrongGrant,
     },
     error: { seeds: 12, only: ['healthyQuorumServes'], log: recoveringLog, edit: withError },
+    'late answers': {
+      seeds: 6,
+      only: ['healthyQuorumStaysFast'],
+      log: (seed, random) => logOf(sickNodeScenario(random), seed),
+      edit: withLateAnswers,
+    },
   },
   thresholds: {
     'availability.atLeast': {

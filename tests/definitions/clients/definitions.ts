@@ -1,6 +1,7 @@
 import type { Definitions } from '../definition';
 import { cacheCoherent } from './cache';
 import { healthyQuorumServes } from './healthy-quorum';
+import { healthyQuorumStaysFast } from './latency';
 import * as locks from './locks';
 import {
   acknowledgedWritesSurvive,
@@ -22,4 +23,5 @@ export const DEFINITIONS = {
   availability,
   outcome,
   healthyQuorumServes,
+  healthyQuorumStaysFast,
 } satisfies Definitions;

@@ -7,6 +7,7 @@ import type {
 import { isClient } from '../../../src/host/base/address';
 import { expendableZones } from '../../../src/scenario/model/scenario';
 import { allOf, type Answer, eventsOf, type Log } from '../definition';
+import { clockStepsOf } from '../model/clocks';
 import { positionsOf, replicasOf, stateAt } from '../model/cluster';
 import { ticksFrom } from '../model/deadlines';
 import {
@@ -19,7 +20,7 @@ import {
 } from '../model/health';
 import { clientsOf, isAnswer, isSameRequest, operationsOf } from '../model/operations';
 
-interface Request {
+export interface Request {
   /** The client and, unless it uses the library, the node that it contacts. */
   readonly hosts: readonly number[];
   /** Undefined for a scan. */
@@ -30,7 +31,7 @@ interface Request {
   readonly end: { time: number; data: { outcome: string; reason: string } } | undefined;
 }
 
-function requestsOf(log: Log): Request[] {
+export function requestsOf(log: Log): Request[] {
   const sent = eventsOf(log, 'sent');
   const answers = sent
     .filter(({ data }) => data?.kind === 'answer')
@@ -68,7 +69,7 @@ function requestsOf(log: Log): Request[] {
   ];
 }
 
-function mustSucceed(
+export function mustSucceed(
   log: Log,
   { hosts, key, from }: Request,
   to: number,
@@ -104,6 +105,11 @@ function mustSucceed(
 }
 
 export function healthyQuorumServes(log: Log): Answer {
+  const {
+    maxMemoryBytes,
+    graceTicks = Infinity,
+    maxClockOffsetTicks = 0,
+  } = log.scenario.cluster.store!;
   const patience = Math.max(20_000, 2 * log.scenario.cluster.store!.operationTimeoutTicks);
   const endOf = ({ from, end }: Request) => end?.time ?? from + patience;
   const rounds = eventsOf(log, 'roundEnded')
@@ -113,7 +119,7 @@ export function healthyQuorumServes(log: Log): Answer {
       const from = time - Math.ceil((21 / 20) * log.scenario.cluster.store!.operationTimeoutTicks);
       const round = { hosts: [node], key, from, end: undefined };
       const isOwed = (unhealthy: readonly number[]) => mustSucceed(log, round, time, unhealthy);
-      return from >= 1000 && unhealthyDuring(log, from, time, true).every(isOwed);
+      return from >= 1000 && unhealthyDuring(log, from, time, true, key).every(isOwed);
     });
   if (rounds.includes(true)) return 'fail';
   return allOf(
@@ -123,7 +129,9 @@ export function healthyQuorumServes(log: Log): Answer {
       const to = endOf(request);
       const concurrent = all.filter((each) => each.from <= to && from <= endOf(each));
       const isAtLimit =
-        end?.data.reason === 'out of memory' ||
+        (end?.data.reason === 'out of memory' &&
+          firstAttempt !== undefined &&
+          maxMemoryBytes !== undefined) ||
         (end?.data.reason === 'overloaded' &&
           (concurrent.length > 192 ||
             queuesOf(log).some((each) => each.from <= to && from <= each.to + 4000)));
@@ -131,8 +139,10 @@ export function healthyQuorumServes(log: Log): Answer {
       const isContended = concurrent.some((each) => each !== request && each.key === key);
       const isUncertain =
         firstAttempt !== undefined && ['stale', 'contended'].includes(end?.data.reason ?? '');
-      if (isUncertain && wereClocksSetBack(log, from, to)) return 'excused';
-      const byTick = unhealthyDuring(log, isUncertain ? firstAttempt : from, to, isContended);
+      const skew = clockStepsOf(log).some(({ at }) => at <= to) ? maxClockOffsetTicks : 0;
+      if (isUncertain && to - firstAttempt + skew >= graceTicks / 2) return 'excused';
+      if (isUncertain && wereClocksSetBack(log, key!, from, to)) return 'excused';
+      const byTick = unhealthyDuring(log, isUncertain ? firstAttempt : from, to, isContended, key);
       const distinct = new Map(byTick.map((hosts) => [hosts.join(), hosts]));
       const cases = isUncertain ? [byTick.flat()] : [...distinct.values()];
       return cases.every((unhealthy) => mustSucceed(log, request, to, unhealthy))

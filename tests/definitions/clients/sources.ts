@@ -144,6 +144,45 @@ export function productionScenario(random: Choices, workload: Document): Documen
   };
 }
 
+/** Each node has a client, which keeps writing long after the faults have begun. */
+export function sickNodeScenario(random: Choices): Document {
+  const nodes = [...NODES, ...random.pick([[], ['n4', 'n5']])];
+  return {
+    duration: '16s',
+    cluster: { nodes: nodes.length, preset: 'production', ring: { tokens: 4 } },
+    network: { latency: random.pick(['1ms', '1ms..10ms']) },
+    workload: {
+      clients: nodes.length,
+      thinkTime: '600ms',
+      keys: 30,
+      mix: { read: '30%', put: '30%', increment: '40%' },
+      from: '2s',
+      timeout: '10s',
+    },
+    faults: Array.from({ length: random.between(1, 2) }, () =>
+      random.pick(healthFaults(random, nodes)),
+    ).flat(),
+  };
+}
+
+/** Makes a few requests to one node slow, by sending them earlier. */
+export function withLateAnswers(log: Log, random: Choices): Log {
+  const node = random.between(1, 3);
+  const requests = eventsOf(log, 'sent').filter(
+    ({ to, time, data }) => to === node && time > 7000 && data?.kind === 'operation',
+  );
+  if (requests.length === 0) return log;
+  const chosen = new Set<EventView>(
+    Array.from({ length: random.between(1, 4) }, () => random.pick(requests)),
+  );
+  const ticks = random.pick([90, 150, 400]);
+  const events = log.events
+    .map((event) => (chosen.has(event) ? edited(event, { time: event.time - ticks }) : event))
+    .sort((a, b) => a.time - b.time);
+  const ids = [...chosen].map(({ id }) => id).join(', ');
+  return { ...log, events, text: `${log.text}# The events ${ids} are ${ticks} ticks earlier` };
+}
+
 function editOne<E extends EventView>(
   log: Log,
   random: Choices,

@@ -4,6 +4,8 @@ import { LastWriteWins } from '../../../src/hash-table/conflicts/last-write-wins
 import { HintedHandoff } from '../../../src/hash-table/repair/hinted-handoff';
 import { Replica } from '../../../src/hash-table/replica/replica';
 import { failure } from '../../../src/hash-table/requests/command';
+import { Dispatcher } from '../../../src/hash-table/requests/dispatcher';
+import type { RequestContext } from '../../../src/hash-table/requests/request-context';
 import * as ballot from '../../../src/hash-table/requests/linearizable/ballot';
 import { Round } from '../../../src/hash-table/requests/linearizable/round';
 import { Proposer } from '../../../src/hash-table/ring/consensus/paxos';
@@ -203,6 +205,17 @@ const RECIPES = {
         ) {
           if (call.operation === 'read') original.call(this, request, call, timeout, done);
           else done({ ...failure('unknown', 'stale'), isAbandoned: false });
+        };
+      });
+    },
+  },
+  healthyQuorumStaysFast: {
+    sources: [production({ libraryClients: 0, thinkTime: '500ms', keys: 20, to: '17s' }, 18)],
+    plant() {
+      patchMethod(Dispatcher, 'submit', (original) => {
+        return function (...call) {
+          const { context } = this as unknown as { context: RequestContext };
+          context.after(500, () => original.apply(this, call));
         };
       });
     },

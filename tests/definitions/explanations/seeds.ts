@@ -33,6 +33,7 @@ export const COSTLY_SEEDS = {
   storageKeepsAcknowledged: [3],
   recovers: [2],
   healthyQuorumServes: [3],
+  healthyQuorumStaysFast: [1],
   goesQuiet: [33],
   damageIsNotHidden: [5],
   lemmasHold: [1],

@@ -5,7 +5,7 @@ import { allNodes, isClient } from '../../../src/host/base/address';
 import type { ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { eventsOf, type Log, memoized } from '../definition';
 import { clocksAt, clockStepsOf } from './clocks';
-import { bootsOf, nextOn, pausesOf, stateAt, wipesOf } from './cluster';
+import { bootsOf, nextOn, pausesOf, replicasOf, stateAt, wipesOf } from './cluster';
 import { ringStepsOf } from './deadlines';
 
 interface Outage {
@@ -124,8 +124,18 @@ const outagesOf = memoized((log: Log): Outage[] => {
   ];
 });
 
+/** Whether a ring change gave a node a key, or any key. */
+function hasGained(log: Log, node: number, key: string | undefined): boolean {
+  if (key === undefined || ringStepsOf(log).length === 0) return ringStepsOf(log).length > 0;
+  const holds = ticksFrom(log, 0)
+    .map((tick) => stateAt(log, tick))
+    .flatMap(({ ring, next = ring }) => [ring, next])
+    .map((ring) => replicasOf(log, ring, key).includes(node));
+  return holds.some((isHeld, i) => isHeld && holds.slice(0, i).includes(false));
+}
+
 /** The times in which a node starts or rebuilds, and so may have to wait for any other node. */
-const waitsOf = memoized((log: Log): Outage[] => [
+const waitsOf = (log: Log, key: string | undefined): Outage[] => [
   ...bootsOf(log).map(({ node, start }) => ({
     hosts: [node],
     from: start.time,
@@ -134,9 +144,11 @@ const waitsOf = memoized((log: Log): Outage[] => [
   ...[...wipesOf(log), ...eventsOf(log, 'storageDamaged')].map((loss) => ({
     hosts: [loss.node],
     from: loss.time,
-    to: ringStepsOf(log).length > 0 ? Infinity : (nextOn(log, loss, 'rebuilt')?.time ?? Infinity),
+    to: hasGained(log, loss.node, key)
+      ? Infinity
+      : (nextOn(log, loss, 'rebuilt')?.time ?? Infinity),
   })),
-]);
+];
 
 /** Whether the settings are those for which a node is healthy as soon as it says so. */
 function hasDefaults({ scenario }: Log): boolean {
@@ -213,8 +225,17 @@ export const queuesOf = memoized((log: Log): Outage[] =>
   }),
 );
 
-/** Whether most clocks were set back between two ticks, or in the recovery time before. */
-export function wereClocksSetBack(log: Log, from: number, to: number): boolean {
+/**
+ * Whether most clocks were set back between two ticks, or else in the recovery time before, and have not
+ * caught up with the key's last write.
+ */
+export function wereClocksSetBack(log: Log, key: string, from: number, to: number): boolean {
+  const stores = [
+    ...eventsOf(log, 'served').filter(
+      ({ data }) => data.operation !== 'read' && data.outcome === 'ok',
+    ),
+    ...eventsOf(log, 'copied'),
+  ].filter(({ time, data }) => data.key === key && time <= to);
   const ownersAt = (tick: number) => stateAt(log, tick).ring.owners.map(({ address }) => address);
   const steps = clockStepsOf(log);
   return steps.some(({ at, clock, stepTicks = 0 }) => {
@@ -229,6 +250,7 @@ export function wereClocksSetBack(log: Log, from: number, to: number): boolean {
       stepTicks < 0 &&
       from - recoveryTimeOf(log) <= at &&
       at <= to &&
+      (at >= from || stores.some(({ time }) => Math.min(time, at) - stepTicks >= from)) &&
       ticks.some((tick) => isMajority(ownersAt(tick), isStepped))
     );
   });
@@ -237,7 +259,7 @@ export function wereClocksSetBack(log: Log, from: number, to: number): boolean {
 /** Returns the hosts whose faults never end. */
 export function unhealthyAtEnd(log: Log): number[] {
   const lasting = outagesOf(log).filter(({ to }) => to === Infinity);
-  return unhealthyBy(log, lasting, Infinity, true);
+  return unhealthyBy(log, lasting, Infinity, true, waitsOf(log, undefined));
 }
 
 /** Returns the unhealthy hosts for each tick of a request. Only a restart counts for less than all ticks. */
@@ -246,7 +268,9 @@ export function unhealthyDuring(
   from: number,
   to: number,
   isContended: boolean,
+  key?: string,
 ): number[][] {
+  const waits = waitsOf(log, key);
   const ticks = Array.from({ length: to - from + 1 }, (_, i) => from + i);
   const covers = (tick: number) => (each: Outage) => each.from <= tick && tick <= each.to;
   const overlaps = (each: Outage) => each.from <= to && from <= each.to;
@@ -259,25 +283,62 @@ export function unhealthyDuring(
       outages.filter((each) => each.isRestart !== true || covers(tick)(each)),
       tick,
       isContended,
+      waits,
     ),
   );
 }
 
-function unhealthyBy(log: Log, outages: Outage[], tick: number, isContended: boolean): number[] {
+/** The time of a round trip with a synced write between two ticks, on the slowest healthy hosts. */
+export function roundTripDuring(log: Log, from: number, to: number): number {
+  const { network, disk, cluster } = log.scenario;
+  const outages = recoveriesOf(log).filter((each) => each.from <= to && from <= each.to);
+  const harmful = harmfulOf(log, outages, true);
+  const batchTicks =
+    'batchTicks' in cluster.storage! && cluster.storage.fsync === 'batch'
+      ? cluster.storage.batchTicks
+      : 0;
+  const write = 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0) + batchTicks;
+  return (
+    2 * longest(network.delay) + write + delayOf(outages.filter((each) => !harmful.includes(each)))
+  );
+}
+
+/** The ticks at which a node became unhealthy or recovered, or the ring changed. */
+export function changesOf(log: Log): number[] {
+  const ofNodes = recoveriesOf(log).filter(({ hosts }) => !hosts.every(isClient));
+  const epochs = eventsOf(log, 'ringChanged').filter(
+    ({ data }, i, all) =>
+      data.epoch > 1 && all.findIndex((each) => each.data.epoch === data.epoch) === i,
+  );
+  return [0, ...ofNodes.flatMap(({ from, to }) => [from, to]), ...epochs.map(({ time }) => time)];
+}
+
+function delayOf(mild: readonly Outage[]): number {
+  return [...new Set(mild.map(({ kind }) => kind))]
+    .map((kind) => Math.max(...mild.map((each) => (each.kind === kind ? each.delay! : 0))))
+    .reduce((sum, delay) => sum + delay, 0);
+}
+
+function harmfulOf(log: Log, outages: Outage[], isContended: boolean): Outage[] {
   const timeout = log.scenario.cluster.store!.operationTimeoutTicks;
   const spare =
     Math.floor(timeout / (isContended ? 12 : 7)) - 2 * longest(log.scenario.network.delay);
   const mild = outages.filter(({ delay = Infinity }) => delay <= spare);
-  const added = [...new Set(mild.map(({ kind }) => kind))]
-    .map((kind) => Math.max(...mild.map((each) => (each.kind === kind ? each.delay! : 0))))
-    .reduce((sum, delay) => sum + delay, 0);
   const severe = outages.filter((each) => !mild.includes(each) && each.hosts.length > 0);
-  const hosts = (added > spare / (severe.length > 0 ? 3 : 1) ? outages : severe).flatMap(
-    (each) => each.hosts,
-  );
+  return delayOf(mild) > spare / (severe.length > 0 ? 3 : 1) ? outages : severe;
+}
+
+function unhealthyBy(
+  log: Log,
+  outages: Outage[],
+  tick: number,
+  isContended: boolean,
+  waits: readonly Outage[],
+): number[] {
+  const hosts = harmfulOf(log, outages, isContended).flatMap((each) => each.hosts);
   if (hosts.every(isClient)) return hosts;
   return hosts.concat(
-    waitsOf(log).flatMap((each) => (each.from <= tick && tick <= each.to ? each.hosts : [])),
+    waits.flatMap((each) => (each.from <= tick && tick <= each.to ? each.hosts : [])),
   );
 }
 

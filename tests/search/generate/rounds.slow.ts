@@ -22,10 +22,10 @@ function plannedIn(runs: ReturnType<typeof runsOf>): Set<string> {
 }
 
 test.each([
-  ['production', 1, 22],
-  ['production', 4_711, 22],
-  ['production', 900_000_007, 22],
-  ['zones', 333, 30],
+  ['production', 1, 24],
+  ['production', 4_711, 24],
+  ['production', 900_000_007, 24],
+  ['zones', 333, 32],
 ])('a round of %s from seed %i has every shape and every kind', (name, first, length) => {
   const runs = runsOf(example(name), first, length);
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(6);
@@ -39,8 +39,8 @@ test.each([
   );
 });
 
-test('any 88 seeds have the main fault of every availability run', () => {
-  const planned = plannedIn(runsOf(PRODUCTION, 123, 88));
+test('any 96 seeds have the main fault of every availability run', () => {
+  const planned = plannedIn(runsOf(PRODUCTION, 123, 96));
   const main = Object.keys({ ...SINGLE_FAULTS, ...LASTING_FAULTS });
   expect(main.filter((kind) => !planned.has(kind))).toEqual([]);
 });

@@ -6,7 +6,7 @@
 import { isInternalClient } from '../../../history/internal-client';
 import type { RunRecord } from '../../../history/run';
 import { type RawVerdict, reportProblem } from '../../../history/verdict';
-import { type Address, nodeName } from '../../../host/base/address';
+import { type Address, clientNumber, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { covers, isSameVersion, laterVersion } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
@@ -26,6 +26,8 @@ import type {
 } from '../../../hash-table/requests/linearizable/messages';
 import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { ClockCorrections } from '../../state/clock-corrections';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+import type { ClientReply } from '../../../hash-table/messages/client-messages';
 import { Violations } from '../violations';
 import { KeyLemmas, type Write } from './key-lemmas';
 import { PurgeLemma } from './purge-lemma';
@@ -71,6 +73,11 @@ export class LemmasHold implements EventSink {
   /** For each read in flight, the newest write that had completed when it began. */
   private readonly reads = new Map<string, Write | undefined>();
   private readonly replicas = new Map<Address, Map<KeyLemmas, ReplicaState>>();
+  /** The first stamp under which each write of the client library was acknowledged. */
+  private readonly acknowledged = new Map<
+    RequestKey,
+    { readonly write: Write; readonly event: number }
+  >();
   /** The event that is being handled. */
   private event!: EventView;
 
@@ -93,6 +100,8 @@ export class LemmasHold implements EventSink {
     this.event = event;
     if (event.kind === 'started' || event.kind === 'ringChanged') this.replicas.delete(event.node);
     else if (event.kind !== 'sent') this.onStoreEvent(event.data);
+    else if (event.data?.kind === 'clientReply')
+      this.onClientReply(event.to, event.data as ClientReply);
     else if (event.data !== undefined) this.onSent(event.data as StoreMessage | AtomicMessage);
   }
 
@@ -158,6 +167,20 @@ export class LemmasHold implements EventSink {
         const key = this.keyOf(entry.key);
         key.purged = laterVersion(key.purged, entry.version);
       }
+  }
+
+  /** The other lemmas know a command by its stamp, so they cannot tell that two stamps are one call. */
+  private onClientReply(client: Address, { step, outcome, request, version }: ClientReply): void {
+    const write = this.writes.get(requestIdOf(version));
+    if (step !== 'clientCommit' || outcome !== 'ok' || write === undefined) return;
+    const name = requestKey({ client: clientNumber(client), request });
+    const first = getOrCreate(this.acknowledged, name, () => ({ write, event: this.event.id }));
+    if (first.write !== write)
+      write.key.report(
+        'Once',
+        `acknowledged a write of ${nodeName(client)} under a second version`,
+        first.event,
+      );
   }
 
   private onRequest(key: KeyLemmas, request: ReplicaRequest): void {

@@ -107,6 +107,11 @@ export const CHECKS = {
     {},
     exemptKeys,
   ),
+  healthyQuorumStaysFast: check(
+    'Once a fault has lasted for `timeout`, each unhealthy node costs each healthy node at most one more slow request. Needs `preset: production`.',
+    {},
+    exemptKeys,
+  ),
   replicated: check(
     'At the end of the run, every acknowledged value is on all of its live replicas, and on at least one. Stop clients early with `workload.to`.',
     {},

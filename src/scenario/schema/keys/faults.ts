@@ -341,6 +341,9 @@ export const FAULTS = {
         implicitDefault: '0s',
         field: 'overTicks',
       }),
+      pipeline: flag(
+        "Run each client's requests for a key one after another, as on a Redis connection. Not for library clients.",
+      ),
       scan: flag('Also scan the keys of the cluster once. Needs library clients.'),
     },
   ),

@@ -17,6 +17,7 @@ import { AIMED_KINDS } from './aimed-kinds';
 import { BASIC_KINDS } from './basic-kinds';
 import { EPISODE_KINDS, LINK_KINDS } from './episode-kinds';
 import { wavesOf } from './episodes';
+import { GRAY_KINDS, grayKindsOf, isGrayRun } from './gray-failures';
 import { INCIDENT_KINDS } from './incident-kinds';
 import { JOIN_KINDS } from './join-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
@@ -65,6 +66,7 @@ export const GENERATED_KINDS: FaultKinds = {
   ...SINGLE_FAULT_LOADS,
   ...LASTING_FAULTS,
   ...CONTENTION,
+  ...GRAY_KINDS,
   ...EPISODE_KINDS,
   ...ZONE_KINDS,
 };
@@ -242,6 +244,10 @@ function kindsFor(
       ([name, kind]) => names.includes(name) && isPossible(kind, tolerance, targets),
     );
     return { table: Object.fromEntries(toured), required };
+  }
+  if (turn !== undefined && isGrayRun(turn, shape)) {
+    const gray = grayKindsOf(draw, turn, (kind) => isPossible(kind, tolerance, targets));
+    if (gray !== undefined) return gray;
   }
   const long = LONG_KINDS.filter((name) => isPossible(KINDS[name]!, tolerance, targets));
   if (turn?.subject === 'long faults' && long.length > 0) {

@@ -105,6 +105,7 @@ export function faultTargetsOf(
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
     hasLibraryClient: (clients?.libraryCount ?? 0) > 0,
+    plainClients: clientsOf('node', clients).slice(clients?.libraryCount ?? 0, TARGETS_MAX),
     apps: appMachines(scenario)
       .flatMap(({ address, app }) => (app.mustFinish ? [] : address))
       .slice(0, TARGETS_MAX),
@@ -115,6 +116,7 @@ export function faultTargetsOf(
     zones: hasOperatorRing && maxStopped > 0 ? zoneTargetsOf(cluster, nodes) : [],
     victim: oneOf(random.stream('search: victim'), nodes),
     keyOn: (node, prefix) => keyOn(node, prefix, cluster),
+    replicasOf: (key) => replicasOf(key, cluster),
     newcomer: mayGrow ? cluster.nodes + 1 : undefined,
     keys: store === undefined ? [] : keys,
     membershipMessages: (ownsNode ? custom.messages.catalog : protocolOf(membership).messages)
@@ -197,6 +199,13 @@ function keyOn(node: Address, prefix: string, cluster: Scenario['cluster']): str
   const ring = ringOf(space, owners);
   const keys = Array.from({ length: HOT_KEYS }, (_, i) => `${prefix}${i + 1}`);
   return keys.find((key) => ring.preferenceList(key, 1)[0]?.address === node) ?? keys[0]!;
+}
+
+function replicasOf(key: string, cluster: Scenario['cluster']): Address[] {
+  const { space, owners = [] } = ringPlan(cluster);
+  return ringOf(space, owners)
+    .preferenceList(key, cluster.store!.replicas)
+    .map(({ address }) => address);
 }
 
 /**

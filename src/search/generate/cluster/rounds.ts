@@ -19,7 +19,7 @@ import type { RunShape } from './run-shape';
  * to it, one after another. Unlike a random mix, it leaves most nodes running, so that each fault finds
  * something to act on.
  */
-type Subject = RunShape | 'zone' | 'isolated' | 'join' | 'long faults' | 'tour';
+type Subject = RunShape | 'zone' | 'isolated' | 'join' | 'long faults' | 'gray failure' | 'tour';
 
 /** With `cpu`, this many consecutive seeds have different kinds of load, and share one turn. */
 export const CPU_CYCLE = 4;
@@ -36,6 +36,7 @@ const TURNS: Readonly<Record<Subject, number>> = {
   'rolling restart': 2,
   isolated: 2,
   'long faults': 2,
+  'gray failure': 2,
   zone: 8,
 };
 
@@ -83,7 +84,7 @@ export function turnOf({ cluster }: Scenario, seed: string, random: RandomRoot):
 
 export function shapeOfTurn({ subject }: Turn, random: RandomRoot): RunShape {
   if (subject === 'isolated' || subject === 'join' || subject === 'tour') return 'recovery';
-  if (subject === 'long faults') return 'single fault';
+  if (subject === 'long faults' || subject === 'gray failure') return 'single fault';
   if (subject !== 'zone') return subject;
   return oneOf(random.stream('search: shape'), ['recovery', 'single fault']);
 }

@@ -8,6 +8,8 @@ import { Round } from '../../../../src/hash-table/requests/linearizable/round';
 import { Timer } from '../../../../src/host/timer';
 import { scenarioOf } from '../../../support/yaml-files';
 
+const PUT_BAD = '{ at: 9s, plant: { nodes: [n1, n2, n3], key: bad, value: old } }';
+
 /** The only requests are two of c1, at 15 s. */
 function scenarioWith(faults: string, extra = '', settings = '') {
   return scenarioOf(`duration: 16s
@@ -46,6 +48,8 @@ describe('if the client library fails every call on one key', () => {
     '{ at: 14s, partition: { groups: [[n1, n2, c1], [n3]] } }',
     '{ at: 14s, disk: { nodes: [n1, n2, n3], slowSync: 600ms } }',
     '{ at: 3s, clock: { nodes: [n1, n2], step: 60min } }',
+    '{ at: 10s, clock: { nodes: [n1, n2, n3], step: -7s } }',
+    `${PUT_BAD}, { at: 10s, clock: { nodes: [n1, n2, n3], step: -1ms } }`,
   ])('the check fails with the faults [%s]', (faults) => {
     expect(verdictOf(faults)).toBe(
       `fail: c1's write of "bad" failed in the client library at 15 s (stale), though a quorum was healthy`,
@@ -59,7 +63,7 @@ describe('if the client library fails every call on one key', () => {
     '{ at: 14s, disk: { nodes: [n1, n2], slowSync: 800ms } }',
     '{ at: 14s, disk: { nodes: n1, full: true } }, { at: 14s, link: { to: n2, loss: 5% } }',
     '{ at: 3s, clock: { nodes: n1, step: 60min } }, { at: 4s, stop: n2 }',
-    '{ at: 10s, clock: { nodes: [n1, n2, n3], step: -60min } }',
+    `${PUT_BAD}, { at: 10s, clock: { nodes: [n1, n2, n3], step: -7s } }`,
     '{ at: 14990ms, clock: { nodes: [n1, n2, n3], step: 60min } }',
     '{ at: 3s, crash: n1 }, { at: 3s, crash: { nodes: n2, wipe: true, restartAfter: 1s } }',
   ])('the faults [%s] excuse the error', (faults) => {
@@ -96,7 +100,7 @@ describe('if the client library fails every call on one key', () => {
   });
 
   test('the only acceptor of a repaired write excuses the error only if it is unhealthy', () => {
-    jest.spyOn(LoneRounds.prototype, 'senderSince').mockReturnValue(3);
+    jest.spyOn(LoneRounds.prototype, 'senderOf').mockReturnValue(3);
     expect(verdictOf('{ at: 14s, crash: n3 }')).toMatch(/^pass: /);
     expect(verdictOf('{ at: 14s, crash: n2 }')).toMatch(/^fail: /);
   });
@@ -108,8 +112,9 @@ cluster: { nodes: 6, later: [n6], preset: production }
 workload: { clients: 1, libraryClients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults:
   - { at: 2s, start: n6 }
-  - { at: ${aheadAt}, clock: { nodes: [n1, n2, n3], step: 100ms } }
-  - { at: 10s, clock: { nodes: [n1, n2, n3], step: -100ms } }
+  - { at: ${aheadAt}, clock: { nodes: [n1, n2, n3], step: 2s } }
+  - { at: 13400ms, plant: { nodes: [n1, n2, n3, n4, n5], key: bad, value: old } }
+  - { at: 13500ms, clock: { nodes: [n1, n2, n3], step: -2s } }
   - { at: 15s, burst: { clients: [c1], keys: [bad, good], operations: [put] } }
 expect: [healthyQuorumServes]`);
       return runScenario(scenario).expected[0]!.verdict.verdict;
