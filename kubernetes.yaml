@@ -91,8 +91,8 @@ spec:
           readinessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 5
-          # A rolling update does not wait for every unready pod, so a node waits until every key
-          # keeps its quorum without it. After 600 s, it stops anyway.
+          # A rolling update does not wait for every unready pod, so a node waits until no key
+          # needs it for a quorum. After 600 s, it stops anyway.
           lifecycle:
             preStop:
               exec:
@@ -103,12 +103,21 @@ spec:
                   - |
                     import { setTimeout } from 'node:timers/promises';
                     const deadline = Date.now() + 600_000;
+                    async function ask() {
+                      try {
+                        const signal = AbortSignal.timeout(10_000);
+                        const answer = await fetch('http://127.0.0.1:9000/may-stop', { signal });
+                        return { ok: answer.ok, isFinal: answer.status < 500, reason: await answer.text() };
+                      } catch (error) {
+                        // A slow node may still be needed, but one that does not listen serves nobody.
+                        const isFinal = error.cause?.code === 'ECONNREFUSED';
+                        return { ok: false, isFinal, reason: (error.cause ?? error).message };
+                      }
+                    }
                     for (;;) {
-                      const signal = AbortSignal.timeout(10_000);
-                      const answer = await fetch('http://127.0.0.1:9000/may-stop', { signal });
-                      const reason = await answer.text();
-                      if (answer.ok) break;
-                      if (answer.status !== 503 || Date.now() > deadline) throw new Error(reason);
+                      const { ok, isFinal, reason } = await ask();
+                      if (ok) break;
+                      if (isFinal || Date.now() > deadline) throw new Error(reason);
                       await setTimeout(1000);
                     }
           volumeMounts:

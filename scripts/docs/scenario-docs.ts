@@ -111,10 +111,9 @@ faults:
 | A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
 
 - With \`waitToStop: 10min\`, each node first asks [\`/may-stop\`](../operations/deploy.md#stop-and-restart-a-node) once a second, as
-  under \`kubernetes.yaml\`.
+  under \`kubernetes.yaml\`. If it stops without a 200, \`run\` and \`explain\` say so.
 - A simulated process starts at once, so add the [startup time](../internals/benchmarks.md#rolling-restart) of a real one to \`downFor\`.
-- If a node never exits or never becomes ready, the restart waits. The run then reports the step as unfinished, but does
-  not fail for that reason.
+- If a node never exits or never becomes ready, the run reports the step as unfinished, but does not fail for that.
 - A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
 - With \`every\` or \`when\`, each repetition waits for the one before it. Different steps do not wait for each other.
 `;

@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -136,6 +137,24 @@ test('the pods can kill themselves, and find each other before they are ready', 
     metadata: { name: spec.serviceName },
     spec: { clusterIP: 'None', publishNotReadyAddresses: true },
   });
+});
+
+test.each([
+  [['reset', 500, 503, 200], 0],
+  [[409], 1],
+  [[], 1],
+])('after the answers %j, the hook exits with %i', async (answers, code) => {
+  const pod = new Pod('127.0.3', 0);
+  const left: (number | string)[] = [...answers];
+  const server = createServer((_, response) => {
+    const answer = left.shift();
+    if (typeof answer === 'number') response.writeHead(answer).end();
+    else response.destroy();
+  });
+  if (left.length > 0) await once(server.listen(ports.metrics, pod.address), 'listening');
+  const exit = await once(pod.runHook(), 'exit');
+  server.close();
+  expect({ exit, left }).toEqual({ exit: [code, null], left: [] });
 });
 
 test('the pods meet again at new addresses, and one stops only after the rebuild of another', async () => {

@@ -68,6 +68,10 @@ export class ProductionCluster {
     return this;
   }
 
+  get lastFaultId(): string {
+    return `fault ${this.faults}`;
+  }
+
   /** Stops, backs up and restarts each node in turn. */
   backUp(...nodes: Address[]): this {
     for (const node of nodes)

@@ -319,9 +319,10 @@ export class FaultInjector {
   /** Runs a step that stands for several. The plan lists only its parts, as `ID #1`, `ID #2` and so on. */
   private applySeries(series: SeriesAction, { id, step }: Occurrence): void {
     const { kernel, cluster } = this;
-    const { during, announce } = step;
+    const { during } = step;
     // Saved runs and shrunk scenarios list each part as an ordinary step at a fixed time.
-    const runPart = (action: Action, index: number) => {
+    const runPart = (action: Action, index: number, notes: readonly string[] = []) => {
+      const announce = notes.length === 0 ? step.announce : [...(step.announce ?? []), ...notes];
       const name = { id: `${id} #${index + 1}`, at: kernel.now };
       const part = { ...name, ...omitUndefined({ during, announce }), ...action };
       this.idle.set(part, 'it never came to it');
@@ -343,8 +344,8 @@ export class FaultInjector {
     const hosts = this.nodesOf(series.rollingRestart, step.id);
     if (hosts.length > 0) this.idle.delete(step);
     else if (this.idle.has(step)) this.idle.set(step, 'no node to act on');
-    restart.add(series, hosts, (action, index) =>
-      this.nodesOf(targetOf(runPart(action, index)), step.id),
+    restart.add(series, hosts, (action, index, notes) =>
+      this.nodesOf(targetOf(runPart(action, index, notes)), step.id),
     );
   }
 
@@ -524,6 +525,7 @@ export class FaultInjector {
     for (const node of nodes) {
       this.blameExit(id, node);
       kernel.changed(node, id, 'SIGTERM');
+      this.announce(step);
       // Each node takes its own time to exit.
       const restart = `${id}${nodes.length === 1 ? '' : ` #${node}`} restart`;
       this.cluster.deployment!.stop(node, () => {

@@ -2,7 +2,7 @@
 
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import { customProtocolOf } from '../../membership/protocols';
-import { findClockProblem, findStopProblem } from '../../node/cluster/health';
+import { findClockProblem, findStopProblem, type StopProblem } from '../../node/cluster/health';
 import type { NodeStatus } from '../../node/node';
 import type { Scenario } from '../../scenario/model/scenario';
 import { runsOnlyPlugin } from '../../scenario/model/under-test';
@@ -30,10 +30,12 @@ export function readinessProblem(
   return clock && findClockProblem(clock);
 }
 
-/** Returns why a running node should wait. Like the hook of kubernetes.yaml, it does not wait in vain. */
-export function stopProblem(deployment: RunParts['deployment'], node: Address): string | undefined {
-  const problem = findStopProblem(deployment!.server(node).reactor!.main.node.queries);
-  return problem?.isFinal === false ? problem.text : undefined;
+/** Returns what `/may-stop` says against the stop of a running node. */
+export function stopProblem(
+  deployment: RunParts['deployment'],
+  node: Address,
+): StopProblem | undefined {
+  return findStopProblem(deployment!.server(node).reactor!.main.node.queries);
 }
 
 export function builtInIntroducersOf({ cluster }: Scenario): readonly Address[] | undefined {

@@ -1,6 +1,8 @@
 /** Runs a `rollingRestart` as a series of ordinary steps, so that the plan of a run lists only those. */
 
+import { formatDuration } from '../../common/time-format';
 import { type Address, isClient } from '../../host/base/address';
+import type { StopProblem } from '../../node/cluster/health';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Action } from '../../scenario/model/fault-plan';
 import type { Zones } from '../../scenario/parts/zones';
@@ -11,6 +13,8 @@ import type { Progress } from './idle-steps';
 const POLL_PRECISION = 0.0001;
 /** As in the hook of kubernetes.yaml. */
 const ASK_INTERVAL_TICKS = 1000;
+/** The tick of a production node. */
+const TICK_MICROS = 1000;
 
 /** What a rolling restart needs to know about the hosts of a run. */
 export interface RestartedHosts {
@@ -22,8 +26,8 @@ export interface RestartedHosts {
   readonly introducers: readonly Address[] | undefined;
   /** Returns why a host that is running is not ready, or undefined if it is. */
   readonly problemOf: (host: Address) => string | undefined;
-  /** Returns why a running node says that it should wait before it stops, if it does. */
-  readonly stopProblemOf: (node: Address) => string | undefined;
+  /** Returns why a running node says that it may not stop, if it does. */
+  readonly stopProblemOf: (node: Address) => StopProblem | undefined;
 }
 
 interface RestartContext extends RestartedHosts {
@@ -32,14 +36,17 @@ interface RestartContext extends RestartedHosts {
   readonly isAllowed: () => boolean;
 }
 
-/** Runs one part of a step now, and returns the hosts that it took down. */
-type RunPart = (action: Action, index: number) => readonly Address[];
+/**
+ * Runs one part of a step now, and returns the hosts that it took down.
+ * @param notes lines to announce after those of the step
+ */
+type RunPart = (action: Action, index: number, notes: readonly string[]) => readonly Address[];
 
 /** One node or zone. */
 interface Turn {
   readonly hosts: readonly Address[];
   readonly step: Faults['rollingRestart'];
-  readonly run: (action: Action) => readonly Address[];
+  readonly run: (action: Action, notes: readonly string[]) => readonly Address[];
 }
 
 /** The repetitions of one step share an instance, so that each waits for the one before it. */
@@ -50,7 +57,7 @@ export class RollingRestart {
   private restarted = 0;
   /** Set while the turn that is due asks whether its node may stop. */
   private asking:
-    { readonly since: number; nextAt: number; refusal?: string | undefined } | undefined;
+    { readonly since: number; nextAt: number; problem?: StopProblem | undefined } | undefined;
   /** Says what the restart is waiting for. Undefined once the gap after the last turn is over. */
   private waitsFor: string | undefined;
 
@@ -66,7 +73,7 @@ export class RollingRestart {
 
   add(step: Faults['rollingRestart'], hosts: readonly Address[], run: RunPart): void {
     for (const [i, group] of this.groupsOf(hosts, step.byZone === true).entries())
-      this.turns.push({ hosts: group, step, run: (action) => run(action, i) });
+      this.turns.push({ hosts: group, step, run: (action, notes) => run(action, i, notes) });
     if (this.waitsFor === undefined) this.goOn();
   }
 
@@ -91,9 +98,10 @@ export class RollingRestart {
         this.wait(obstacle, this.goOn.bind(this));
         return;
       }
+      const notes = this.describeIgnoredRefusal(turn);
       this.asking = undefined;
       const boots = new Map(turn.hosts.map((host) => [host, kernel.bootOf(host)]));
-      const down = turn.run(this.actionOf(turn));
+      const down = turn.run(this.actionOf(turn), notes);
       if (down.length === 0) continue;
       const problem = () => this.firstProblem(down, boots);
       this.wait(problem, this.endTurn.bind(this, turn, down.length));
@@ -134,12 +142,28 @@ export class RollingRestart {
     const { kernel, nameOf, stopProblemOf } = this.context;
     const { now } = kernel;
     const asking = (this.asking ??= { since: now, nextAt: now });
-    if (now - asking.since >= waitTicks) return undefined;
-    if (now < asking.nextAt) return asking.refusal;
-    asking.nextAt = now + ASK_INTERVAL_TICKS;
-    const problem = kernel.isUp(host) && !isClient(host) ? stopProblemOf(host) : undefined;
-    asking.refusal = problem && `${nameOf(host)} could not stop: ${problem}`;
-    return asking.refusal;
+    const isLate = now - asking.since >= waitTicks;
+    if (isLate || now >= asking.nextAt) {
+      asking.nextAt = now + ASK_INTERVAL_TICKS;
+      asking.problem = kernel.isUp(host) && !isClient(host) ? stopProblemOf(host) : undefined;
+    }
+    // Like the hook of kubernetes.yaml, a node does not wait in vain.
+    if (isLate || asking.problem?.isFinal !== false) return undefined;
+    return `${nameOf(host)} could not stop: ${asking.problem.text}`;
+  }
+
+  /** `explain` quotes the first line. */
+  private describeIgnoredRefusal({ hosts, step }: Turn): string[] {
+    const problem = this.asking?.problem;
+    if (problem === undefined) return [];
+    const name = this.context.nameOf(hosts[0]!);
+    const span = problem.isFinal
+      ? 'with 409'
+      : `for ${formatDuration(step.waitToStopTicks!, TICK_MICROS)}`;
+    return [
+      `waitToStop gave up: /may-stop refused ${name} ${span}, and ${name} stopped anyway`,
+      `  ${problem.text}`,
+    ];
   }
 
   /** @param boots the boot that each host was in when its turn began */

@@ -1,7 +1,7 @@
 /** Says in a phrase what a fault step did, and when. */
 
 import { nodeName } from '../../host/base/address';
-import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import type { FaultStep, ResolvedFault } from '../../scenario/model/fault-plan';
 import {
   hasEffect,
   hasTargets,
@@ -31,7 +31,7 @@ export function describeStep(executed: readonly ResolvedFault[], scenario: Scena
   const series = scenario.faults.find(
     (step) => isSeries(step) && isExecutionOf(first.id, (id) => id === step.id),
   );
-  const what = series ? describeSeries(all) : describeAction(first, wipes, scenario);
+  const what = series ? describeSeries(series, all) : describeAction(first, wipes, scenario);
   if (what === '') return '';
   const isRepeat = (step: ResolvedFault) =>
     kindOf(step) === kindOf(first) && !/ ends?$/.test(step.id);
@@ -53,13 +53,15 @@ function lengthOf({ rule }: ResolvedFault): number | undefined {
 }
 
 /** @param parts what a rolling restart or a list of ring changes executed */
-function describeSeries(parts: readonly ResolvedFault[]): string {
+function describeSeries({ announce = [] }: FaultStep, parts: readonly ResolvedFault[]): string {
   const nodes = parts.flatMap((step) => {
     if ('addOwner' in step) return step.addOwner;
     return 'removeOwner' in step ? step.removeOwner : nodesIn(targetOf(step));
   });
   const names = formatNodeList([...new Set(nodes)]);
-  if (!hasEffect(parts[0]!, 'ring')) return `rolling restart of ${names}`;
+  // A part announces more than its step if `waitToStop` gave up.
+  const gaveUp = parts.flatMap((part) => part.announce?.[announce.length] ?? []).slice(0, 1);
+  if (!hasEffect(parts[0]!, 'ring')) return [`rolling restart of ${names}`, ...gaveUp].join('; ');
   return `${names} began to ${'addOwner' in parts[0] ? 'join' : 'leave'} the ring`;
 }
 

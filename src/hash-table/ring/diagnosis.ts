@@ -35,6 +35,7 @@ export const NODE_CONDITIONS = [
   'needsSalvage',
   'unreachable',
   'recovering',
+  'diskSlow',
 ] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
@@ -61,8 +62,6 @@ export interface RingFacts {
   readonly contactOf?: (node: Address) => Contact | undefined;
   /** Whether a member answers this node at that address. */
   readonly isConnected?: (node: Address) => boolean;
-  /** Whether a member is connected, and has run for long enough to have reported its conditions. */
-  readonly isSteady?: (node: Address) => boolean;
   /** Whether a member is running, but some of its peers cannot reach it at that address. */
   readonly isUnreachable?: (node: Address) => boolean;
   readonly isUp: (node: Address) => boolean;

@@ -94,6 +94,11 @@ export class Recovery {
     return !this.mayLackData || !rangesContain(this.missingRanges, index.tokenOf(key));
   }
 
+  isIntactAt(position: number): boolean {
+    const { first } = this.parts.index.toTokenRange({ first: position, last: position });
+    return !rangesContain(this.missingRanges, first);
+  }
+
   areRangesIntact(ranges: readonly TokenRange[]): boolean {
     return intersectRanges(mergeRanges(ranges), this.missingRanges).length === 0;
   }

@@ -28,6 +28,7 @@ import { DiskMonitor } from './disk-monitor';
 import { dispatchTable } from '../../host/base/handlers';
 import type { ReplicatedStore } from '../../hash-table/replicated-store';
 import type { NodeCondition, RingFacts } from '../../hash-table/ring/diagnosis';
+import type { StopFacts } from '../../hash-table/ring/may-stop';
 import type { Cancel, Command, Done } from '../../hash-table/requests/command';
 import type { KeyCommand } from '../../hash-table/requests/linearizable/messages';
 import { Drain } from './drain';
@@ -78,7 +79,7 @@ export class ActiveNode {
   ) {
     const { settings, address } = session.options;
     const { identity, peers: table } = identityStore;
-    this.disk = new DiskMonitor(session.host);
+    this.disk = new DiskMonitor(session.host, session.slowTicks);
     this.saturation = new SaturationMonitor(table);
     this.blockedKeys = new BlockedKeys(session.host, (key) => this.clients.hasQuorum(key));
     const host = this.hostFor(session);
@@ -175,6 +176,7 @@ export class ActiveNode {
     if (node !== this.host.self) return this.identityStore.peers.conditionsOf(node);
     const conditions: NodeCondition[] = [];
     if (this.disk.isStalled) conditions.push('diskStalled');
+    if (this.disk.isSlow) conditions.push('diskSlow');
     if (this.disk.isFull) conditions.push('noSpace');
     if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
     if (this.store.repairs.streaming.stalledSources().length > 0) conditions.push('streamStalled');
@@ -196,10 +198,20 @@ export class ActiveNode {
       members: [self, ...peers.present.map(({ number }) => number)],
       contactOf: (each) => (each === self ? this.session.options.address : peers.get(each)),
       isConnected: (each) => each === self || peers.isConnected(each),
-      isSteady: (each) => each === self || peers.isSteady(each),
       isUnreachable: (each) =>
         each === self ? this.ownership.reachability.isUnreachable : peers.isUnreachable(each),
       conditionsOf: (each) => [...facts.conditionsOf(each), ...this.conditionsOf(each)],
+    };
+  }
+
+  stopFacts(): StopFacts {
+    const { peers } = this.identityStore;
+    return {
+      ...this.ringFacts(),
+      self: this.host.self,
+      isIntactAt: (position) => this.store.store.recovery.isIntactAt(position),
+      isSteady: (peer) => peers.isSteady(peer) && peers.answersWithin(peer, this.session.slowTicks),
+      unreachedBy: (peer) => peers.unreachedBy(peer),
     };
   }
 
@@ -275,7 +287,10 @@ export class ActiveNode {
   }
 
   private announceConditions(): void {
-    const conditions = this.conditionsOf(this.host.self).join();
+    // Only `/may-stop` reads `diskSlow`, so it can wait for the next keep-alive.
+    const conditions = this.conditionsOf(this.host.self)
+      .filter((each) => each !== 'diskSlow')
+      .join();
     if (conditions !== this.announcedConditions) this.announce();
     this.announcedConditions = conditions;
   }

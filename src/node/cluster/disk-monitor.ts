@@ -1,8 +1,8 @@
-/** Detects a disk that is full, or has stopped completing operations without reporting an error. */
+/** Detects a disk that is full or slow, or has stopped completing operations without reporting an error. */
 
 import type { Disk, DiskOperation, DiskResult, DiskToken, Host } from '../../host/host';
 import { isTableOperation } from '../../host/table';
-import { ROUND_TICKS } from './greeting';
+import { ROUND_TICKS, SILENCE_TICKS } from './greeting';
 import { recordEvent } from '../../host/base/events';
 
 /** A disk is stalled once an operation has waited this long. */
@@ -21,9 +21,19 @@ export class DiskMonitor implements Disk {
    */
   private readonly pending = new Map<DiskToken, number>();
   private rounds = 0;
+  /** The last round in which an operation had waited for longer than `slowTicks`. */
+  private slowRound = -Infinity;
 
-  constructor(private readonly host: Pick<Host, 'disk' | 'record'>) {
+  constructor(
+    private readonly host: Pick<Host, 'disk' | 'record'>,
+    private readonly slowTicks: number,
+  ) {
     this.table = host.disk.table;
+  }
+
+  /** Outlasts the slow operation, because the next one is not known to be slow at its start. */
+  get isSlow(): boolean {
+    return (this.rounds - this.slowRound) * ROUND_TICKS < SILENCE_TICKS;
   }
 
   /** How long the oldest unfinished file operation has waited. */
@@ -48,6 +58,8 @@ export class DiskMonitor implements Disk {
   }
 
   onRound(): void {
+    // Before the increment, `waitTicks` counts only whole rounds.
+    if (this.waitTicks > this.slowTicks) this.slowRound = this.rounds;
     this.rounds++;
     if (this.isStalled === this.waitTicks >= STALL_TICKS) return;
     this.isStalled = !this.isStalled;

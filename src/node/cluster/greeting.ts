@@ -59,8 +59,23 @@ export interface MemberProfile {
   readonly isAtomic?: boolean | undefined;
   /** Whether the node is still to add itself to the ring; see `Identity.isMember`. */
   readonly isWaiting?: boolean | undefined;
-  /** The node's `NodeCondition`s, if it has any. Receivers ignore names that they do not know. */
+  /**
+   * The node's `NodeCondition`s and its `unreachedCondition`, if it has any. Receivers ignore names
+   * that they do not know.
+   */
   readonly conditions?: readonly string[] | undefined;
+}
+
+const UNREACHED = 'unreached:';
+
+/** The condition that lists the peers that do not answer a node in time. Releases to 0.12 send none. */
+export function unreachedCondition(peers: readonly Address[]): string[] {
+  return peers.length === 0 ? [] : [UNREACHED + peers.join()];
+}
+
+export function parseUnreached(conditions: readonly string[]): Address[] {
+  const condition = conditions.find((each) => each.startsWith(UNREACHED));
+  return condition?.slice(UNREACHED.length).split(',').map(Number) ?? [];
 }
 
 export interface Greeting {

@@ -1,8 +1,8 @@
 /** Decides what `/healthz` and `/may-stop` say about a node, in a real process and in a simulated one. */
 
 import type { ClockStatus } from '../../hash-table/clock/clock-guard';
-import { stopWaitsFor } from '../../hash-table/ring/may-stop';
-import { nodeName } from '../../host/base/address';
+import { findStopObstacle } from '../../hash-table/ring/may-stop';
+import { type Address, nodeName } from '../../host/base/address';
 import type { NodeStatus } from '../node';
 import type { NodeQueries } from './queries';
 
@@ -53,16 +53,26 @@ export const STARTING: StopProblem = {
   isFinal: true,
 };
 
+const RISKS = {
+  quorum: 'keys may have no quorum',
+  majority: 'no majority of the owners may be healthy',
+};
+const NEEDS = {
+  quorum: 'keys need this node for their quorum',
+  majority: 'the owners need this node for their majority',
+};
+
 /** Returns why a node may not stop now, or undefined if it may. */
 export function findStopProblem(queries: NodeQueries | undefined): StopProblem | undefined {
   if (queries?.status().store?.isRecovered !== true) return STARTING;
-  const awaited = stopWaitsFor(queries.ringFacts(), queries.self);
-  if (awaited === undefined) return undefined;
-  const ids = awaited.map((node) => queries.idOf(node) ?? nodeName(node)).sort();
-  return ids.length > 0
-    ? {
-        text: `without this node, keys may have no quorum; waiting for ${ids.join(' ')}`,
-        isFinal: false,
-      }
-    : { text: 'keys need this node for their quorum, even with all other nodes up', isFinal: true };
+  const obstacle = findStopObstacle(queries.stopFacts());
+  if (obstacle === undefined) return undefined;
+  const { loss, isFinal, awaited, link } = obstacle;
+  if (isFinal) return { text: `${NEEDS[loss]}, even with all other nodes up`, isFinal };
+  const idOf = (node: Address) => queries.idOf(node) ?? nodeName(node);
+  const cause = link
+    ? `, because ${link.map(idOf).join(' and ')} cannot reach each other in time`
+    : '';
+  const ids = awaited.map(idOf).sort().join(' ') || 'a ring change to finish';
+  return { text: `without this node, ${RISKS[loss]}${cause}; waiting for ${ids}`, isFinal };
 }

@@ -17,6 +17,7 @@ import {
   type Profile,
   SILENCE_TICKS,
   STARTUP_WAIT_TICKS,
+  unreachedCondition,
 } from './greeting';
 import { type Identity, isForked, type Peer } from './identity';
 import { addressOf, type Contact, contactOf, isSameAddress } from '../../host/base/contact';
@@ -62,6 +63,8 @@ export class MemberHandshake {
   private readonly claims: Claims;
   private readonly startedAt: number;
   private rounds = 0;
+  /** The `unreachedCondition` of the last round. */
+  private unreached: readonly string[] = [];
   /** Addresses that have responded, or refused a connection, during startup. */
   private readonly settled = new Set<string>();
   /** What each peer has recorded about this node's latest boot, keyed by peer id. */
@@ -103,6 +106,10 @@ export class MemberHandshake {
       return;
     }
     this.enableAtomicIfReady(false);
+    const numbers = peers.present.map(({ number }) => number);
+    this.unreached = unreachedCondition(
+      numbers.filter((number) => !peers.answersWithin(number, session.slowTicks)),
+    );
     const missing = peers.present.filter(({ number }) => !peers.isConnected(number));
     // Dial the disconnected peers. Also dial the --join addresses, because a peer may have moved to
     // one of them.
@@ -172,7 +179,7 @@ export class MemberHandshake {
     }
     if (sender.id === this.identity.id) this.onOwnId(sender);
     else if (this.observeProfile(sender) && sender.member !== undefined) this.onMemberReply(reply);
-    this.settle(contact, sender.session);
+    this.settle(contact, sender.session, reply.sentAt);
   }
 
   onDisconnected(contact: Contact, rejection?: string): void {
@@ -189,7 +196,7 @@ export class MemberHandshake {
     const { identity, durable, isAtomic } = this.identityStore;
     const state = this.state === 'activating' ? 'starting' : this.state;
     const isRebuilding = this.listener.mayLackData();
-    const conditions = this.listener.conditions();
+    const conditions = this.listener.conditions()?.concat(this.unreached);
     const { isAnnounced } = this.session.zoneSupport;
     const inputs = [
       identity,
@@ -328,9 +335,9 @@ export class MemberHandshake {
     return address !== undefined && !isSameAddress(address, this.session.options.address);
   }
 
-  private settle(contact: Contact, session: number | undefined): void {
+  private settle(contact: Contact, session: number | undefined, sentAt?: number): void {
     if (this.state !== 'active') this.settled.add(addressOf(contact));
-    for (const peer of this.peers.observe(contact, session))
+    for (const peer of this.peers.observe(contact, session, sentAt))
       this.listener.connectionChanged(peer, this.peers.isConnected(peer));
     this.decide();
   }

@@ -4,7 +4,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Endpoint } from './cluster-host';
-import { REVISIONS, SILENCE_TICKS } from './greeting';
+import { parseUnreached, REVISIONS, SILENCE_TICKS } from './greeting';
 import type { Peer } from './identity';
 import { type Contact, contactOf, isSameAddress } from '../../host/base/contact';
 import { NODE_CONDITIONS, type NodeCondition } from '../../hash-table/ring/diagnosis';
@@ -15,7 +15,10 @@ interface Link extends Endpoint {
   repliedAt: number;
   /** When the peer last replied or, if it never has, when it was admitted. */
   unansweredSince: number;
+  /** How long the peer's last reply took. */
+  roundTripTicks: number;
   conditions: readonly NodeCondition[];
+  unreached: readonly Address[];
   /** When the peer last reported its conditions. */
   reportedAt: number;
   /** See `Profile.protocol`. */
@@ -65,7 +68,7 @@ export class PeerTable {
     return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
   }
 
-  /** See `RingFacts.isSteady`. */
+  /** Whether a peer is connected, and has run for long enough to have reported its conditions. */
   isSteady(number: Address): boolean {
     return (
       this.isConnected(number) && this.now() - this.links.get(number)!.admittedAt >= SILENCE_TICKS
@@ -120,6 +123,15 @@ export class PeerTable {
     return this.links.get(number)?.conditions ?? [];
   }
 
+  /** See `StopFacts.unreachedBy`. */
+  unreachedBy(number: Address): readonly Address[] {
+    return this.links.get(number)?.unreached ?? [];
+  }
+
+  answersWithin(number: Address, ticks: number): boolean {
+    return this.isConnected(number) && this.links.get(number)!.roundTripTicks <= ticks;
+  }
+
   /** A saturated peer may be too slow to count as connected, but it keeps sending its own reports. */
   isSaturated(number: Address): boolean {
     const link = this.links.get(number);
@@ -145,6 +157,7 @@ export class PeerTable {
     // A node never resumes after it began to stop, so a report without `stopping` was reordered.
     if (link?.session !== session || link.conditions.includes('stopping')) return;
     link.conditions = NODE_CONDITIONS.filter((condition) => reported.includes(condition));
+    link.unreached = parseUnreached(reported);
     link.reportedAt = this.now();
   }
 
@@ -156,7 +169,9 @@ export class PeerTable {
         admittedAt: this.now(),
         repliedAt: -Infinity,
         unansweredSince: this.now(),
+        roundTripTicks: 0,
         conditions: [],
+        unreached: [],
         reportedAt: -Infinity,
         protocol,
       });
@@ -181,14 +196,16 @@ export class PeerTable {
   /**
    * Records that the node at an address has replied or, if `session` is undefined, disconnected.
    * Returns the peers whose connection has opened or closed as a result.
+   * @param sentAt when the greeting that it answered was sent
    */
-  observe(contact: Contact, session: number | undefined): Address[] {
+  observe(contact: Contact, session: number | undefined, sentAt?: number): Address[] {
     const changed: Address[] = [];
     for (const [number, link] of this.links) {
       if (!isSameAddress(link, contact)) continue;
       const isOpen = link.session === session;
       if (isOpen === (link.repliedAt === -Infinity)) changed.push(number);
       link.repliedAt = isOpen ? this.now() : -Infinity;
+      if (sentAt !== undefined) link.roundTripTicks = this.now() - sentAt;
       link.unansweredSince = Math.max(link.unansweredSince, link.repliedAt);
     }
     return changed;

@@ -7,6 +7,7 @@ import type { Address } from '../../host/base/address';
 import type { ReaderStatus } from './client-service/reader-table';
 import type { NodeStatus } from '../node';
 import type { RingFacts } from '../../hash-table/ring/diagnosis';
+import type { StopFacts } from '../../hash-table/ring/may-stop';
 import type { ActiveNode } from './active-node';
 import type { Identity } from './identity';
 
@@ -33,6 +34,7 @@ export interface NodeQueries {
   bootIdentity(): BootIdentity;
   status(): NodeStatus;
   ringFacts(): RingFacts;
+  stopFacts(): StopFacts;
   grayFailures(): GrayFailures;
   /** Maps the ID of this node and of every peer that has not left to its address. */
   ids(): ReadonlyMap<string, Address>;
@@ -75,6 +77,7 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     },
     status: () => active.status(),
     ringFacts: () => active.ringFacts(),
+    stopFacts: () => active.stopFacts(),
     grayFailures: () => ({
       isDiskStalled: active.disk.isStalled,
       isDiskFull: active.disk.isFull,

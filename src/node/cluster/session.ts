@@ -14,6 +14,9 @@ import { describeMismatch, type SharedSettings, sharedSettings } from './shared-
 import { withZone, ZoneSupport } from './zone-support';
 import { recordEvent } from '../../host/base/events';
 
+/** The share of a request's timeout that one round trip may take; see "Availability" in limits.md. */
+const ROUND_TRIP_SHARE = 1 / 7;
+
 /**
  * Returns a random 40-bit id. The size is limited because nodes use these ids as writer ids in
  * versions, and larger writer ids are reserved for clients.
@@ -51,6 +54,11 @@ export class NodeSession {
 
   get supportsAtomic(): true | undefined {
     return this.options.settings.store?.atomic === true || undefined;
+  }
+
+  /** A link or a disk that takes longer than this may keep requests from finishing in time. */
+  get slowTicks(): number {
+    return this.options.settings.store!.operationTimeoutTicks * ROUND_TRIP_SHARE;
   }
 
   get now(): number {

@@ -214,11 +214,18 @@ describe('with waitToStop', () => {
     );
     const workload = `workload: { operations: [${puts.join()}] }`;
     const run = runAsWritten(scenarioOf(yamlOf(PRODUCTION, faults, '20s') + workload));
-    const timeOf = (kind: string) => [...run.events].find((event) => event.kind === kind)!.time;
+    const timeOf = (kind: string) =>
+      [...run.events].find((event) => event.kind === kind)?.time ?? NaN;
     const stalled = run.operations.filter(
       ({ invokedAt, completedAt, outcome }) => outcome !== 'ok' || completedAt! > invokedAt + 200,
     );
-    return { stopped: timeOf('stopped'), rebuilt: timeOf('rebuilt'), stalled: stalled.length };
+    const notes = [...run.events].flatMap((event) => (event.kind === 'note' ? event.text : []));
+    return {
+      stopped: timeOf('stopped'),
+      rebuilt: timeOf('rebuilt'),
+      stalled: stalled.length,
+      notes: notes.filter((text) => /waitToStop|waiting for/.test(text)).join('\n'),
+    };
   }
 
   test('a node stops only after the rebuild, so every key keeps its quorum', () => {
@@ -230,6 +237,22 @@ describe('with waitToStop', () => {
 
   test('a node stops anyway once the time is up', () => {
     expect(Math.floor(runWith('waitToStop: 1s').stopped / 500)).toBe(16);
+  });
+
+  test.each([
+    ['1s', /^waitToStop gave up: .* refused n3 for 1 s, and n3 stopped anyway\n.*waiting for n1$/],
+    ['1s, crash: true', /^waitToStop gave up/],
+    ['1min', /^$/],
+  ])('with %s, the run says whether the node gave up', (option, notes) => {
+    expect(runWith(`waitToStop: ${option}`).notes).toMatch(notes);
+  });
+
+  test('an explanation says that a node gave up', () => {
+    const faults = `{ at: 3s, stop: n3 }, ${rolling('nodes: [n1], waitToStop: 1s', 'at: 5s')}`;
+    const run = runAsWritten(scenarioOf(yamlOf(PRODUCTION, faults, '8s')));
+    expect(describeStep(new RemovableSteps(run.record()).executed(['roll']), run.scenario)).toMatch(
+      /restart of n1; waitToStop gave up: .* for 1 s, and n1 stopped anyway\)$/,
+    );
   });
 
   test('zones and other nodes are rejected', () => {
