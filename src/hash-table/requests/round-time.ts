@@ -10,7 +10,6 @@ export class RoundTime {
   private previous = 0;
   private period = 0;
   private lastWriteTicks = 0;
-  private lastCommandTicks = Infinity;
   /** The writes in progress, oldest first. */
   private readonly writes = new Set<{ readonly startedAt: number }>();
 
@@ -35,15 +34,6 @@ export class RoundTime {
     return WRITES_PER_ROUND * Math.max(this.lastWriteTicks, this.waitedTicks);
   }
 
-  /**
-   * The longest recent round, unless the latest write shows that rounds are faster now. Slow rounds
-   * may have been due to a fault that has ended, or to the very node that this one is waiting for.
-   */
-  get expectedTicks(): number {
-    const latest = Math.max(this.diskTicks, WRITES_PER_ROUND * this.lastCommandTicks);
-    return Math.min(this.ticks, latest);
-  }
-
   /** Whether a round would take longer than any command may wait. */
   get isStalled(): boolean {
     return this.ticks > this.timeoutTicks;
@@ -62,11 +52,6 @@ export class RoundTime {
       this.lastWriteTicks = this.host.monotonicNow() - write.startedAt;
       this.observe(WRITES_PER_ROUND * this.lastWriteTicks);
     };
-  }
-
-  /** Records how long a command took that had to store something. */
-  observeWrite(ticks: number): void {
-    this.lastCommandTicks = ticks;
   }
 
   observe(ticks: number): void {

@@ -66,7 +66,7 @@ const BATCH_MAX = knob('consensusBatchCommands', 1_024, 1, 'causesErrors');
 const FAST_PATH_SWEEPS = 2;
 /**
  * A node with a backlog of scripts rejects them this many sweeps before their deadline. That must
- * precede the forwarder's last failover, which would spread the backlog and make the outcome unknown.
+ * precede the forwarder's failover, which would spread the backlog and make the outcome unknown.
  */
 const SHED_SWEEPS = RESERVE_SWEEPS + 2;
 const BACKOFF_DOUBLINGS_MAX = 4;
@@ -93,16 +93,12 @@ export class KeyQueue {
    */
   private awaitedInVain: readonly Address[] = [];
   private lastChosen = NO_VERSION;
-  /** When the queue was created or last completed a round. */
-  private progressAt: number;
   private readonly senders = new Set<Address>();
 
   constructor(
     private readonly context: QueueContext,
     private readonly key: string,
-  ) {
-    this.progressAt = this.now;
-  }
+  ) {}
 
   add(from: Address, command: KeyCommand, done: Done): void {
     this.senders.add(from);
@@ -132,7 +128,7 @@ export class KeyQueue {
       );
     }
     this.giveUp(({ endsAt }) => endsAt <= now);
-    this.reportProgress();
+    this.reportBusy();
     if (step instanceof Round) step.check();
     else if (typeof step === 'object') {
       const { roundTime } = this.context;
@@ -142,17 +138,14 @@ export class KeyQueue {
   }
 
   /**
-   * While rounds are slow but succeed, asks the forwarding nodes to keep waiting. A node whose
-   * own disk is fast cannot see the slow ones, and would fail over to a competing coordinator.
+   * While rounds are slow, asks the forwarding nodes to keep waiting. A node whose own disk is fast
+   * cannot see the slow ones, and would fail over to a competing coordinator.
    */
-  private reportProgress(): void {
+  private reportBusy(): void {
     const { context } = this;
+    if (context.roundTime.boundedTicks < 2 * context.sweepTicks) return;
     // A message for each key would only lengthen the queues.
     if (context.peers.isCongested()) return;
-    const ticks = context.roundTime.boundedTicks;
-    if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
-    // The request covers all keys, so with a stalled disk, each new key would delay every failover.
-    if (context.roundTime.isStalled) return;
     for (const node of this.senders)
       if (node !== context.host.self && context.peers.isNewerThan03(node))
         context.host.send(node, BUSY);
@@ -445,7 +438,6 @@ export class KeyQueue {
     for (const [i, response] of output.responses.entries())
       if (response !== undefined) this.respond(batch[i]!, response);
     this.lastChosen = prepare.ballot;
-    this.progressAt = this.now;
     this.needsRound = false;
     this.failures = 0;
     this.awaitedInVain = [];

@@ -8,7 +8,7 @@ import { applyChange } from '../../data/apply-change';
 import type { Entry } from '../../../host/procedure';
 import { type Change, digestOfChange } from '../../data/change';
 import { isProcedure } from '../../data/procedure';
-import { covers, isAlive, NO_VERSION, storedExpiry } from '../../data/record';
+import { isAlive, storedExpiry } from '../../data/record';
 import { SMALL_BYTES } from '../../data/record-size';
 import type { Version } from '../../../host/stored-record';
 import {
@@ -32,7 +32,6 @@ import type { Engine } from '../dispatcher';
 import type { Forwarder, Route } from '../forwarder';
 import { endOfOperation } from '../operations';
 import { type RequestContext, stampFor } from '../request-context';
-import { isBallot } from './ballot';
 import { needsRound } from './fast-path';
 import { KeyCoordinator } from './key-coordinator';
 import { type KeyCancel, type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
@@ -54,11 +53,6 @@ export class LinearizableEngine implements Engine {
       readsLocally: false,
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
       isUncontended: (command) => this.coordinator.isUncontendedPut(command),
-      isOvertaken: ({ key, stamp }) => {
-        const version = context.replica.stateOf(key)?.version ?? NO_VERSION;
-        const isForeign = isBallot(version) && version.storageId !== context.host.storageId;
-        return isForeign && covers(version, stamp);
-      },
       probeOf: this.probeOf.bind(this),
       messageOf: this.keyCommandOf.bind(this),
       // A deferral could not show that the earlier attempts had no effect.

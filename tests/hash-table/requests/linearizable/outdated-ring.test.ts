@@ -22,17 +22,19 @@ test.each([
   },
 );
 
-test('a coordinator whose stalled disk cannot store the ring gives up its rounds', () => {
-  const scenario = scenarioOf(`duration: 14s
+test('commands leave a coordinator whose stalled disk cannot store the ring', () => {
+  const increments = Array.from(
+    'abcdefgh',
+    (key) => `{ at: 8s, operation: increment, key: ${key}, value: '1', coordinator: n2 }`,
+  );
+  const scenario = scenarioOf(`duration: 16s
 cluster: { nodes: 5, preset: production }
-workload: { clients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults:
   - { at: 2s, disk: { nodes: n1, slowSync: 60min } }
   - { at: 6s, removeOwner: { node: n5, by: n2 } }
-  - { at: 8s, burst: { clients: [c1], keys: [a, b, c, d, e, f, g, h] } }`);
+workload: { operations: [${increments.join()}] }`);
   const { events } = runScenario(scenario, { events: 'protocol' });
-  const reasons = events.flatMap((event) =>
-    event.kind === 'roundEnded' && event.node === 'n1' ? event.reason : [],
-  );
-  expect(new Set(reasons)).toEqual(new Set(['wrong epoch']));
+  const ends = events.flatMap((event) => (event.kind === 'completed' ? event.outcome : []));
+  expect(events).toContainEqual(expect.objectContaining({ kind: 'roundEnded', node: 'n1' }));
+  expect(ends).toEqual(increments.map(() => 'ok'));
 });

@@ -8,7 +8,7 @@ import { commandOf, ProductionCluster } from '../../../support/production-cluste
 afterEach(() => jest.restoreAllMocks());
 
 /** Returns a round that n1 coordinates among three replicas, and ways to drive it. */
-function roundOf({ reachable = [1, 2, 3], isRingOutdated = false } = {}) {
+function roundOf({ reachable = [1, 2, 3] } = {}) {
   const quorum = {
     targets: [1, 2, 3].map((address) => ({ address })),
     isMetBy: (nodes: readonly number[]) => nodes.length >= 2,
@@ -24,7 +24,6 @@ function roundOf({ reachable = [1, 2, 3], isRingOutdated = false } = {}) {
     peers: { isNewerThan03: () => true, isCongested: () => false },
     replica: { sizeAbove: () => undefined },
     ring: () => ({ requestTag: 1 }),
-    isRingOutdated: () => isRingOutdated,
     onRingMismatch: jest.fn(),
     isReachable: (node: number) => reachable.includes(node),
   };
@@ -96,16 +95,6 @@ test.each([
   expect([ended.mock.calls.map(([each]) => each as string), asked()]).toEqual([ends, to]);
 });
 
-test('a round ends if its own replica keeps refusing its outdated ring', () => {
-  const { refuse, checkAt, ended } = roundOf({ isRingOutdated: true });
-  refuse(1, 'wrong epoch');
-  checkAt(250);
-  expect(ended).not.toHaveBeenCalled();
-  refuse(1, 'wrong epoch');
-  checkAt(251);
-  expect(ended).toHaveBeenCalledWith('wrong epoch', NO_VERSION);
-});
-
 test('a round may wait for more evidence only from a replica that can answer', () => {
   expect(mayWaitIf([1, 2, 3])).toBe(true);
   expect(mayWaitIf([1, 2])).toBe(false);
@@ -146,16 +135,4 @@ test('a coordinator that keeps losing gets a head start of one round', () => {
   cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
   cluster.wait(0.9);
   expect(leads).toEqual([0, 0, 0, 0, 400]);
-});
-
-test('a fast write ends the expectation of slow rounds, unless the disk is slow', () => {
-  let now = 0;
-  const roundTime = new RoundTime({ monotonicNow: () => now }, 5_000);
-  roundTime.observe(2_000);
-  expect(roundTime.expectedTicks).toBe(2_000);
-  roundTime.observeWrite(10);
-  expect(roundTime.expectedTicks).toBe(20);
-  roundTime.beginWrite();
-  now = 700;
-  expect(roundTime.expectedTicks).toBe(1_400);
 });
