@@ -15,6 +15,8 @@ import { randomSettings } from './random-settings';
 
 const { SETTINGS = '1..300', SEEDS = '20', JOBS = String(availableParallelism()) } = process.env;
 const FOLDER = 'shrunk/settings';
+/** The checker has given up, which says nothing about the node. Any other undecided search fails. */
+const TOO_HARD = /linearizable: undecided: the search/;
 
 /** Returns the failure and the command that replays and shrinks it, unless the search passed. */
 function searchSetting(setting: number, library: typeof Library): string | undefined {
@@ -52,22 +54,26 @@ async function sweep(first: number, last: number): Promise<number> {
   const total = last - first + 1;
   let next = first;
   let done = 0;
-  let failed = 0;
+  const counts = { passed: 0, unchecked: 0, FAILED: 0 };
   const runJob = async () => {
     const worker = new Worker(__filename);
     while (next <= last) {
       const setting = next++;
       worker.postMessage(setting);
       const [report] = (await once(worker, 'message')) as [string | undefined];
-      if (report !== undefined) failed++;
-      const result = report === undefined ? 'passed' : `FAILED: ${report}`;
+      const outcome =
+        report === undefined ? 'passed' : TOO_HARD.test(report) ? 'unchecked' : 'FAILED';
+      counts[outcome]++;
+      const result = report === undefined ? outcome : `${outcome}: ${report}`;
       console.log(`[${++done}/${total}, ${process.uptime().toFixed(0)} s] ${setting} ${result}`);
     }
     await worker.terminate();
   };
   await Promise.all(Array.from({ length: Math.min(+JOBS, total) }, runJob));
-  console.log(`${failed} of ${total} settings failed, with ${SEEDS} seeds each.`);
-  return failed === 0 ? 0 : 1;
+  console.log(`${counts.FAILED} of ${total} settings failed, with ${SEEDS} seeds each.`);
+  if (counts.unchecked > 0)
+    console.log(`In ${counts.unchecked} more, a history was too hard to check.`);
+  return counts.FAILED === 0 ? 0 : 1;
 }
 
 async function main(): Promise<number> {

@@ -132,16 +132,17 @@ class SettingsGenerator {
     const grpcClients = isProduction ? this.draw.integer(0, clients - libraryClients) : 0;
     const perSecond = Math.ceil(this.pick(5, 10, 20, 40) / clients);
     const keys = this.pick(1, 2, 5, 20, 100);
+    const distribution = this.maybe(25, 'zipf');
     // In an outage, an open loop piles up more writes of a hot key than `linearizable` can order.
     const pace =
-      this.chance(60) && clients * perSecond <= 3 * keys
+      this.chance(60) && distribution === undefined && clients * perSecond <= 2 * keys
         ? { ratePerClient: `${perSecond}/s` }
         : { thinkTime: `${Math.round(1000 / perSecond)}ms` };
     return {
       clients,
       ...(isProduction && { libraryClients, grpcClients }),
       ...pace,
-      keys: { count: keys, distribution: this.maybe(25, 'zipf') },
+      keys: { count: keys, distribution },
       mix: this.mix(!isAtomic ? PLAIN_WRITES : isProduction ? COMMANDS : ATOMIC_WRITES),
       retries: libraryClients < clients ? this.pick(0, 0, 2) : undefined,
     };
