@@ -296,8 +296,11 @@ export class ActiveNode {
   }
 
   private markDepartures(): void {
-    for (const peer of this.departures.collectDeparted(this.status()))
-      this.identityStore.peers.markLeft(peer);
+    const { peers } = this.identityStore;
+    const { departed, involved } = this.departures.collect(this.status());
+    for (const peer of departed) peers.setLeft(peer, true);
+    // Two nodes that each took the other for gone would otherwise never dial again.
+    for (const peer of involved) peers.setLeft(peer, false);
   }
 
   onConnectionChanged(peer: Address, isConnected: boolean): void {

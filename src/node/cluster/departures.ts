@@ -19,17 +19,18 @@ export class Departures {
     return KINDS.includes(event.kind);
   }
 
-  /** Adds nodes to the set that the next call of `collectDeparted` checks. */
+  /** Adds nodes to the set that the next call of `collect` checks. */
   watch(nodes: readonly NodeName[]): void {
     this.involved = new Set([...this.involved, ...nodes]);
   }
 
-  /** Returns the nodes that have left since the previous call. */
-  collectDeparted({ members, ring }: NodeStatus): Address[] {
+  /** Returns the nodes that have left since the previous call, and those in the view or on the ring. */
+  collect({ members, ring }: NodeStatus): { departed: Address[]; involved: Address[] } {
     const involved = new Set([...members, ...ownersOf(ring!)]);
     const gone = [...this.involved].filter((name) => !involved.has(name));
     this.involved = involved;
-    return gone.map((name) => parseAddress(name)!);
+    const addressOf = (name: NodeName) => parseAddress(name)!;
+    return { departed: gone.map(addressOf), involved: [...involved].map(addressOf) };
   }
 }
 

@@ -211,12 +211,11 @@ export class PeerTable {
     return changed;
   }
 
-  /**
-   * Marks a peer as having left the cluster. This node stops dialing it until the peer reconnects.
-   */
-  markLeft(number: Address): void {
+  /** This node does not dial a peer that has left the cluster. A handshake also clears the mark. */
+  setLeft(number: Address, hasLeft: boolean): void {
     const peer = this.records.get(number);
-    if (peer !== undefined) this.put({ ...peer, hasLeft: true });
+    if (peer !== undefined && (peer.hasLeft === true) !== hasLeft)
+      this.put({ ...peer, hasLeft: hasLeft || undefined });
   }
 
   /** Sets `Peer.hasBegunJoin` of a known peer. */

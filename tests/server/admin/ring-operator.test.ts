@@ -5,6 +5,7 @@ import type {
 } from '../../../src/hash-table/ring/consensus/ring-messages';
 import type { RingFacts } from '../../../src/hash-table/ring/diagnosis';
 import type { RingStatus } from '../../../src/hash-table/ring/ring-status';
+import type { NodeStatus } from '../../../src/node/node';
 import { Departures } from '../../../src/node/cluster/departures';
 import type { OwnerChange, RingOutcome } from '../../../src/node/redis/commands/ring-control';
 import { RingOperator } from '../../../src/server/admin/ring-operator';
@@ -136,12 +137,9 @@ test('a progress report applies only to its own ring version', () => {
 
 test('a node has departed only if it is neither a member nor a current or pending owner', () => {
   const departures = new Departures();
+  const departed = (status: NodeStatus) => departures.collect(status).departed;
   const coming = { member: 'n4', change: 'comes' } as const;
-  expect(departures.collectDeparted({ members: ['n1', 'n2', 'n4'], ring: OWNERS })).toEqual([]);
-  expect(
-    departures.collectDeparted({ members: ['n1'], ring: { ...OWNERS, next: [coming] } }),
-  ).toEqual([]);
-  expect(
-    departures.collectDeparted({ members: ['n1'], ring: { ...OWNERS, owners: ['n1', 'n3'] } }),
-  ).toEqual([2, 4]);
+  expect(departed({ members: ['n1', 'n2', 'n4'], ring: OWNERS })).toEqual([]);
+  expect(departed({ members: ['n1'], ring: { ...OWNERS, next: [coming] } })).toEqual([]);
+  expect(departed({ members: ['n1'], ring: { ...OWNERS, owners: ['n1', 'n3'] } })).toEqual([2, 4]);
 });
