@@ -1,6 +1,6 @@
 # The benchmarks. The main Makefile includes this file, so paths are relative to the repository's root.
-BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-restart bench-client bench-page \
-  bench-playground search-planted search-protocols search-programs search-mutants search-coverage
+BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-restart bench-failover bench-client \
+  bench-page bench-playground search-planted search-protocols search-programs search-mutants search-coverage
 .PHONY: $(BENCHMARKS)
 
 # In this directory, make passes its goals to the main Makefile.
@@ -40,6 +40,10 @@ bench-restart: bundles ## Restarts three nodes in turn, and their simulation
 	$(BUNDLE) bench/cluster/restart/main.ts $(LAZY) --outfile=.build/bench-restart.js
 	node .build/bench-restart.js
 
+# Accepts BASE.
+bench-failover: bundles ## Measures five nodes behind slow and cut links
+	$(BUNDLE) bench/cluster/failover/main.ts --outfile=.build/bench-failover.js
+	node .build/bench-failover.js
 bench-client: bundles ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
 	node .build/bench-client.js
