@@ -86,6 +86,20 @@ describe('with one key', () => {
     expect(coordinatorsDuringLoad(sim, namesOf(5))).toEqual([primary]);
   });
 
+  test('it stays last while it is cut off, although its own promise makes its reads end early', () => {
+    const sim = start({ nodes: 5 });
+    const [primary] = coordinatorsDuringLoad(sim, namesOf(5)) as [string];
+    const replicas = sim
+      .replicasOf('k')
+      .map(String)
+      .filter((node) => node !== primary);
+    const outsider = others(primary).find((node) => !replicas.includes(node))!;
+    sim.inject({ partition: { groups: [[primary], replicas] } });
+    sim.runFor('1ms');
+    const times = Array.from({ length: 100 }, () => increment(sim, outsider, 'k'));
+    expect(times.filter((ticks) => ticks > SLOW_TICKS)).toHaveLength(1);
+  });
+
   test('it keeps its place if all disks become slow', () => {
     const sim = start({ nodes: 5 });
     const before = coordinatorsDuringLoad(sim, namesOf(5));

@@ -28,7 +28,7 @@ export function needsRound(reason: Reason): boolean {
   );
 }
 
-/** Each method calls `done` exactly once, and never synchronously. */
+/** `read` and `put` call `done` exactly once, and never synchronously. */
 export class FastPath {
   constructor(
     private readonly context: Pick<AtomicContext, 'clock' | 'calls' | 'writeBack' | 'after'>,
@@ -39,6 +39,33 @@ export class FastPath {
     const value = String(storedBytesMax ?? '');
     const read = { operation: 'read', key, value, expiresAt: NO_EXPIRY } as const;
     this.call(read, undefined, (call) => this.resultOfRead(call), done);
+  }
+
+  /**
+   * Calls `done` once a quorum has replied to a read, whatever it says, and never if none does. A read
+   * would end as soon as the local replica reports an open promise.
+   */
+  reachQuorum(key: string, storedBytesMax: number | undefined, done: () => void): void {
+    const { calls, clock } = this.context;
+    const quorum = calls.quorumFor(key, true);
+    const value = String(storedBytesMax ?? '');
+    const read = {
+      operation: 'read',
+      key,
+      value,
+      expiresAt: NO_EXPIRY,
+      version: clock.stamp(),
+    } as const;
+    const call = calls.open(calls.nextId(), read, quorum, {
+      onReply: () => {
+        if (!quorum.isMetBy(call.replies.map(({ from }) => from))) return;
+        calls.settle(call, 'unknown');
+        done();
+      },
+      onTimeout: () => undefined,
+      onClosed: undefined,
+    });
+    calls.send(call);
   }
 
   /** Stores a put with its stamp as the version: an accept that needs no prepare. */

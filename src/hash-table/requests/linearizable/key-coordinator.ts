@@ -179,11 +179,12 @@ export class KeyCoordinator {
    */
   private answerProbe({ key, storedBytesMax }: KeyCommand, respond: Done): void {
     const { context } = this;
-    const onFound: Done = (found) => {
-      if (found.reason !== 'no quorum')
-        context.after(context.roundTime.diskTicks, respond.bind(undefined, found));
-    };
-    this.fastPath.read(key, onFound, storedBytesMax);
+    this.fastPath.reachQuorum(key, storedBytesMax, () => {
+      context.after(
+        context.roundTime.diskTicks,
+        respond.bind(undefined, failure('unknown', 'contended')),
+      );
+    });
   }
 
   /**
