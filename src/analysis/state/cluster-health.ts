@@ -275,7 +275,9 @@ export class ClusterHealth implements EventSink {
       until,
       ...nodes.map((node) => this.readiness.readyAt(node, noticedAt)),
     );
-    return Math.min(readyAt, latest);
+    // A rebuild begins after twice the timeout, which can take up the whole recovery time.
+    const isRebuilding = nodes.some((node) => this.conditions.hasAny(node, latest, 'rebuilding'));
+    return Math.min(readyAt, isRebuilding ? latest + this.recoveryTicks : latest);
   }
 
   /** Leaves out the slowdowns that requests must tolerate. */

@@ -75,10 +75,12 @@ export class NodeConditions implements EventSink {
     return all.filter(({ id, endId }) => id <= event && event < endId);
   }
 
-  /** Whether a node had a condition in a tick. */
-  hasAny(node: Address, tick: number): boolean {
+  /** Whether a node had a condition in a tick, of any kind by default. */
+  hasAny(node: Address, tick: number, only?: Condition['kind']): boolean {
     const all = this.conditions.get(node) ?? [];
-    return all.some(({ time, endTime }) => time <= tick && tick <= endTime);
+    return all.some(
+      ({ kind, time, endTime }) => time <= tick && tick <= endTime && kind === (only ?? kind),
+    );
   }
 
   on(event: EventView): void {

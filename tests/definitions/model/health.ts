@@ -174,9 +174,6 @@ function passesHealthCheck(log: Log, node: number, tick: number): boolean {
   const sees = (member: number) =>
     member === node ||
     opinions.some((each) => each.node === node && each.member === member && each.is !== 'removed');
-  const lostAt = [...wipesOf(log), ...eventsOf(log, 'storageDamaged')].filter(
-    (each) => each.node === node && each.time <= tick,
-  );
   return (
     live.includes(node) &&
     owners.includes(node) &&
@@ -184,8 +181,14 @@ function passesHealthCheck(log: Log, node: number, tick: number): boolean {
     latest('recovered')?.kind === 'recovered' &&
     latest('clockSkewed', 'clockRecovered')?.kind !== 'clockSkewed' &&
     latest('diskStalled', 'diskResumed')?.kind !== 'diskStalled' &&
-    lostAt.every((loss) => (nextOn(log, loss, 'rebuilt')?.time ?? Infinity) <= tick)
+    !isRebuilding(log, node, tick)
   );
+}
+
+function isRebuilding(log: Log, node: number, tick: number): boolean {
+  return [...wipesOf(log), ...eventsOf(log, 'storageDamaged')]
+    .filter((loss) => loss.node === node && loss.time <= tick)
+    .some((loss) => (nextOn(log, loss, 'rebuilt')?.time ?? Infinity) > tick);
 }
 
 /** The outages of single hosts, each until its host has recovered. */
@@ -195,7 +198,9 @@ const recoveriesOf = memoized((log: Log): Outage[] =>
     .flatMap((outage) =>
       outage.hosts.map((host) => {
         const end = outage.to + (outage.delay ?? 0);
-        const latest = end + recoveryTimeOf(log);
+        const usual = end + recoveryTimeOf(log);
+        const isLonger = hasDefaults(log) && isRebuilding(log, host, usual);
+        const latest = isLonger ? usual + recoveryTimeOf(log) : usual;
         const noticed = end + (outage.isClock === true && !isClient(host) ? 1000 : 0);
         const changes = log.events.filter(
           ({ kind, node, time }) =>
