@@ -98,4 +98,13 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     right: 'if (!this.quorum.isMetBy(agreed)) return;',
     wrong: 'if (agreed.length < this.quorum.required) return;',
   },
+  {
+    name: 'atomic: second version',
+    effect:
+      'After `stale`, the client library takes a new version although it has sent the commit twice.',
+    scenario: 'testcases/production.yaml',
+    file: 'node/client/cluster-client.ts',
+    right: "reason === 'stale' && call.commits.length === 1",
+    wrong: "reason === 'stale'",
+  },
 ];

@@ -83,7 +83,7 @@ const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 /** The least number of the named kinds that an average run has. */
 const NAMED_PER_RUN = 2;
 /** Long sequences that other faults usually interrupt, so some recovery runs have only one of them. */
-const ISOLATED_KINDS = ['rebuild with a stale source', 'early purge'];
+const ISOLATED_KINDS = ['rebuild with a stale source', 'early purge', 'late first commit'];
 /** Each of `ISOLATED_KINDS` gets one recovery run in this many. */
 const RUNS_PER_ISOLATED_KIND = 8;
 

@@ -2,7 +2,8 @@
 
 import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
-import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
+import { ATTEMPT_TICKS } from '../../../node/client/cluster-client';
+import type { Action, FaultStep, Target } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
 import {
   type FaultKind,
@@ -126,6 +127,70 @@ const earlyPurge: FaultKind = {
   },
 };
 
+/** The length of `lateFirstCommit`, in timeouts of an attempt. Each of its two writes needs a failover. */
+const LATE_COMMIT_ATTEMPTS = 5.5;
+
+/**
+ * Holds the first commit of a write while its retry succeeds unnoticed. It arrives after the key has been
+ * written again and the other replicas have lost their receipts, so its node finds no trace of the retry.
+ */
+const lateFirstCommit: FaultKind = {
+  needs: ['delay', 'loss', 'restart', 'load'],
+  isSevere: true,
+  focuses: ['order'],
+  timing: 'once',
+  appliesTo: ({ testsBuiltInNode, hasLibraryClient, clients, firstTick, lastTick }) =>
+    testsBuiltInNode &&
+    hasLibraryClient &&
+    clients.length > 1 &&
+    lastTick - firstTick >= LATE_COMMIT_ATTEMPTS * ATTEMPT_TICKS,
+  steps: (draw, span, { nodes, clients, keyOn, replicasOf, lastTick }) => {
+    const { id } = span;
+    const start = Math.min(span.at, lastTick - LATE_COMMIT_ATTEMPTS * ATTEMPT_TICKS);
+    const at = (attempts: number) => start + Math.floor(attempts * ATTEMPT_TICKS);
+    const between = (from: number, to: number) => ({ at: at(from), for: at(to) - at(from) });
+    const primary = oneOf(draw, nodes);
+    const key = keyOn(primary, 'late-');
+    const [own, others] = isolating(primary, nodes) as [Target, Target];
+    const client = { nodes: clients.slice(0, 1) };
+    const replicas = replicasOf(key).filter((node) => node !== primary && nodes.includes(node));
+    if (replicas.length === 0) return [];
+    return [
+      {
+        id,
+        ...between(0, 5),
+        link: { hold: true },
+        from: client,
+        to: own,
+        messages: ['clientCommit'],
+      },
+      { id: `${id} put`, at: at(0), burst: client.nodes, keys: [key], operations: ['put'] },
+      {
+        id: `${id} lost replies`,
+        ...between(0.9, LATE_COMMIT_ATTEMPTS),
+        link: { loss: 1 },
+        from: others,
+        to: client,
+        messages: ['clientReply'],
+      },
+      {
+        id: `${id} missed rounds`,
+        ...between(0.9, 4),
+        link: { loss: 1 },
+        to: own,
+        messages: ['keyCommand', 'keyAccept', 'replicaRequest'],
+      },
+      { id: `${id} increment`, at: at(2.4), burst: clients.slice(-1), keys: [key] },
+      {
+        id: `${id} lost receipts`,
+        at: at(4),
+        crash: { nodes: replicas },
+        restartAfter: at(0.1) - start,
+      },
+    ];
+  },
+};
+
 const clientDisconnect: FaultKind = {
   needs: ['load'],
   appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
@@ -152,6 +217,7 @@ export const SERVING_KINDS: FaultKinds = {
   'distant node': distantNode,
   'clock step on most nodes': clockStepOnMost,
   'early purge': earlyPurge,
+  'late first commit': lateFirstCommit,
   'client disconnect': clientDisconnect,
   'memory pressure': memoryPressure,
   scan: {
