@@ -17,6 +17,11 @@ import { withTypes } from './type-docs';
 const BYTES = YAML_BYTES_MAX.toLocaleString('en');
 const TOKENS = TOKENS_MAX.toLocaleString('en');
 
+/** Breaks generated text into lines of at most 120 columns, including an indent of up to two. */
+function wrap(text: string, indent = ''): string {
+  return text.replace(/(?=.{119})(.{1,118}) /g, `$1\n${indent}`);
+}
+
 const KINDS = nodeMessages
   .kinds()
   .map(({ name }) => `\`${name}\``)
@@ -54,23 +59,24 @@ expect: # the run fails if a check does
 
 ## Syntax
 
-- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\`, \`2 days\` or \`7 ticks\`. A time must be a multiple of \`tick\`;
-  default values are rounded up to the next multiple.
-- **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`2KB\` (2,000 bytes), and **percentages** like \`2.5%\`.
+- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\`, \`2 days\` or \`7 ticks\`. A time must be a multiple of
+  \`tick\`; default values are rounded up to the next multiple.
+- **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`2KB\` (2,000 bytes), and
+  **percentages** like \`2.5%\`.
 - **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
   independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
-- **Step ids** name the entries of \`faults\`, and seed their random choices. The default id has the form \`crash at 12s\`.
-  A second such step gets \`crash at 12s (2)\`, so swapping the two steps swaps their choices, unless you set \`id\`.
+- **Step ids** name the entries of \`faults\`, and seed their random choices. The default id has the form
+  \`crash at 12s\`, and a second such step gets \`crash at 12s (2)\`.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
 - **Aliases** (\`*name\`) and merge keys (\`<<: *name\`) reuse a value that has an anchor (\`&name\`).
 - **Nodes** are written \`n3\`. The course's address forms, \`3:0\` and \`3.0.0.0:0\`, mean the same node.
-- **Message kinds** for \`link\` steps are ${KINDS}, plus those of a custom protocol.
+- **Message kinds** for \`link\` steps are those of a custom protocol, and these:
+  ${wrap(KINDS, '  ')}.
 - **Limits**: a scenario file can have up to ${BYTES} bytes, ${TOKENS} YAML tokens (about 8,000 fault steps)
   and about 30 levels of nesting.
 
-For more examples, see \`testcases/\`. Each file in \`testcases/twins/\` is a copy of one of them, with one setting changed
-so that a check fails.
+For more examples, see \`testcases/\`.
 
 ## Warnings
 
@@ -91,7 +97,7 @@ key explicitly.
 /** Title of the section that documents the node selectors shared by all actions. */
 const NODES = 'Nodes';
 const NODES_INTRO =
-  'Select nodes with `n3`, `[n1, n2]`, `random`, `busiest`, `introducers`, or a map with exactly one of the selectors below. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
+  'Select nodes with `n3`, `[n1, n2]`, `random`, `busiest`, `introducers`, or a map with exactly one of the selectors\nbelow. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
 const ROLLING_RESTARTS = `## Rolling restarts
 
 \`\`\`yaml
@@ -101,7 +107,8 @@ faults:
   - { at: 10s, rollingRestart: { nodes: all, downFor: 2s, gap: 1s, byZone: true } }
 \`\`\`
 
-\`rollingRestart\` restarts one node or zone at a time, in the order given. \`all\` means every node, or every server if there is no \`cluster\`.
+\`rollingRestart\` restarts one node or zone at a time, in the order given. \`all\` means every node, or every server
+if there is no \`cluster\`.
 
 | Target | How it stops, unless \`crash\` is set | When it is ready |
 |---|---|---|
@@ -110,9 +117,10 @@ faults:
 | A node with a plug-in | \`leave\` | When its built-in parts, if any, are ready. Use \`gap\` for the time that the plug-in needs |
 | A server under \`apps\` | SIGTERM | When it listens on as many ports as before |
 
-- With \`waitToStop: 10min\`, each node first asks [\`/may-stop\`](../operations/deploy.md#stop-and-restart-a-node) once a second, as
-  under \`kubernetes.yaml\`. If it stops without a 200, \`run\` and \`explain\` say so.
-- A simulated process starts at once, so add the [startup time](../internals/benchmarks.md#rolling-restart) of a real one to \`downFor\`.
+- With \`waitToStop: 10min\`, each node first asks [\`/may-stop\`](../operations/deploy.md#stop-and-restart-a-node)
+  once a second, as under \`kubernetes.yaml\`.
+- A simulated process starts at once, so add the [startup time](../internals/benchmarks.md#rolling-restart) of a real
+  one to \`downFor\`.
 - If a node never exits or never becomes ready, the run reports the step as unfinished, but does not fail for that.
 - A node that is down at its turn is skipped, and stays down. A paused node is stopped once it has resumed.
 - With \`every\` or \`when\`, each repetition waits for the one before it. Different steps do not wait for each other.
@@ -156,8 +164,9 @@ with [those of the server](../operations/deploy.md#configuration), each of which
   'cluster.ring': `\`ring: auto\` is short for \`ring: { policy: auto }\`.
 
 \`pending\`, \`streamFrom\` and \`epochCheck\` apply to a [ring change](../internals/store.md#ring-changes), during which a
-*pending replica* copies (streams) the keys that it takes over. With the defaults of these keys, a read can miss an acknowledged
-write. To prevent that, set \`pending: slot\`, \`streamFrom: replaced\` and \`epochCheck: on\`, as the production preset does.
+*pending replica* copies (streams) the keys that it takes over. With the defaults of these keys, a read can miss an
+acknowledged write. To prevent that, set \`pending: slot\`, \`streamFrom: replaced\` and \`epochCheck: on\`, as the production
+preset does.
 `,
   network: `To give each message its own delay, use a distribution, as in \`latency: { distribution: uniform, min: 1ms, max: 20ms }\`.
 The range \`1ms..20ms\` would instead pick one delay for the whole run.
@@ -174,7 +183,8 @@ To script individual operations at fixed times, list them under \`operations\`. 
 To measure latency or availability, see [realistic figures](results.md#realistic-figures).
 `,
   'faults[]': `A step's trigger is \`at\`, \`every\` or \`when\`. The table lists the actions from \`crash\` onward.
-The [faults guide](../guides/faults.md) has examples, and [System calls](system-calls.md#faults-at-a-call) describes each fault of an \`interrupt\`.
+The [faults guide](../guides/faults.md) has examples, and [System calls](system-calls.md#faults-at-a-call) describes
+each fault of an \`interrupt\`.
 `,
   schedule: `Each step has one action. The [search guide](../guides/search.md#search-the-order-of-events) has an example.
 
@@ -182,19 +192,20 @@ In an *untimed* schedule, no step has \`at\`, and each step runs one tick after 
 message has not been sent yet waits for it. If the sender fires 50 timers without sending the message, the step is
 skipped.
 
-With \`pause: true\`, timers do not fire by themselves, so a \`deliver\` step does not wait for an unsent message. To make it
-wait, put a \`wake\` step for the sender directly before it.
+With \`pause: true\`, timers do not fire by themselves, so a \`deliver\` step does not wait for an unsent message. To make
+it wait, put a \`wake\` step for the sender directly before it.
 
 In a *timed* schedule, every step has \`at\`. A \`deliver\` step whose message has not been sent by then is skipped.
 
 A schedule never loses a node's messages to itself, so they need no step.
 `,
   'expect[]': `The checks that \`expect\` and \`expectFailure\` can list.
-[Membership protocols](membership.md#checks) explains deadlines, and what the checks of membership and the ring excuse. [Results](results.md#checks-of-clients) lists what the checks of the store excuse.
+[Membership protocols](membership.md#checks) explains deadlines, and what the checks of membership and the ring excuse.
+[Results](results.md#checks-of-clients) lists what the checks of the store excuse.
 
 With \`replication.atomic\`, which the production preset turns on, use \`linearizable\` instead of the following checks.
 These checks assume writes without consensus, so an atomic scenario that lists one is rejected:
-${PLAIN_WRITE_CHECKS.join(', ')}.
+${wrap(PLAIN_WRITE_CHECKS.join(', '))}.
 `,
 };
 
@@ -278,7 +289,7 @@ function isOnlyMap(field: Schema): boolean {
 }
 
 function introOf({ 'x-is': description = '', 'x-default': value }: Schema): string {
-  return value === undefined ? `${description}\n` : `${description} Default: ${value}.\n`;
+  return wrap(value === undefined ? `${description}\n` : `${description} Default: ${value}.\n`);
 }
 
 /** Returns the map nested under a key, unless there is none or another section documents it. */
