@@ -9,12 +9,13 @@ import { conflictResolutionOf } from './conflicts/make-resolution';
 import { delayedActions } from '../host/timer';
 import { FIRST_ROUTER_ID, firstRequestOf } from './messages/request-numbers';
 import type { DiskResult, DiskToken, Host } from '../host/host';
-import type { StoreMessage } from './messages/store-messages';
+import type { ReplicaRequest, StoreMessage } from './messages/store-messages';
 import type { Replica, ReplicaRuntimeOptions } from './replica/replica';
 import { Dispatcher } from './requests/dispatcher';
 import type { DedupeMessage } from './requests/eventual/dedupe-messages';
 import { EventualEngine } from './requests/eventual/eventual-engine';
 import { Forwarder } from './requests/forwarder';
+import { isProbeRead } from './requests/linearizable/fast-path';
 import { LinearizableEngine } from './requests/linearizable/linearizable-engine';
 import type { AcceptorReply, AtomicMessage } from './requests/linearizable/messages';
 import { QuorumCalls } from './requests/quorum-call';
@@ -165,7 +166,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   keyRefusal: onAcceptorReply,
 
   // Quorum reads and writes.
-  replicaRequest: ({ store }, from, request) => store.onRequest(from, request),
+  replicaRequest: onReplicaRequest,
   replicaReply: ({ calls }, from, reply) => calls.onReply(from, reply),
 
   // The eventual engine.
@@ -228,6 +229,16 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
 
 function onRingMessage({ ring }: ReplicatedStore, from: Address, message: RingMessage) {
   ring?.onMessage?.(from, message);
+}
+
+function onReplicaRequest(
+  { store, context }: ReplicatedStore,
+  from: Address,
+  request: ReplicaRequest,
+) {
+  const ticks = isProbeRead(request) ? context.roundTime.diskTicks : 0;
+  if (ticks === 0) store.onRequest(from, request);
+  else context.after(ticks, () => store.onRequest(from, request));
 }
 
 function onAcceptorReply({ linearizable }: ReplicatedStore, from: Address, reply: AcceptorReply) {

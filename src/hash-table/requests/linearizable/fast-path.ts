@@ -2,7 +2,7 @@
 
 import { isExpired, NO_EXPIRY, NO_VERSION } from '../../data/record';
 import type { Version } from '../../../host/stored-record';
-import type { Outcome, Reason } from '../../messages/store-messages';
+import type { Outcome, Reason, ReplicaRequest } from '../../messages/store-messages';
 import { isRead, type QuorumCall, type RequestContents } from '../quorum-call';
 import {
   isOnQuorum,
@@ -17,6 +17,14 @@ import type { KeyCommand } from './messages';
 import { isBallot } from './ballot';
 
 type Contents = Omit<RequestContents, 'version'>;
+
+/** A read that accepts no value at all is part of a probe. */
+const PROBE_BYTES = '0';
+
+/** A replica answers such a read only after the time that its disk would need for a round. */
+export function isProbeRead({ operation, value }: ReplicaRequest): boolean {
+  return operation === 'read' && value === PROBE_BYTES;
+}
 
 /** Whether a round of consensus can complete an attempt that failed for this reason. */
 export function needsRound(reason: Reason): boolean {
@@ -42,19 +50,19 @@ export class FastPath {
   }
 
   /**
-   * Calls `done` once a quorum has replied to a read, whatever it says, and never if none does. A read
-   * would end as soon as the local replica reports an open promise.
+   * Takes about as long as a round would. Calls `done` once a quorum has replied, whatever it says, and
+   * never if none does.
    */
-  reachQuorum(key: string, storedBytesMax: number | undefined, done: () => void): void {
+  probe(key: string, done: () => void): void {
     const { calls, clock } = this.context;
     const quorum = calls.quorumFor(key, true);
-    const value = String(storedBytesMax ?? '');
+    const version = clock.stamp();
     const read = {
       operation: 'read',
       key,
-      value,
+      value: PROBE_BYTES,
       expiresAt: NO_EXPIRY,
-      version: clock.stamp(),
+      version,
     } as const;
     const call = calls.open(calls.nextId(), read, quorum, {
       onReply: () => {

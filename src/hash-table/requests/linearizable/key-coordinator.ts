@@ -125,7 +125,8 @@ export class KeyCoordinator {
     };
     clock.observe(stamp);
     if (isProbe(command)) {
-      this.answerProbe(command, respond);
+      // A round would interrupt the coordinator that has taken this node's place.
+      this.fastPath.probe(key, respond.bind(undefined, failure('unknown', 'contended')));
       return;
     }
     if (isProcedure(command.change)) this.procedureSenders.add(from);
@@ -171,20 +172,6 @@ export class KeyCoordinator {
     if (this.isBusy || !this.acceptor.isIdle) return;
     for (const key of this.queues.keys())
       audit.requireEnd(limitTicks, 'idleKeyHasNoQueue', this.queues.get(key), { key });
-  }
-
-  /**
-   * Takes about as long as a round would, but starts none, which would interrupt the coordinator that
-   * has taken this node's place.
-   */
-  private answerProbe({ key, storedBytesMax }: KeyCommand, respond: Done): void {
-    const { context } = this;
-    this.fastPath.reachQuorum(key, storedBytesMax, () => {
-      context.after(
-        context.roundTime.diskTicks,
-        respond.bind(undefined, failure('unknown', 'contended')),
-      );
-    });
   }
 
   /**
