@@ -341,8 +341,7 @@ export class KeyQueue {
         recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
         else if (reason === 'contended') this.fallBack(batch, false);
-        // While this node's ring is outdated, only another coordinator can succeed.
-        else if (reason === 'stale' || (reason === 'wrong epoch' && !context.isRingOutdated()))
+        else if (reason === 'stale' || reason === 'wrong epoch')
           this.retry(batch, ballot, conflict);
         else this.abandon(batch, reason);
       },
