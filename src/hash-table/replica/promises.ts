@@ -35,6 +35,8 @@ interface HeldPromise {
   writes: number;
   /** When the key was last promised or settled, on the monotonic clock. */
   touchedAt: number;
+  /** When the ballot was last raised. */
+  raisedAt: number;
   readonly addedAt: number;
 }
 
@@ -69,6 +71,11 @@ export class Promises {
   openOf(key: string): Version | undefined {
     const ballot = this.byKey.get(key)?.ballot;
     return ballot === undefined || covers(this.versionOf(key), ballot) ? undefined : ballot;
+  }
+
+  /** When this replica first received the key's highest ballot, on the monotonic clock. */
+  raisedAt(key: string): number {
+    return this.byKey.get(key)?.raisedAt ?? 0;
   }
 
   /** The highest version of the key that this replica has promised or is storing. */
@@ -117,6 +124,7 @@ export class Promises {
   add(key: string, ballot: Version, then: StoredCallback): void {
     const promise = this.entryOf(key);
     const version = laterVersion(promise.ballot, ballot);
+    if (!covers(promise.ballot, ballot)) promise.raisedAt = this.host.monotonicNow();
     promise.ballot = version;
     promise.writes++;
     this.systemRecords.put(PROMISE_PREFIX + key, { version, deleted: false, value: '' }, (ok) => {
@@ -161,6 +169,7 @@ export class Promises {
       stored: NO_VERSION,
       writes: 0,
       touchedAt: 0,
+      raisedAt: 0,
       addedAt: this.host.monotonicNow(),
     };
     promise.touchedAt = this.host.monotonicNow();

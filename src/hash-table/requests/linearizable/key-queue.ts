@@ -270,7 +270,8 @@ export class KeyQueue {
     const { context, key } = this;
     const other = context.store.promises!.openOf(key);
     const ticks = context.roundTime.boundedTicks;
-    const endsAt = this.now + ticks;
+    // An older promise belongs to a round that has stalled, although its prepare may still be resent.
+    const endsAt = context.store.promises!.raisedAt(key) + ticks;
     const poll = () => {
       const isOpen =
         other !== undefined && !covers(context.replica.stateOf(key)?.version ?? NO_VERSION, other);
