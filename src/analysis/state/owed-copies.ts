@@ -99,7 +99,10 @@ export class OwedCopies implements EventSink {
   /** Raises the debt to the lowest version that the key's replicas hold, if all of them hold one. */
   private raise({ key, held, purged }: KeyReplication, time: number, event: number): void {
     const { copies } = this;
-    const replicas = copies.replicasOf(key);
+    // Nothing copies a write that a pending replica misses after it has streamed the key.
+    const pending = copies.placement.pendingOf(key);
+    const current = copies.replicasOf(key);
+    const replicas = pending.length === 0 ? current : [...current, ...pending];
     if (replicas.length === 0 || replicas.some((node) => !copies.up.has(node) || !held.has(node)))
       return;
     const before = this.writes.get(key)?.version ?? NO_VERSION;

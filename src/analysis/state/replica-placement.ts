@@ -11,8 +11,12 @@ import { RingVersion } from '../../hash-table/ring/ring-version';
 import type { TokenRange } from '../../hash-table/ring/placement/token-range';
 import { changedRanges, type Owner } from '../../hash-table/ring/placement/token-ring';
 
+const NONE_PENDING: (key: string) => readonly Address[] = () => [];
+
 export class ReplicaPlacement {
   readonly ring: ObservedRing;
+  /** Lists the pending replicas of a key in the newest ring version. */
+  pendingOf = NONE_PENDING;
   /** A ring returns the same list for all keys between two tokens. */
   private readonly addresses = new WeakMap<readonly Owner[], readonly Address[]>();
 
@@ -36,7 +40,8 @@ export class ReplicaPlacement {
 
   /** Updates the placement when a node adopts a new version of the operator-managed ring. */
   onRingChanged(event: RingChangedEvent): void {
-    this.ring.onRingChanged(event);
+    if (!this.ring.onRingChanged(event)) return;
+    this.pendingOf = this.ring.isMoving ? this.pendingIn(event) : NONE_PENDING;
   }
 
   /** Whether a transparent store places its keys itself, so that ranges of the ring mean nothing. */

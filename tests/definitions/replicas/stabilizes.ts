@@ -50,7 +50,9 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
       if (isLost) end(write, state);
     }
     for (const { node, key, version } of state.copies) {
-      const replicas = replicasOf(log, state.ring, key);
+      const replicas = [state.ring, state.next ?? state.ring].flatMap((ring) =>
+        replicasOf(log, ring, key),
+      );
       const isEverywhere =
         replicas.includes(node) &&
         replicas.every((each) => state.live.includes(each) && holds(state, each, { key, version }));
