@@ -79,7 +79,8 @@ export function findStopObstacle(facts: StopFacts): StopObstacle | undefined {
   const missing = unready.filter((node) => holders.has(node));
   // A rebuild or a ring change may itself be waiting for any node, even this one.
   const needsStream = needsChange || missing.some((node) => isRebuilding(facts, node));
-  const needsAll = needsOwners || needsStream;
+  // The ring that a change leads to may need other nodes than the present one.
+  const needsAll = needsOwners || needsStream || isMoving(state);
   const links = writes.brokenLinks.filter(([, node]) => needsAll || holders.has(node));
   const awaited = [
     ...(needsAll ? unready : missing),
@@ -96,8 +97,11 @@ class Quorums {
   readonly positions: readonly number[];
   /** The links from a running peer to a ready one that either end reports. */
   readonly brokenLinks: readonly Link[];
-  /** For each running peer, the nodes that it cannot count on. Equal lists appear once. */
-  private readonly views: readonly (readonly Address[])[];
+  /** For each running peer, the nodes that it cannot count on after the stop. Equal views appear once. */
+  private readonly views: readonly {
+    readonly isReady: boolean;
+    readonly lost: readonly Address[];
+  }[];
   private readonly version: RingVersion;
   private readonly rings;
 
@@ -121,8 +125,11 @@ class Quorums {
     this.brokenLinks = running.flatMap((peer, i) =>
       unreached[i]!.map((node): Link => [peer, node]),
     );
-    const distinct = new Map(unreached.map((nodes) => [nodes.join(), nodes]));
-    this.views = Array.from(distinct.values(), (nodes) => [...unready, ...nodes]);
+    const views = running.map((peer, i) => ({
+      isReady: ready.includes(peer),
+      lost: [self, ...unready, ...unreached[i]!],
+    }));
+    this.views = [...new Map(views.map((view) => [JSON.stringify(view), view])).values()];
   }
 
   replicasAt(position: number): Address[] {
@@ -142,12 +149,13 @@ class Quorums {
 
   isAtRisk(position: number): boolean {
     const { self } = this.facts;
-    const short = this.views.filter((lost) => !this.holds(position, [self, ...lost])).length;
-    const areAllShort = short === this.views.length;
+    const able = this.views.filter(({ lost }) => this.holds(position, lost));
+    const isAnyShort = able.length < this.views.length;
+    const isUnserved = !able.some(({ isReady }) => isReady);
     // Keys that have no quorum even now would need one more node to regain it.
-    if (this.countsOnSelf(position)) return short > 0 || areAllShort;
+    if (this.countsOnSelf(position)) return isAnyShort || isUnserved;
     // Without a vote, this node can still coordinate: for its own clients, and as a replica for any.
-    const isNeeded = areAllShort || (short > 0 && this.replicasAt(position).includes(self));
+    const isNeeded = isUnserved || (isAnyShort && this.replicasAt(position).includes(self));
     return isNeeded && this.holds(position, [self, ...this.unready]);
   }
 

@@ -2,8 +2,8 @@
 
 import { runStopTrial } from './support/stop-trial';
 
-/** In each of these, a node without a vote or with a fault of its own once gave a wrong answer. */
-const FOUND = [196, 381, 612, 685, 741, 785, 946, 1033];
+/** Rare cases: the node that is asked has no vote or has a fault of its own, or the ring is changing. */
+const FOUND = [196, 381, 612, 685, 741, 785, 946, 1033, 2064, 3060];
 const SEEDS = [...FOUND, ...Array.from({ length: 100 }, (_, i) => i + 1)];
 
 test.each(SEEDS)('seed %i', (seed) => {
