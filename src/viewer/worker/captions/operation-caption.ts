@@ -200,6 +200,8 @@ export class OperationCaptions {
       const { id, time } = event;
       const message = messages.get(event.cause);
       if (hasKind(event, OPERATION_KINDS) && isSameOperation(of, event.data)) {
+        // A client that retries may have several coordinators at work.
+        if (event.kind === 'completed' && nodeName(event.node) !== attempt?.node) return;
         isOpen = event.kind !== 'completed';
         const empty = { asked: new Set<string>(), answers: new Map(), unlucky: new Set<string>() };
         if (isOpen) attempt = { id, time, node: nodeName(event.node), ...empty };
@@ -207,8 +209,9 @@ export class OperationCaptions {
       else if (event.kind === 'sent' && isSameOperation(of, event.data)) {
         const sent = event.data as StoreMessage;
         messages.set(id, sent);
+        if (nodeName(event.node) !== attempt.node) return;
         if (isOpen && sent.kind === 'replicaRequest') attempt.asked.add(nodeName(event.to));
-        else if (nodeName(event.node) === attempt.node) attempt.recipient = nodeName(event.to);
+        else attempt.recipient = nodeName(event.to);
       } else if (event.kind === 'lost' && message !== undefined)
         attempt.unlucky.add(nodeName(event.node)).add(nodeName(event.to));
       else if (isOpen && event.kind === 'delivered' && message?.kind === 'replicaReply') {
