@@ -29,7 +29,7 @@ export interface Request {
   /** When the client made its first attempt, perhaps on another node. */
   readonly askedAt: number;
   /** The earlier commands of a pipeline, for which this one has to wait. */
-  readonly ahead?: { readonly count: number; readonly from: number } | undefined;
+  ahead?: { readonly count: number; readonly from: number } | undefined;
   /** ID of the event that began the request. */
   readonly start: number;
   /** ID of the latest event that shows what became of the request. */
@@ -178,7 +178,7 @@ export class RequestTracker implements EventSink {
   private remove(name: string | number, request: Request): void {
     const use = this.keys.get(request.key)!;
     this.pending.delete(name);
-    use.pipelines?.get(request.client)?.delete(request);
+    dequeue(request, use);
     if (--use.count === 0) this.keys.delete(request.key);
   }
 }
@@ -192,6 +192,18 @@ function enqueue(command: Request, use: KeyUse): Request {
   const queued = { ...command, ahead: oldest && { count: pipeline.size, from: oldest.from } };
   pipeline.add(queued);
   return queued;
+}
+
+/** The simulated network can reorder a pipeline, so a command may also be ahead of earlier ones. */
+function dequeue(command: Request, use: KeyUse): void {
+  const pipeline = use.pipelines?.get(command.client);
+  if (pipeline?.has(command) !== true) return;
+  for (const earlier of pipeline) {
+    if (earlier === command) break;
+    const { count, from } = earlier.ahead ?? { count: 0, from: earlier.from };
+    earlier.ahead = { count: count + 1, from };
+  }
+  pipeline.delete(command);
 }
 
 function nameOf(request: RequestId, node: Address | undefined): string {
