@@ -215,7 +215,7 @@ const RECIPES = {
       patchMethod(Dispatcher, 'submit', (original) => {
         return function (...call) {
           const { context } = this as unknown as { context: RequestContext };
-          context.after(500, () => original.apply(this, call));
+          context.after(500, () => void original.apply(this, call));
         };
       });
     },

@@ -37,7 +37,7 @@ function delayCommands(ticks: number): void {
   patchMethod(Dispatcher, 'submit', (original) => {
     return function (...call) {
       const { context } = this as unknown as { context: RequestContext };
-      context.after(ticks, () => original.apply(this, call));
+      context.after(ticks, () => void original.apply(this, call));
     };
   });
 }
