@@ -43,6 +43,8 @@ const FAILOVER_FACTOR = 3;
 const RECOVERY_TICKS = 10_000;
 /** The same for the nodes of a new cluster. */
 const FORMATION_TICKS = 1_000;
+/** Such a node still syncs its first records after `recovered`, and no event marks when it begins to serve. */
+const FIRST_SYNCS = 4;
 /** A node is congested for 3 s after the last lag of a CPU, and learns of it a little later. */
 const CONGESTION_TICKS = 4_000;
 /** CPU queues can delay a request only while they last, so they count if that is this share of its time. */
@@ -264,7 +266,9 @@ export class ClusterHealth implements EventSink {
   }
 
   /** A node that never passes its health check, because of a bug, must not excuse errors forever. */
-  private endOf({ hosts, until, cause }: Impairment): number {
+  private endOf({ hosts, until: ended, cause }: Impairment): number {
+    const { fsyncTicks = 0 } = this.scenario.disk;
+    const until = ended + (cause === 'starting' ? FIRST_SYNCS * fsyncTicks : 0);
     const latest = until + (cause === 'starting' ? FORMATION_TICKS : this.recoveryTicks);
     const step = typeof cause === 'string' ? {} : cause;
     // The calls of a burst outlast its step.
