@@ -8,8 +8,11 @@ import type { Host } from './host';
 /** Whatever has the values of a run, which is usually the node's host. */
 export type KnobSource = Pick<Host, 'knobs'>;
 
-/** A lower value can make a healthy cluster fail requests, so runs that test availability keep it. */
-type KnobHarm = 'causesErrors';
+/**
+ * A lower value can make a healthy cluster fail requests, so runs that test availability keep it. If it
+ * does so by limiting the changes per fsync, runs with a slow disk keep it too.
+ */
+type KnobHarm = 'causesErrors' | 'limitsCommits';
 
 export interface Knob {
   /** The key in a scenario's `cluster.knobs`. Reproducers contain it, so it must not change. */

@@ -21,7 +21,7 @@ const SNAPSHOT_BYTES_PER_LOG_BYTE = 8;
  * The target size of a group commit, in bytes. Disk usage is checked only between commits, so large
  * commits would overshoot the limit.
  */
-export const COMMIT_BYTES = knob('walCommitBytes', 2 * MIB, 1, 'causesErrors');
+export const COMMIT_BYTES = knob('walCommitBytes', 2 * MIB, 1, 'limitsCommits');
 
 export class DiskBudget {
   /** The total encoded size of the latest record of every key, in bytes. */

@@ -113,3 +113,11 @@ test.each([
     expect.stringContaining(problem),
   ]);
 });
+
+test('a run with a slow disk keeps the size of its commits', () => {
+  const limitsCommits = (fsync: string) =>
+    loweredIn(`${fileWith('preset: production')}\ndisk: { fsync: ${fsync} }`)
+      .flatMap(harmsOf)
+      .includes('limitsCommits');
+  expect([limitsCommits('2ms'), limitsCommits('50ms')]).toEqual([true, false]);
+});

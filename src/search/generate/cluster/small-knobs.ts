@@ -17,6 +17,8 @@ const EIGHTHS = [0, 2, 4, 4, 7];
 const SPREAD = 16;
 /** The extreme values let a cluster converge in time with this many keys, and values of this size. */
 const USUAL = { keys: 48, valueBytes: 16 };
+/** With one change per commit, a slower disk falls behind the load for longer than a run lasts. */
+const FSYNC_TICKS_MAX = 8;
 
 /** @param mayFail whether requests may fail although the cluster is healthy */
 export function withSmallKnobs(scenario: Scenario, random: RandomRoot, mayFail: boolean): Scenario {
@@ -27,12 +29,13 @@ export function withSmallKnobs(scenario: Scenario, random: RandomRoot, mayFail: 
   const lowered: [string, number][] = [];
   for (const { name, normal, extreme, harm } of KNOBS.values()) {
     if (harm !== undefined && !mayFail) continue;
+    if (harm === 'limitsCommits' && (scenario.disk.fsyncTicks ?? 0) > FSYNC_TICKS_MAX) continue;
     const draw = random.stream(`search: knob ${name}`);
     if (draw.below(8) >= eighths) continue;
     // More data needs proportionally larger batches, to be repaired in as many of them.
     const scale =
       (keys / USUAL.keys) * (name.endsWith('Bytes') ? valueBytes / USUAL.valueBytes : 1);
-    const low = harm === 'causesErrors' ? extreme : Math.ceil(extreme * scale);
+    const low = harm !== undefined ? extreme : Math.ceil(extreme * scale);
     const above = Math.max(1, low);
     if (above >= normal) continue;
     const high = Math.min(SPREAD * above, normal - 1);
