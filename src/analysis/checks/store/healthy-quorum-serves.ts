@@ -19,7 +19,7 @@ import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Outage } from '../../state/cluster-health';
 import type { Impairment } from '../../state/impairments';
-import { LoneRounds } from '../../state/lone-rounds';
+import { LoneRounds } from '../../trackers/lone-rounds';
 import { type EndedRequest, RequestTracker } from '../../trackers/request-tracker';
 import { formatTime } from '../../../common/time-format';
 

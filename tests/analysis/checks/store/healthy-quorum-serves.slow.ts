@@ -3,7 +3,7 @@ import { ClusterClient } from '../../../../src/node/client/cluster-client';
 import { failure } from '../../../../src/hash-table/requests/command';
 import { Deployment } from '../../../../src/application/production/deployment';
 import { QuorumCalls } from '../../../../src/hash-table/requests/quorum-call';
-import { LoneRounds } from '../../../../src/analysis/state/lone-rounds';
+import { LoneRounds } from '../../../../src/analysis/trackers/lone-rounds';
 import { Round } from '../../../../src/hash-table/requests/linearizable/round';
 import { Timer } from '../../../../src/host/timer';
 import { scenarioOf } from '../../../support/yaml-files';

@@ -12,7 +12,7 @@ import { requestKey, type RequestKey } from '../../history/request-key';
 import type { Address } from '../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
-import type { Request } from '../trackers/request-tracker';
+import type { Request } from './request-tracker';
 
 interface Round {
   readonly ballot: Version;
