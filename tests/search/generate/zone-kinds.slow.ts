@@ -11,7 +11,7 @@ import { runGenerated } from '../run-generated';
 
 const TEXT = readFileSync('testcases/zones.yaml', 'utf8');
 /** One round of seeds. */
-const SEEDS = Array.from({ length: 30 }, (_, i) => String(i + 1));
+const SEEDS = Array.from({ length: 32 }, (_, i) => String(i + 1));
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -58,7 +58,7 @@ test('healthyQuorumServes fails if the placement ignores zones', () => {
 });
 
 test('a generated zone loss loses acknowledged writes if the placement ignores zones', () => {
-  const seed = '942';
+  const seed = '51';
   expect(
     generate(scenarioOf(TEXT), seed).kinds.get('zone loss after missed writes') ?? [],
   ).not.toEqual([]);
@@ -70,7 +70,7 @@ test('a generated zone loss loses acknowledged writes if the placement ignores z
 test('a search fails a store whose scans tolerate only one missing owner', () => {
   const scenario = scenarioOf(TEXT);
   // A zone has a lasting fault, and no large values excuse the errors of the client that scans.
-  const seed = '111';
+  const seed = '22';
   expect(runGenerated(scenario, seed).unmet).toEqual([]);
   patchMethod(
     ClusterScan,
