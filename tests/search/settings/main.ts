@@ -16,7 +16,7 @@ import { randomSettings } from './random-settings';
 const { SETTINGS = '1..300', SEEDS = '20', JOBS = String(availableParallelism()) } = process.env;
 const FOLDER = 'shrunk/settings';
 /** The checker has given up, which says nothing about the node. Any other undecided search fails. */
-const TOO_HARD = /linearizable: undecided: the search/;
+const TOO_HARD = 'linearizable: undecided: the search';
 
 /** Returns the failure and the command that replays and shrinks it, unless the search passed. */
 function searchSetting(setting: number, library: typeof Library): string | undefined {
@@ -62,7 +62,7 @@ async function sweep(first: number, last: number): Promise<number> {
       worker.postMessage(setting);
       const [report] = (await once(worker, 'message')) as [string | undefined];
       const outcome =
-        report === undefined ? 'passed' : TOO_HARD.test(report) ? 'unchecked' : 'FAILED';
+        report === undefined ? 'passed' : report.includes(TOO_HARD) ? 'unchecked' : 'FAILED';
       counts[outcome]++;
       const result = report === undefined ? outcome : `${outcome}: ${report}`;
       console.log(`[${++done}/${total}, ${process.uptime().toFixed(0)} s] ${setting} ${result}`);
