@@ -22,7 +22,7 @@ const VERSIONS = {
   builtInNode: 23,
   programsBeyond: 21,
   stoppedProtocol: 22,
-  lostVotes: 24,
+  unusualQuorums: 24,
 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
@@ -34,7 +34,10 @@ export function generatorVersionOf(scenario: Scenario, isBeyond = false): number
   if (stopsProtocolNodes(scenario)) return VERSIONS.stoppedProtocol;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
   if (testsBuiltInNode(scenario)) return VERSIONS.builtInNode;
-  if (faultToleranceOf(scenario).lostVotes !== undefined) return VERSIONS.lostVotes;
+  const { store } = scenario.cluster;
+  const bootsAlone = store?.clockGuard === true && store.writeQuorum === 1;
+  if (bootsAlone || faultToleranceOf(scenario).lostVotes !== undefined)
+    return VERSIONS.unusualQuorums;
   return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries
     : GENERATOR_VERSION;

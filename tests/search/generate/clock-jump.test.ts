@@ -1,3 +1,4 @@
+import { survivesClockJumps } from '../../../src/search/generate/cluster/clock-jump';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { scenarioOf } from '../../support/yaml-files';
 
@@ -15,4 +16,12 @@ test('a key gets a TTL during a clock jump, and is read when the jump ends', () 
     keys: writes.keys,
     operations: ['read'],
   });
+});
+
+test('no clock jumps if a starting node needs no peer to trust its clock', () => {
+  const { cluster } = WRITTEN;
+  expect(survivesClockJumps(cluster)).toBe(true);
+  expect(survivesClockJumps({ ...cluster, store: { ...cluster.store!, writeQuorum: 1 } })).toBe(
+    false,
+  );
 });

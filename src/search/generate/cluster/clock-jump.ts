@@ -18,10 +18,12 @@ const JUMP_TICKS = { min: 2 * TTL_TICKS, max: 200 * TTL_TICKS };
 
 /**
  * Whether the cluster tolerates clock jumps: `clockGuard` is enabled, the other nodes form a
- * majority, and every jump exceeds the allowed offset.
+ * majority, and every jump exceeds the allowed offset. With W = 1, a starting node may trust its
+ * clock without any peer.
  */
 export function survivesClockJumps({ store, nodes }: Scenario['cluster']): boolean {
-  return store?.clockGuard === true && nodes >= 3 && store.maxClockOffsetTicks! < TTL_TICKS;
+  if (store?.clockGuard !== true || store.writeQuorum === 1) return false;
+  return nodes >= 3 && store.maxClockOffsetTicks! < TTL_TICKS;
 }
 
 export function clockJump(
