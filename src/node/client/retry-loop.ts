@@ -101,11 +101,6 @@ export class RetryLoop<Call, Contact> {
     this.skippedUntil.set(contact, this.host.monotonicNow() + this.policy.skipTicks);
   }
 
-  /** Ends the effect of `skip`. */
-  restore(contact: Contact): void {
-    this.skippedUntil.delete(contact);
-  }
-
   private sendAttempt(request: number, call: Call, last: Attempt<Call, Contact> | undefined): void {
     const { host, policy } = this;
     const contact = this.chooseContact(policy.contactsOf(call), last?.contact);
