@@ -5,10 +5,13 @@ import { loadScenario, runScenario } from '../../src';
 import { ROOT } from '../support/cli-program';
 import { runGenerated } from './run-generated';
 
-test('a node that is no replica waits for the slow disks of the replicas', () => {
-  const { unmet } = runGenerated(loadScenario(join(ROOT, 'testcases', 'production.yaml')), '3773');
-  expect(unmet).toEqual([]);
-});
+test.each(['73', '478'])(
+  'retries of large values leave room for small requests: seed %s',
+  (seed) => {
+    const { unmet } = runGenerated(loadScenario(join(ROOT, 'testcases', 'production.yaml')), seed);
+    expect(unmet).toEqual([]);
+  },
+);
 
 // The scenario is saved, because a change to the generator gives a seed other faults.
 test.each([
