@@ -333,7 +333,12 @@ export class Replica {
     }
     const reply = this.replies.get(request);
     const waiting = this.waiting.get(request);
-    if (waiting !== undefined) addOnce(waiting, from);
+    // With vector clocks, another coordinator's attempt has another record, and needs its own reply.
+    const isOtherRecord =
+      request.options?.record !== undefined && waiting?.includes(from) === false;
+    const ahead = isOtherRecord ? this.accepted.get(request.key) : undefined;
+    if (ahead !== undefined) ahead.then.push(this.onRequest.bind(this, from, request));
+    else if (waiting !== undefined) addOnce(waiting, from);
     else if (reply !== undefined && this.isReplyStillValid(reply, request)) {
       this.host.send(from, replyOf(reply));
     } else if (reply !== undefined) this.storeAgain(from, request, reply);

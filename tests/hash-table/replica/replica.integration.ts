@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 
-import { compareVersions, newest, NO_VERSION } from '../../../src/hash-table/data/record';
+import {
+  compareVersions,
+  newest,
+  NO_EXPIRY,
+  NO_VERSION,
+} from '../../../src/hash-table/data/record';
 import type { StoredRecord, Version } from '../../../src/host/stored-record';
 import {
   Replica,
@@ -942,4 +947,27 @@ describe('afterWrites()', () => {
     completeOne();
     expect(ends).toEqual(['of 1']);
   });
+});
+
+test('an attempt that arrives with its own record while another is stored gets its own reply', () => {
+  const { host, replica, start, settle } = setUp();
+  start();
+  settle();
+  const first = requestOf('put', 1);
+  const carrying = (record: StoredRecord) => ({
+    ...first,
+    options: { expiresAt: NO_EXPIRY, home: 0, ring: 0, record },
+  });
+  const send = jest.spyOn(host, 'send');
+  replica.onRequest(COORDINATOR, carrying(recordOf(1)));
+  replica.onRequest(OTHER, carrying(recordOf(2)));
+  settle();
+  const replies = send.mock.calls.map(([to, reply]) => [
+    to,
+    (reply as ReplicaReply).found[0]!.version,
+  ]);
+  expect(replies).toEqual([
+    [COORDINATOR, at(1)],
+    [OTHER, at(2)],
+  ]);
 });
