@@ -67,6 +67,8 @@ export class RequestTracker implements EventSink {
   private readonly keys = new Map<string | undefined, KeyUse>();
   /** When each operation in progress began, for the clients that do not use the library. */
   private readonly asked = new Map<RequestKey, number>();
+  /** When too many requests were last in progress, and when one last began before all of those had ended. */
+  private fullAt = -1;
   private crowdedAt = -1;
   private readonly libraryCount: number;
   /** The time after which a request without a response has failed. */
@@ -144,7 +146,10 @@ export class RequestTracker implements EventSink {
     this.keys.set(key, use);
     if (++use.count > 1) use.contendedAt = from;
     this.pending.set(name, isPipelined ? enqueue(begun, use) : begun);
-    if (this.pending.size > ACTIVE_CALLS_MAX) this.crowdedAt = from;
+    if (this.pending.size > ACTIVE_CALLS_MAX) this.fullAt = from;
+    // The client library keeps shedding calls until it has worked off that backlog.
+    const [oldest] = this.pending.values();
+    if (oldest!.from <= this.fullAt) this.crowdedAt = from;
   }
 
   private onResponse(

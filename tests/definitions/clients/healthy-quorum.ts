@@ -128,12 +128,20 @@ export function healthyQuorumServes(log: Log): Answer {
       if (isAnswer(end?.data)) return 'pass';
       const to = endOf(request);
       const concurrent = all.filter((each) => each.from <= to && from <= endOf(each));
+      const isInBacklog = (earlier: (typeof all)[number]) =>
+        all.some(
+          ({ from: at }) =>
+            earlier.from <= at &&
+            at <= Math.min(to, endOf(earlier)) &&
+            all.filter((each) => each.from <= at && at <= endOf(each)).length > 192,
+        );
       const isAtLimit =
         (end?.data.reason === 'out of memory' &&
           firstAttempt !== undefined &&
           maxMemoryBytes !== undefined) ||
         (end?.data.reason === 'overloaded' &&
           (concurrent.length > 192 ||
+            (all.length > 192 && concurrent.some(isInBacklog)) ||
             queuesOf(log).some((each) => each.from <= to && from <= each.to + 4000)));
       if (to >= log.end || from < 1000 || isAtLimit) return 'excused';
       const isContended = concurrent.some((each) => each !== request && each.key === key);
