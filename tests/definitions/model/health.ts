@@ -185,10 +185,11 @@ function passesHealthCheck(log: Log, node: number, tick: number): boolean {
   );
 }
 
+/** A node that waits to regain its vote serves requests before it reports `rebuilt`. */
 function isRebuilding(log: Log, node: number, tick: number): boolean {
   return [...wipesOf(log), ...eventsOf(log, 'storageDamaged')]
     .filter((loss) => loss.node === node && loss.time <= tick)
-    .some((loss) => (nextOn(log, loss, 'rebuilt')?.time ?? Infinity) > tick);
+    .some((loss) => (nextOn(log, loss, 'rebuilt', 'served')?.time ?? Infinity) > tick);
 }
 
 /** The outages of single hosts, each until its host has recovered. */
