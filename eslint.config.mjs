@@ -50,8 +50,11 @@ const PACKED_FIELDS = {
 /** Forbids `[a, b] = [x, y]`, in which the reader must pair the names with the values, except in a swap. */
 const noParallelAssignment = {
   create(context) {
-    const textsOf = ({ elements }) =>
-      elements.map((element) => element && context.sourceCode.getText(element)).sort();
+    const textOf = (element) =>
+      context.sourceCode.getText(
+        element.type === 'TSNonNullExpression' ? element.expression : element,
+      );
+    const textsOf = ({ elements }) => elements.map((element) => element && textOf(element)).sort();
     const check = (node, names, given) => {
       const values = given?.type === 'TSAsExpression' ? given.expression : given;
       if (names.type !== 'ArrayPattern' || values?.type !== 'ArrayExpression') return;

@@ -493,8 +493,7 @@ class OverflowHeap {
 
   private swapIfBefore(child: number, parent: number): boolean {
     if (!this.before(child, parent)) return false;
-    this.items[child] = this.items[parent]!;
-    this.items[parent] = this.items[child]!;
+    [this.items[child], this.items[parent]] = [this.items[parent]!, this.items[child]!];
     return true;
   }
 }

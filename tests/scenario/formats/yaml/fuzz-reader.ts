@@ -98,8 +98,7 @@ const shuffled = fc
     for (const [a, b] of swaps) {
       const i = a % parts.length;
       const j = b % parts.length;
-      parts[i] = parts[j]!;
-      parts[j] = parts[i]!;
+      [parts[i], parts[j]] = [parts[j]!, parts[i]!];
     }
     return parts.join('');
   });
