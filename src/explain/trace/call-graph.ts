@@ -30,8 +30,8 @@ const REACH = 15_000;
 const TRIGGERS = ['delivered', 'timer', 'command', 'acted', 'changed'];
 
 export function isSameOperation(a: object, b: object | undefined): boolean {
-  const [first, second] = [a, b] as [Partial<RequestId>, Partial<RequestId>?];
-  const { client, request } = first;
+  const { client, request }: Partial<RequestId> = a;
+  const second: Partial<RequestId> | undefined = b;
   return request !== undefined && request === second?.request && client === second.client;
 }
 

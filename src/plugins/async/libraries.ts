@@ -189,6 +189,7 @@ class Instance {
       return bind.apply(this, args) as unknown;
     };
 
+    // eslint-disable-next-line @typescript-eslint/no-this-alias -- `libraries.lazy` must find this instance
     recording = this;
     libraries.expose = expose;
     this.isLoading = true;

@@ -406,15 +406,16 @@ test('a source with an older ring defers its reply until it learns the new ring'
 test('a source also defers its reply until the writes from before the ring change are stored', () => {
   const { source, ends, requests, list, hear } = streaming(SIX);
   const [request] = requests();
-  const [first, second] = [[], []] as (() => void)[][];
-  source.storing = first!;
+  const first: (() => void)[] = [];
+  const second: (() => void)[] = [];
+  source.storing = first;
   source.streams.onRing();
-  source.storing = second!;
+  source.storing = second;
   source.streams.onRing();
   expect(list(request!)).toEqual([]);
-  for (const then of second!) then();
-  expect([second!.length, source.said()]).toEqual([1, []]);
-  for (const then of first!) then();
+  for (const then of second) then();
+  expect([second.length, source.said()]).toEqual([1, []]);
+  for (const then of first) then();
   hear(...(source.said() as StreamKeys[]));
   expect(ends).toEqual([true]);
 });
