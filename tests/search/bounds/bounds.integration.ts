@@ -96,7 +96,7 @@ describe('protocol() without stated bounds', () => {
 
   test('follows the longest timeout, whichever scenario was generated before', () => {
     const longestDelay = (timeout: string) => {
-      const edit = (source: string) => source.replace('[500, 200]', `['${timeout}', 200]`);
+      const edit = (source: string) => source.replace('TICKS = 500', `TICKS = '${timeout}'`);
       const scenario = loadScenario(writePlain('ledger', 'none', edit));
       const steps = SEEDS.flatMap((seed) => generateScenario(scenario, seed).faults);
       return Math.max(...steps.map((step) => ('disk' in step ? (step.slowSyncTicks ?? 0) : 0)));
