@@ -1,5 +1,6 @@
 /** Looks for the problem of a check, or for an exception, in reruns. */
 
+import { withoutFate } from '../../analysis/checks/store/stale-reads';
 import { mapLazily } from '../../common/map-lazily';
 import type { RunRecord } from '../../history/run';
 import { isExplainable } from '../../history/verdict';
@@ -26,11 +27,13 @@ const TIMES = /\btick \d+|\b[\d.]+ ([mu]?s|min)\b/g;
 /** Leaving out any step shifts the IDs of events, and often shifts times a little. */
 function roughly(text: string): string {
   const inTenths = (seconds: string) => String(Math.floor(10 * Number(seconds)));
-  return text.replace(EVENT_IDS, '').replace(/\b[\d.]+(?= s\b)/g, inTenths);
+  return withoutFate(text)
+    .replace(EVENT_IDS, '')
+    .replace(/\b[\d.]+(?= s\b)/g, inTenths);
 }
 
 function withoutTimes(text: string): string {
-  return text.replace(EVENT_IDS, '').replace(TIMES, '');
+  return withoutFate(text).replace(EVENT_IDS, '').replace(TIMES, '');
 }
 
 /** Whether a check fails at one moment, whatever happens afterward. */

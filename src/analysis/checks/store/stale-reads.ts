@@ -80,6 +80,11 @@ function reportStaleReads(
   );
 }
 
+/** Removes what descriptions say about later reads, which is no part of the stale read itself. */
+export function withoutFate(text: string): string {
+  return text.replace(/ \((possibly|not) lost: [^)]*\)/g, '');
+}
+
 function describeStaleRead(
   { time, key, value, byDelete, supersededBy, failedWrite, foundAt }: StaleRead,
   tickMicros?: number,
