@@ -15,7 +15,7 @@ import type { RequestId } from '../messages/store-messages';
 import type { Command } from './command';
 import type { RequestContext } from './request-context';
 import { SlowPeers } from './slow-peers';
-import { UsualTime } from './usual-time';
+import { slowTicksFor, UsualTime } from './usual-time';
 
 /** Builds a read that shows whether its recipient could coordinate a key quickly. */
 export type ProbeOf = (key: string) => { readonly message: Message; readonly id: RequestId };
@@ -24,8 +24,8 @@ export type ProbeOf = (key: string) => { readonly message: Message; readonly id:
 interface Incident {
   readonly key: string;
   readonly probeOf: ProbeOf;
-  /** How long the command took; infinite if its coordinator did not answer. */
-  readonly ticks: number;
+  /** The time of the first probe that passed, with which the others are compared. */
+  fastestTicks: number | undefined;
 }
 
 /** A node that is being probed. If it is not avoided yet, it will be once its probe is overdue. */
@@ -42,8 +42,10 @@ interface Probation {
 /** A link that loses a third of its messages rarely passes this many probes in a row. */
 const PROBES_MIN = 16;
 const PROBES_MAX = 256;
-/** How long a node waits for the answer to a probe before it sends another. */
+/** How long a node waits before it repeats an unanswered probe. */
 const PROBE_SWEEPS = 4;
+/** The least time between comparisons of a key's replicas, while no command is unusually slow. */
+const COMPARISON_TICKS = 100;
 /** A forwarded command goes to its coordinator, which then prepares and accepts. */
 const ROUND_TRIPS_PER_COMMAND = 3;
 
@@ -51,21 +53,18 @@ export class CoordinatorChoice {
   private readonly slow: SlowPeers<Address>;
   private readonly usual: UsualTime;
   private readonly probations = new Map<Address, Probation>();
+  private comparedAt = -Infinity;
 
   constructor(private readonly context: RequestContext) {
     this.slow = new SlowPeers(context.host);
-    // Neither distance nor a kind of disk that this node has too makes a peer slow.
-    this.usual = new UsualTime(
-      () => ROUND_TRIPS_PER_COMMAND * context.roundTripTicks() + context.roundTime.diskTicks,
-    );
+    this.usual = new UsualTime(() => this.expectedTicks);
   }
 
   /** The nodes to try, best first. This node is among them, even if it is not a replica. */
   candidatesFor({ key, change }: Command): Address[] {
     const { context } = this;
     const { self } = context.host;
-    for (const [node, probation] of this.probations)
-      if (!this.isAvoided(node) && this.isOverdue(probation)) this.demote(node, probation);
+    this.demoteOverdue();
     const nodes = this.slow.order(this.replicasOf(key));
     if (!nodes.includes(self)) nodes.push(self);
     const reachable = nodes.filter(
@@ -83,32 +82,31 @@ export class CoordinatorChoice {
   /** Records how long a command has spent with a coordinator. */
   observe(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): void {
     const { host, roundTime } = this.context;
+    this.demoteOverdue();
     if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return;
     const isSlow = this.usual.observe(ticks);
-    if (isSlow) this.avoid(node, key, probeOf, ticks);
+    if (isSlow) this.avoid(node, key, probeOf);
+    // The usual time may be that of a node that became slow gradually, or together with the others.
+    else if (this.isComparisonDue(ticks) && probeOf !== undefined)
+      this.compare({ key, probeOf, fastestTicks: undefined });
     // A slow node's times would also make this node wait longer for the rounds of others.
     if (!isSlow || !this.isAvoided(node)) roundTime.observe(ticks);
-    // Once the others have proved to be as slow, the incident says nothing about any one node.
-    for (const [other, { incident }] of this.probations)
-      if (incident.ticks <= this.probeTicksMax) this.endProbation(other);
   }
 
   /**
    * Avoids a coordinator, and tests the replicas that could take its place.
    * @param probeOf undefined for an engine whose coordinators do not compete, so that time suffices
    */
-  avoid(node: Address, key: string, probeOf: ProbeOf | undefined, ticks = Infinity): void {
+  avoid(node: Address, key: string, probeOf: ProbeOf | undefined): void {
     // Under overload, every node is slow at times, and competing coordinators would add to the work.
     if (this.context.peers.isCongested() || this.isAvoided(node)) return;
     if (probeOf === undefined || !this.canProbe(node)) {
       this.slow.avoid(node, 'after a time');
       return;
     }
-    const incident = { key, probeOf, ticks };
+    const incident = { key, probeOf, fastestTicks: undefined };
     this.demote(node, this.beginProbation(node, incident));
-    for (const other of this.replicasOf(key))
-      if (this.canProbe(other) && !this.probations.has(other))
-        this.sendProbe(other, this.beginProbation(other, incident));
+    this.compare(incident);
   }
 
   /** Sends a probe to each of these nodes that is due for one. */
@@ -131,8 +129,41 @@ export class CoordinatorChoice {
     const probation = this.probations.get(node);
     if (probation?.probe?.client !== client || probation.probe.request !== request) return;
     if (this.isOverdue(probation)) return;
+    probation.incident.fastestTicks ??= this.context.host.monotonicNow() - probation.sentAt;
     probation.probe = undefined;
     if (++probation.passed >= probation.needed) this.endProbation(node);
+  }
+
+  private isComparisonDue(ticks: number): boolean {
+    const { host, peers } = this.context;
+    if (ticks <= slowTicksFor(this.expectedTicks) || peers.isCongested()) return false;
+    return host.monotonicNow() - this.comparedAt >= COMPARISON_TICKS;
+  }
+
+  /** Sends one probe to each replica that is not being probed yet. */
+  private compare(incident: Incident): void {
+    this.comparedAt = this.context.host.monotonicNow();
+    for (const node of this.replicasOf(incident.key))
+      if (this.canProbe(node) && !this.probations.has(node))
+        this.sendProbe(node, this.beginProbation(node, incident));
+    this.dismissIfShared(incident);
+  }
+
+  private demoteOverdue(): void {
+    if (this.probations.size === 0) return;
+    for (const [node, probation] of this.probations) {
+      if (this.isAvoided(node) || !this.isOverdue(probation)) continue;
+      this.demote(node, probation);
+      this.dismissIfShared(probation.incident);
+    }
+  }
+
+  /** If no replica is fast, the cause is shared, as when the key has no quorum or all disks are slow. */
+  private dismissIfShared(incident: Incident): void {
+    const isFit = (node: Address) => this.canProbe(node) && !this.isAvoided(node);
+    if (this.replicasOf(incident.key).some(isFit)) return;
+    for (const [node, probation] of this.probations)
+      if (probation.incident === incident) this.endProbation(node);
   }
 
   private beginProbation(node: Address, incident: Incident): Probation {
@@ -158,9 +189,11 @@ export class CoordinatorChoice {
     host.send(node, message);
   }
 
-  private isOverdue({ probe, sentAt }: Probation, leastTicks = 0): boolean {
-    const ticks = this.context.host.monotonicNow() - sentAt;
-    return probe !== undefined && ticks > Math.max(leastTicks, this.probeTicksMax);
+  /** A probe has fewer steps than a command, and a node that barely passes would soon be slow again. */
+  private isOverdue({ incident, probe, sentAt }: Probation, leastTicks = 0): boolean {
+    if (probe === undefined) return false;
+    const limit = Math.max(slowTicksFor(this.expectedTicks) / 2, 2 * (incident.fastestTicks ?? 0));
+    return this.context.host.monotonicNow() - sentAt > Math.max(leastTicks, limit);
   }
 
   /** Release 0.3 cannot decode a probe. */
@@ -174,8 +207,9 @@ export class CoordinatorChoice {
     return replicas.map(({ address }) => address);
   }
 
-  /** A probe has fewer steps than a command, and a node that barely passes would soon be slow again. */
-  private get probeTicksMax(): number {
-    return this.usual.limitTicks / 2;
+  /** Neither distance nor a kind of disk that this node has too makes a peer slow. */
+  private get expectedTicks(): number {
+    const { context } = this;
+    return ROUND_TRIPS_PER_COMMAND * context.roundTripTicks() + context.roundTime.diskTicks;
   }
 }

@@ -10,6 +10,7 @@ export class RoundTime {
   private previous = 0;
   private period = 0;
   private lastWriteTicks = 0;
+  private lastRoundTicks = 0;
   /** The writes in progress, oldest first. */
   private readonly writes = new Set<{ readonly startedAt: number }>();
 
@@ -34,6 +35,15 @@ export class RoundTime {
     return WRITES_PER_ROUND * Math.max(this.lastWriteTicks, this.waitedTicks);
   }
 
+  /**
+   * How long to wait for another coordinator's round. The longest recent round may have been slow
+   * because of a fault that has ended, and a sick coordinator's round may never end.
+   */
+  turnTicks(roundTripTicks: number): number {
+    const latest = Math.max(this.lastRoundTicks, 2 * roundTripTicks + this.diskTicks);
+    return Math.min(this.boundedTicks, 2 * latest);
+  }
+
   /** Whether a round would take longer than any command may wait. */
   get isStalled(): boolean {
     return this.ticks > this.timeoutTicks;
@@ -52,6 +62,12 @@ export class RoundTime {
       this.lastWriteTicks = this.host.monotonicNow() - write.startedAt;
       this.observe(WRITES_PER_ROUND * this.lastWriteTicks);
     };
+  }
+
+  /** Records a round that this node has coordinated. */
+  observeRound(ticks: number): void {
+    this.lastRoundTicks = ticks;
+    this.observe(ticks);
   }
 
   observe(ticks: number): void {

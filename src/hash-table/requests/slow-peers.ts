@@ -31,11 +31,11 @@ export class SlowPeers<Peer> {
   }
 
   /**
-   * Whether a request was sent before the peer was last blamed. All the requests that were waiting for
+   * Whether a request was sent before an avoided peer was blamed. All the requests that were waiting for
    * it then count as one.
    */
   isExplained(peer: Peer, sentAt: number): boolean {
-    return sentAt < (this.records.get(peer)?.since ?? sentAt);
+    return this.isAvoided(peer) && sentAt < this.records.get(peer)!.since;
   }
 
   /**

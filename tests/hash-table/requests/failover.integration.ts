@@ -63,6 +63,18 @@ test.each(trialSeeds(96))('a sick node costs each other node one slow request: s
   expect([...slow].filter(([, count]) => count > sick.length)).toEqual([]);
 });
 
+test('keys without a quorum do not make a node return to a sick coordinator', () => {
+  const sim = start({ nodes: 5 });
+  sim.inject({ link: { from: ['n1', 'n2'], latency: '400ms' } });
+  sim.runFor('10s');
+  const hasQuorum = (key: string) =>
+    !['n1', 'n2'].every((node) => sim.replicasOf(key).map(String).includes(node));
+  const slow = namesOf(80).filter(
+    (key) => increment(sim, 'n5', key) > SLOW_TICKS && hasQuorum(key),
+  );
+  expect(slow.length).toBeLessThanOrEqual(2);
+});
+
 describe('with one key', () => {
   const others = (node: string) => namesOf(5).filter((each) => each !== node);
   /** Returns the nodes that ran rounds while all nodes incremented the key for a second. */
@@ -98,6 +110,18 @@ describe('with one key', () => {
     sim.runFor('1ms');
     const times = Array.from({ length: 100 }, () => increment(sim, outsider, 'k'));
     expect(times.filter((ticks) => ticks > SLOW_TICKS)).toHaveLength(1);
+  });
+
+  test('it is avoided if it stays slow when the others have recovered', () => {
+    const sim = start({ nodes: 5 });
+    const [primary] = coordinatorsDuringLoad(sim, namesOf(5)) as [string];
+    const node = others(primary)[0]!;
+    sim.inject({ link: { from: primary, latency: '200ms' } });
+    sim.inject({ link: { from: others(primary), latency: '200ms', for: '30s' } });
+    for (const until = sim.now + 30_000; sim.now < until;) increment(sim, node, 'k');
+    sim.runFor('10s');
+    const times = Array.from({ length: 20 }, () => increment(sim, node, 'k'));
+    expect(times.filter((ticks) => ticks > SLOW_TICKS).length).toBeLessThanOrEqual(2);
   });
 
   test('it keeps its place if all disks become slow', () => {

@@ -269,7 +269,7 @@ export class KeyQueue {
   private beginRoundInTurn(): void {
     const { context, key } = this;
     const other = context.store.promises!.openOf(key);
-    const ticks = context.roundTime.boundedTicks;
+    const ticks = other === undefined ? 0 : context.roundTime.turnTicks(context.roundTripTicks());
     // An older promise belongs to a round that has stalled, although its prepare may still be resent.
     const endsAt = context.store.promises!.raisedAt(key) + ticks;
     const poll = () => {
