@@ -2,11 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ServerReactor } from '../../../src/application/production/server-reactor';
 import type { Cause } from '../../../src/explain/cause/cause-finder';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 
 const a = tempDirectoryPerTest();
+afterEach(() => jest.restoreAllMocks());
 
 async function explain(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await runCli(a.here, 'explain', ...args);
@@ -234,6 +236,9 @@ expect: [{ noFalseRemovals: { underFaults: true } }]`,
 });
 
 test('each change of a key names its operation, and a write that ran twice stands out', async () => {
+  // A correct server applies no write twice, so this one accepts the network's duplicates.
+  const server = ServerReactor.prototype as unknown as { isDuplicate(): boolean };
+  jest.spyOn(server, 'isDuplicate').mockReturnValue(false);
   a.here.write(
     'x.yaml',
     `seed: 500035
