@@ -264,6 +264,7 @@ export type {
   ProposedEvent,
   RecordedChange,
   RoundEndedEvent,
+  ReceiptEvictedEvent,
   ReplyForgottenEvent,
   ClockSkewedEvent,
   ClockRecoveredEvent,

@@ -350,6 +350,14 @@ export interface ReplyForgottenEvent extends NodeEvent {
   readonly request: number;
 }
 
+/** For lack of memory, a replica forgot a recent write, so a retry may end as unknown. */
+export interface ReceiptEvictedEvent extends NodeEvent {
+  readonly kind: 'receiptEvicted';
+  readonly key: string;
+  /** How long the replica had remembered the write, in ticks. */
+  readonly ticks: number;
+}
+
 /**
  * With vector clocks, one replica has stored a write, and its coordinator starts to replicate the
  * resulting record.
@@ -783,6 +791,7 @@ export type SimulationEvent =
   | CopiedEvent
   | HandedOffEvent
   | ReplyForgottenEvent
+  | ReceiptEvictedEvent
   | PreparedEvent
   | PromisedEvent
   | ProposedEvent

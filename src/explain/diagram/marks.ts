@@ -39,6 +39,7 @@ const EVENT_NAMES: Readonly<Partial<Record<EventKind, string>>> = {
   prefetching: 'prefetch',
   memoryFull: 'OOM',
   replyForgotten: 'evicted',
+  receiptEvicted: 'evicted',
   repairing: 'repair',
   purged: 'purged',
   synced: 'compared',

@@ -217,6 +217,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
       return 'reached its memory limit';
     case 'replyForgotten':
       return `evicted its cached reply to request ${event.request} from client ${event.client}`;
+    case 'receiptEvicted':
+      return `evicted the receipt of a write of ${quoteValue(event.key)} for lack of memory`;
     case 'prepared':
       return `started to replicate a write of ${quoteValue(event.key)} that one replica had stored`;
     case 'promised':

@@ -136,6 +136,8 @@ export type StoreEvent =
   | { readonly kind: 'handedOff'; readonly key: string }
   /** A reply was evicted from the reply cache, so a duplicate request would be executed again. */
   | ({ readonly kind: 'replyForgotten' } & RequestId)
+  /** For lack of memory, a replica forgot a write of a key, which it had remembered for `ticks`. */
+  | { readonly kind: 'receiptEvicted'; readonly key: string; readonly ticks: number }
   | ({ readonly kind: 'prepared'; readonly key: string } & RequestId)
   /** The node stored a hint for a replica that missed a write. */
   | (HintFields & { readonly kind: 'hinted'; readonly version: Version })
@@ -227,6 +229,7 @@ export const storeEvents = Catalog.of<StoreEvent>({
   copied: { number: 67, fields: { key: keyField, from: address, version: versionField } },
   handedOff: { number: 68, fields: { key: keyField } },
   replyForgotten: { number: 69, fields: { client: clientField, request: counter } },
+  receiptEvicted: { number: 121, fields: { key: keyField, ticks: counter } },
   prepared: { number: 120, fields: { client: clientField, request: counter, key: keyField } },
   hinted: { number: 70, fields: { ...hintFields, version: versionField } },
   hintDelivered: { number: 71, fields: hintFields },

@@ -8,6 +8,7 @@ import { eventsOf } from '../definition';
 import { edited, logOf, verdictsOf } from '../logs';
 import { wildScenario } from '../wild-scenarios';
 import { healthyQuorumServes } from './healthy-quorum';
+import { healthyQuorumStaysFast } from './latency';
 import { productionScenario } from './sources';
 
 const ISOLATE_N3 = { at: '2500ms', partition: { groups: [['n1', 'n2'], ['n3']] } };
@@ -163,4 +164,63 @@ test.each([
   expect(verdictsOf({ ...log, events }, [{ check: 'tokensNeverFall' }])).toMatchObject([
     { verdict },
   ]);
+});
+
+describe('slow requests on n2, which starts at 3 s, while its link to n1 is slow', () => {
+  const slow = (at: string, more = {}) => ({
+    at,
+    link: { from: 'n1', to: ['n2', 'n3'], latency: '400ms', ...more },
+  });
+
+  test.each([
+    ['are excused if it has been slow since', true, 3, [slow('2s')]],
+    ['are excused after two faults in a row', true, 3, [slow('2s', { for: '2s' }), slow('4s')]],
+    ['fail if it was fast at first', false, 3, [slow('4s')]],
+    ['fail if it was fast for a while', false, 3, [slow('2s', { for: '1s' }), slow('4s')]],
+    ['fail if the zone has another node', false, { a: ['n1', 'n3'], b: ['n2'] }, [slow('2s')]],
+  ])('%s', (_, isExcused, zones, faults) => {
+    const burst = { clients: ['c2'], keys: ['a', 'b', 'c'], operations: ['read'], over: '6s' };
+    const log = logOf({
+      duration: '18s',
+      cluster: { nodes: 3, zones, preset: 'production' },
+      network: { latency: '1ms' },
+      workload: { clients: 2, from: '1s', to: '1s', thinkTime: '1s', mix: { read: '100%' } },
+      faults: [
+        { at: '2500ms', crash: { nodes: 'n2', restartAfter: '500ms' } },
+        ...faults,
+        { at: '11s', burst },
+      ],
+      expect: ['healthyQuorumStaysFast'],
+    });
+    const events = log.events.map((event) =>
+      event.kind === 'sent' && event.time >= 11_000 && event.data?.kind === 'operation'
+        ? edited(event, { time: event.time - 500 })
+        : event,
+    );
+    const late = { ...log, events };
+    expect(verdictsOf(late, log.scenario.expect)[0]!.verdict).toBe(isExcused ? 'pass' : 'fail');
+    expect(healthyQuorumStaysFast(late) === 'fail').toBe(!isExcused);
+  });
+});
+
+test.each([
+  ['pass', 'two replicas evict receipts of its time', [1, 2], 'k', 0],
+  ['fail', 'only one does', [1], 'k', 0],
+  ['fail', 'the receipts are older', [1, 2], 'k', 500],
+  ['fail', 'they are of another key', [1, 2], 'other', 0],
+])('a write that ends as stale gives %s if %s', (verdict, _, nodes, key, ticks) => {
+  const log = logOf(`duration: 4s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
+faults: [{ at: 3s, burst: { clients: [c1], keys: [k], operations: [put], count: 1 } }]`);
+  const end = eventsOf(log, 'sent').findLast(({ data }) => data?.kind === 'answer')!;
+  const { id, time } = end;
+  const evictions = nodes.map((node) =>
+    createView({ id, time, node, kind: 'receiptEvicted', data: { key, ticks } }),
+  );
+  const error = edited(end, { data: { ...end.data, outcome: 'unknown', reason: 'stale' } });
+  const events = log.events.flatMap((event) => (event === end ? [...evictions, error] : event));
+  const wrong = { ...log, events };
+  expect(verdictsOf(wrong, [{ check: 'healthyQuorumServes' }])).toMatchObject([{ verdict }]);
+  expect(healthyQuorumServes(wrong)).toBe(verdict);
 });

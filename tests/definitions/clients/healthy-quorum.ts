@@ -104,6 +104,23 @@ export function mustSucceed(
   );
 }
 
+/** Whether evictions left no quorum of healthy replicas with all of a key's receipts since `from`. */
+function lacksReceipts(
+  log: Log,
+  key: string,
+  from: number,
+  to: number,
+  unhealthy: readonly number[],
+): boolean {
+  const evictors = eventsOf(log, 'receiptEvicted')
+    .filter(({ time, data }) => data.key === key && from <= time - data.ticks && time <= to)
+    .map(({ node }) => node);
+  const remembers = (node: number) => !unhealthy.includes(node) && !evictors.includes(node);
+  return (
+    evictors.length > 0 && !isQuorum(log, replicasOf(log, stateAt(log, to).ring, key), remembers)
+  );
+}
+
 export function healthyQuorumServes(log: Log): Answer {
   const {
     maxMemoryBytes,
@@ -151,6 +168,8 @@ export function healthyQuorumServes(log: Log): Answer {
       if (isUncertain && to - firstAttempt + skew >= graceTicks / 2) return 'excused';
       if (isUncertain && wereClocksSetBack(log, key!, from, to)) return 'excused';
       const byTick = unhealthyDuring(log, isUncertain ? firstAttempt : from, to, isContended, key);
+      if (isUncertain && lacksReceipts(log, key!, firstAttempt, to, byTick.flat()))
+        return 'excused';
       const distinct = new Map(byTick.map((hosts) => [hosts.join(), hosts]));
       const cases = isUncertain ? [byTick.flat()] : [...distinct.values()];
       return cases.every((unhealthy) => mustSucceed(log, request, to, unhealthy))

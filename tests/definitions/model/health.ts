@@ -31,7 +31,7 @@ function smallerOf(a: readonly number[], b: readonly number[]): number[] {
   return [...(size(a) <= size(b) ? a : []), ...(size(b) <= size(a) ? b : [])];
 }
 
-function longest(delay: Log['scenario']['network']['delay']): number {
+export function longest(delay: Log['scenario']['network']['delay']): number {
   if (delay.distribution === 'constant') return delay.ticks;
   return delay.distribution === 'uniform' ? delay.maxTicks : Infinity;
 }

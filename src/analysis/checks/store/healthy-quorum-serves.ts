@@ -43,6 +43,8 @@ export interface FailedRequest extends EndedRequest {
   readonly loneAcceptor?: Address | undefined;
   /** When a replica last stored the key, up to the end of the request. */
   readonly storedAt?: number | undefined;
+  /** The replicas that evicted a receipt which the key got after the first attempt began. */
+  readonly evictors?: readonly Address[];
 }
 
 export class HealthyQuorumServes implements EventSink {
@@ -50,6 +52,8 @@ export class HealthyQuorumServes implements EventSink {
   private readonly requests: RequestTracker;
   private readonly loneRounds = new LoneRounds();
   private readonly storedAt = new Map<string | undefined, number>();
+  /** By key and replica, when the newest receipt that was evicted had been stored. */
+  private readonly evicted = new Map<string | undefined, Map<Address, number>>();
   private errors = 0;
   private stalledRounds = 0;
   /** The errors that no verdict has excused. Later events never withdraw an excuse. */
@@ -69,7 +73,7 @@ export class HealthyQuorumServes implements EventSink {
     this.store = scenario.cluster.store!;
     this.requests = new RequestTracker(scenario, this.onEnded.bind(this));
     const own = ['served', 'copied', 'roundEnded', 'scanned', 'startup', 'crashed'] as const;
-    this.kinds = [...this.requests.kinds, ...own];
+    this.kinds = [...this.requests.kinds, ...own, 'receiptEvicted' as const];
   }
 
   on(event: ViewFor<HealthyQuorumServes>): void {
@@ -77,7 +81,10 @@ export class HealthyQuorumServes implements EventSink {
     if (kind === 'served') {
       if (data.operation !== 'read' && data.outcome === 'ok') this.storedAt.set(data.key, time);
     } else if (kind === 'copied') this.storedAt.set(data.key, time);
-    else if (kind === 'roundEnded') this.onRoundEnded(event);
+    else if (kind === 'receiptEvicted') {
+      const byNode = this.evicted.get(data.key) ?? new Map<Address, number>();
+      this.evicted.set(data.key, byNode.set(node, time - data.ticks));
+    } else if (kind === 'roundEnded') this.onRoundEnded(event);
     else if (kind === 'crashed') {
       if (event.cause !== 0) this.exits.push({ node, time });
     } else if (kind === 'scanned') this.onScanned(event);
@@ -163,7 +170,8 @@ export class HealthyQuorumServes implements EventSink {
     const attempts = { from: Math.min(request.askedAt, period.from), until };
     const tests = health.healthDuring(all, attempts, contention, key);
     const staysHealthy = (host: Address) => tests.every((isHealthy) => isHealthy(host));
-    if (key !== undefined && !health.keepsQuorum(key, attempts, staysHealthy)) return false;
+    const remembers = (host: Address) => staysHealthy(host) && !request.evictors?.includes(host);
+    if (key !== undefined && !health.keepsQuorum(key, attempts, remembers)) return false;
     return serves(staysHealthy) && staysHealthy(request.loneAcceptor ?? client);
   }
 
@@ -182,7 +190,10 @@ export class HealthyQuorumServes implements EventSink {
       this.errors++;
       const loneAcceptor = this.loneRounds.senderOf(request);
       const storedAt = key === undefined ? Infinity : this.storedAt.get(key);
-      this.suspects.push({ ...request, error, loneAcceptor, storedAt });
+      const evictors = [...(this.evicted.get(key) ?? [])].flatMap(([node, at]) =>
+        at >= request.askedAt ? node : [],
+      );
+      this.suspects.push({ ...request, error, loneAcceptor, storedAt, evictors });
     }
   }
 

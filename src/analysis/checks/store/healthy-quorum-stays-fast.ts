@@ -6,7 +6,7 @@
 import type { RunRecord } from '../../../history/run';
 import { type Problem, type RawVerdict, reportProblem } from '../../../history/verdict';
 import { type Address, allNodes, nodeName } from '../../../host/base/address';
-import type { EventSink, ViewFor } from '../../../host/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { formatTime } from '../../../common/time-format';
 import { LAG_TICKS_MIN } from '../../../node/cluster/saturation-monitor';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -17,6 +17,7 @@ import {
   ROUND_TRIPS_PER_TIMEOUT,
 } from '../../state/cluster-health';
 import { faultTimeline } from '../../state/fault-timeline';
+import { apparentDistanceTicks } from '../../state/zone-distance';
 import { type EndedRequest, RequestTracker } from '../../trackers/request-tracker';
 import { Violations } from '../violations';
 
@@ -34,10 +35,11 @@ interface Spending {
 }
 
 export class HealthyQuorumStaysFast implements EventSink {
-  readonly kinds: RequestTracker['kinds'];
+  readonly kinds;
   private readonly requests: RequestTracker;
   /** The requests that were slow for a cluster without faults, in the order of their ends. */
   private readonly suspects: EndedRequest[] = [];
+  private readonly starts: Pick<EventView, 'node' | 'time'>[] = [];
   private fast = 0;
   private readonly timeoutTicks: number;
 
@@ -47,11 +49,12 @@ export class HealthyQuorumStaysFast implements EventSink {
   ) {
     this.timeoutTicks = scenario.cluster.store!.operationTimeoutTicks;
     this.requests = new RequestTracker(scenario, this.onEnded.bind(this));
-    this.kinds = this.requests.kinds;
+    this.kinds = [...this.requests.kinds, 'started' as const];
   }
 
   on(event: ViewFor<HealthyQuorumStaysFast>): void {
-    this.requests.on(event);
+    if (event.kind === 'started') this.starts.push({ node: event.node, time: event.time });
+    else this.requests.on(event);
   }
 
   verdict(run: RunRecord): RawVerdict {
@@ -72,11 +75,14 @@ export class HealthyQuorumStaysFast implements EventSink {
     violations.examined = this.fast;
     for (const request of suspects) {
       const { node, from, until } = request;
-      const limit = this.limitOf(health.roundTripDuring(outages, request));
+      const roundTripTicks = health.roundTripDuring(outages, request);
+      const limit = this.limitOf(roundTripTicks);
       const since = health.lastChange(outages, until);
       if (until - from <= limit) violations.examined++;
       else if (from < since + this.timeoutTicks) violations.excuse('soon after a change');
       else if (isAtLimit(request)) violations.excuse('at a limit');
+      else if (until - from <= this.limitOf(roundTripTicks + this.distanceOf(run, request)))
+        violations.excuse('with a zone that seemed distant');
       else {
         const unhealthy = this.unhealthyNodes(outages, request);
         if (unhealthy === undefined) {
@@ -112,6 +118,12 @@ export class HealthyQuorumStaysFast implements EventSink {
     const queueTicks = this.scenario.cluster.cpu === undefined ? 0 : 2 * LAG_TICKS_MIN;
     const ticks = ROUND_TRIPS_PER_TIMEOUT.contended * (roundTripTicks + queueTicks);
     return Math.max(SLOW_TICKS_MIN, Math.ceil(ticks));
+  }
+
+  /** A node takes the lowest round trip to a zone since its own start as the zone's distance. */
+  private distanceOf(run: RunRecord, { node, from }: EndedRequest): number {
+    const start = this.starts.findLast((each) => each.node === node && each.time <= from);
+    return apparentDistanceTicks(run, node!, { from: start?.time ?? 0, until: from });
   }
 
   /** Returns undefined if the cluster did not have to serve the request. */

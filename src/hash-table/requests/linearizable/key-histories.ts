@@ -7,6 +7,7 @@
 import type { ChangeResult } from '../../data/change';
 import { covers, isSameVersion, laterVersion, NO_VERSION, versionAt } from '../../data/record';
 import type { Version } from '../../../host/stored-record';
+import { recordEvent } from '../../../host/base/events';
 import { knob } from '../../../host/knob';
 import { RequestMap } from '../../messages/request-map';
 import { ExpiringTable } from '../../replica/expiring-table';
@@ -244,12 +245,14 @@ export class KeyHistories implements RetryTable, WriteObserver {
   }
 
   shrink(): void {
-    for (
-      let i = 0;
-      i < EVICTION_BATCH.on(this.context.host) && this.oldest !== undefined;
-      i++, this.evictions++
-    )
+    const { host } = this.context;
+    for (let i = 0; i < EVICTION_BATCH.on(host) && this.oldest !== undefined; i++) {
+      const { history, expiresAt } = this.oldest;
+      const ticks = Math.round(host.monotonicNow() + this.windowTicks - expiresAt);
+      recordEvent(host, { kind: 'receiptEvicted', key: history.key, ticks });
+      this.evictions++;
       this.forgetOldest();
+    }
   }
 
   /** Whether the replica is still receiving the key, so that others acknowledged what it has missed. */
