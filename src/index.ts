@@ -266,6 +266,7 @@ export type {
   RoundEndedEvent,
   ReceiptEvictedEvent,
   ReplyForgottenEvent,
+  RequestIdsEvictedEvent,
   ClockSkewedEvent,
   ClockRecoveredEvent,
   MemoryFullEvent,

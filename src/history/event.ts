@@ -350,6 +350,11 @@ export interface ReplyForgottenEvent extends NodeEvent {
   readonly request: number;
 }
 
+/** For lack of memory, a replica forgot request IDs early, so a gRPC retry may be applied again. */
+export interface RequestIdsEvictedEvent extends NodeEvent {
+  readonly kind: 'requestIdsEvicted';
+}
+
 /** For lack of memory, a replica forgot a recent write, so a retry may end as unknown. */
 export interface ReceiptEvictedEvent extends NodeEvent {
   readonly kind: 'receiptEvicted';
@@ -791,6 +796,7 @@ export type SimulationEvent =
   | CopiedEvent
   | HandedOffEvent
   | ReplyForgottenEvent
+  | RequestIdsEvictedEvent
   | ReceiptEvictedEvent
   | PreparedEvent
   | PromisedEvent

@@ -1,8 +1,8 @@
 /**
  * Applies the conditions under which a gRPC retry takes effect at most once. After a restart, a ring
- * change or 60 seconds, the replicas may have forgotten the request. Each retry then counts as a
- * separate write, and all attempts without a response so far have an unknown outcome. The same
- * holds for the write of any client that is in transit across a large clock correction.
+ * change, an eviction or 60 seconds, the replicas may have forgotten the request. Each retry then
+ * counts as a separate write, and all attempts without a response so far have an unknown outcome. The
+ * same holds for the write of any client that is in transit across a large clock correction.
  */
 
 import { requestKey, type RequestKey } from '../../history/request-key';
@@ -24,7 +24,7 @@ interface Write {
 }
 
 const REMEMBERED_TICKS = 60_000;
-const FORGETTING: EventName[] = ['crashed', 'stopped', 'ringChanged'];
+const FORGETTING: EventName[] = ['crashed', 'stopped', 'ringChanged', 'requestIdsEvicted'];
 const UNKNOWN = { kind: 'answered', outcome: 'unknown', reason: '' };
 
 export const FORGOTTEN_RETRY = 'for a retry that may be applied again';

@@ -40,6 +40,7 @@ const EVENT_NAMES: Readonly<Partial<Record<EventKind, string>>> = {
   memoryFull: 'OOM',
   replyForgotten: 'evicted',
   receiptEvicted: 'evicted',
+  requestIdsEvicted: 'evicted',
   repairing: 'repair',
   purged: 'purged',
   synced: 'compared',

@@ -217,6 +217,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
       return 'reached its memory limit';
     case 'replyForgotten':
       return `evicted its cached reply to request ${event.request} from client ${event.client}`;
+    case 'requestIdsEvicted':
+      return 'evicted its oldest request IDs for lack of memory';
     case 'receiptEvicted':
       return `evicted the receipt of a write of ${quoteValue(event.key)} for lack of memory`;
     case 'prepared':

@@ -138,6 +138,8 @@ export type StoreEvent =
   | ({ readonly kind: 'replyForgotten' } & RequestId)
   /** For lack of memory, a replica forgot a write of a key, which it had remembered for `ticks`. */
   | { readonly kind: 'receiptEvicted'; readonly key: string; readonly ticks: number }
+  /** For lack of memory, a replica forgot its oldest request IDs. */
+  | { readonly kind: 'requestIdsEvicted' }
   | ({ readonly kind: 'prepared'; readonly key: string } & RequestId)
   /** The node stored a hint for a replica that missed a write. */
   | (HintFields & { readonly kind: 'hinted'; readonly version: Version })
@@ -230,6 +232,7 @@ export const storeEvents = Catalog.of<StoreEvent>({
   handedOff: { number: 68, fields: { key: keyField } },
   replyForgotten: { number: 69, fields: { client: clientField, request: counter } },
   receiptEvicted: { number: 121, fields: { key: keyField, ticks: counter } },
+  requestIdsEvicted: { number: 122, fields: {} },
   prepared: { number: 120, fields: { client: clientField, request: counter, key: keyField } },
   hinted: { number: 70, fields: { ...hintFields, version: versionField } },
   hintDelivered: { number: 71, fields: hintFields },

@@ -1,10 +1,11 @@
 /** An in-memory table whose entries expire a fixed time after they were last set. */
 
+import { recordEvent } from '../../host/base/events';
 import type { Host } from '../../host/host';
 import type { RetryMemory, RetryTable } from './retry-memory';
 
 /** How long a replica remembers a client's request ID after it last saw the ID. */
-export const REQUEST_WINDOW_TICKS = 60_000;
+const REQUEST_WINDOW_TICKS = 60_000;
 /** The estimated memory use of an entry, excluding its contents. */
 const ENTRY_BYTES = 600;
 /**
@@ -20,6 +21,13 @@ interface Entry<T> {
   readonly expiresAt: number;
 }
 
+/** Creates a table of what a replica remembers about each request ID. */
+export function requestIdTable<T>(host: Host, memory: RetryMemory): ExpiringTable<T> {
+  return new ExpiringTable(host, memory, REQUEST_WINDOW_TICKS, () => {
+    recordEvent(host, { kind: 'requestIdsEvicted' });
+  });
+}
+
 export class ExpiringTable<T> implements RetryTable {
   bytes = 0;
   /** The number of entries that were evicted for lack of memory before they expired. */
@@ -31,6 +39,7 @@ export class ExpiringTable<T> implements RetryTable {
     private readonly host: Pick<Host, 'monotonicNow'>,
     private readonly memory: RetryMemory,
     private readonly lifetimeTicks: number,
+    private readonly onEviction?: () => void,
   ) {
     memory.add(this);
   }
@@ -59,6 +68,7 @@ export class ExpiringTable<T> implements RetryTable {
   shrink(): void {
     const target = this.bytes * LOW_WATERMARK;
     this.evictions += this.removeWhile(() => this.bytes > target);
+    this.onEviction?.();
   }
 
   /** Removes the entries that have expired, except for the newest `kept` entries. */

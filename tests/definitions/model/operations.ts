@@ -71,14 +71,14 @@ export const readsOf = memoized((log: Log): Read[] =>
   }),
 );
 
-/** A gRPC retry after a restart or a ring change is a further write, with an unknown outcome. */
+/** A gRPC retry after a restart, a ring change or an eviction is a further write of unknown outcome. */
 export const writesOf = memoized((log: Log): Operation[] =>
   operationsOf(log)
     .filter(({ operation }) => operation !== 'read')
     .flatMap((write) => {
       const mayRepeat =
         eventsOf(log, 'retried').some(({ data }) => isSameRequest(data, write)) &&
-        eventsOf(log, 'started', 'ringChanged').some(
+        eventsOf(log, 'started', 'ringChanged', 'requestIdsEvicted').some(
           ({ id }) => id > write.start.id && id < (write.end?.id ?? Infinity),
         );
       return mayRepeat ? [write, { ...write, outcome: 'unknown' }] : [write];

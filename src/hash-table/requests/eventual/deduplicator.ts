@@ -18,7 +18,7 @@ import {
   Proposer,
   type Vote,
 } from '../../ring/consensus/paxos';
-import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
+import { type ExpiringTable, requestIdTable } from '../../replica/expiring-table';
 import type { RequestContext } from '../request-context';
 import type { DedupeMessage, WritePlan } from './dedupe-messages';
 
@@ -56,7 +56,7 @@ export class Deduplicator {
 
   constructor(private readonly context: RequestContext) {
     this.host = context.host;
-    this.votes = new ExpiringTable(context.host, context.replica.retryMemory, REQUEST_WINDOW_TICKS);
+    this.votes = requestIdTable(context.host, context.replica.retryMemory);
   }
 
   /**

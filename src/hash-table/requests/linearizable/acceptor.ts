@@ -17,7 +17,7 @@ import {
 import type { Version } from '../../../host/stored-record';
 import { recordBytes } from '../../data/record-size';
 import type { AtomicContext } from './context';
-import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
+import { type ExpiringTable, requestIdTable } from '../../replica/expiring-table';
 import type { Accept, AtomicMessage, KnownRequest } from './messages';
 import type { Prepare, Receipt } from './messages';
 import type { Promises } from '../../replica/promises';
@@ -37,7 +37,7 @@ export class Acceptor {
     this.promises.onAdded = () => {
       context.scheduleSweep();
     };
-    this.requests = new ExpiringTable(host, replica.retryMemory, REQUEST_WINDOW_TICKS);
+    this.requests = requestIdTable(host, replica.retryMemory);
     this.histories = new KeyHistories(context);
     store.observer = this.histories;
   }
