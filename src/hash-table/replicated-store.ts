@@ -153,7 +153,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   keyCommand: ({ linearizable }, from, command) =>
     linearizable?.coordinator.onCommand(from, command),
   keyCancel: ({ linearizable }, _, cancel) => linearizable?.coordinator.onCancel(cancel),
-  keyBusy: ({ forwarder }, from) => forwarder.onBusy(from),
+  keyBusy: ({ forwarder }, from, { key }) => forwarder.onBusy(from, key),
   keyResponse: ({ linearizable }, from, response) => linearizable?.onResponse(from, response),
   keyPrepare: ({ linearizable }, from, prepare) =>
     linearizable?.coordinator.acceptor.onPrepare(from, prepare),
@@ -187,9 +187,9 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   offer: ({ repairs }, from, { entries }) => repairs.onOffer(from, entries),
   want: ({ repairs }, from, { keys, generation }) => repairs.onWant(from, keys, generation),
   copy: ({ store }, from, copy) => store.onCopy(from, copy),
-  held: ({ repairs, eventual }, from, { entries, mayHavePromised }) => {
+  held: ({ repairs, eventual }, from, { entries, mayHavePromised, mayDrop }) => {
     repairs.exchange.senderTo(from).onHeld(entries);
-    repairs.stabilizer.onHeld(from, entries);
+    repairs.stabilizer.onHeld(from, entries, mayDrop);
     eventual.coordinator.repairs.onHeld(from, entries, mayHavePromised);
     repairs.hints?.onHeld(from, entries);
     repairs.tombstones.onHeld(from, entries);

@@ -21,8 +21,14 @@ const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
 
 test('the peer protocol and the table have the tested versions', () => {
-  expect(PROTOCOL).toBe(3);
-  expect(REVISIONS).toEqual({ procedures: 1, sizeLimits: 2, purgeGuard: 2, purgeScope: 3 });
+  expect(PROTOCOL).toBe(4);
+  expect(REVISIONS).toEqual({
+    procedures: 1,
+    sizeLimits: 2,
+    purgeGuard: 2,
+    purgeScope: 3,
+    busyKey: 4,
+  });
   expect(TABLE_FORMAT_VERSION).toBe(1_001);
 });
 

@@ -327,6 +327,8 @@ export type StabilizationMessage =
       readonly entries: readonly KeyVersion[];
       /** Set if the sender takes part in consensus, so that a read cannot count on these versions. */
       readonly mayHavePromised?: boolean | undefined;
+      /** Set if the recipient is no replica of these keys in the sender's ring, unless keys are streamed. */
+      readonly mayDrop?: boolean | undefined;
     };
 
 /** The ring epoch and the pass of phase 1 (0 or 1) for which an acknowledgment is valid. */
@@ -605,7 +607,10 @@ export const storeMessages = Catalog.of<StoreMessage>({
     isDivisible: true,
     fields: { key: keyField, record: recordField, generation: optional(counter) },
   },
-  held: { number: 22, fields: { entries: keyVersions, mayHavePromised: optional(flag) } },
+  held: {
+    number: 22,
+    fields: { entries: keyVersions, mayHavePromised: optional(flag), mayDrop: optional(flag) },
+  },
   tombstones: { number: 29, fields: { entries: keyVersions, scope: optional(purgeScope) } },
   tombstonesHeld: { number: 204, fields: { entries: keyVersions, scope: purgeScope } },
   purgeRequest: { number: 206, fields: { until: counter } },

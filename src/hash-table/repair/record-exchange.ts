@@ -69,6 +69,11 @@ export class RecordExchange {
     return this.backlog.isBehind || this.requests.size > FEW_REQUESTS.on(this.host);
   }
 
+  /** Whether there is room for enough requests to be worth a pass over the keys that were left out. */
+  get hasSpareRequests(): boolean {
+    return this.requests.size <= REQUESTED_MAX.on(this.host) / 2;
+  }
+
   senderTo(peer: Address): CopySender {
     let sender = this.senders.get(peer);
     if (sender === undefined) {
@@ -95,19 +100,21 @@ export class RecordExchange {
     }
   }
 
-  sendHeld(to: Address, entries: readonly KeyVersion[]): void {
-    const mayHavePromised = this.isAtomic() || undefined;
-    const headerBytes = LIST_HEADER_BYTES + (mayHavePromised ? 1 : 0);
+  sendHeld(to: Address, entries: readonly KeyVersion[], mayDrop?: true): void {
+    // An optional field can be left out only if the later ones are too.
+    const mayHavePromised = mayDrop ? this.isAtomic() : this.isAtomic() || undefined;
+    const flags = [mayHavePromised, mayDrop].filter((flag) => flag !== undefined);
+    const headerBytes = LIST_HEADER_BYTES + flags.length;
     for (const part of this.splitIntoMessages(entries, bytesOfEntry, headerBytes)) {
-      this.send(to, { kind: 'held', entries: part, mayHavePromised });
+      this.send(to, { kind: 'held', entries: part, mayHavePromised, mayDrop });
     }
   }
 
   /**
    * Requests the records of these keys from a peer, skipping those that already have a request in
-   * flight.
+   * flight. Returns false if the limit on requests may have left some keys out.
    */
-  sendWant(to: Address, keys: readonly string[]): void {
+  sendWant(to: Address, keys: readonly string[]): boolean {
     // When memory is full, request only keys that are already stored here. New keys would be
     // rejected, but a newer version of a stored key may be a tombstone that frees memory.
     const { isExhausted } = this.replica.memory;
@@ -121,6 +128,7 @@ export class RecordExchange {
     const headerBytes = LIST_HEADER_BYTES + (isGuarded ? counter.size(0) : 0);
     for (const part of this.splitIntoMessages(wanted, bytesOfKey, headerBytes))
       this.send(to, { kind: 'want', keys: part, generation });
+    return this.canRequest();
   }
 
   /**

@@ -157,8 +157,24 @@ export class Stabilizer {
       if (stored === undefined || !covers(stored.version, version)) wanted.push(key);
       else if (!this.isHandingOff(key)) held.push({ key, version: stored.version });
     }
-    exchange.sendHeld(from, held);
+    this.confirm(from, held);
     exchange.sendWant(from, wanted);
+  }
+
+  /**
+   * A peer may drop a key only once this node's ring agrees that the peer is no replica. Otherwise
+   * this node would not notice if the peer became a replica again, and would offer it nothing.
+   */
+  private confirm(peer: Address, entries: readonly KeyVersion[]): void {
+    const { exchange } = this.state;
+    const kept: KeyVersion[] = [];
+    const droppable: KeyVersion[] = [];
+    for (const entry of entries) {
+      const mayDrop = !this.rules.isStreamed && !this.isReplica(peer, entry.key);
+      (mayDrop ? droppable : kept).push(entry);
+    }
+    exchange.sendHeld(peer, kept);
+    exchange.sendHeld(peer, droppable, true);
   }
 
   /**
@@ -174,7 +190,7 @@ export class Stabilizer {
     const { replica, exchange } = this.state;
     const wasRequested = exchange.onCopy(key);
     const stored = replica.get(key);
-    if (stored !== undefined) exchange.sendHeld(from, [{ key, version: stored.version }]);
+    if (stored !== undefined) this.confirm(from, [{ key, version: stored.version }]);
     if (!this.isOwnedHere(key)) this.onWritten(key, []);
     else if (wasRequested && stored !== undefined) this.confirmWithOtherReplicas(key, from);
   }
@@ -198,7 +214,7 @@ export class Stabilizer {
     if (!this.isOwnedHere(key)) this.onWritten(key, []);
   }
 
-  onHeld(from: Address, entries: readonly KeyVersion[]): void {
+  onHeld(from: Address, entries: readonly KeyVersion[], mayDrop = false): void {
     const { replica, exchange, offers } = this.state;
     const wanted: string[] = [];
     for (const { key, version } of entries) {
@@ -207,7 +223,10 @@ export class Stabilizer {
       // If the peer has a newer version, request it, and keep the key pending until that record
       // arrives.
       if (!covers(stored.version, version) && this.isOwnedHere(key)) wanted.push(key);
-      else if (covers(version, stored.version)) this.onAcknowledged(key, from);
+      else if (covers(version, stored.version)) {
+        if (mayDrop || this.rules.isStreamed || !this.isHandingOff(key))
+          this.onAcknowledged(key, from);
+      }
     }
     exchange.sendWant(from, wanted);
     this.dropAcknowledged();
@@ -365,11 +384,15 @@ export class Stabilizer {
     return this.rules.syncsOnReturn ? before.address === owner.address : sameOwner(before, owner);
   }
 
-  /** Whether this node is a current or pending replica of the key. */
   private isOwnedHere(key: string, owners = this.owners(key)): boolean {
-    const isSelf = ({ address }: Owner) => address === this.host.self;
+    return this.isReplica(this.host.self, key, owners);
+  }
+
+  /** Whether a node is a current or pending replica of the key. */
+  private isReplica(node: Address, key: string, owners = this.owners(key)): boolean {
+    const isNode = ({ address }: Owner) => address === node;
     const { replicas } = this.options;
-    return owners.some(isSelf) || this.ring.pendingList(key, replicas).some(isSelf);
+    return owners.some(isNode) || this.ring.pendingList(key, replicas).some(isNode);
   }
 
   private owners(key: string): readonly Owner[] {

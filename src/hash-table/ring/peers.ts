@@ -21,9 +21,10 @@ export interface Peers {
   /**
    * Whether a peer is known to run a release without a capability. Without `purgeGuard` (0.5), it
    * accepts any copy of a purged key and cannot decode a `generation`. Without `purgeScope` (0.6),
-   * it cannot decode a `PurgeScope` or a `PurgeRequest`.
+   * it cannot decode a `PurgeScope` or a `PurgeRequest`. Without `busyKey` (0.13), it cannot decode
+   * the key of a `keyBusy`.
    */
-  lacks(peer: Address, capability: 'purgeGuard' | 'purgeScope'): boolean;
+  lacks(peer: Address, capability: 'purgeGuard' | 'purgeScope' | 'busyKey'): boolean;
 }
 
 /** The peers of a node that makes no handshakes: all are available and run this release. */

@@ -179,6 +179,14 @@ describe('a key that is no longer owned', () => {
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
 
+  test('is kept while a replica still takes this node for an owner', () => {
+    const stores = settled().start(6);
+    stores.notifyRing(6, 7, 9, 11).run(60);
+    // Nodes 1, 3 and 5 see neither the new node nor its failure, so they offer nothing.
+    stores.crash(6).remove(6).notifyRing().run(60);
+    expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
+  });
+
   test('is not dropped on an acknowledgment of an older version', () => {
     const stores = new Stores().start(1, 3, 5, 7).notifyRing();
     const [key] = KEYS;
@@ -186,7 +194,9 @@ describe('a key that is no longer owned', () => {
     stores.put(d!, key!, recordOf(2)).reload();
     for (const node of [a, b, c]) {
       const entries = [{ key: key!, version: recordOf(1).version }];
-      stores.world.reactor(d!).onMessage(node!, { kind: 'held', entries } as Message);
+      stores.world
+        .reactor(d!)
+        .onMessage(node!, { kind: 'held', entries, mayDrop: true } as Message);
     }
     stores.world.fate = () => 0;
     stores.run(10);

@@ -197,3 +197,36 @@ test('the client library avoids a node whose links to its peers are slow', () =>
   // Each client may try the node once more in this time.
   expect(times.filter((ticks) => ticks > SLOW_TICKS).length).toBeLessThanOrEqual(3);
 });
+
+test('a coordinator that is busy with other keys does not hide a lost response', () => {
+  const sim = start({ nodes: 4 });
+  const primaryOf = (key: string) => String(sim.replicasOf(key)[0]);
+  const isForeign = (key: string) => !sim.replicasOf(key).map(String).includes('n4');
+  const keys = namesOf(400).filter((key) => primaryOf(key) === 'n1' && isForeign(key));
+  sim.inject({ disk: { nodes: ['n1', 'n2', 'n3'], slowSync: '260ms' } });
+  sim.inject({
+    link: { from: 'n1', to: 'n4', loss: '100%', messages: ['keyResponse'], for: '1s' },
+  });
+  sim.runFor('1ms');
+  const from = sim.now;
+  const [lost, ...others] = keys as [string, ...string[]];
+  sim.node('n4').increment(lost);
+  for (const key of others.slice(0, 12)) sim.runFor('300ms').node('n4').increment(key);
+  const rounds = sim.events.filter((event) => event.kind === 'proposed' && event.key === lost);
+  expect(rounds.map(({ node, time }) => [node === 'n1', time - from < 3400])).toEqual([
+    [true, true],
+    [false, true],
+  ]);
+});
+
+test('a put takes a round while one of five replicas is down, so that a retry needs no witnesses', () => {
+  const sim = start({ nodes: 5, replication: { n: 5, r: 3, w: 3 } });
+  const roundsOfPut = (key: string) => {
+    expect(sim.result(sim.node('n1').put(key, 'v')).outcome).toBe('ok');
+    return sim.events.filter((event) => event.kind === 'proposed' && event.key === key).length;
+  };
+  expect(roundsOfPut('before')).toBe(0);
+  sim.inject({ crash: 'n5' });
+  sim.runFor('30s');
+  expect(roundsOfPut('after')).toBe(1);
+});

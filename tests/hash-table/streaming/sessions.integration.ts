@@ -43,6 +43,9 @@ class Node {
   /** Callbacks that wait for the writes in flight, or undefined if there are no such writes. */
   storing: (() => void)[] | undefined;
   readonly streams: StreamSessions;
+  /** Set if the node keeps its records on disk, which limits its requests. */
+  table: object | undefined;
+  private readonly exchange: RecordExchange;
   private readonly index = new KeyIndex(SPACE);
 
   constructor(self: number, maxMessageBytes: number) {
@@ -55,11 +58,13 @@ class Node {
       else this.storing.push(then);
     };
     const replica = { get, peek: get, afterWrites, memory: { isExhausted: false } };
+    Object.defineProperty(replica, 'table', { get: () => this.table });
     const exchange = new RecordExchange(
       host,
       { offerRetryTicks: RETRY },
       replica as unknown as Replica,
     );
+    this.exchange = exchange;
     const state = { replica: replica as unknown as Replica, index, exchange };
     this.streams = new StreamSessions(host, RETRY, state, {
       epoch: () => this.epoch,
@@ -73,6 +78,7 @@ class Node {
     for (const key of keys) {
       this.keys.add(key);
       this.index.add(key);
+      this.exchange.onCopy(key);
       this.streams.onCopyStored(key);
     }
   }
@@ -296,6 +302,16 @@ test('a listed key that the source has since dropped does not block completion',
   const [request] = requests();
   expect(request!.arcs).toEqual([{ first: 3, last: 3 }]);
   hear(...list(request!));
+  expect(ends).toEqual([true]);
+});
+
+test('keys beyond the limit on requests are requested as copies arrive, without a retry', () => {
+  const { node, ends, requests, list, hear } = streaming(SIX, ALL, 4_000);
+  node.table = {};
+  Object.assign(node.host, { knobs: { repairRequestedRecords: 2 } });
+  hear(...list(requests()[0]!));
+  expect(node.keys.size).toBe(2);
+  for (let i = 0; i < 4; i++) hear();
   expect(ends).toEqual([true]);
 });
 

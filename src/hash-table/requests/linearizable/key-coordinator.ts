@@ -12,7 +12,7 @@ import { RESERVE_SWEEPS } from '../forwarder';
 import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
-import { BUSY, KeyQueue, type QueueContext } from './key-queue';
+import { KeyQueue, type QueueContext } from './key-queue';
 import {
   type AcceptorReply,
   isProbe,
@@ -53,6 +53,7 @@ export class KeyCoordinator {
     this.fastPath = new FastPath(context, (version) => histories.isRecent(version));
     this.attempts = new Attempts(node.replica.retryMemory);
     this.settleWindow = new SettleWindow(
+      node.host,
       node.options.operationTimeoutTicks,
       (key) => this.acceptor.promises.openOf(key) !== undefined,
     );
@@ -189,8 +190,9 @@ export class KeyCoordinator {
     const { acceptor, queues } = this;
     this.isSweepScheduled = false;
     for (const queue of queues.values()) queue.sweep();
+    // A failover would only spread the backlog to other nodes.
     if (this.hasScriptBacklog)
-      for (const node of this.procedureSenders) this.context.host.send(node, BUSY);
+      for (const node of this.procedureSenders) this.context.host.send(node, { kind: 'keyBusy' });
     acceptor.sweep(this.settler());
     if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
   }
@@ -220,7 +222,7 @@ export class KeyCoordinator {
       if (rounds >= roundsMax) return false;
       // A round without a reachable quorum must not take the place of those that can succeed.
       const isCounted = this.reachesQuorum(key);
-      if (isCounted && !settleWindow.hasRoom) return false;
+      if (isCounted && !settleWindow.hasRoom(now)) return false;
       const size = replica.sizeAbove(key, SETTLE_BYTES_MAX.on(host) / SETTLES_PER_SWEEP.on(host));
       if (size !== undefined) {
         if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX.on(host)) return false;

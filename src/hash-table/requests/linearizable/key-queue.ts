@@ -27,7 +27,7 @@ import type { AtomicMessage } from './messages';
 import { type Result, failure, type Done, withUncertainty } from '../command';
 import type { KeyCommand, Prepare } from './messages';
 import { type Head, type KeyHistories, RETRY_WINDOW_TIMEOUTS } from './key-histories';
-import { KeyState, type ReceivedPromise } from './key-state';
+import { KeyState, type ReceivedPromise, REPLICAS_NEEDING_ALL_WITNESSES } from './key-state';
 import { lineageToSend } from './receipts';
 import type { ProcedureRunner } from './procedure-runner';
 import { Round } from './round';
@@ -57,9 +57,6 @@ interface Queued {
   /** Whether this coordinator has sent replicas a record that includes the command's effect. */
   isProposed: boolean;
 }
-
-/** Postpones the failover of the commands that a node has forwarded to this one. */
-export const BUSY: AtomicMessage = { kind: 'keyBusy' };
 
 const BATCH_MAX = knob('consensusBatchCommands', 1_024, 1, 'causesErrors');
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
@@ -139,16 +136,20 @@ export class KeyQueue {
 
   /**
    * While rounds are slow, asks the forwarding nodes to keep waiting. A node whose own disk is fast
-   * cannot see the slow ones, and would fail over to a competing coordinator.
+   * cannot see the slow ones, and would fail over to a competing coordinator. The message names the key,
+   * so that it does not hide the loss of a response for another one.
    */
   private reportBusy(): void {
     const { context } = this;
     if (context.roundTime.boundedTicks < 2 * context.sweepTicks) return;
     // A message for each key would only lengthen the queues.
     if (context.peers.isCongested()) return;
-    for (const node of this.senders)
-      if (node !== context.host.self && context.peers.isNewerThan03(node))
-        context.host.send(node, BUSY);
+    for (const node of this.senders) {
+      if (node === context.host.self || !context.peers.isNewerThan03(node)) continue;
+      const key = context.peers.lacks(node, 'busyKey') ? undefined : this.key;
+      const busy: AtomicMessage = { kind: 'keyBusy', key };
+      context.host.send(node, busy);
+    }
   }
 
   /** Fails the matching commands, except those of a step that has already sent them to replicas. */
@@ -196,6 +197,8 @@ export class KeyQueue {
     // Release 0.3 discards its receipts on a plain put, which makes the commands in transit stale.
     if (replicas.some((node) => !context.peers.isNewerThan03(node) && context.isReachable(node)))
       return false;
+    const isSilent = (node: Address) => node !== context.host.self && !context.isReachable(node);
+    if (replicas.length >= REPLICAS_NEEDING_ALL_WITNESSES && replicas.some(isSilent)) return false;
     // Once such a put had been sent, no evidence could show that it may get a new stamp.
     if (!covers(stamp, context.histories.purgedUpTo(key))) return false;
     return covers(stamp, context.floorOf(key)) && covers(stamp, this.oldestStamp);

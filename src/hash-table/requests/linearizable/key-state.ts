@@ -50,6 +50,9 @@ interface Report extends ReceivedPromise {
   readonly evidence: Evidence;
 }
 
+/** With this many replicas, one that does not reply can leave the count of witnesses undecided. */
+export const REPLICAS_NEEDING_ALL_WITNESSES = 5;
+
 export class KeyState {
   readonly record: StoredRecord | undefined;
   /** The earlier rounds whose receipts this round must pass on. */

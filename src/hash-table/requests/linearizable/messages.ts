@@ -226,8 +226,8 @@ export type AtomicMessage =
   | Prepare
   | Accept
   | AcceptorReply
-  /** The sender is behind with procedures, which a failover would only spread to other nodes. */
-  | { readonly kind: 'keyBusy' }
+  /** Postpones the failover of the commands that the sender coordinates, or of those for one key. */
+  | { readonly kind: 'keyBusy'; readonly key?: string | undefined }
   /** Tells the replicas the final results of commands that have IDs. */
   | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };
 
@@ -382,7 +382,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
   },
   keyLearn: { number: 137, isDivisible: true, fields: { receipts: receiptList } },
   keyCancel: { number: 138, fields: { key: keyField, stamp: versionField } },
-  keyBusy: { number: 139, fields: {} },
+  keyBusy: { number: 139, fields: { key: optional(keyField) } },
 });
 
 export const atomicEvents = Catalog.of<AtomicEvent>({

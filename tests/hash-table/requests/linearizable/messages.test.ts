@@ -75,6 +75,7 @@ test('the fields that release 0.3 lacks round-trip, and only extend its encoding
     keyPrepare: { inquiry: { now: 5, needsToken: true, writes: [{ stamp: ballot, id: '' }] } },
     keyPromise: { evidence },
     keyAccept: { lineage },
+    keyBusy: { key },
   };
   for (const old of MESSAGES) {
     const message = { ...old, ...added[old.kind] };

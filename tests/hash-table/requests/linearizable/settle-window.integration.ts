@@ -1,4 +1,6 @@
 import { runScenario } from '../../../../src';
+import { SettleWindow } from '../../../../src/hash-table/requests/linearizable/settle-window';
+import { FakeHost } from '../../../host/support/fake-host';
 import { scenarioOf } from '../../../support/yaml-files';
 
 test('abandoned promises are closed although the disk cannot keep up with all their rounds', () => {
@@ -16,6 +18,27 @@ faults:
   - { at: 2s, burst: { clients: [c1], operations: [increment], over: 1500ms, keys: [${keys.join()}] } }
 expect: [{ goesQuiet: { within: 30s } }]`);
   expect(runScenario(scenario, { seed: '1' }).expected).toMatchObject([{ result: 'pass' }]);
+});
+
+test('a node whose single rounds keep timing out pauses between them, until one succeeds', () => {
+  let isOpen = true;
+  const window = new SettleWindow(new FakeHost(1), 100, () => isOpen);
+  const roundsDuring = (from: number, until: number) => {
+    let rounds = 0;
+    for (let now = from; now < until; now += 10) {
+      window.onSweep(now);
+      if (!window.hasRoom(now) || (isOpen && now % 100 !== 0)) continue;
+      window.onStarted('k', now);
+      rounds++;
+    }
+    return rounds;
+  };
+  expect(roundsDuring(0, 500)).toBe(5);
+  expect(roundsDuring(500, 10_500)).toBeLessThan(30);
+  isOpen = false;
+  roundsDuring(10_500, 12_500);
+  isOpen = true;
+  expect(roundsDuring(12_500, 13_000)).toBe(5);
 });
 
 test('a purge does not reopen the promise that its tombstone has closed', () => {
