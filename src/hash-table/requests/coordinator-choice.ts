@@ -100,7 +100,7 @@ export class CoordinatorChoice {
   avoid(node: Address, key: string, probeOf: ProbeOf | undefined): void {
     // Under overload, every node is slow at times, and competing coordinators would add to the work.
     if (this.context.peers.isCongested() || this.isAvoided(node)) return;
-    if (probeOf === undefined || !this.canProbe(node)) {
+    if (probeOf === undefined || !this.context.peers.isNewerThan03(node)) {
       this.slow.avoid(node, 'after a time');
       return;
     }
