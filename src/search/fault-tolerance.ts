@@ -4,6 +4,7 @@ import { spareRoundTripTicks } from '../analysis/state/cluster-health';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { storeBehind } from '../plugins/running/attached-store';
 import { customProtocolOf } from '../membership/protocols';
+import { rebuildSourceCount } from '../hash-table/ring/rebuild-sources';
 import { hasWal } from '../hash-table/storage/storage-options';
 import { parameterOf } from '../membership/core/parameters';
 import { hasHybridTime } from '../hash-table/clock/hybrid-clock';
@@ -216,8 +217,11 @@ function toleranceOfSettings(scenario: Scenario): FaultTolerance {
   if (!classes.has('outages') || losesData(scenario) || stopsNodes)
     return { classes, lostDisks: 0, lostNodes: 0 };
   const { replicas, readQuorum, writeQuorum } = store;
+  // A production node with damaged files waits until it has enough sources for its rebuild.
+  const spareDisks =
+    cluster.preset === undefined ? writeQuorum - 1 : replicas - rebuildSourceCount(store);
   // Limit disk losses to a minority of the ring owners, so that a majority keeps its Paxos state.
-  const lostDisks = Math.min(writeQuorum - 1, Math.floor((nodes - 1) / 2));
+  const lostDisks = Math.min(spareDisks, Math.floor((nodes - 1) / 2));
   const lostNodes = Math.min(
     lostDisks,
     Math.min(replicas, nodes) - Math.max(readQuorum, writeQuorum),

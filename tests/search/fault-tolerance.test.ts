@@ -48,6 +48,12 @@ test('clock steps do not restrict the search if one server assigns all timestamp
   expect(exceedsTolerance(scenarioOf(text))).toBe(false);
 });
 
+test('enough disks stay intact for a production node to rebuild without a salvage', () => {
+  const lostDisks = (quorums: string) =>
+    faultToleranceOf(production(`replication: ${quorums}`)).lostDisks;
+  expect([lostDisks('{ r: 2, w: 3 }'), lostDisks('{ r: 3, w: 3 }')]).toEqual([1, 2]);
+});
+
 test('no disk may be lost after a forced removal', () => {
   expect(faultToleranceOf(production('', 'forceRemove: n2')).lostDisks).toBe(0);
 });
@@ -107,7 +113,7 @@ test.each([
 });
 
 test('the owners that lose their disks stay a minority of the smallest ring of a run', () => {
-  const scenario = production('replication: { w: 3 }');
+  const scenario = production('replication: { r: 3, w: 3 }');
   const limits = Array.from({ length: 20 }, (_, seed) => {
     const random = new RandomRoot(String(seed));
     const window = { firstTick: 0, lastTick: 1 };
@@ -115,9 +121,9 @@ test('the owners that lose their disks stay a minority of the smallest ring of a
     return `${targets.wipeable.length} of ${5 - targets.spareOwners}`;
   });
   expect(new Set(limits)).toEqual(new Set(['1 of 3', '2 of 5']));
-  expect(faultToleranceOf(production('replication: { w: 3 }', 'removeOwner: n2')).lostVotes).toBe(
-    1,
-  );
+  expect(
+    faultToleranceOf(production('replication: { r: 3, w: 3 }', 'removeOwner: n2')).lostVotes,
+  ).toBe(1);
   expect(faultToleranceOf(production('')).lostVotes).toBeUndefined();
 });
 

@@ -354,18 +354,23 @@ export class ClusterHealth implements EventSink {
       const serves = (position: number) =>
         rings.every((ring) =>
           hasQuorum(ring.preferenceListAt(position, replicas), quorum, isHealthy),
-        ) && this.hasPairs(rings, position, quorum, isHealthy);
+        ) && this.hasJointQuorum(rings, position, quorum, isHealthy);
       return rings.every(hasMajority) && positionsOf(key, rings).every(serves);
     });
   }
 
   /** Whether the same healthy nodes were a quorum of a key's replicas in every ring of a period. */
-  keepsQuorum(key: string, period: Period, isHealthy: (node: Address) => boolean): boolean {
+  keepsQuorum(
+    key: string,
+    period: Period,
+    isHealthy: (node: Address) => boolean,
+    quorum = this.quorum,
+  ): boolean {
     const { replicas } = this.scenario.cluster.store!;
     const lists = this.ringsDuring(period).map(([ring]) => ring!.preferenceList(key, replicas));
     const stays = (node: Address) =>
       lists.every((list) => list.some(({ address }) => address === node));
-    return hasQuorum(lists[0]!, this.quorum, (node) => isHealthy(node) && stays(node));
+    return hasQuorum(lists[0]!, quorum, (node) => isHealthy(node) && stays(node));
   }
 
   /**
@@ -384,23 +389,28 @@ export class ClusterHealth implements EventSink {
 
   /**
    * A replacement in another zone can change two of a key's replicas. A quorum in each ring is then
-   * not enough, because a pending replica counts only together with the one that it replaces.
+   * not enough, because a pending replica counts only together with the one that it replaces. Nor is
+   * it enough with `pending: inflate`, which needs one more reply for each pending replica.
    */
-  private hasPairs(
+  private hasJointQuorum(
     rings: TokenRing[],
     position: number,
     quorum: number,
     isHealthy: (node: Address) => boolean,
   ): boolean {
-    const { zones, store } = this.scenario.cluster;
-    if (zones === undefined) return true;
+    const { zones, store, ring } = this.scenario.cluster;
+    if (zones === undefined && ring.pending !== 'inflate') return true;
     const version = new RingVersion(0, rings[0]!, rings[1]);
     const pairs = version.replacedAt(position, store!.replicas);
+    const replicas = version.current.preferenceListAt(position, store!.replicas);
+    if (ring.pending === 'inflate') {
+      const all = [...replicas, ...pairs.map(({ pending }) => pending)];
+      return hasQuorum(all, quorum + pairs.length, isHealthy);
+    }
     const hasPartner = (node: Address) =>
       pairs.every(
         ({ pending, replaced }) => replaced?.address !== node || isHealthy(pending.address),
       );
-    const replicas = version.current.preferenceListAt(position, store!.replicas);
     return hasQuorum(replicas, quorum, (node) => isHealthy(node) && hasPartner(node));
   }
 

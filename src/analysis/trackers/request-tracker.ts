@@ -23,6 +23,7 @@ export interface Request {
   /** Undefined for a program's command, a scan and a round. */
   readonly id?: RequestId;
   readonly what: 'read' | 'write' | 'command' | 'scan' | 'round';
+  readonly isPut?: boolean;
   /** Undefined if the request may need any key. */
   readonly key: string | undefined;
   readonly from: number;
@@ -129,6 +130,7 @@ export class RequestTracker implements EventSink {
       node,
       id: data,
       what: operation === 'read' ? 'read' : 'write',
+      isPut: operation === 'put',
       key,
       from: time,
       askedAt: this.asked.get(requestKey(data)) ?? time,

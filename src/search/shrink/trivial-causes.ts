@@ -33,7 +33,11 @@ export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
   if (!promised[0] && promised[1]!) return true;
   const [now, before] = [scenario, than].map((each) => faultToleranceOf({ ...each, faults: [] }));
   const isAsSafe = [...before!.classes].every((faultClass) => now!.classes.has(faultClass));
-  return !isAsSafe || (losesData(scenario) && now!.lostDisks < before!.lostDisks);
+  const [writeQuorum, original] = [scenario, than].map(
+    ({ cluster }) => cluster.store?.writeQuorum ?? 0,
+  );
+  const keepsFewerCopies = now!.lostDisks < before!.lostDisks || writeQuorum! < original!;
+  return !isAsSafe || (losesData(scenario) && keepsFewerCopies);
 }
 
 type Plan = RunRecord['plan'];

@@ -25,6 +25,7 @@ export interface Request {
   readonly hosts: readonly number[];
   /** Undefined for a scan. */
   readonly key?: string;
+  readonly isPut?: boolean;
   readonly from: number;
   /** For a write, when its client began it. */
   readonly firstAttempt?: number | undefined;
@@ -41,6 +42,7 @@ export function requestsOf(log: Log): Request[] {
       .filter(({ client }) => client <= (clientsOf(log)?.libraryCount ?? 0))
       .map(({ key, start, end }) => ({
         hosts: [start.node],
+        isPut: start.data.operation === 'put',
         key,
         from: start.time,
         firstAttempt: start.data.operation === 'read' ? undefined : start.time,
@@ -50,6 +52,7 @@ export function requestsOf(log: Log): Request[] {
       .filter(({ node, data }) => isClient(node) && data?.kind === 'operation')
       .map(({ id, node, to, time, data }) => ({
         hosts: [node, to],
+        isPut: (data as Sent).operation === 'put',
         key: (data as Sent).key,
         from: time,
         firstAttempt:
@@ -121,6 +124,12 @@ function lacksReceipts(
   );
 }
 
+/** Whether a key has five or more replicas, of which one is unhealthy. */
+function lacksWitnesses(log: Log, key: string, at: number, unhealthy: readonly number[]): boolean {
+  const replicas = replicasOf(log, stateAt(log, at).ring, key);
+  return replicas.length >= 5 && replicas.some((node) => unhealthy.includes(node));
+}
+
 export function healthyQuorumServes(log: Log): Answer {
   const {
     maxMemoryBytes,
@@ -169,6 +178,13 @@ export function healthyQuorumServes(log: Log): Answer {
       if (isUncertain && wereClocksSetBack(log, key!, from, to)) return 'excused';
       const byTick = unhealthyDuring(log, isUncertain ? firstAttempt : from, to, isContended, key);
       if (isUncertain && lacksReceipts(log, key!, firstAttempt, to, byTick.flat()))
+        return 'excused';
+      if (
+        isUncertain &&
+        isContended &&
+        request.isPut &&
+        lacksWitnesses(log, key!, to, byTick.flat())
+      )
         return 'excused';
       const distinct = new Map(byTick.map((hosts) => [hosts.join(), hosts]));
       const cases = isUncertain ? [byTick.flat()] : [...distinct.values()];

@@ -14,6 +14,7 @@ import {
 } from '../../../history/verdict';
 import { type Address, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { REPLICAS_NEEDING_ALL_WITNESSES } from '../../../hash-table/requests/linearizable/key-state';
 import { sweepTicksOf } from '../../../hash-table/requests/request-context';
 import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -171,7 +172,14 @@ export class HealthyQuorumServes implements EventSink {
     const tests = health.healthDuring(all, attempts, contention, key);
     const staysHealthy = (host: Address) => tests.every((isHealthy) => isHealthy(host));
     const remembers = (host: Address) => staysHealthy(host) && !request.evictors?.includes(host);
-    if (key !== undefined && !health.keepsQuorum(key, attempts, remembers)) return false;
+    const { replicas } = this.store;
+    const needsAll =
+      request.isPut && contention === 'contended' && replicas >= REPLICAS_NEEDING_ALL_WITNESSES;
+    if (
+      key !== undefined &&
+      !health.keepsQuorum(key, attempts, remembers, needsAll ? replicas : undefined)
+    )
+      return false;
     return serves(staysHealthy) && staysHealthy(request.loneAcceptor ?? client);
   }
 

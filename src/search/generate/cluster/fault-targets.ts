@@ -52,6 +52,8 @@ const KEYS_MAX = 20;
 const HOT_KEYS = 100;
 /** A failure detector's detection time, divided by this, is the longest delay that it tolerates. */
 const DELAYS_PER_DETECTION = 20;
+/** A snapshot makes about this many syncs, for which writes have to wait. */
+const SYNCS_PER_SNAPSHOT = 4;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 
 export function faultTargetsOf(
@@ -167,6 +169,9 @@ export function faultTargetsOf(
       contended: Math.max(1, spareRoundTripTicks(scenario, 'contended')),
       uncontended: Math.max(1, spareRoundTripTicks(scenario, 'uncontended')),
     },
+    syncsPerWrite: hasWal(cluster.storage)
+      ? 1 + SYNCS_PER_SNAPSHOT / cluster.storage.snapshotEvery
+      : 1,
     ...window,
   };
 }

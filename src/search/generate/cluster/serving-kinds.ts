@@ -38,16 +38,15 @@ const slowDisks: FaultKind = {
   needs: ['slow-disk'],
   timing: 'once',
   appliesTo: inProduction,
-  steps: (draw, { id, at }, { nodes, spareTicks, lastTick }) => [
+  steps: (draw, { id, at }, { nodes, spareTicks, syncsPerWrite, lastTick }) => [
     {
       id,
       at,
       disk: { nodes },
-      slowSyncTicks: oneOf(draw, [
-        spareTicks.uncontended,
-        spareTicks.contended,
-        Math.ceil(spareTicks.contended / 4),
-      ]),
+      slowSyncTicks: Math.ceil(
+        oneOf(draw, [spareTicks.uncontended, spareTicks.contended, spareTicks.contended / 4]) /
+          syncsPerWrite,
+      ),
     },
     { id: `${id} ends`, at: lastTick, disk: { nodes }, slowSyncTicks: 0 },
   ],
