@@ -90,10 +90,15 @@ function expiryOf(log: Log, key: string): number {
 }
 
 /** The extra time in which an operator-managed ring agrees on a change, and repairs its replicas. */
-function ringTimeOf({ scenario: { cluster } }: Log): number {
-  const { offerRetryTicks, antiEntropy } = cluster.store!;
+function ringTimeOf({ scenario: { cluster, faults } }: Log): number {
+  const { offerRetryTicks, antiEntropy, operationTimeoutTicks } = cluster.store!;
   const repair = cluster.preset && antiEntropy ? (cluster.nodes - 1) * antiEntropy.everyTicks : 0;
-  return cluster.ring.policy === 'auto' ? 0 : 2 ** 8 * offerRetryTicks + repair;
+  const losesData = faults.some(
+    (step) =>
+      ['rot', 'restore', 'forceRemove'].some((key) => key in step) || ('wipe' in step && step.wipe),
+  );
+  const rebuild = losesData ? 2 * operationTimeoutTicks : 0;
+  return cluster.ring.policy === 'auto' ? 0 : Math.max(2 ** 8 * offerRetryTicks + repair, rebuild);
 }
 
 /** The periods in which the cluster is not quiet, each from its first tick to the first quiet one. */

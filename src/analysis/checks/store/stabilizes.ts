@@ -13,7 +13,7 @@ import {
 } from '../../../history/verdict';
 import { type Address, isClient, nodeName } from '../../../host/base/address';
 import { type EventSink, type EventView, hasKind } from '../../../host/base/events';
-import { isHealable } from '../../../scenario/model/fault-traits';
+import { isHealable, risksOf } from '../../../scenario/model/fault-traits';
 import type { Scenario } from '../../../scenario/model/scenario';
 import {
   antiEntropyCycleTicks,
@@ -49,7 +49,7 @@ export class Stabilizes implements EventSink {
   private readonly restarts: UnnoticedRestarts;
   private readonly settleTicks: number;
   private readonly mergeTicks: number;
-  /** The extra time for an operator-managed ring to agree on a change. */
+  /** The extra time for an operator-managed ring to agree on a change, or to begin a rebuild. */
   private readonly ringTicks: number;
   private readonly silentFaults: readonly Period[];
   private readonly paused = new Set<Address>();
@@ -74,7 +74,9 @@ export class Stabilizes implements EventSink {
     this.silentFaults = silentFaultsOf(scenario, this.settleTicks);
     this.mergeTicks = mergeTicksOf(scenario);
     const isAuto = scenario.cluster.ring.policy === 'auto';
-    this.ringTicks = isAuto ? 0 : ringBackoffTicks(scenario) + antiEntropyCycleTicks(scenario);
+    const changeTicks = ringBackoffTicks(scenario) + antiEntropyCycleTicks(scenario);
+    const rebuilds = scenario.faults.flatMap(risksOf).includes('dataLoss');
+    this.ringTicks = isAuto ? 0 : Math.max(changeTicks, rebuilds ? 2 * operationTimeoutTicks : 0);
     this.kinds = [...new Set([...this.owed.kinds, ...DISTURBANCES, ...VIEW_CHANGES])];
   }
 
