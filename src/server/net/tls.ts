@@ -38,8 +38,8 @@ export function perRenewal<T>(certificates: Certificates | undefined, create: ()
   let current = create();
   return () => {
     if (cert !== certificates?.cert) {
-      cert = certificates?.cert;
       current = create();
+      cert = certificates?.cert;
     }
     return current;
   };

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { connectToPeer, createTlsServer } from '../../../src/server/net/tls';
+import { connectToPeer, createTlsServer, perRenewal } from '../../../src/server/net/tls';
 import { RespClient } from '../../../src/server/client/resp-client';
 import { CA, NODE_TLS } from '../../support/certificates';
 import { openConnection, readUntilClose } from '../../support/resp-servers';
@@ -28,4 +28,16 @@ test.each([
   (await RespClient.connect({ host, port }, { ca: CA })).close();
   server.close();
   expect(names).toEqual([expected, expected]);
+});
+
+test('a renewal whose result could not be created is tried again', () => {
+  const certificates = { ...NODE_TLS };
+  const create = jest.fn(() => 'old');
+  const current = perRenewal(certificates, create);
+  certificates.cert = Buffer.from(NODE_TLS.cert);
+  create.mockReturnValue('new').mockImplementationOnce(() => {
+    throw new Error('out of memory');
+  });
+  expect(current).toThrow('out of memory');
+  expect(current()).toBe('new');
 });
