@@ -260,14 +260,12 @@ export function stepResult(
  * nodes of earlier releases execute without any effect.
  */
 export function cancellationOf({ cluster, client, request, key }: ClientCommit): ClientPrepare {
-  const kind = 'clientPrepare';
-  const operation = 'change';
   return {
-    kind,
+    kind: 'clientPrepare',
     cluster,
     client,
     request,
-    operation,
+    operation: 'change',
     key,
     ttlTicks: 0,
     expiresAt: 1,

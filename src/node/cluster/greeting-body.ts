@@ -25,7 +25,7 @@ const heads = new WeakMap<Profile, Head>();
 /** `sender` must be the first field of every message. */
 export function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
   /** A message is measured right after it has been hashed. */
-  let latest = undefined as T | undefined;
+  let latest: T | undefined;
   let latestTail = '';
   const tailOf = (body: T) => {
     // In Node.js 20, a literal that begins with a spread is ten times as slow.

@@ -24,8 +24,8 @@ export function anchor(start: number, end: number): string {
 
 /** Returns a script without its anchors, and a function that maps its offsets to the bundle's. */
 export function removeAnchors(anchored: string) {
-  const offsets = [] as number[];
-  const ranges = [] as [number, number][];
+  const offsets: number[] = [];
+  const ranges: [number, number][] = [];
   let removed = 0;
   const script = anchored.replace(ANCHOR, (text, start: string, end: string, offset: number) => {
     offsets.push(offset - removed);

@@ -25,6 +25,15 @@ import { type EndedRequest, RequestTracker } from '../../trackers/request-tracke
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'healthyQuorumServes';
+const OWN_KINDS = [
+  'served',
+  'copied',
+  'roundEnded',
+  'scanned',
+  'startup',
+  'crashed',
+  'receiptEvicted',
+] as const;
 /** Rejections that are due to the cluster's settings, not to its health. */
 const LIMIT_REASONS: readonly string[] = ['too many siblings', 'not atomic'];
 /** How a retry ends if its receipts are lost. To prevent that, one quorum must outlast all attempts. */
@@ -73,8 +82,7 @@ export class HealthyQuorumServes implements EventSink {
   ) {
     this.store = scenario.cluster.store!;
     this.requests = new RequestTracker(scenario, this.onEnded.bind(this));
-    const own = ['served', 'copied', 'roundEnded', 'scanned', 'startup', 'crashed'] as const;
-    this.kinds = [...this.requests.kinds, ...own, 'receiptEvicted' as const];
+    this.kinds = [...this.requests.kinds, ...OWN_KINDS];
   }
 
   on(event: ViewFor<HealthyQuorumServes>): void {

@@ -32,9 +32,15 @@ import { Tally } from '../violations';
 const CHECK = 'stabilizes';
 const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
 const DISTURBANCES = [
-  ...(['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const),
-  ...(['recovered', 'ringChanged'] as const),
-];
+  'started',
+  'crashed',
+  'stopped',
+  'paused',
+  'resumed',
+  'changed',
+  'recovered',
+  'ringChanged',
+] as const;
 const PAUSE_ENDS = ['resumed', 'crashed', 'stopped'] as const;
 
 type Period = readonly [from: number, to: number];
@@ -170,7 +176,7 @@ export class Stabilizes implements EventSink {
   }
 
   /** Returns the replicas that lack a key, and that no exemption covers. */
-  lackingReplicas(key: string, tick: number, tally?: Tally): Address[] {
+  private lackingReplicas(key: string, tick: number, tally?: Tally): Address[] {
     const { owed, restarts } = this;
     const lacking = owed.lacking(key, tick);
     if (lacking.length === 0) return lacking;
