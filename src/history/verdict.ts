@@ -85,6 +85,7 @@ export const HALF_OPEN = 'halfOpen';
 export const EVIDENCE_MAX = 10;
 /** Maximum number of problems that a verdict describes. It reports any others as "and N more". */
 export const PROBLEMS_MAX = 3;
+/** Matches the time in a problem's description, such as ` at 5 ms`. */
 const TIME = / at (tick \d+|[\d.]+ [mu]?s)\b/g;
 
 export function pass(check: string, reason: string): RawVerdict {

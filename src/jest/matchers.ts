@@ -70,7 +70,10 @@ const CHECKS: Readonly<Record<string, string>> = {
   toBeLinearizable: 'linearizable',
 };
 
-/** Rejects extra arguments, notes what the test has looked at, and lets a failed matcher evaluate itself on reruns. */
+/**
+ * Rejects extra arguments, notes which checks the test has looked at, and lets a failed matcher
+ * evaluate itself on reruns.
+ */
 function asRegistered(name: string, matcher: Matcher, most: number) {
   return function (this: MatcherContext, received: unknown, ...args: unknown[]): MatcherResult {
     const rejudge: Rejudge = (rerun) => matcher.call(this, rerun, ...(args as never[])).judgment!;

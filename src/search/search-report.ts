@@ -48,7 +48,7 @@ export interface Reproducing<Reproducer> extends Pick<SeedOptions, 'isHang'> {
 export interface FailedRun extends SeededScenario {
   readonly written: Scenario;
   readonly failure: FailureIdentity;
-  /** The search that needs advice. Only its first failure has one, because advice covers them all. */
+  /** The search to give advice on. Set only for its first failure, because the advice covers all. */
   readonly search?: Pick<Reproducing<unknown>, 'scenarioFor' | 'mode' | 'isHang'> | undefined;
 }
 

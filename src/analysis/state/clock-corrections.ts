@@ -6,13 +6,13 @@ import type { Address } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 
-/** Each map has the ID of the latest event. */
 export class ClockCorrections implements EventSink {
   readonly kinds = ['changed', 'purged', 'crashed', 'stopped', 'ringChanged'] as const;
+  /** For each node or key, these maps have the ID of its latest such event. */
   private readonly setBack = new Map<Address, number>();
   private readonly stopped = new Map<Address, number>();
   private readonly purged = new Map<string, number>();
-  /** The latest ring change that moved keys. */
+  /** The ID of the latest ring change that moved keys. */
   private moved = 0;
 
   private constructor(private readonly cluster: Scenario['cluster']) {}

@@ -43,7 +43,10 @@ const FAILOVER_FACTOR = 3;
 const RECOVERY_TICKS = 10_000;
 /** The same for the nodes of a new cluster. */
 const FORMATION_TICKS = 1_000;
-/** Such a node still syncs its first records after `recovered`, and no event marks when it begins to serve. */
+/**
+ * The syncs that a node of a new cluster still needs for its first records after `recovered`. No event
+ * marks when it begins to serve.
+ */
 const FIRST_SYNCS = 4;
 /** A node is congested for 3 s after the last lag of a CPU, and learns of it a little later. */
 const CONGESTION_TICKS = 4_000;
@@ -319,7 +322,7 @@ export class ClusterHealth implements EventSink {
     return (host) => !impaired.has(host) && !(hasImpairedNode && mayWait(host));
   }
 
-  /** Whether a ring change has given a node a key, or without one, whether there was a ring change. */
+  /** Whether a ring change has made a node a replica of a key. Without a key, any ring change counts. */
   private hasMovedTo(node: Address, key: string | undefined): boolean {
     const { epochs, scenario } = this;
     if (key === undefined) return epochs.length > 1;

@@ -4,7 +4,8 @@ import type { CheckOptions } from '../generated/validators';
 
 /**
  * What a check reads: aggregate counts, every node's membership view, the ring, the internals of the
- * built-in store, the records that a transparent store also shows, or only what clients observe, which a custom store also shows.
+ * built-in store, the records that a transparent store also shows, or only what clients observe,
+ * which every custom store shows.
  */
 type Input = 'counts' | 'views' | 'ring' | 'replicas' | 'records' | 'clients';
 

@@ -62,7 +62,7 @@ export class LemmasHold implements EventSink {
   ] as const;
   /** A listener of its own, whose violations count toward this check. */
   readonly purge: PurgeLemma;
-  /** Another listener, if the scenario needs it. */
+  /** A second listener; undefined unless a clock correction may repeat a write. */
   readonly corrections: ClockCorrections | undefined;
   private readonly replicaCount: number;
   private readonly violations = new Violations();

@@ -27,10 +27,10 @@ const SLOW_TICKS_MIN = 100;
 /** Bounds memory use. Later requests are not checked, and the check is then undecided. */
 const SUSPECTS_MAX = 100_000;
 
-/** What a node has spent since the last change of health. */
+/** The slow requests that count against a node since the last change of health. */
 interface Spending {
   count: number;
-  /** When its last counted request ended. It could not apply that lesson to earlier requests. */
+  /** When its last counted request ended. Requests that began before then do not count. */
   until: number;
 }
 

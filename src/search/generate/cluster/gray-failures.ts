@@ -13,7 +13,10 @@ import { logUniform, oneOf, someOf } from '../random-choice';
 import { inTurn, type Turn } from './rounds';
 import type { RunShape } from './run-shape';
 
-/** Faults get about three of these: one for the nodes to adapt, and two to show that they have. */
+/**
+ * The least length of a run, in operation timeouts. Its faults last for about three: one for the nodes
+ * to adapt, and two to show that they have.
+ */
 const RUN_TIMEOUTS = 4.5;
 /** A slow coordinator keeps its commands only while it reports progress, which needs frequent requests. */
 const REQUESTS_PER_TIMEOUT = 40;
@@ -94,7 +97,10 @@ export function isGrayRun(turn: Turn | undefined, shape: RunShape): boolean {
   return turn?.subject === 'gray failure' && shape === 'single fault';
 }
 
-/** Returns the kinds of a run: the symptom whose turn it is, in two runs of three a second, and the loads. */
+/**
+ * Returns the kinds of a run: the symptom whose turn it is, the loads and, in two runs out of three,
+ * a second symptom.
+ */
 export function grayKindsOf(
   draw: Stream,
   turn: Turn,

@@ -6,7 +6,7 @@ import type { OperationStep } from '../../../scenario/parts/workload';
 import type { Stream } from '../../../simulation/random';
 import { oneOf, someOf } from '../random-choice';
 
-/** Enough that any node has a few. More keys find a bug that depends on the size of a batch. */
+/** Even the fewest keys give each node some. More keys find a bug that depends on the size of a batch. */
 const KEY_COUNTS = [16, 48, 128];
 
 /** Each method returns the tick by which its writes have ended. */
