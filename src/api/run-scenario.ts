@@ -15,6 +15,7 @@ import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/chec
 import { faultModeOf, type FaultOptions } from '../search/options';
 import { runSeed } from '../search/seed-run';
 import { describeGenerated } from './describe-generated';
+import { requireScenario } from './require-scenario';
 
 /** Options for {@link runScenario}. */
 export interface RunOptions extends SimulationOptions, FaultOptions {}
@@ -23,12 +24,12 @@ export interface RunOptions extends SimulationOptions, FaultOptions {}
  * Runs a scenario from its first tick to its last. With `faults: true`, the run is that of
  * `run --faults`, and its `scenario` includes the generated faults and checks. A listed check that
  * they would invalidate is evaluated without them, and appears in `expected` unless it passes.
- * @throws InputError if an option is invalid
+ * @throws InputError if the scenario or an option is invalid
  */
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   requireKnownOptions('runScenario', options, ['seed', 'events', 'strict', 'faults', 'beyond']);
   const { faults: _faults, beyond: _beyond, ...others } = options;
-  const mode = faultModeOf(options, scenario);
+  const mode = faultModeOf(options, requireScenario(scenario));
   if (mode === 'none') return simulation(scenario, others).finish();
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   // The first run finds out when the cluster converges, which decides the length and the final reads.

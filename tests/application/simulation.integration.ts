@@ -392,6 +392,17 @@ describe('throws an InputError for', () => {
       'scenario: must not be a file name; pass loadScenario(file)',
     ],
     [
+      'the options of a cluster in place of a scenario',
+      () => simulation({ nodes: 3, duration: '10s' } as never),
+      'scenario: was not made by ringsim; pass cluster({ ... }) or loadScenario(file)',
+    ],
+    [
+      'the keys of a file in place of a scenario',
+      () => runScenario({ duration: '10s', cluster: { nodes: 3 } } as never, { faults: true }),
+      'scenario: was not made by ringsim',
+    ],
+    ['nothing in place of a scenario', () => runScenario(undefined as never), 'was not made by'],
+    [
       'a fractional seed',
       () => simulation(STORE, { seed: 7.5 }),
       'seed: must be a string or an integer',

@@ -17,7 +17,7 @@ import { noteSeedOfRun } from './test-seed';
  * ```
  *
  * @param scenario from `loadScenario`, `readConf` or `cluster`
- * @throws InputError if the seed is neither a string nor an integer
+ * @throws InputError if the scenario or an option is invalid
  */
 export function simulation(scenario: Scenario, options: SimulationOptions = {}): Simulation {
   const sim = new Simulation(scenario, options);

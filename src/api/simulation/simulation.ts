@@ -40,6 +40,7 @@ import { RunState } from './run-state';
 import { SimulatedNode } from './simulated-node';
 import { unsettled } from './unsettled';
 import { type Wait, Waiter, type WaitOptions } from './wait';
+import { requireScenario } from '../require-scenario';
 
 /** Options for running a scenario. */
 export interface SimulationOptions {
@@ -139,7 +140,7 @@ export class Simulation implements Observation {
     requireKnownOptions('simulation', options, ['seed', 'events', 'strict']);
     const { events = 'outcomes', strict = false } = options;
     if (typeof strict !== 'boolean') throw new InputError('strict', 'must be true or false');
-    const { scenario, seed = '1' } = resolveSeed(built, options.seed);
+    const { scenario, seed = '1' } = resolveSeed(requireScenario(built), options.seed);
     this.scenario = scenario;
     this.seed = seed;
     const history = new History(events, undefined, scenario);
