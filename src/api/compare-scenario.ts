@@ -1,6 +1,6 @@
 /** The library's form of `compare`. */
 
-import { InputError } from '../common/input-error';
+import { InputError, InputErrors } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
 import { requireInteger } from '../common/validators';
 import type { ComparisonRow } from '../comparison/json-rows';
@@ -41,12 +41,13 @@ const SEEDS_MAX = 1_000_000;
 export function compareScenario(file: string, options: CompareOptions): Comparison {
   const known = ['vary', 'seeds', 'measures', 'against', ...PLUGIN_OPTIONS];
   requireKnownOptions('compareScenario', options, known);
-  const { vary = {}, seeds = SEEDS, measures = [], against } = options as Partial<CompareOptions>;
-  const lists = Object.entries(vary);
+  const { vary, seeds = SEEDS, measures = [], against } = options as Partial<CompareOptions>;
+  const lists = Object.entries(vary ?? {});
   if (lists.length === 0 || !lists.every(([, values]) => Array.isArray(values)))
     throw new InputError('vary', "needs lists of values, as in { 'network.loss': ['1%', '5%'] }");
-  if (!Array.isArray(options.measures ?? []))
-    throw new InputError('measures', 'must be a list of names');
+  if (!isListOfNames(measures)) throw new InputError('measures', 'must be a list of names');
+  if (against !== undefined && typeof against !== 'string')
+    throw new InputError('against', 'must be the name of one measure');
   requireInteger('seeds', seeds, 1, SEEDS_MAX);
   // The YAML reader and the charts would slow the start of programs that never compare.
   const { compareInThread } =
@@ -58,11 +59,31 @@ export function compareScenario(file: string, options: CompareOptions): Comparis
     measures,
     against,
   };
-  return namingWorkingDirectory([file], () =>
-    compareInThread(file, varied, request, importedPlugins(options), warn),
-  );
+  try {
+    return namingWorkingDirectory([file], () =>
+      compareInThread(file, varied, request, importedPlugins(options), warn),
+    );
+  } catch (error) {
+    throw error instanceof InputError ? namingOptions(error) : error;
+  }
+}
+
+function isListOfNames(value: unknown): boolean {
+  return Array.isArray(value) && value.every((name) => typeof name === 'string');
+}
+
+/** The code that is shared with the CLI names its flags. */
+function namingOptions(error: InputError): InputError {
+  if (withoutDashes(error.message) === error.message) return error;
+  return error instanceof InputErrors
+    ? new InputErrors(withoutDashes(error.message).split('\n'))
+    : new InputError(withoutDashes(error.place), withoutDashes(error.problem));
+}
+
+function withoutDashes(text: string): string {
+  return text.replace(/(?<!\S)--(?=(vary|measures|against)\b)/g, '');
 }
 
 function warn(warning: string): void {
-  process.emitWarning(warning, 'RingsimWarning');
+  process.emitWarning(withoutDashes(warning), 'RingsimWarning');
 }

@@ -108,6 +108,13 @@ test.each([
   [{}, 'vary: needs lists of values'],
   [{ vary: { 'network.loss': '1%' } }, 'vary: needs lists of values'],
   [{ vary: { 'network.loss': ['1%'] }, seeds: 0 }, 'seeds:'],
+  [{ vary: null }, 'vary: needs lists of values'],
+  [{ vary: { 'network.loss': ['1%'] }, measures: [1] }, 'measures: must be a list of names'],
+  [{ vary: { 'network.loss': ['1%'] }, against: ['bytes'] }, 'against: must be the name'],
+  [{ vary: { 'network.loss': ['1%', '1%'] } }, /^vary network.loss: 1% is given twice/],
+  [{ vary: { 'network.loss': ['a', 'b'] } }, /^vary network.loss=a: .*\nvary network.loss=b: /],
+  [{ vary: { 'network.loss': ['1%'] }, measures: ['mesages'] }, /^measures: unknown measure/],
+  [{ vary: { 'network.loss': ['1%'] }, against: 'bytes' }, /^against: needs measures with/],
 ])('the library refuses %j', (options, message) => {
   expect(() => compareScenario(write(), options as never)).toThrow(message);
 });
