@@ -44,6 +44,7 @@ bench-restart: bundles ## Restarts three nodes in turn, and their simulation
 bench-failover: bundles ## Measures five nodes behind slow and cut links
 	$(BUNDLE) bench/cluster/failover/main.ts --outfile=.build/bench-failover.js
 	node .build/bench-failover.js
+
 bench-client: bundles ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
 	node .build/bench-client.js

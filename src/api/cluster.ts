@@ -149,7 +149,10 @@ export function cluster(
   return withHiddenMethods(withSeeding(scenario, { seed }), steps);
 }
 
-/** A scenario file has its seed and plug-ins among its keys, and two of those keys also take settings. */
+/**
+ * Rejects a seed or a plug-in in the first argument, where a scenario file would have it. `membership`
+ * and `store` are accepted there if they hold settings.
+ */
 function rejectMisplaced(options: object): void {
   for (const [key, value] of Object.entries(Object(options) as object) as [string, unknown][]) {
     // `require` returns the whole module if a plug-in is its default export.

@@ -29,7 +29,10 @@ export interface FailureSources {
 /** Registered globally, because `jest.resetModules` loads a second copy of the library. */
 const FAILURES = Symbol.for('ringsim.failures');
 
-/** A test sees these failures only by finding the event. It sees a lost ring change by finding none. */
+/**
+ * A query for one of these kinds counts as a look only if it finds an event. A query for another kind
+ * counts even if it finds none, because that is how a test sees a lost ring change.
+ */
 const EVIDENCE: readonly unknown[] = ['invariantViolated', 'moveRefused'];
 
 export class Failures {
@@ -40,9 +43,7 @@ export class Failures {
   private readonly unseen = new Map<Failure, () => void>();
   /** The stack of the last wait, until the checks have been evaluated. */
   private unjudged: Error | undefined;
-
   private isIgnoringLooks = false;
-
   private run!: ViewedRun;
   private sources = sourcesOfFinished([]);
 

@@ -58,7 +58,8 @@ export class LastingFaults {
     return this.active.faults;
   }
 
-  private get isOfPlugin(): boolean {
+  /** Whether the membership protocol is a plug-in. */
+  get isOfPlugin(): boolean {
     return pluginsIn(this.application.scenario.cluster).some(({ kind }) => kind === 'protocol');
   }
 

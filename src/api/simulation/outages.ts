@@ -6,7 +6,7 @@ import type { Catalog } from '../../host/base/message';
 import type { View } from '../../membership/core/membership';
 import { parameterOf } from '../../membership/core/parameters';
 import { protocolOf } from '../../membership/protocols';
-import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
+import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import { nodesIn } from '../../analysis/state/fault-steps';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { LastingFaults } from './lasting-faults';
@@ -34,7 +34,7 @@ export class Outages {
     const { membership } = scenario.cluster;
     const { messages } = protocolOf(membership);
     const kinds = messages.kinds().map(({ name }) => name);
-    const isPlugin = pluginsIn(scenario.cluster).some(({ kind }) => kind === 'protocol');
+    const isPlugin = lasting.isOfPlugin;
     const hasFallback = isPlugin || Number(parameterOf(membership, 'reliablePingTicks') ?? 0) > 0;
     const needed = hasFallback ? [] : kinds.filter((kind) => SIGNS_OF_LIFE.includes(kind));
     this.isBlocked = (from, to) => {

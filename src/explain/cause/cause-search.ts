@@ -14,7 +14,7 @@ const SPENT_MAX = { keepingOriginal: 0.4, singleSteps: 0.8 };
 const CLEAR_STEPS = 4;
 
 /** The part of the run that leads up to the failure. */
-export interface Prelude {
+interface Prelude {
   /** The steps that began before the failure. */
   readonly early: Ids;
   /** The tick by which the failure has shown, if reruns can end there. */

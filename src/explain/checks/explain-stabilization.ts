@@ -23,13 +23,13 @@ export function* explainStabilization({ run, verdict, problems }: JudgedCheck): 
   const [problem] = problems;
   if (problem?.key === undefined) return [];
   const { key, code, description, tick = scenario.durationTicks } = problem;
-  if (code === 'diverged') return yield* explainConflict(scenario, key, description);
+  if (code === 'diverged') return yield* explainDivergence(scenario, key, description);
   const lacking = verdict.check === 'stabilizes' ? OWED : ACKNOWLEDGED;
   const isShortage = code !== 'neverWritten' && code !== 'strayCopy';
   return (isShortage ? yield* explainMissingCopy(scenario, key, tick, lacking) : undefined) ?? [];
 }
 
-function* explainConflict(scenario: Scenario, key: string, reason: string): Task<Explanation> {
+function* explainDivergence(scenario: Scenario, key: string, reason: string): Task<Explanation> {
   const check = new Stabilizes(scenario);
   yield* replay(wholeRun([check]));
   const { executions } = check.conflicts.disagreements(0).find((each) => each.key === key)!;

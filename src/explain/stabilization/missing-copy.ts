@@ -41,8 +41,8 @@ export function* explainMissingCopy(
   if (first === undefined) return undefined;
   const report = new Report(scenario, key, trace, ...first);
   const rows = yield* locate(scenario, report.rows());
-  const why = report.sentences(rows).join(' ');
-  return [headline(report.finding(), why), timeline(scenario, report.finding(), rows)];
+  const finding = report.finding();
+  return [headline(finding, report.sentences(rows).join(' ')), timeline(scenario, finding, rows)];
 }
 
 class Report {
@@ -85,10 +85,10 @@ class Report {
   }
 
   finding(): string {
-    const isStored = this.trace.owed.copies.nodesStoring(this.key).includes(this.replica);
+    const { owed } = this.trace;
+    const isStored = owed.copies.nodesStoring(this.key).includes(this.replica);
     const key = quoteValue(this.key);
     if (!isStored) return `${this.name} lacks ${key}.`;
-    const { owed } = this.trace;
     const { held } = owed.copies.keys.get(this.key)!;
     const tombstone = owed.copies.order?.tombstoneVersion(this.key);
     const holders = owed.holders(this.key);
@@ -272,7 +272,7 @@ class Report {
     return `${this.isPlugin ? this.handlerName : 'ring change'} {${parts.join('; ')}}`;
   }
 
-  private rewriteOf({ isDrop, value }: { isDrop: boolean; value?: string | undefined }): string {
+  private rewriteOf({ isDrop, value }: Rewrite): string {
     if (isDrop) return 'dropped the key';
     return `replaced its record with ${value === undefined ? 'an older tombstone' : `the older ${quoteValue(value)}`}`;
   }

@@ -24,7 +24,7 @@ export function layOutLegend(items: readonly LegendItem[], left: number, right: 
     const width = indent + measureText(text);
     if (x > left && x + width > right) {
       x = left;
-      line = line + 1;
+      line++;
     }
     const item = { text, swatch, sign, indent, x, y: TOP_MARGIN + (line + 0.5) * LINE_HEIGHT };
     x += width + ITEM_GAP;

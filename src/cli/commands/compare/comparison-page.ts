@@ -33,7 +33,7 @@ export function renderComparisonPage(
   facts: string,
   verdict: string,
   style: string,
-  keepsOrder = false,
+  keepsOrder: boolean,
 ): string {
   const { title, settings } = results;
   const { metrics, legend } = drawMeasures(results);
