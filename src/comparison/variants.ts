@@ -66,8 +66,8 @@ export function expandVariants(varied: readonly VariedSetting[]): Variants {
 
 function valuesOf({ name: given, texts }: VariedSetting): VariedValue[] {
   const bad = texts.find((text, i) => text === '' || texts.indexOf(text) < i);
-  if (texts.length === 0 || bad === '')
-    throw new InputError(`--vary ${given}`, 'the list contains an empty value');
+  if (texts.length === 0) throw new InputError(`--vary ${given}`, 'the list is empty');
+  if (bad === '') throw new InputError(`--vary ${given}`, 'the list contains an empty value');
   if (bad !== undefined) throw new InputError(`--vary ${given}`, `${bad} is given twice`);
   const [, scope, name = given] = /^(.+):([^:]+)$/s.exec(given) ?? [];
   const path = parsePath(name);

@@ -1,5 +1,5 @@
 import '../../src/jest';
-import { cluster, InputError, runScenario, simulation } from '../../src/index';
+import { cluster, InputError, runScenario, searchScenario, simulation } from '../../src/index';
 import type { ClusterOptions, Run, Scenario, SimulatedNode, Simulation } from '../../src/index';
 import type { OperationStep } from '../../src/scenario/parts/workload';
 
@@ -400,6 +400,11 @@ describe('throws an InputError for', () => {
       'the keys of a file in place of a scenario',
       () => runScenario({ duration: '10s', cluster: { nodes: 3 } } as never, { faults: true }),
       'scenario: was not made by ringsim',
+    ],
+    [
+      'a search of a plain object',
+      () => searchScenario({ nodes: 3 } as never, { seeds: 1 }),
+      'was not made by',
     ],
     ['nothing in place of a scenario', () => runScenario(undefined as never), 'was not made by'],
     [

@@ -16,6 +16,7 @@ import { watchAssertion } from './watch-assertion';
 import { requireKnownFailures } from '../../scenario/model/known-failures';
 import type { CallSite } from './format-search';
 import { SearchInTest } from './search-in-test';
+import { requireScenario } from '../require-scenario';
 
 /** Options for `test.search` and {@link searchScenario}. */
 export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'events'> {
@@ -84,7 +85,8 @@ export function prepareSearch(
   const maxMs = parseMaxTime('maxTime', options.maxTime);
   const seeds = seedsOf(options.seeds);
   const scenarioFor = (seed: string): Scenario => {
-    const { scenario } = resolveSeed(typeof given === 'function' ? given({ seed }) : given, seed);
+    const built = requireScenario(typeof given === 'function' ? given({ seed }) : given);
+    const { scenario } = resolveSeed(built, seed);
     return knownFailures === undefined ? scenario : { ...scenario, knownFailures };
   };
   // A replay selects the test by its name, which must therefore not depend on the replayed seed.

@@ -177,6 +177,8 @@ export class CopyTrace implements EventSink {
 /** A store's messages have no known form, so the key may be anywhere in them, or be a property name. */
 function mentions(value: unknown, key: string): boolean {
   if (typeof value !== 'object' || value === null) return value === key;
-  if (!Array.isArray(value) && Object.hasOwn(value, key) && key !== 'kind') return true;
-  return Object.values(value).some((each) => mentions(each, key));
+  return Object.entries(value).some(
+    ([name, each]) =>
+      name !== 'kind' && ((name === key && !Array.isArray(value)) || mentions(each, key)),
+  );
 }
