@@ -37,7 +37,8 @@ test('a stopping node finishes the commands that it coordinates, and receives no
   const cluster = new ProductionCluster({ nodes: 3 }).wait(5);
   cluster.inject({ disk: { nodes: [1, 2, 3] }, slowSyncTicks: 100 });
   const outcomes = load(cluster);
-  cluster.wait(0.5);
+  // Node 2 avoids the first coordinators that seem slow, until its probes show that all of them are.
+  cluster.wait(3);
   expect(cluster.active(1)!.store.isCoordinating).toBe(true);
   const { ticks, isCoordinating } = drain(cluster);
   expect(ticks).toBeLessThan(1_000);
