@@ -138,7 +138,7 @@ test.each([
 
 test.each([
   ['Adoption', 'round-builds-on-a-late-put', '1', stub(KeyState, 'mayBuildOnRecord', true)],
-  ['Order', 'five-replicas-lose-a-put', '37', stub(KeyState, 'findOverwrittenPut', APPLIED)],
+  ['Order', 'five-replicas-lose-a-put', '32', stub(KeyState, 'findOverwrittenPut', APPLIED)],
 ])('the %s lemma explains %s without a read', (lemma, name, seed, plant) => {
   const scenario = unobserved(name);
   expect(failureIn(scenario, seed)).toBeUndefined();
