@@ -38,10 +38,13 @@ export class RoundTime {
   /**
    * How long to wait for another coordinator's round. The longest recent round may have been slow
    * because of a fault that has ended, and a sick coordinator's round may never end.
+   * @param lostTicks the time of a round that has just lost. If the key's quorum includes a slow disk
+   * elsewhere, nothing else shows that until one of the competing rounds has finished.
    */
-  turnTicks(roundTripTicks: number): number {
+  turnTicks(roundTripTicks: number, lostTicks = 0): number {
     const latest = Math.max(this.lastRoundTicks, 2 * roundTripTicks + this.diskTicks);
-    return Math.min(this.boundedTicks, 2 * latest);
+    const ticks = Math.max(Math.min(this.ticks, 2 * latest), 2 * lostTicks);
+    return Math.min(ticks, Math.floor(this.timeoutTicks / 4));
   }
 
   /** Whether a round would take longer than any command may wait. */

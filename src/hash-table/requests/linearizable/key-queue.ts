@@ -91,6 +91,10 @@ export class KeyQueue {
   private awaitedInVain: readonly Address[] = [];
   private lastChosen = NO_VERSION;
   private readonly senders = new Set<Address>();
+  /** When this node last sent the replicas a new request: a prepare, an accept, a read or a put. */
+  private askedAt = 0;
+  /** How long the last round took to lose, which shows how slow this key's quorum is. */
+  private lostRoundTicks = 0;
 
   constructor(
     private readonly context: QueueContext,
@@ -141,7 +145,10 @@ export class KeyQueue {
    */
   private reportBusy(): void {
     const { context } = this;
-    if (context.roundTime.boundedTicks < 2 * context.sweepTicks) return;
+    const { boundedTicks } = context.roundTime;
+    if (boundedTicks < 2 * context.sweepTicks) return;
+    // A phase that outlasts a whole round is not slow but stalled.
+    if (this.step !== 'backoff' && this.now - this.askedAt > boundedTicks) return;
     // A message for each key would only lengthen the queues.
     if (context.peers.isCongested()) return;
     for (const node of this.senders) {
@@ -239,6 +246,7 @@ export class KeyQueue {
   private beginFastStep(): Done {
     const step = { batch: this.waiting, sweeps: 0 };
     this.step = step;
+    this.askedAt = this.now;
     this.waiting = [];
     return (response) => {
       if (this.step !== step) return;
@@ -272,7 +280,9 @@ export class KeyQueue {
   private beginRoundInTurn(): void {
     const { context, key } = this;
     const other = context.store.promises!.openOf(key);
-    const ticks = other === undefined ? 0 : context.roundTime.turnTicks(context.roundTripTicks());
+    const { roundTime } = context;
+    const ticks =
+      other === undefined ? 0 : roundTime.turnTicks(context.roundTripTicks(), this.lostRoundTicks);
     // An older promise belongs to a round that has stalled, although its prepare may still be resent.
     const endsAt = context.store.promises!.raisedAt(key) + ticks;
     const poll = () => {
@@ -305,6 +315,7 @@ export class KeyQueue {
     const { key, ballot } = prepare;
     const own = context.replica.stateOf(key)?.version ?? NO_VERSION;
     const seen = [own, this.found, ...batch.map(({ command }) => command.stamp)];
+    const startedAt = this.now;
     let output: BatchOutput | undefined;
     let wait: { readonly promises: number; readonly nodes: readonly Address[] } | undefined;
     const round: Round = new Round(context, prepare, {
@@ -328,6 +339,7 @@ export class KeyQueue {
           if (nodes.length > 0) return undefined;
         }
         this.preparing = undefined;
+        this.askedAt = this.now;
         const { base, changes, effects, responses, record, receipts } = output;
         for (const [i, response] of responses.entries())
           batch[i]!.isProposed ||= response?.outcome === 'ok';
@@ -341,6 +353,7 @@ export class KeyQueue {
       },
       ended: (reason, conflict) => {
         this.preparing = undefined;
+        this.lostRoundTicks = reason === 'stale' ? this.now - startedAt : 0;
         context.rounds.delete(ballot.counter);
         recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
@@ -351,6 +364,7 @@ export class KeyQueue {
       },
     });
     this.step = round;
+    this.askedAt = startedAt;
     this.preparing = batch;
     context.rounds.set(ballot.counter, round);
     round.start();
