@@ -181,7 +181,8 @@ export class KeyCoordinator {
    */
   private isTooLate({ isRetry, timeoutTicks = Infinity }: KeyCommand): boolean {
     const { roundTime, sweepTicks } = this.context;
-    const isLast = isRetry && timeoutTicks <= RESERVE_SWEEPS * sweepTicks;
+    // The forwarder fails over up to one sweep before the reserve begins.
+    const isLast = isRetry && timeoutTicks <= (RESERVE_SWEEPS + 1) * sweepTicks;
     // A disk that has stalled says nothing about those of the other replicas.
     return isLast && timeoutTicks < roundTime.diskTicks && !roundTime.isStalled;
   }
