@@ -403,7 +403,9 @@ describe('throws an InputError for', () => {
     ],
     [
       'a search of a plain object',
-      () => searchScenario({ nodes: 3 } as never, { seeds: 1 }),
+      () => {
+        searchScenario({ nodes: 3 } as never, { seeds: 1 });
+      },
       'was not made by',
     ],
     ['nothing in place of a scenario', () => runScenario(undefined as never), 'was not made by'],
