@@ -38,7 +38,7 @@ import { RingProgress } from './ring-progress';
  */
 export const ROUND_TRIPS_PER_TIMEOUT = { uncontended: 7, contended: 12 };
 /** How many times faster they must be to leave time for a failover. */
-const FAILOVER_FACTOR = 3;
+export const FAILOVER_FACTOR = 3;
 /** The least time that a node gets to pass its health check after a fault. */
 const RECOVERY_TICKS = 10_000;
 /** The same for the nodes of a new cluster. */

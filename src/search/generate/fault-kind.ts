@@ -103,8 +103,8 @@ export interface FaultTargets {
   readonly roundTripTicks: number;
   /** The most that faults may add to a round trip without excusing errors; at least 1. */
   readonly spareTicks: Readonly<Record<Contention, number>>;
-  /** How many syncs a disk serves for each write, including those of snapshots. */
-  readonly syncsPerWrite: number;
+  /** Whether snapshots are so frequent that a slow disk takes twice as long for each write. */
+  readonly snapshotsOften: boolean;
   /** The least bandwidth of a node that does not excuse errors, in bytes per 1,000 ticks. */
   readonly healthyBandwidth: number;
   /** The earliest tick at which a fault may start. */

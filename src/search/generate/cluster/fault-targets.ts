@@ -52,8 +52,8 @@ const KEYS_MAX = 20;
 const HOT_KEYS = 100;
 /** A failure detector's detection time, divided by this, is the longest delay that it tolerates. */
 const DELAYS_PER_DETECTION = 20;
-/** A snapshot makes about this many syncs, for which writes have to wait. */
-const SYNCS_PER_SNAPSHOT = 4;
+/** With fewer changes between snapshots, a slow disk may be writing one all the time. */
+const CHANGES_PER_RARE_SNAPSHOT = 1_000;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 
 export function faultTargetsOf(
@@ -169,11 +169,14 @@ export function faultTargetsOf(
       contended: Math.max(1, spareRoundTripTicks(scenario, 'contended')),
       uncontended: Math.max(1, spareRoundTripTicks(scenario, 'uncontended')),
     },
-    syncsPerWrite: hasWal(cluster.storage)
-      ? 1 + SYNCS_PER_SNAPSHOT / cluster.storage.snapshotEvery
-      : 1,
+    snapshotsOften: snapshotsOften(scenario),
     ...window,
   };
+}
+
+/** Whether each sync of a write may also have to wait for a sync of a snapshot. */
+export function snapshotsOften({ cluster: { storage } }: Scenario): boolean {
+  return hasWal(storage) && storage.snapshotEvery < CHANGES_PER_RARE_SNAPSHOT;
 }
 
 /** Returns the typical round-trip time of a request, including the replica's disk write. */

@@ -42,7 +42,7 @@ const SYMPTOMS: FaultKinds = {
     return [{ ...period, partition: [sick, { nodes: someOf(draw, healthy, count) }] }];
   }),
   'gray slow disk': symptom('slow-disk', (draw, { id, at, for: ticks }, { sick }, targets) => [
-    { id, at, disk: sick, slowSyncTicks: slowTicksOf(draw, targets) },
+    { id, at, disk: sick, slowSyncTicks: slowSyncTicksOf(draw, targets) },
     { id: `${id} ends`, at: at + ticks, disk: sick, slowSyncTicks: 0 },
   ]),
   'gray slow links': symptom('delay', (draw, period, sides, targets) => {
@@ -169,4 +169,10 @@ function oneDirection(draw: Stream, { sick, healthy }: Sides) {
 /** Returns what a fault adds to a round trip: between a twentieth of the timeout and most of it. */
 function slowTicksOf(draw: Stream, { shortTicks }: FaultTargets): number {
   return logUniform(draw, Math.ceil(shortTicks / 20), Math.ceil(0.6 * shortTicks));
+}
+
+/** Frequent snapshots would make a disk too slow for the guarantee while it still counts as healthy. */
+function slowSyncTicksOf(draw: Stream, targets: FaultTargets): number {
+  const least = targets.snapshotsOften ? targets.spareTicks.uncontended + 1 : 0;
+  return Math.max(least, slowTicksOf(draw, targets));
 }

@@ -38,14 +38,14 @@ const slowDisks: FaultKind = {
   needs: ['slow-disk'],
   timing: 'once',
   appliesTo: inProduction,
-  steps: (draw, { id, at }, { nodes, spareTicks, syncsPerWrite, lastTick }) => [
+  steps: (draw, { id, at }, { nodes, spareTicks, snapshotsOften, lastTick }) => [
     {
       id,
       at,
       disk: { nodes },
       slowSyncTicks: Math.ceil(
         oneOf(draw, [spareTicks.uncontended, spareTicks.contended, spareTicks.contended / 4]) /
-          syncsPerWrite,
+          (snapshotsOften ? 2 : 1),
       ),
     },
     { id: `${id} ends`, at: lastTick, disk: { nodes }, slowSyncTicks: 0 },

@@ -1,5 +1,6 @@
 /** Reduces timeouts and limits at random, so that normally rare code paths run often. */
 
+import { FAILOVER_FACTOR, ROUND_TRIPS_PER_TIMEOUT } from '../../../analysis/state/cluster-health';
 import { hasWal } from '../../../hash-table/storage/storage-options';
 import { type MembershipOptions, parameterOf } from '../../../membership/core/parameters';
 import { protocolOf } from '../../../membership/protocols';
@@ -7,6 +8,7 @@ import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { RandomRoot } from '../../../simulation/random';
 import { logUniform } from '../random-choice';
+import { snapshotsOften } from './fault-targets';
 import type { RunShape } from './run-shape';
 
 /** How many consecutive failure detections a run should have time for. */
@@ -78,7 +80,15 @@ export function withSmallLimits(
     },
     withFastMembership(scenario, roundTripTicks),
   );
-  return withSlowDisks(withCopyOnWrite(limited, random), random, roundTripTicks);
+  const slowestTicks = slowestSyncOf(scenario, snapshotsOften(limited));
+  return withSlowDisks(withCopyOnWrite(limited, random), random, roundTripTicks, slowestTicks);
+}
+
+/** With frequent snapshots, a contended write has time for a failover only if syncs are this fast. */
+function slowestSyncOf({ cluster: { preset, store } }: Scenario, hasSnapshots: boolean): number {
+  if (preset === undefined || store === undefined || !hasSnapshots) return Infinity;
+  const syncs = 2 * FAILOVER_FACTOR * ROUND_TRIPS_PER_TIMEOUT.contended;
+  return Math.floor(store.operationTimeoutTicks / syncs);
 }
 
 /** A failed fsync loses unsynced writes, so the node must not have acknowledged any. */
@@ -117,11 +127,16 @@ export function withFastMembership(scenario: Scenario, roundTripTicks: number): 
 }
 
 /** Slows down fsync, so that power failures interrupt writes, but not so much that all writes time out. */
-function withSlowDisks(scenario: Scenario, random: RandomRoot, roundTripTicks: number): Scenario {
+function withSlowDisks(
+  scenario: Scenario,
+  random: RandomRoot,
+  roundTripTicks: number,
+  slowestTicks: number,
+): Scenario {
   const { disk, cluster } = scenario;
   const draw = random.stream('search: disk');
   const spareTicks = (cluster.store?.operationTimeoutTicks ?? 0) - roundTripTicks;
-  const maxTicks = Math.min(roundTripTicks, Math.floor(spareTicks / 4));
+  const maxTicks = Math.min(roundTripTicks, slowestTicks, Math.floor(spareTicks / 4));
   if (!hasWal(cluster.storage) || maxTicks < 1 || draw.below(2) === 0) return scenario;
   const fsyncTicks = (disk.fsyncTicks ?? 0) + logUniform(draw, 1, maxTicks);
   return { ...scenario, disk: { ...disk, fsyncTicks } };
