@@ -14,6 +14,8 @@ import { LOOPBACK } from '../support/real-nodes';
 import { applicationOf, CURRENT, EARLIER_RELEASES, type Release } from './support/releases';
 
 const ROLLING: [Release, Release][] = [
+  [CURRENT, '0.12'],
+  [CURRENT, '0.11'],
   [CURRENT, '0.10'],
   [CURRENT, '0.9'],
   [CURRENT, '0.8'],

@@ -7,7 +7,7 @@ import { execute } from '../../../bench/compare/builds';
 import { APPLICATION, ROOT } from '../../support/cli-program';
 
 /** The release that this checkout is, or will become. */
-export const CURRENT = '0.11';
+export const CURRENT = '0.13';
 
 const COMMITS = {
   '0.2': '4f7a8e443e16f619210aac304d86763bff9ed24b',
@@ -19,6 +19,8 @@ const COMMITS = {
   '0.8': '05deb68948db1b5cfd753f86dc8097b751b0d8b0',
   '0.9': 'a88ff1b2d685cfd3c7560bcc2b04368ec1606864',
   '0.10': '1a76ebebd8c417747f1f671ba484229c9971fc90',
+  '0.11': '58e7cfb11f1e07864d025248c75a0ebe89ef49fe',
+  '0.12': '3cb58b208b0714510d4427be4b51f7518d0933a8',
 };
 
 export type Release = keyof typeof COMMITS | typeof CURRENT;
