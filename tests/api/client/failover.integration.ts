@@ -63,6 +63,23 @@ async function storesOf(proxyPort: number): Promise<[Store, Store]> {
   return [library, proxy];
 }
 
+/**
+ * A write may end as unknown if its only replica is replaced meanwhile ("Availability" in
+ * docs/reference/limits.md). That happens to a key only once, so the second attempt must succeed.
+ */
+function repeatingUnknownWrites(store: Store): Store {
+  const orRepeat = <T>(write: Promise<T>, repeat: () => Promise<T>) =>
+    write.catch((error: unknown) => {
+      if (/: stale$|delayed for too long/.test(String(error))) return repeat();
+      throw error;
+    });
+  return {
+    get: (key) => store.get(key),
+    put: (key, value) => orRepeat(store.put(key, value), () => store.put(key, value)),
+    delete: (key) => orRepeat(store.delete(key), () => store.delete(key).then(() => true)),
+  };
+}
+
 /** Callers that each verify a key of their own, and all overwrite one shared key. */
 class Load {
   private rounds = 0;
@@ -123,7 +140,7 @@ test('killing each node in turn causes no errors through the library or the prox
   expect(lines.at(-1)).toMatch(/^All nodes stopped\. .* --proxy$/);
 });
 
-test('an unreplicated cluster moves a share of its keys to a joining node without errors', async () => {
+test('an unreplicated cluster moves a share of its keys to a joining node under load', async () => {
   const proxyPort = await freePorts(4);
   const ports = [1, 2, 3].map((number) => proxyPort + number);
   a.here.write('sharded.yaml', 'cluster: { replication: { n: 1, r: 1, w: 1 } }\n');
@@ -132,7 +149,7 @@ test('an unreplicated cluster moves a share of its keys to a joining node withou
   const stores = await storesOf(proxyPort);
   const keys = Array.from({ length: 600 }, (_, i) => `key${i}`);
   await Promise.all(keys.map((key) => stores[1].put(key, key)));
-  const load = new Load(stores);
+  const load = new Load(stores.map(repeatingUnknownWrites));
   await serve(3, ports[2]!, `--join=localhost:${ports[0]}`, '--config=sharded.yaml');
   while (!(await info(proxyPort, /owner_addresses:(.*)/)).includes(`:${ports[2]}`))
     await load.proceed();
