@@ -538,7 +538,10 @@ function convergenceTicksOf(scenario: Scenario): number {
     : 0;
   const { perMessageTicks = 0, queue = QUEUE_DEFAULT } = scenario.cluster.cpu ?? {};
   const drainTicks = Math.ceil(QUEUES_PER_REQUEST * queue * perMessageTicks);
-  return drainTicks + viewTicks + ringTicks + antiEntropyCycleTicks(scenario);
+  // `goesQuiet` can judge work only after its deadline, and a rebuild or a purge may have just begun.
+  const goesQuiet = scenario.expect.some(({ check }) => check === 'goesQuiet');
+  const quietTicks = goesQuiet ? 2 * recoveryTicksOf(scenario) : 0;
+  return drainTicks + viewTicks + ringTicks + antiEntropyCycleTicks(scenario) + quietTicks;
 }
 
 /**
