@@ -142,14 +142,23 @@ export class KeyState {
     const isPut = type === 'put' || type === 'ordered put';
     // A put took effect if a round built on it. An ordered put also counts as overwritten by a
     // newer put, because its stamp exceeds every write that had completed when it began (Order
-    // lemma).
+    // lemma). That does not hold for a write that had been purged by then.
+    const isNewerPut = (base: Version) => covers(base, stamp) && !this.mayBePurged(base);
     const isBuiltOn = ({ base }: Span) =>
-      !isBallot(base) && (type === 'put' ? isSameVersion(base, stamp) : covers(base, stamp));
+      !isBallot(base) &&
+      (isSameVersion(base, stamp) || (type === 'ordered put' && isNewerPut(base)));
     if (isPut && this.spans.some(isBuiltOn)) return APPLIED;
     if (covers(this.since, stamp)) return 'missing';
     // A put that a round passed over can never take effect at its stamp (Base lemma).
     const isSkipped = ({ base, ballot }: Span) => covers(stamp, base) && covers(ballot, stamp);
     return type !== 'put' || this.spans.some(isSkipped) ? 'new' : this.findOverwrittenPut(stamp);
+  }
+
+  /** A purge makes the replicas report that they have forgotten the key's earlier versions. */
+  private mayBePurged(version: Version): boolean {
+    return (
+      covers(this.since, version) && !isSameVersion(version, this.record?.version ?? NO_VERSION)
+    );
   }
 
   /**

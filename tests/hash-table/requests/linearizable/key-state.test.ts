@@ -7,7 +7,10 @@ import {
   KeyState,
   type ReceivedPromise,
 } from '../../../../src/hash-table/requests/linearizable/key-state';
-import type { Evidence } from '../../../../src/hash-table/requests/linearizable/messages';
+import type {
+  Evidence,
+  KeyCommand,
+} from '../../../../src/hash-table/requests/linearizable/messages';
 
 const ballotAt = (timestamp: number) => asBallot(versionAt({ timestamp }, 1, timestamp));
 
@@ -41,7 +44,11 @@ const nodesUpTo = (count: number) => Array.from({ length: count }, (_, i) => i +
 const majorityOf = (count: number) => Math.floor(count / 2) + 1;
 
 /** Decides on a retry whose stamp is older than every round. */
-function findRetry(promises: readonly ReceivedPromise[], type: 'change' | 'put' = 'change', n = 3) {
+function findRetry(
+  promises: readonly ReceivedPromise[],
+  type: KeyCommand['type'] = 'change',
+  n = 3,
+) {
   const required = majorityOf(n);
   return new KeyState({
     promises,
@@ -115,4 +122,17 @@ describe('the retry of a put that a later put has overwritten', () => {
     const promises = [1, 2, 3, 4, 5, 6].map((from) => report(from, from >= 4));
     expect(findRetry(promises, 'put', 5)).toBe('new');
   });
+});
+
+test('a newer put overwrites an ordered put, unless it may have been purged since', () => {
+  const put = versionAt({ timestamp: 300 }, 2, 2);
+  const spans = [{ base: put, ballot: latest }];
+  const find = (record: Version, evidence: Partial<Evidence>) =>
+    findRetry(
+      [1, 2].map((node) => promiseOf(node, record, evidence)),
+      'ordered put',
+    );
+  expect(find(latest, { ...accepted, spans })).toBe(APPLIED);
+  expect(find(put, { forgotten: put })).toBe(APPLIED);
+  expect(find(NO_VERSION, { ...accepted, spans, forgotten: latest })).toBe('missing');
 });
