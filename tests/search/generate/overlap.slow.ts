@@ -8,7 +8,7 @@ import { GeneratedRun } from '../../../src/search/generated-run';
 import { scenarioOf } from '../../support/yaml-files';
 
 /** Draws an overlap run with crashes. */
-const SEED = '25';
+const SEED = '14';
 const WRITTEN = scenarioOf(`duration: 8s
 cluster: { nodes: 4, preset: production }
 network: { latency: 10ms }`);
