@@ -60,6 +60,12 @@ export class MissedWriteMonitor implements Monitor {
   };
 
   readonly events: Monitor['events'] = {
+    // With vector clocks, the call's time begins before it is sent, so it can time out before `endsAt`.
+    completed: (completion) => {
+      const write = this.writes.get(idOf(completion));
+      if (write?.isApplied === false && completion.reason === 'no quorum')
+        this.writes.delete(idOf(completion));
+    },
     // A hint can be gone again before the next audit.
     hintDelivered: this.release.bind(this),
     hintExpired: this.release.bind(this),
