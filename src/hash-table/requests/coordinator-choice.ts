@@ -79,18 +79,17 @@ export class CoordinatorChoice {
     return this.slow.isAvoided(node);
   }
 
-  /** Records how long a command has spent with a coordinator. */
-  observe(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): void {
-    const { host, roundTime } = this.context;
+  /** Records how long a command has spent with a coordinator. Returns whether that node is to blame. */
+  observe(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): boolean {
+    const { host } = this.context;
     this.demoteOverdue();
-    if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return;
+    if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return true;
     const isSlow = this.usual.observe(ticks);
     if (isSlow) this.avoid(node, key, probeOf);
     // The usual time may be that of a node that became slow gradually, or together with the others.
     else if (this.isComparisonDue(ticks) && probeOf !== undefined)
       this.compare({ key, probeOf, fastestTicks: undefined });
-    // A slow node's times would also make this node wait longer for the rounds of others.
-    if (!isSlow || !this.isAvoided(node)) roundTime.observe(ticks);
+    return isSlow && this.isAvoided(node);
   }
 
   /**
