@@ -51,6 +51,7 @@ export interface Write {
 
 export class KeyLemmas {
   newestCompleted: Write | undefined;
+  newestTombstone = NO_VERSION;
   /** Versions up to this one may have vanished with a purged tombstone. */
   purged = NO_VERSION;
   /** Plain puts and rounds, in version order. Searches start at the end, near their results. */

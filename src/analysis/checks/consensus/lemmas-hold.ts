@@ -55,6 +55,8 @@ export class LemmasHold implements EventSink {
     'promised',
     'proposed',
     'roundEnded',
+    'tombstoned',
+    'removing',
     'purged',
     'handedOff',
     'started',
@@ -73,6 +75,8 @@ export class LemmasHold implements EventSink {
   /** For each read in flight, the newest write that had completed when it began. */
   private readonly reads = new Map<string, Write | undefined>();
   private readonly replicas = new Map<Address, Map<KeyLemmas, ReplicaState>>();
+  /** The keys whose removal each node has submitted to its disk, and not yet reported as done. */
+  private readonly removals = new Map<Address, Set<KeyLemmas>>();
   /** The first stamp under which each write of the client library was acknowledged. */
   private readonly acknowledged = new Map<
     RequestKey,
@@ -98,7 +102,10 @@ export class LemmasHold implements EventSink {
 
   on(event: ViewFor<LemmasHold>): void {
     this.event = event;
-    if (event.kind === 'started' || event.kind === 'ringChanged') this.replicas.delete(event.node);
+    if (event.kind === 'started') this.onStarted(event.node);
+    else if (event.kind === 'ringChanged') this.replicas.delete(event.node);
+    else if (event.kind === 'removing')
+      getOrCreate(this.removals, event.node, () => new Set()).add(this.keyOf(event.data.key));
     else if (event.kind !== 'sent') this.onStoreEvent(event.data);
     else if (event.data?.kind === 'clientReply')
       this.onClientReply(event.to, event.data as ClientReply);
@@ -118,6 +125,14 @@ export class LemmasHold implements EventSink {
     );
   }
 
+  /** A purge can reach the disk although a crash keeps the node from reporting it. */
+  private onStarted(node: Address): void {
+    this.replicas.delete(node);
+    for (const key of this.removals.get(node) ?? [])
+      key.purged = laterVersion(key.purged, key.newestTombstone);
+    this.removals.delete(node);
+  }
+
   private onStoreEvent(data: StoreEvent | AtomicEvent): void {
     if (!('key' in data)) return;
     const { id, node } = this.event;
@@ -129,8 +144,11 @@ export class LemmasHold implements EventSink {
     else if (data.kind === 'roundEnded' && data.reason === '')
       key.complete(this.writeOf(key, data.ballot), id);
     else if (data.kind === 'invoked' || data.kind === 'completed') this.onOperation(key, data);
+    else if (data.kind === 'tombstoned')
+      key.newestTombstone = laterVersion(key.newestTombstone, data.version);
     else if (data.kind === 'purged') key.purged = laterVersion(key.purged, data.version);
     else if (data.kind === 'handedOff') this.replicas.get(node)?.delete(key);
+    if (data.kind === 'purged' || data.kind === 'handedOff') this.removals.get(node)?.delete(key);
   }
 
   private onOperation(key: KeyLemmas, data: EventView<'invoked' | 'completed'>['data']): void {
