@@ -103,7 +103,7 @@ export interface FaultTargets {
   readonly roundTripTicks: number;
   /** The most that faults may add to a round trip without excusing errors; at least 1. */
   readonly spareTicks: Readonly<Record<Contention, number>>;
-  /** Whether snapshots are so frequent that a slow disk takes twice as long for each write. */
+  /** Whether snapshots are so frequent that a slow disk takes two or three times as long for a write. */
   readonly snapshotsOften: boolean;
   /** The least bandwidth of a node that does not excuse errors, in bytes per 1,000 ticks. */
   readonly healthyBandwidth: number;

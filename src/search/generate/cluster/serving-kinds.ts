@@ -45,7 +45,7 @@ const slowDisks: FaultKind = {
       disk: { nodes },
       slowSyncTicks: Math.ceil(
         oneOf(draw, [spareTicks.uncontended, spareTicks.contended, spareTicks.contended / 4]) /
-          (snapshotsOften ? 2 : 1),
+          (snapshotsOften ? 3 : 1),
       ),
     },
     { id: `${id} ends`, at: lastTick, disk: { nodes }, slowSyncTicks: 0 },
