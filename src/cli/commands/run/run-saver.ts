@@ -43,7 +43,8 @@ export class RunSaver {
   private readonly flagFiles: OutputFiles[] = [];
   private readonly pageFile: OutputFiles | undefined;
   private readonly targets: readonly Target[];
-  private buffered = '';
+  /** Lines are kept apart, because those with large values can exceed the limit on a string. */
+  private readonly buffered: string[] = [];
 
   /**
    * Opens the output files that the flags request.
@@ -72,7 +73,7 @@ export class RunSaver {
     if (save !== undefined) this.checks = new RunChecks(seeded.scenario);
     if (this.targets.length > 0) {
       const header = { scenario: seeded.scenario.name, seed: seeded.seed, level };
-      this.lines = new EventLogWriter(header, maxLog, (line) => (this.buffered += `${line}\n`));
+      this.lines = new EventLogWriter(header, maxLog, (line) => this.buffered.push(line));
     }
     const writers = [this.lines, this.csv?.sink].filter((sink) => sink !== undefined);
     this.sinks = [...writers, ...(this.checks?.sinks ?? [])];
@@ -81,8 +82,8 @@ export class RunSaver {
   /** Writes the buffered events and operations. */
   flush(): void {
     this.csv?.flush();
-    for (const { files, name } of this.targets) files.write(name, this.buffered);
-    this.buffered = '';
+    for (const line of this.buffered.splice(0))
+      for (const { files, name } of this.targets) files.write(name, `${line}\n`);
   }
 
   /** Writes the HTML viewer and run.json, if requested, once the run has finished. */
