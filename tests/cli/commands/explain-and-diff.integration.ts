@@ -115,6 +115,7 @@ describe('a saved run', () => {
       '--check: unknown check "x", expected one of viewsAgree, failedRemoved, ',
     ],
     [['kept', '--check', 'viewAgree'], 'unknown check "viewAgree", did you mean viewsAgree?'],
+    [['kept', '--check', 'goesQuiet'], 'this run does not have the check "goesQuiet"; list it'],
     [['kept', 'kept', '--event', '1'], 'the explain command accepts only one run'],
   ])('explain rejects %j', async (args, expected) => {
     const { code, stderr } = await runCli(a.here, 'explain', ...args);

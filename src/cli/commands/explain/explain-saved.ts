@@ -10,11 +10,11 @@ import { readEventLine, readHeader } from '../../../history/event-log';
 import { seededReplay } from '../../../history/replay-scenario';
 import { EVENTS_FILE, detectEdits, type SavedRun } from '../../../history/saved-run';
 import { InputError } from '../../../common/input-error';
-import { suggestName } from '../../../common/nearest-word';
 import { driveRun } from '../../runs/drive-command';
 import { VERSION } from '../../../common/bundle';
 import { type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
+import { missingCheckError } from './missing-check';
 import type { ReportPart } from './reports';
 
 /**
@@ -67,13 +67,8 @@ export function explainSavedCheck(kept: SavedRunFile, name: string): ReportPart 
   const { verdicts, expected } = kept.saved;
   const all = [...expected.map(({ verdict }) => verdict), ...verdicts];
   const found = all.find(({ check }) => check === name);
-  if (found === undefined) {
-    const names = [...new Set(all.map(({ check }) => check))];
-    throw new InputError(
-      '--check',
-      `unknown check ${JSON.stringify(name)}, ${suggestName(name, names)}`,
-    );
-  }
+  if (found === undefined)
+    throw missingCheckError(name, [...new Set(all.map(({ check }) => check))]);
   const [first] = found.evidence;
   const lines = first === undefined ? [] : describeSavedEvent(kept, first);
   const result = formatVerdictLine(found, kept.saved.scenario);

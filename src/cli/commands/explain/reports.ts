@@ -16,7 +16,7 @@ import { EXPLAINED_MAX } from '../../../explain/trace/ancestry';
 import { crashOf } from '../../../explain/story/story';
 import type { Failure } from '../../../explain/model/story';
 import { InputError } from '../../../common/input-error';
-import { suggestName } from '../../../common/nearest-word';
+import { missingCheckError } from './missing-check';
 import { explainTest } from '../../../explain/explain-test';
 import { describeMistakes, failureOfTest } from '../../../explain/course/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
@@ -97,8 +97,7 @@ export async function reportCheck(request: ExplainRequest, name: string): Promis
     const rows = scenario.rubric ? (await evaluate(request)).grade!.rows : [];
     const row = rows.find(({ test }) => test === name);
     if (row !== undefined) return reportTest(request, row);
-    const hint = suggestName(name, [...checkNamesOf(scenario), ...rows.map(({ test }) => test)]);
-    throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
+    throw missingCheckError(name, [...checkNamesOf(scenario), ...rows.map(({ test }) => test)]);
   }
   const parts: ReportPart[] = [];
   let exitCode: number | undefined;
