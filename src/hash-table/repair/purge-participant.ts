@@ -64,7 +64,9 @@ export class PurgeParticipant {
     }
     const ready = entries.filter((entry) => this.holds(entry) && view.isQuiet(entry.key));
     this.afterMarking(entries, () => {
-      this.exchange.sendHeld(from, held);
+      // A ring change may have removed a record while the mark was being written.
+      const kept = held.filter(({ key }) => replica.get(key) !== undefined);
+      this.exchange.sendHeld(from, kept);
       if (scope !== undefined) this.send(from, { kind: 'tombstonesHeld', entries: ready, scope });
     });
   }

@@ -1,6 +1,7 @@
 import { tombstone } from '../../../src/hash-table/data/record';
 import { PurgeParticipant } from '../../../src/hash-table/repair/purge-participant';
 import type { RecordExchange } from '../../../src/hash-table/repair/record-exchange';
+import type { PurgeMark } from '../../../src/hash-table/replica/purge-mark';
 import type { Replica } from '../../../src/hash-table/replica/replica';
 import { FakeHost } from '../../host/support/fake-host';
 
@@ -32,4 +33,22 @@ test('a retry does not write a tombstone again while its first write is in fligh
     { epoch: () => 1, compareWith: jest.fn(), purgeMark: () => undefined, isQuiet: () => true },
   ).onTombstones(2, entries, { epoch: 1, pass: 0 });
   expect(onCopy.mock.calls).toEqual([[2, 'older', tombstone(versionAt(5))]]);
+});
+
+test('a record that is removed while the purge mark is being written is not acknowledged', () => {
+  const records = new Map(['kept', 'removed'].map((key) => [key, tombstone(versionAt(6))]));
+  const entries = [...records.keys()].map((key) => ({ key, version: versionAt(5) }));
+  const raiseAbove = (_: unknown, then: () => void) => {
+    records.delete('removed');
+    then();
+  };
+  const purgeMark = () => ({ raiseAbove }) as unknown as PurgeMark;
+  const sendHeld = jest.fn();
+  new PurgeParticipant(
+    new FakeHost(1),
+    records as unknown as Replica,
+    { sendHeld, splitIntoMessages: () => [] } as unknown as RecordExchange,
+    { epoch: () => 1, compareWith: jest.fn(), purgeMark, isQuiet: () => true },
+  ).onTombstones(2, entries, { epoch: 1, pass: 0 });
+  expect(sendHeld.mock.calls).toEqual([[2, [{ key: 'kept', version: versionAt(6) }]]]);
 });
