@@ -22,6 +22,7 @@ import {
 } from './messages';
 import { ProcedureRunner } from './procedure-runner';
 import { SettleWindow } from './settle-window';
+import { SilentReplicas } from './silent-replicas';
 import { IdleRounds } from './watch';
 
 /** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
@@ -66,6 +67,7 @@ export class KeyCoordinator {
       histories,
       procedures: this.procedures,
       idleRounds: new IdleRounds(node),
+      silent: new SilentReplicas(node),
       onIdle: (key) => this.queues.delete(key),
     };
   }

@@ -31,6 +31,7 @@ import { KeyState, type ReceivedPromise, REPLICAS_NEEDING_ALL_WITNESSES } from '
 import { lineageToSend } from './receipts';
 import type { ProcedureRunner } from './procedure-runner';
 import { Round } from './round';
+import type { SilentReplicas } from './silent-replicas';
 import { type IdleRounds, purgeHorizon } from './watch';
 import type { Address } from '../../../host/base/address';
 import { recordEvent } from '../../../host/base/events';
@@ -43,6 +44,7 @@ export interface QueueContext extends AtomicContext {
   readonly histories: KeyHistories;
   readonly procedures: ProcedureRunner;
   readonly idleRounds: IdleRounds;
+  readonly silent: SilentReplicas;
   /** The highest version of the key that the local replica has promised or stored. */
   floorOf(key: string): Version;
   /** Called when a key's queue has nothing left to do or to remember. */
@@ -331,10 +333,17 @@ export class KeyQueue {
         output = this.execute(prepare, batch, promises, state);
         // Prefer waiting to an unknown outcome: another replica may remember what this quorum
         // forgot.
-        if (wait?.promises === promises.length)
+        if (wait?.promises === promises.length) {
           this.awaitedInVain = [...this.awaitedInVain, ...wait.nodes];
-        if (output.lacksEvidence || state.losesEvidence) {
-          const nodes = expected.filter((node) => !this.awaitedInVain.includes(node));
+          context.silent.onAwaitedInVain(wait.nodes);
+        }
+        const { lacksEvidence } = output;
+        if (lacksEvidence || state.losesEvidence) {
+          const nodes = expected
+            .filter((node) => !this.awaitedInVain.includes(node))
+            .filter(
+              (node) => lacksEvidence || context.silent.isWorthAwaiting(node, state.lineage.since),
+            );
           wait = { promises: promises.length, nodes };
           if (nodes.length > 0) return undefined;
         }

@@ -1,0 +1,17 @@
+# Run with --seed 1
+name: after a restart, the first round of every key waits for the evidence of a slow replica
+duration: 18s
+cluster: { nodes: 3, preset: production }
+network: { latency: 1ms }
+workload:
+  clients: 3
+  libraryClients: 0
+  grpcClients: 0
+  from: 1s
+  thinkTime: 100ms
+  keys: { count: 300 }
+  mix: { put: 50%, setIfAbsent: 10%, increment: 40% }
+faults:
+  - { at: 6s, crash: { nodes: n1, restartAfter: 100ms } }
+  - { at: 6500ms, link: { latency: 600ms, from: n3, to: [n1, n2] } }
+expect: [healthyQuorumStaysFast]
