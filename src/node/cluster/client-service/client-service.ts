@@ -1,5 +1,6 @@
 /** The node's side of the protocol of `ClusterClient`: executes its steps and describes the ring. */
 
+import { SMALL_BYTES } from '../../../hash-table/data/record-size';
 import type { Address } from '../../../host/base/address';
 import type { Contact } from '../../../host/base/contact';
 import { murmur3 } from '../../../host/base/murmur3';
@@ -158,15 +159,10 @@ export class ClientService {
       done(stepResult('failed', 'no quorum'));
       return;
     }
-    // A change reads the key when it is applied, so it needs only a unique version.
     if (operation === 'change') {
-      const number = step.ttlTicks === PROCEDURE_MARK ? PROCEDURE_MARK : 0;
-      const value = String(this.context.replica.sizeAbove(key, storedBytesMax) ?? '');
-      // The client would send the commit to any replica.
-      if (number === PROCEDURE_MARK && this.context.peers.hasOldPeer())
-        done(stepResult('failed', 'upgrade pending'));
-      else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
-      else done(stepResult('ok', '', { version: stampFor(this.context, key), number, value }));
+      this.findLargeSize(key, (storedBytes) => {
+        done(this.prepareChange(step, storedBytes));
+      });
       return;
     }
     const read = { ...readCommand(key), options: operationOptions({ quorum }), storedBytesMax };
@@ -180,6 +176,31 @@ export class ClientService {
         done(stepResult('ok', '', { version, expiresAt: this.expiryOf(step), siblings }));
       }
     });
+  }
+
+  /** A change reads the key when it is applied, so it needs only a unique version. */
+  private prepareChange({ key, ttlTicks }: ClientPrepare, storedBytes?: number): StepResult {
+    const { context } = this;
+    const number = ttlTicks === PROCEDURE_MARK ? PROCEDURE_MARK : 0;
+    // The client would send the commit to any replica.
+    if (number === PROCEDURE_MARK && context.peers.hasOldPeer())
+      return stepResult('failed', 'upgrade pending');
+    if (!context.clock.wall.isTrusted()) return stepResult('failed', 'clock skew');
+    const value = String(storedBytes ?? '');
+    return stepResult('ok', '', { version: stampFor(context, key), number, value });
+  }
+
+  /**
+   * Finds the size of a key's value, if it is large. A client that does not learn the size retries its
+   * commit too early, and retries bypass the limit on large operations.
+   */
+  private findLargeSize(key: string, done: (storedBytes: number | undefined) => void): void {
+    const { host, replica, store } = this.context;
+    if (store.guard.replicasOf(key).includes(host.self)) done(replica.sizeAbove(key, SMALL_BYTES));
+    else
+      this.view.submit({ ...readCommand(key), storedBytesMax: SMALL_BYTES }, ({ storedBytes }) => {
+        done(storedBytes);
+      });
   }
 
   private expiryOf({ ttlTicks, expiresAt }: ClientPrepare): number {
