@@ -321,6 +321,7 @@ export class ActiveNode {
     const table = identityStore.peers;
     return {
       isConnected: (peer) => table.isConnected(peer),
+      roundTripTicksTo: (peer) => table.roundTripTicksTo(peer),
       isStopping: (node) =>
         node === self ? this.drain.hasBegun : table.conditionsOf(node).includes('stopping'),
       isCongested: () => saturation.isCongested,

@@ -128,8 +128,12 @@ export class PeerTable {
     return this.links.get(number)?.unreached ?? [];
   }
 
+  roundTripTicksTo(number: Address): number {
+    return this.links.get(number)?.roundTripTicks ?? 0;
+  }
+
   answersWithin(number: Address, ticks: number): boolean {
-    return this.isConnected(number) && this.links.get(number)!.roundTripTicks <= ticks;
+    return this.isConnected(number) && this.roundTripTicksTo(number) <= ticks;
   }
 
   /** A saturated peer may be too slow to count as connected, but it keeps sending its own reports. */

@@ -1,5 +1,5 @@
 # Run with --seed 1
-name: with a short grace, the first round of every new key waits for a slow replica
+name: with a short grace, the first round of every new key waits for a deaf replica
 duration: 18s
 cluster: { nodes: 3, preset: production, replication: { tombstoneGrace: 200ms } }
 network: { latency: 1ms }

@@ -7,6 +7,7 @@
 import type { Address } from '../../../host/base/address';
 import type { Version } from '../../../host/stored-record';
 import type { RequestContext } from '../request-context';
+import { RETRY_WINDOW_TIMEOUTS } from './key-histories';
 
 export class SilentReplicas {
   /** When a round last waited for each replica in vain, on the monotonic clock. */
@@ -18,14 +19,15 @@ export class SilentReplicas {
     for (const node of nodes) this.silentAt.set(node, this.context.host.monotonicNow());
   }
 
-  /**
-   * Whether the commands up to a version are still owed this replica's evidence. A retry may end as
-   * unknown if the replica has failed since the first attempt, or after half of `tombstoneGrace`.
-   */
+  /** Whether the commands up to a version are still owed this replica's evidence, and can get it. */
   isWorthAwaiting(node: Address, { timestamp }: Version): boolean {
-    const { clock, host, options } = this.context;
-    const healthyTicks = host.monotonicNow() - (this.silentAt.get(node) ?? -Infinity);
-    const ageTicks = clock.wall.now() - timestamp;
-    return ageTicks < Math.min(healthyTicks, (options.graceTicks ?? Infinity) / 2);
+    const { context } = this;
+    const { graceTicks = Infinity, operationTimeoutTicks } = context.options;
+    const patienceTicks = Math.max(context.sweepTicks, 2 * context.roundTripTicks());
+    if (context.peers.roundTripTicksTo(node) > patienceTicks) return false;
+    // A retry may end as unknown if it is this old, or if the replica has failed since it began.
+    const retryTicks = Math.min(RETRY_WINDOW_TIMEOUTS * operationTimeoutTicks, graceTicks / 2);
+    const healthyTicks = context.host.monotonicNow() - (this.silentAt.get(node) ?? -Infinity);
+    return context.clock.wall.now() - timestamp < Math.min(retryTicks, healthyTicks);
   }
 }

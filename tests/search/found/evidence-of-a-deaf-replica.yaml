@@ -1,5 +1,5 @@
 # Run with --seed 1
-name: after a restart, the first round of every key waits for the evidence of a slow replica
+name: after a restart, the first round of every key waits for the evidence of a deaf replica
 duration: 18s
 cluster: { nodes: 3, preset: production }
 network: { latency: 1ms }
@@ -13,5 +13,5 @@ workload:
   mix: { put: 50%, setIfAbsent: 10%, increment: 40% }
 faults:
   - { at: 6s, crash: { nodes: n1, restartAfter: 100ms } }
-  - { at: 6500ms, link: { latency: 600ms, from: n3, to: [n1, n2] } }
+  - { at: 6500ms, link: { loss: 100%, messages: [keyPrepare], to: n3 } }
 expect: [healthyQuorumStaysFast]
