@@ -9,7 +9,6 @@ import type { SimulationEvent } from '../../../history/event';
 import { readEventLine, readHeader } from '../../../history/event-log';
 import { seededReplay } from '../../../history/replay-scenario';
 import { EVENTS_FILE, detectEdits, type SavedRun } from '../../../history/saved-run';
-import { InputError } from '../../../common/input-error';
 import { driveRun } from '../../runs/drive-command';
 import { VERSION } from '../../../common/bundle';
 import { type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
