@@ -1,7 +1,7 @@
 /** The invariant that a coordinator stores a hint for each replica that stays silent about a write. */
 
 import { covers } from '../../../hash-table/data/record';
-import type { RequestId } from '../../../hash-table/messages/store-messages';
+import type { ReplicaReply, RequestId } from '../../../hash-table/messages/store-messages';
 import type { ReplicatedStore } from '../../../hash-table/replicated-store';
 import type { Address } from '../../../host/base/address';
 import type { Audit } from '../../../host/base/audit';
@@ -12,6 +12,8 @@ import type { Monitor } from './monitor';
 interface Write {
   readonly key: string;
   readonly version: Version;
+  /** With vector clocks, the version of the record that this attempt replicates. */
+  readonly replicated: Version | undefined;
   readonly endsAt: number;
   /** The replicas that have neither replied nor been given a hint. */
   readonly silent: Set<Address>;
@@ -43,6 +45,7 @@ export class MissedWriteMonitor implements Monitor {
         this.writes.set(idOf(request), {
           key,
           version,
+          replicated: request.options?.record?.version,
           endsAt,
           silent: new Set([to]),
           isApplied: false,
@@ -53,9 +56,10 @@ export class MissedWriteMonitor implements Monitor {
   readonly received: Monitor['received'] = {
     replicaReply: (reply, from) => {
       const write = this.writes.get(idOf(reply));
-      if (write?.silent.delete(from) === true && reply.ok && this.now() < write.endsAt)
+      if (write === undefined || isForEarlierAttempt(write, reply)) return;
+      if (write.silent.delete(from) && reply.ok && this.now() < write.endsAt)
         write.isApplied = true;
-      if (write?.silent.size === 0) this.writes.delete(idOf(reply));
+      if (write.silent.size === 0) this.writes.delete(idOf(reply));
     },
   };
 
@@ -110,6 +114,11 @@ export class MissedWriteMonitor implements Monitor {
   private now(): number {
     return this.node.context.host.monotonicNow();
   }
+}
+
+/** Attempts share an ID, but may replicate different records. */
+function isForEarlierAttempt({ replicated }: Write, { ok, found }: ReplicaReply): boolean {
+  return ok && replicated !== undefined && !covers(found[0]!.version, replicated);
 }
 
 function idOf({ client, request }: RequestId): string {
