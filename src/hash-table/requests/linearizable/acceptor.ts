@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../../host/base/address';
+import { RequestMap } from '../../messages/request-map';
 import type { Reason } from '../../messages/store-messages';
 import {
   compareTimes,
@@ -16,6 +17,7 @@ import {
 } from '../../data/record';
 import type { Version } from '../../../host/stored-record';
 import { recordBytes } from '../../data/record-size';
+import { requestIdOf } from '../attempts';
 import type { AtomicContext } from './context';
 import { type ExpiringTable, requestIdTable } from '../../replica/expiring-table';
 import type { Accept, AtomicMessage, KnownRequest } from './messages';
@@ -30,6 +32,8 @@ export class Acceptor {
   readonly promises: Promises;
   readonly requests: ExpiringTable<KnownRequest>;
   readonly histories: KeyHistories;
+  /** The ballots whose accepts are being stored. */
+  private readonly storing = new RequestMap<true>();
 
   constructor(private readonly context: AtomicContext) {
     const { host, store, replica } = context;
@@ -80,7 +84,9 @@ export class Acceptor {
     const { key, record } = accept;
     const { replica, roundTime } = this.context;
     const ballot = record.version;
-    if (!this.admits(from, accept, ballot)) return;
+    const id = requestIdOf(ballot);
+    // A newer prepare may have arrived since, and refusing the copy would end a round that has won.
+    if (this.storing.has(id) || !this.admits(from, accept, ballot)) return;
     const growth = recordBytes(key, record) - recordBytes(key, replica.stateOf(key));
     if (!record.deleted && !replica.memory.admitsCopy(growth)) {
       this.refuse(from, accept, ballot, 'out of memory');
@@ -88,7 +94,9 @@ export class Acceptor {
     }
     this.context.scheduleSweep();
     const onWritten = roundTime.beginWrite();
+    this.storing.set(id, true);
     replica.accept(from, key, record, (isStored) => {
+      this.storing.delete(id);
       onWritten();
       if (!isStored) {
         this.refuse(from, accept, ballot, 'full');
