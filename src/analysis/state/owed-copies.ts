@@ -25,13 +25,15 @@ export interface OwedWrite {
 const LOSSES = ['started', 'crashed', 'stopped', 'recovered'] as const;
 
 export class OwedCopies implements EventSink {
-  readonly kinds: ReplicaTracker['kinds'];
+  readonly kinds;
   readonly copies: ReplicaTracker;
   readonly writes = new Map<string, OwedWrite>();
   /** The keys that the latest event has changed. */
   changed: KeyReplication[] = [];
   /** The keys that have changed since the latest regular look. */
   private readonly unsettled = new Set<KeyReplication>();
+  /** The keys that each node has begun to delete from its disk. */
+  private readonly removals = new Map<Address, Set<string>>();
   /** For each key that has had a TTL, the first tick at which a value may have expired. */
   private readonly expiries = new Map<string, number>();
 
@@ -42,7 +44,7 @@ export class OwedCopies implements EventSink {
   ) {
     this.copies = ReplicaTracker.of(scenario);
     this.copies.onUpdate = (state) => this.changed.push(state);
-    this.kinds = this.copies.kinds;
+    this.kinds = [...this.copies.kinds, 'removing' as const];
   }
 
   on(event: ViewFor<OwedCopies>): void {
@@ -50,8 +52,10 @@ export class OwedCopies implements EventSink {
     const isLoss = hasKind(event, LOSSES);
     const held = isLoss ? copies.heldBy(event.node).filter((each) => this.isHeld(each)) : [];
     if (this.changed.length > 0) this.changed = [];
+    this.noteRemovals(event);
+    if (event.kind === 'removing') return;
     copies.on(event);
-    for (const state of held) if (!this.isHeld(state)) writes.delete(state.key);
+    for (const state of held) if (!this.isKept(state)) writes.delete(state.key);
     if (event.kind === 'invoked') this.noteTtl(event.data.key, event.time, event.data.options);
     for (const state of this.changed) {
       const owed = writes.get(state.key);
@@ -88,6 +92,21 @@ export class OwedCopies implements EventSink {
 
   private isHeld({ key }: KeyReplication): boolean {
     return this.holders(key).length > 0;
+  }
+
+  /** A node cannot take back a removal that it began while another node still had the key. */
+  private isKept({ key }: KeyReplication): boolean {
+    return this.holders(key).some((node) => this.removals.get(node)?.has(key) !== true);
+  }
+
+  private noteRemovals(event: ViewFor<OwedCopies>): void {
+    const { removals } = this;
+    const { node } = event;
+    if (event.kind === 'removing')
+      removals.set(node, (removals.get(node) ?? new Set<string>()).add(event.data.key));
+    else if (event.kind === 'handedOff' || event.kind === 'purged')
+      removals.get(node)?.delete(event.data.key);
+    else if (event.kind === 'crashed' || event.kind === 'stopped') removals.delete(node);
   }
 
   private noteTtl(key: string, time: number, options?: { readonly ttlTicks: number }): void {

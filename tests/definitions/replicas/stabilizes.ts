@@ -28,12 +28,22 @@ interface Obligation {
 }
 
 const obligationsOf = memoized((log: Log): Obligation[] => {
-  const faults = new Set(
-    eventsOf(log, 'started', 'crashed', 'stopped', 'recovered').map(({ id }) => id),
+  const faults = new Map(
+    eventsOf(log, 'started', 'crashed', 'stopped', 'recovered').map(({ id, node }) => [id, node]),
   );
   const purges = new Map(eventsOf(log, 'purged').map(({ id, data }) => [id, data]));
   const isHeld = (state: State, write: Obligation) =>
     state.live.some((node) => holds(state, node, write));
+  const removals = eventsOf(log, 'removing', 'handedOff', 'purged', 'crashed', 'stopped');
+  const isRemoving = (state: State, node: number, key: string) =>
+    removals.findLast(
+      (event) =>
+        event.id <= state.id &&
+        event.node === node &&
+        (event.kind === 'crashed' || event.kind === 'stopped' || event.data.key === key),
+    )?.kind === 'removing';
+  const isKept = (state: State, write: Obligation) =>
+    state.live.some((node) => holds(state, node, write) && !isRemoving(state, node, write.key));
   const all: Obligation[] = [];
   const open = () => all.filter(({ until }) => until === Infinity);
   /** The obligations of the older writes end too. */
@@ -45,9 +55,11 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
     const purge = purges.get(state.id);
     if (purge !== undefined) end(purge, state);
     for (const write of open()) {
-      const isLost =
-        faults.has(state.id) && isHeld(stateBefore(log, state), write) && !isHeld(state, write);
-      if (isLost) end(write, state);
+      const node = faults.get(state.id);
+      if (node === undefined) continue;
+      const before = stateBefore(log, state);
+      const hadCopy = versionOn(before, node, write.key) !== undefined;
+      if (hadCopy && isHeld(before, write) && !isKept(state, write)) end(write, state);
     }
     for (const { node, key, version } of state.copies) {
       const replicas = [state.ring, state.next ?? state.ring].flatMap((ring) =>
