@@ -96,7 +96,11 @@ export class OwedCopies implements EventSink {
 
   /** A node cannot take back a removal that it began while another node still had the key. */
   private isKept({ key }: KeyReplication): boolean {
-    return this.holders(key).some((node) => this.removals.get(node)?.has(key) !== true);
+    return this.holders(key).some((node) => !this.isRemoving(node, key));
+  }
+
+  private isRemoving(node: Address, key: string): boolean {
+    return this.removals.get(node)?.has(key) === true;
   }
 
   private noteRemovals(event: ViewFor<OwedCopies>): void {
@@ -122,8 +126,9 @@ export class OwedCopies implements EventSink {
     const pending = copies.placement.pendingOf(key);
     const current = copies.replicasOf(key);
     const replicas = pending.length === 0 ? current : [...current, ...pending];
-    if (replicas.length === 0 || replicas.some((node) => !copies.up.has(node) || !held.has(node)))
-      return;
+    const keeps = (node: Address) =>
+      copies.up.has(node) && held.has(node) && !this.isRemoving(node, key);
+    if (replicas.length === 0 || !replicas.every(keeps)) return;
     const before = this.writes.get(key)?.version ?? NO_VERSION;
     const tombstone = copies.order?.tombstoneVersion(key);
     const versions = replicas.map((node) => {

@@ -42,8 +42,10 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
         event.node === node &&
         (event.kind === 'crashed' || event.kind === 'stopped' || event.data.key === key),
     )?.kind === 'removing';
+  const keeps = (state: State, node: number, write: Pick<Obligation, 'key' | 'version'>) =>
+    state.live.includes(node) && holds(state, node, write) && !isRemoving(state, node, write.key);
   const isKept = (state: State, write: Obligation) =>
-    state.live.some((node) => holds(state, node, write) && !isRemoving(state, node, write.key));
+    state.live.some((node) => keeps(state, node, write));
   const all: Obligation[] = [];
   const open = () => all.filter(({ until }) => until === Infinity);
   /** The obligations of the older writes end too. */
@@ -66,8 +68,7 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
         replicasOf(log, ring, key),
       );
       const isEverywhere =
-        replicas.includes(node) &&
-        replicas.every((each) => state.live.includes(each) && holds(state, each, { key, version }));
+        replicas.includes(node) && replicas.every((each) => keeps(state, each, { key, version }));
       const isKnown = (each: Obligation) =>
         each.key === key && isSameVersion(each.version, version);
       const isPurged = [...purges].some(
