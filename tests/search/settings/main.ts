@@ -18,6 +18,21 @@ const FOLDER = 'shrunk/settings';
 /** The checker has given up, which says nothing about the node. Any other undecided search fails. */
 const TOO_HARD = 'linearizable: undecided: the search';
 
+/**
+ * If `goesQuiet` is exempt under faults, a search judges it in a run without them, which can end while
+ * late gossip is still spreading. Returns whether that is the report, and a long enough run passes.
+ */
+function goesQuietLater(file: string, report: string, library: typeof Library): boolean {
+  const early = /seed (\d+): goesQuiet: undecided: .* needs a run of (\d+)/;
+  const [, seed, seconds] = early.exec(report.replace(/\s+/g, ' ')) ?? [];
+  if (seed === undefined) return false;
+  const written = library.loadScenario(file);
+  const longer = { ...written, durationTicks: ((+seconds! + 1) * 1e6) / written.tickMicros };
+  const verdictOf = (scenario: Library.Scenario) =>
+    library.simulation(scenario, { seed }).finish().expected[0]!.verdict.verdict;
+  return verdictOf(written) === 'unknown' && verdictOf(longer) === 'pass';
+}
+
 /** Returns the failure and the command that replays and shrinks it, unless the search passed. */
 function searchSetting(setting: number, library: typeof Library): string | undefined {
   const file = `${FOLDER}/${setting}.yaml`;
@@ -30,14 +45,16 @@ function searchSetting(setting: number, library: typeof Library): string | undef
   try {
     // Shrinking can take as long as fifty settings.
     library.searchScenario(library.loadScenario(file), { seeds, faults: true, shrink: false });
-    rmSync(file);
-    return undefined;
   } catch (error) {
     // The library ends its report with a command that would run this whole program again.
     const message = (error as Error).message.replace(/\s*^Replay: .*/ms, '');
-    appendFileSync(file, `\n${message.replace(/^/gm, '# ')}\n`);
-    return `${message.split('\n')[0]!}\n  ${replay}`;
+    if (!goesQuietLater(file, message, library)) {
+      appendFileSync(file, `\n${message.replace(/^/gm, '# ')}\n`);
+      return `${message.split('\n')[0]!}\n  ${replay}`;
+    }
   }
+  rmSync(file);
+  return undefined;
 }
 
 function serveSearches(): void {
