@@ -5,10 +5,12 @@ import { Round, type RoundListener } from '../../../../src/hash-table/requests/l
 import { RoundTime } from '../../../../src/hash-table/requests/round-time';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
 
+const SUSPECTED = 3;
+
 afterEach(() => jest.restoreAllMocks());
 
 /** Returns a round that n1 coordinates among three replicas, and ways to drive it. */
-function roundOf({ reachable = [1, 2, 3] } = {}) {
+function roundOf({ connected = [1, 2, 3] } = {}) {
   const quorum = {
     targets: [1, 2, 3].map((address) => ({ address })),
     isMetBy: (nodes: readonly number[]) => nodes.length >= 2,
@@ -21,11 +23,15 @@ function roundOf({ reachable = [1, 2, 3] } = {}) {
     options: { operationTimeoutTicks: 5_000 },
     roundTime: { boundedTicks: 0 },
     sweepTicks: 250,
-    peers: { isNewerThan03: () => true, isCongested: () => false },
+    peers: {
+      isNewerThan03: () => true,
+      isCongested: () => false,
+      isConnected: (node: number) => connected.includes(node),
+    },
     replica: { sizeAbove: () => undefined },
     ring: () => ({ requestTag: 1 }),
     onRingMismatch: jest.fn(),
-    isReachable: (node: number) => reachable.includes(node),
+    isReachable: (node: number) => connected.includes(node) && node !== SUSPECTED,
   };
   const propose = jest.fn<undefined, Parameters<RoundListener['propose']>>();
   const ended = jest.fn();
@@ -48,8 +54,8 @@ function roundOf({ reachable = [1, 2, 3] } = {}) {
   };
 }
 
-function mayWaitIf(reachable: number[]): boolean {
-  const { promise, propose } = roundOf({ reachable });
+function mayWaitIf(connected: number[]): boolean {
+  const { promise, propose } = roundOf({ connected });
   promise(1);
   promise(2);
   return propose.mock.calls[0]![1].includes(3);
@@ -95,12 +101,12 @@ test.each([
   expect([ended.mock.calls.map(([each]) => each as string), asked()]).toEqual([ends, to]);
 });
 
-test('a round may wait for more evidence only from a replica that can answer', () => {
+test('a round may wait for more evidence only from a connected replica, even a suspected one', () => {
   expect(mayWaitIf([1, 2, 3])).toBe(true);
   expect(mayWaitIf([1, 2])).toBe(false);
 });
 
-test('it also waits if a replica that counts as dead has answered', () => {
+test('it also waits if a replica that counts as disconnected has answered', () => {
   expect(mayWaitIf([1])).toBe(true);
 });
 
