@@ -216,6 +216,9 @@ export class LemmasHold implements EventSink {
   }
 
   private onServed(key: KeyLemmas, { operation, reason, version }: StoreServedEvent): void {
+    // A replica hides a tombstone while it purges it. If it is the only one, no `forget` has shown that.
+    if (this.removals.get(this.event.node)?.has(key) === true && key.replicas === 1)
+      key.purged = laterVersion(key.purged, key.newestTombstone);
     const write = this.onStored(key, version);
     if (write === undefined || operation !== 'read' || !REVEALING.includes(reason)) return;
     const { floor, returned } = this.replicaOf(key);
