@@ -27,7 +27,7 @@ function goesQuietLater(file: string, report: string, library: typeof Library): 
   const [, seed, seconds] = early.exec(report.replace(/\s+/g, ' ')) ?? [];
   if (seed === undefined) return false;
   const written = library.loadScenario(file);
-  const longer = { ...written, durationTicks: ((+seconds! + 1) * 1e6) / written.tickMicros };
+  const longer = { ...written, durationTicks: ((+seconds! + 1) * 1e6) / written.tickMicros! };
   const verdictOf = (scenario: Library.Scenario) =>
     library.simulation(scenario, { seed }).finish().expected[0]!.verdict.verdict;
   return verdictOf(written) === 'unknown' && verdictOf(longer) === 'pass';
