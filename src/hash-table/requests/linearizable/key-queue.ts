@@ -476,11 +476,12 @@ export class KeyQueue {
     // A competing round closes the open promises, but a purge mark does not.
     const isNewMark =
       conflict.storageId === NO_VERSION.storageId && !covers(this.conflict, conflict);
-    // Ballots with equal times reject each other, so the competing round may have failed too.
-    const isTie = compareTimes(ballot, conflict) === 0;
+    // Ballots with equal times reject each other, so the competing round may have failed too. Only the
+    // higher one tries again: while the clocks are behind the key's ballots, both would tie once more.
+    const winsTie = compareTimes(ballot, conflict) === 0 && covers(ballot, conflict);
     this.conflict = laterVersion(this.conflict, conflict);
     this.waiting = [...batch, ...this.waiting];
-    this.needsRound = this.waiting.length > 0 || isNewMark || isTie;
+    this.needsRound = this.waiting.length > 0 || isNewMark || winsTie;
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
     // A coordinator that is not a replica cannot see a competing round end, so it waits longer.
