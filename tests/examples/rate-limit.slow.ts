@@ -11,5 +11,6 @@ test('the example rate limiter fails by a crash between INCR and EXPIRE', async 
   symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
   const file = 'examples/apps/rate-limit/bug.yaml';
   const { stdout } = await runCli(a.here, 'search', file, '--faults', '--fail-fast');
-  expect(stdout).toMatch(/^Faults needed:\n.* crashed before (the reply to INCR|.*EXPIRE)/m);
+  expect(stdout).toMatch(/^Cause, confirmed by reruns of this seed:\n {2}step "interrupt/m);
+  expect(stdout).toMatch(/ bug\.mjs:\d +crashed before (the reply to INCR|.*EXPIRE)/);
 });

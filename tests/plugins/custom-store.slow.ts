@@ -79,9 +79,10 @@ describe('checks', () => {
     needsStore(check) && !CLIENT_VISIBLE.test(check) ? [{ check } as Expectation] : [],
   );
 
-  test('neither pass nor fail if they need the internals of the built-in store', () => {
+  test('neither pass nor fail if they need internals that the store does not show', () => {
+    const opaque = runScenario(cluster(WORKLOAD, { store: { ...store, transparent: false } }));
     const { expected } = runScenario({
-      ...good.scenario,
+      ...opaque.scenario,
       expect: INTERNAL,
       expectFailure: INTERNAL,
     });
@@ -89,11 +90,11 @@ describe('checks', () => {
     for (const { result, verdict } of expected)
       expect([result, verdict.reason]).toEqual([
         'unknown',
-        expect.stringMatching(/^does not apply/),
+        expect.stringMatching(/^(does not apply|cannot see the records)/),
       ]);
     expect(() => {
-      expect(good).not.toReplicate('k1');
-    }).toThrow('does not apply');
+      expect(opaque).not.toReplicate('k1');
+    }).toThrow('cannot see the records');
   });
 });
 
