@@ -3,6 +3,7 @@
  * record is read when it is sent. There is no timer, because the peer repeats its requests.
  */
 
+import type { Version } from '../../host/stored-record';
 import { covers } from '../data/record';
 import type { KeyVersion } from '../messages/store-messages';
 import type { Replica } from '../replica/replica';
@@ -11,14 +12,19 @@ import type { SendWindow } from './send-window';
 /** Keys in the order of their requests, each with the `generation` of its latest `want`. */
 type Requests = Map<string, number | undefined>;
 
+/** Returns whether a record must not be copied yet. If so, it calls `resume` once that has changed. */
+export type Withholder = (version: Version, resume: () => void) => boolean;
+
 export class CopySender {
   private readonly queued: Requests = new Map();
   /** Requests for records in flight. They are served if those records turn out to be lost. */
   private readonly repeated: Requests = new Map();
+  private readonly withheld: Requests = new Map();
 
   constructor(
     readonly window: SendWindow,
     private readonly replica: Replica,
+    private readonly withholds: Withholder,
   ) {}
 
   get hasQueue(): boolean {
@@ -52,6 +58,14 @@ export class CopySender {
   dropRequests(): void {
     this.queued.clear();
     this.repeated.clear();
+    this.withheld.clear();
+  }
+
+  private resume(key: string): void {
+    if (!this.withheld.has(key)) return;
+    this.queued.set(key, this.withheld.get(key));
+    this.withheld.delete(key);
+    this.sendQueued();
   }
 
   private sendQueued(): void {
@@ -59,7 +73,10 @@ export class CopySender {
       if (!this.window.hasRoom) return;
       this.queued.delete(key);
       const record = this.replica.get(key);
-      if (record !== undefined && !this.window.send({ kind: 'copy', key, record, generation }))
+      if (record === undefined) continue;
+      if (this.withholds(record.version, this.resume.bind(this, key)))
+        this.withheld.set(key, generation);
+      else if (!this.window.send({ kind: 'copy', key, record, generation }))
         this.repeated.set(key, generation);
     }
   }

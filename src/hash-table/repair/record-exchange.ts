@@ -18,7 +18,7 @@ import {
   type StabilizationMessage,
 } from '../messages/store-messages';
 import { Backlog } from './backlog';
-import { CopySender } from './copy-sender';
+import { CopySender, type Withholder } from './copy-sender';
 import { type Copy, SendWindow } from './send-window';
 
 export interface ExchangeOptions {
@@ -44,6 +44,8 @@ interface Request {
 
 export class RecordExchange {
   readonly backlog: Backlog;
+  /** Set by per-key consensus, before any peer has requested a record. */
+  withholds: Withholder = () => false;
   private readonly senders = new Map<Address, CopySender>();
   /**
    * The records that have been requested and not yet stored, by key. `mayRepeat` says when a key
@@ -80,7 +82,7 @@ export class RecordExchange {
       // Records then arrive well before they would be requested again.
       const targetTicks = this.options.offerRetryTicks / 2;
       const window = new SendWindow(this.host, peer, targetTicks, this.backlog);
-      sender = new CopySender(window, this.replica);
+      sender = new CopySender(window, this.replica, this.withholds);
       this.senders.set(peer, sender);
     }
     return sender;

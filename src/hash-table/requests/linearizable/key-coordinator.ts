@@ -4,6 +4,7 @@ import type { Audit } from '../../../host/base/audit';
 import { InFlightMap } from '../../../host/base/in-flight-map';
 import type { Address } from '../../../host/base/address';
 import { knob } from '../../../host/knob';
+import type { Version } from '../../../host/stored-record';
 import { isProcedure } from '../../data/procedure';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
@@ -70,6 +71,7 @@ export class KeyCoordinator {
       silent: new SilentReplicas(node),
       onIdle: (key) => this.queues.delete(key),
     };
+    node.store.repairs.exchange.withholds = this.withholdsCopy.bind(this);
   }
 
   get isBusy(): boolean {
@@ -198,6 +200,17 @@ export class KeyCoordinator {
       for (const node of this.procedureSenders) this.context.host.send(node, { kind: 'keyBusy' });
     acceptor.sweep(this.settler());
     if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
+  }
+
+  /**
+   * Keeps repair from spreading the record of a round in progress. A copy has no receipts, so if this
+   * node failed as the round's only acceptor, the retries of all older commands would end as unknown.
+   */
+  private withholdsCopy(version: Version, resume: () => void): boolean {
+    const round = this.context.rounds.get(version.counter);
+    if (round === undefined || !isSameVersion(round.prepare.ballot, version)) return false;
+    round.withheldCopies.push(resume);
+    return true;
   }
 
   /** Returns a function that starts rounds to close abandoned promises, within one sweep's limits. */

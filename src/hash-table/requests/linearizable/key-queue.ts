@@ -365,6 +365,7 @@ export class KeyQueue {
         this.lostRoundTicks = reason === 'stale' ? this.now - startedAt : 0;
         context.rounds.delete(ballot.counter);
         recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
+        for (const resume of round.withheldCopies) resume();
         if (reason === '') this.onChosen(round, batch, output!);
         else if (reason === 'contended') this.fallBack(batch, false);
         else if (reason === 'stale' || reason === 'wrong epoch')
