@@ -72,3 +72,18 @@ test('requests from an earlier ring are not served', () => {
   exchange.onNewRing();
   expect(acknowledge(copies(), 1)).toEqual([]);
 });
+
+test('a withheld record is sent when it is released, unless the ring has changed', () => {
+  const host = new FakeHost(1);
+  const replica = { get: () => ({ version, deleted: false, value: '' }) } as unknown as Replica;
+  const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, replica);
+  const resumes: (() => void)[] = [];
+  exchange.withholds = (_, resume) => resumes.push(resume) <= 2;
+  const sender = exchange.senderTo(2);
+  sender.onWant(['a'], 7);
+  exchange.onNewRing();
+  sender.onWant(['b'], 8);
+  expect(host.take()).toEqual([]);
+  for (const resume of resumes.slice()) resume();
+  expect(host.take()).toMatchObject([{ message: { key: 'b', generation: 8 } }]);
+});
