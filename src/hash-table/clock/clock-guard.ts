@@ -203,9 +203,11 @@ export class ClockGuard implements StoreClock {
     else if (!isTrusted && trusted.length > 0) this.clusterBase = median(trusted);
     else if (!isDisputed && this.mayBootWith(agreeing.length)) this.clusterBase ??= local;
 
+    // The peers that have yet to reply may outvote one whose own clock is wrong.
+    const awaitsVotes = samples.length < this.voters.length && this.round < BOOT_ROUNDS;
     if (this.clusterBase !== undefined) {
       this.enter(this.agree(local, this.clusterBase) ? 'ok' : 'skewed');
-    } else if (isDisputed) this.enter('skewed');
+    } else if (isDisputed && !awaitsVotes) this.enter('skewed');
   }
 
   /**
