@@ -94,6 +94,13 @@ test('a node whose clock is unchecked neither assigns timestamps nor evaluates T
   expect([world.get(2, 'k'), world.get(1, 'k')]).toEqual(['clock skew', 'v']);
 });
 
+test('a starting node that hears only a wrong clock waits for the others, but not for long', () => {
+  const world = guarded(3).crash(1, 2, 3).skew(HOUR, 2).start(1, 2).run(10);
+  expect(world.reactor(1).status().clock!.state).toBe('unchecked');
+  expect(world.run(20).reactor(1).status().clock!.state).toBe('skewed');
+  expect(stamping(world.start(3).run(20))).toEqual([1, 3]);
+});
+
 test('a write quorum that boots without a majority starts assigning timestamps', () => {
   expect(stamping(guarded(5).crash(1, 2, 3, 4, 5).start(1, 2).run(50))).toEqual([1, 2]);
 });
