@@ -48,7 +48,7 @@ export interface BatchOutput {
   readonly record: StoredRecord;
   /** The receipts of this batch's commands, whether they took effect now or earlier. */
   readonly receipts: readonly Receipt[];
-  /** Whether some command could not be decided for lack of evidence. */
+  /** Whether some retry could not be decided for lack of evidence. */
   readonly lacksEvidence: boolean;
   /**
    * The responses to the first commands, which hold once a quorum has accepted the record. Any
@@ -123,7 +123,8 @@ class Batch {
     const unknown = laterVersion(state.since, horizon);
     const isUncertain =
       found === 'result lost' || requests.some(({ firstBallot }) => covers(unknown, firstBallot));
-    this.lacksEvidence ||= isUncertain || found === 'missing';
+    // A first attempt needs no evidence, because its sender can give it a new stamp.
+    this.lacksEvidence ||= isUncertain || (found === 'missing' && command.isRetry);
     if (isUncertain) return failure('unknown', 'contended', ballot);
     return found === 'new' && covers(command.stamp, laterVersion(horizon, oldestStamp))
       ? this.apply(command)

@@ -443,7 +443,9 @@ export class KeyQueue {
     const isPlausible = ballot.timestamp - now <= 2 * (options.maxClockOffsetTicks ?? Infinity);
     const input = {
       ballot,
-      commands: batch.map(({ command }) => command),
+      commands: batch.map(({ command, isProposed }) =>
+        isProposed ? { ...command, isRetry: true } : command,
+      ),
       ids,
       promises: promises.map(({ promise }) => promise),
       state,
