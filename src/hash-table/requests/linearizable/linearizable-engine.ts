@@ -50,6 +50,7 @@ export class LinearizableEngine implements Engine {
     this.coordinator = new KeyCoordinator(context);
     this.route = {
       transientReasons: ['clock skew', 'clock ahead', 'wrong epoch'],
+      undecidedReasons: ['stale', 'contended'],
       readsLocally: false,
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
       isUncontended: (command) => this.coordinator.isUncontendedPut(command),
