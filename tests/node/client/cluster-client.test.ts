@@ -199,6 +199,12 @@ test('accepts the late reply to an attempt that has timed out', () => {
   expect(a.results).toMatchObject([{ outcome: 'ok' }]);
 });
 
+test('a late rejection of the first commit as stale does not end its retry', () => {
+  const a = new Fixture().submit(PUT).answer(prepared(5)).wait(1_010);
+  a.answer(stepResult('failed', 'stale'), 1).answer(OK);
+  expect(a.results).toMatchObject([{ outcome: 'ok' }]);
+});
+
 test('a delete reports what its prepare step found, however often it is committed', () => {
   const a = new Fixture().submit(deleteCommand(KEY)).answer(prepared(5)).disconnect().answer(OK);
   a.submit(deleteCommand(KEY)).answer(stepResult('missing'));
