@@ -200,14 +200,19 @@ export class ClockGuard implements StoreClock {
 
     if (2 * agreeing.length > this.voters.length + 1) this.clusterBase = median(agreeing);
     else if (2 * against.length > this.voters.length) this.clusterBase = median(against);
+    else if (isDisputed && this.awaitsVotes()) return;
     else if (!isTrusted && trusted.length > 0) this.clusterBase = median(trusted);
     else if (!isDisputed && this.mayBootWith(agreeing.length)) this.clusterBase ??= local;
 
-    // The peers that have yet to reply may outvote one whose own clock is wrong.
-    const awaitsVotes = samples.length < this.voters.length && this.round < BOOT_ROUNDS;
     if (this.clusterBase !== undefined) {
       this.enter(this.agree(local, this.clusterBase) ? 'ok' : 'skewed');
-    } else if (isDisputed && !awaitsVotes) this.enter('skewed');
+    } else if (isDisputed) this.enter('skewed');
+  }
+
+  /** Whether a starting node waits for more replies, which may outvote a peer whose own clock is wrong. */
+  private awaitsVotes(): boolean {
+    const isStarting = this.state === 'unchecked' && this.round < BOOT_ROUNDS;
+    return isStarting && this.samples.size < this.voters!.length;
   }
 
   /**
