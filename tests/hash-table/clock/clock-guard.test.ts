@@ -101,6 +101,13 @@ test('a starting node that hears only a wrong clock waits for the others, but no
   expect(stamping(world.start(3).run(20))).toEqual([1, 3]);
 });
 
+test('a starting node also waits for the others if the wrong clock trusts itself', () => {
+  const world = guarded(3).crash(1, 3).skew(HOUR, 1, 3).start(1).run(10);
+  expect(stamping(world)).toEqual([2]);
+  expect(world.reactor(1).status().clock!.state).toBe('unchecked');
+  expect(stamping(world.start(3).run(50))).toEqual([1, 3]);
+});
+
 test('a write quorum that boots without a majority starts assigning timestamps', () => {
   expect(stamping(guarded(5).crash(1, 2, 3, 4, 5).start(1, 2).run(50))).toEqual([1, 2]);
 });

@@ -21,3 +21,21 @@ faults: [{ at: 3s, disk: { nodes: [n2, n3], slowSync: 700ms } }]`);
   const rounds = events.flatMap((event) => (event.kind === 'proposed' ? event.node : []));
   expect(rounds).toEqual(['n2']);
 });
+
+test('a first attempt with a stale stamp does not wait for the evidence of a slow replica', () => {
+  const scenario = scenarioOf(`duration: 14s
+cluster: { nodes: 4, preset: production }
+workload:
+  operations:
+    - { at: 4s, operation: increment, key: k, value: '1', coordinator: n2 }
+    - { at: 12s, operation: increment, key: k, value: '1', coordinator: n3 }
+faults:
+  - { at: 1s, clock: { nodes: [n1, n2, n3, n4], step: 1h } }
+  - { at: 5s, clock: { nodes: [n1, n2, n3, n4], step: -1h } }
+  - { at: 5s, crash: { nodes: [n1, n2, n3, n4], restartAfter: 100ms } }
+  - { at: 7s, link: { to: n4, latency: 600ms } }`);
+  const { events } = runScenario(scenario, { events: 'outcomes' });
+  const times = events.flatMap(({ kind, time }) => (kind === 'proposed' ? time : []));
+  // The first round rejects the stamp, and the second applies the command.
+  expect(times.filter((time) => time >= 12_000 && time < 12_100)).toHaveLength(2);
+});
