@@ -47,7 +47,7 @@ export class ServerReactor implements Reactor {
   private readonly admission: AdmissionControl;
   private readonly connections = new Map<Address, ConnectionQueue>();
   /** Each attempt of a client is an object of its own, and a duplicate is the same object. */
-  private readonly received = new WeakSet<ClientOperation>();
+  private readonly received = new WeakSet<ClientOperation | ClientRequestMessage>();
   private redisPort: RedisPort | undefined;
   private isDrained = false;
   /** Ends the process. Set once it has begun to stop. */
@@ -204,7 +204,7 @@ export class ServerReactor implements Reactor {
 
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
     const { host, main } = this;
-    if (request.port !== main.port || !this.admit(from)) return;
+    if (request.port !== main.port || !this.admit(from) || this.isDuplicate(request)) return;
     const execute = (message: ClientRequestMessage, done: (reply: NodeReplyMessage) => void) =>
       this.main.requests.execute('library', message, done);
     const send = (reply: NodeReplyMessage) => {
@@ -233,9 +233,9 @@ export class ServerReactor implements Reactor {
   }
 
   /** The simulated network can deliver one request twice, which TCP cannot. */
-  private isDuplicate(operation: ClientOperation): boolean {
-    if (this.received.has(operation)) return true;
-    this.received.add(operation);
+  private isDuplicate(request: ClientOperation | ClientRequestMessage): boolean {
+    if (this.received.has(request)) return true;
+    this.received.add(request);
     return false;
   }
 }
