@@ -1,6 +1,6 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
-import { spareRoundTripTicks } from '../analysis/state/cluster-health';
+import { durableRoundTripTicks, spareRoundTripTicks } from '../analysis/state/cluster-health';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { storeBehind } from '../plugins/running/attached-store';
 import { customProtocolOf } from '../membership/protocols';
@@ -105,12 +105,14 @@ export function isGuarantee({ check }: Expectation, scenario: Scenario): boolean
 }
 
 /**
- * Whether the rounds that close abandoned promises may time out forever. With too short a timeout,
- * they can saturate one replica's disk, which matters if no quorum can do without that replica.
+ * Whether the rounds that close abandoned promises may fail forever. A round that outlasts the grace
+ * period cannot create a key. With too short a timeout, rounds can saturate one replica's disk, which
+ * matters if no quorum can do without that replica.
  */
 function mayNeverSettle(scenario: Scenario): boolean {
   const { store } = scenario.cluster;
   if (store?.atomic !== true) return false;
+  if ((store.graceTicks ?? Infinity) <= 2 * durableRoundTripTicks(scenario)) return true;
   const needsAll = Math.max(store.readQuorum, store.writeQuorum) === store.replicas;
   return needsAll && spareRoundTripTicks(scenario) < 0;
 }

@@ -131,6 +131,8 @@ test.each([
   ['w: 3, timeout: 10ms', true],
   ['w: 3', false],
   ['timeout: 10ms', false],
+  ['tombstoneGrace: 4ms', true],
+  ['tombstoneGrace: 5ms', false],
 ])('with `%s`, it is %s that rounds may be too slow to go quiet', (settings, isSkipped) => {
   const scenario = production(`replication: { ${settings} }`);
   expect(skippedChecks({ ...scenario, expect: [{ check: 'goesQuiet' }] })).toEqual(
