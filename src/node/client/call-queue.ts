@@ -21,6 +21,11 @@ const RUN_SHARE_MAX = 1 / 5;
 const ACTIVE_CALLS_MIN = 16;
 /** Only rejections take the limit below that minimum. It then rises by this much for each call. */
 const RECOVERY_STEP = 1 / 8;
+/**
+ * Below the minimum, a few calls that wait for a dead node can take up the whole limit. If no call has
+ * started for this long, one more may.
+ */
+const STALL_TICKS = 1_000;
 /** A call starts only if twice the usual duration is left, within these shares of its time limit. */
 const RESERVE_SHARE_MIN = 1 / 10;
 const RESERVE_SHARE_MAX = 1 / 2;
@@ -57,6 +62,7 @@ export class CallQueue<Call extends QueuedCall> {
   private head: readonly [Call, Arrival] | undefined;
   private activeBytes = 0;
   private started = 0;
+  private lastStartedAt = 0;
   private limit = ACTIVE_CALLS_MAX;
   /** A moving average of the time from the start of a call to its end. */
   private runTicks = 0;
@@ -69,6 +75,10 @@ export class CallQueue<Call extends QueuedCall> {
 
   add(call: Call): void {
     const at = this.listener.now();
+    if (this.limit < ACTIVE_CALLS_MIN && at - this.lastStartedAt >= STALL_TICKS) {
+      this.limit = Math.max(this.limit, Math.min(this.active.size + 1, ACTIVE_CALLS_MIN));
+      this.startWaiting(at);
+    }
     if (this.hasRoom) this.start(call, at);
     else if (this.wouldWaitTooLong(call, at)) this.listener.shed(call);
     else this.waiting.set(call, { at, started: this.started });
@@ -79,12 +89,7 @@ export class CallQueue<Call extends QueuedCall> {
     const now = this.listener.now();
     if (this.active.has(call)) this.finish(call, now);
     else this.waiting.delete(call);
-    while (this.waiting.size > 0 && this.hasRoom) {
-      const [next, { at }] = this.oldest();
-      this.waiting.delete(next);
-      if (at + next.timeoutTicks - now >= this.reserveFor(next)) this.start(next, now);
-      else this.listener.shed(next);
-    }
+    this.startWaiting(now);
   }
 
   /** Halves the limit, because the cluster has rejected a call for lack of CPU time. */
@@ -96,10 +101,20 @@ export class CallQueue<Call extends QueuedCall> {
     return this.active.size < this.limit && this.activeBytes < ACTIVE_BYTES_MAX.on(this.listener);
   }
 
+  private startWaiting(now: number): void {
+    while (this.waiting.size > 0 && this.hasRoom) {
+      const [next, { at }] = this.oldest();
+      this.waiting.delete(next);
+      if (at + next.timeoutTicks - now >= this.reserveFor(next)) this.start(next, now);
+      else this.listener.shed(next);
+    }
+  }
+
   private start(call: Call, now: number): void {
     this.active.set(call, now);
     this.activeBytes += call.bytes;
     this.started++;
+    this.lastStartedAt = now;
     this.listener.start(call);
   }
 
