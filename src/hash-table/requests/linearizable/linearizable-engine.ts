@@ -50,7 +50,8 @@ export class LinearizableEngine implements Engine {
     this.coordinator = new KeyCoordinator(context);
     this.route = {
       transientReasons: ['clock skew', 'clock ahead', 'wrong epoch'],
-      undecidedReasons: ['stale', 'contended'],
+      // `contended` can mean that a replica remembers a request ID, which another quorum may not.
+      undecidedReasons: ['stale'],
       readsLocally: false,
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
       isUncontended: (command) => this.coordinator.isUncontendedPut(command),

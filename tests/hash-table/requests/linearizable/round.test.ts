@@ -113,7 +113,7 @@ test('it also waits if a replica that counts as disconnected has answered', () =
 test('after a wait in vain, later rounds wait only for other replicas', () => {
   const cluster = new ProductionCluster({ nodes: 3 }).wait(3);
   const start = jest.spyOn(Round.prototype, 'start').mockImplementation();
-  jest.spyOn(KeyState.prototype, 'find').mockReturnValue('missing');
+  jest.spyOn(KeyState.prototype, 'find').mockReturnValueOnce('new').mockReturnValue('missing');
   const promise = { ballot: NO_VERSION, receipts: { since: NO_VERSION, list: [] }, requests: [] };
   const promises = [1, 2].map((from) => ({ from, promise: promise as never }));
   const listener = () => Reflect.get(start.mock.contexts.at(-1), 'listener') as RoundListener;
@@ -121,10 +121,14 @@ test('after a wait in vain, later rounds wait only for other replicas', () => {
 
   cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
   cluster.wait(0.1);
+  // The command needs evidence only once a round has proposed it.
+  expect(waitsFor(3)).toBe(false);
+  listener().ended('stale', NO_VERSION);
+  cluster.wait(0.1);
   expect([waitsFor(3), waitsFor()]).toEqual([true, false]);
   listener().ended('stale', NO_VERSION);
   cluster.wait(0.1);
-  expect(start).toHaveBeenCalledTimes(2);
+  expect(start).toHaveBeenCalledTimes(3);
   expect([waitsFor(3), waitsFor(4)]).toEqual([false, true]);
 });
 
