@@ -23,7 +23,7 @@ const ACTIVE_CALLS_MIN = 16;
 const RECOVERY_STEP = 1 / 8;
 /**
  * Below the minimum, a few calls that wait for a dead node can take up the whole limit. If no call has
- * started for this long, one more may.
+ * started for this long, the limit rises to admit one more.
  */
 const STALL_TICKS = 1_000;
 /** A call starts only if twice the usual duration is left, within these shares of its time limit. */
@@ -75,8 +75,9 @@ export class CallQueue<Call extends QueuedCall> {
 
   add(call: Call): void {
     const at = this.listener.now();
-    if (this.limit < ACTIVE_CALLS_MIN && at - this.lastStartedAt >= STALL_TICKS) {
-      this.limit = Math.max(this.limit, Math.min(this.active.size + 1, ACTIVE_CALLS_MIN));
+    const wanted = this.active.size + 1;
+    if (wanted < ACTIVE_CALLS_MIN && at - this.lastStartedAt >= STALL_TICKS) {
+      this.limit = Math.max(this.limit, wanted);
       this.startWaiting(at);
     }
     if (this.hasRoom) this.start(call, at);
