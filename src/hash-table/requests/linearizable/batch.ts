@@ -22,6 +22,8 @@ import { isUnchanged } from './watch';
 export interface BatchInput {
   readonly ballot: Version;
   readonly commands: readonly KeyCommand[];
+  /** For each command, whether an earlier attempt or round may have applied it. */
+  readonly retries: readonly boolean[];
   /** The IDs that the prepare listed. */
   readonly ids: readonly string[];
   readonly promises: readonly KeyPromise[];
@@ -82,13 +84,13 @@ class Batch {
   }
 
   run(): BatchOutput {
-    const { ballot, commands, state, now } = this.input;
+    const { ballot, commands, retries, state, now } = this.input;
     const written: (Result | undefined)[] = [];
-    for (const command of commands) {
+    for (const [i, command] of commands.entries()) {
       // A ballot yields only one fencing token.
       const needsBallot = this.hasIssuedToken && command.change.returns === 'token';
       if (needsBallot || this.bytes >= BATCH_BYTES.on(this.host)) break;
-      written.push(command.type === 'read' ? undefined : this.execute(command));
+      written.push(command.type === 'read' ? undefined : this.execute(command, retries[i]!));
     }
     const { entry } = this;
     // Reads take effect last, because caches rely on a version identifying one value.
@@ -111,7 +113,7 @@ class Batch {
     };
   }
 
-  private execute(command: KeyCommand): Result | undefined {
+  private execute(command: KeyCommand, isRetry: boolean): Result | undefined {
     const { ballot, state, horizon, oldestStamp } = this.input;
     const requests = this.requestsOf(command);
     const found =
@@ -124,7 +126,7 @@ class Batch {
     const isUncertain =
       found === 'result lost' || requests.some(({ firstBallot }) => covers(unknown, firstBallot));
     // A first attempt needs no evidence, because its sender can give it a new stamp.
-    this.lacksEvidence ||= isUncertain || (found === 'missing' && command.isRetry);
+    this.lacksEvidence ||= isUncertain || (found === 'missing' && isRetry);
     if (isUncertain) return failure('unknown', 'contended', ballot);
     return found === 'new' && covers(command.stamp, laterVersion(horizon, oldestStamp))
       ? this.apply(command)

@@ -443,9 +443,8 @@ export class KeyQueue {
     const isPlausible = ballot.timestamp - now <= 2 * (options.maxClockOffsetTicks ?? Infinity);
     const input = {
       ballot,
-      commands: batch.map(({ command, isProposed }) =>
-        isProposed ? { ...command, isRetry: true } : command,
-      ),
+      commands: batch.map(({ command }) => command),
+      retries: batch.map(({ command, isProposed }) => command.isRetry || isProposed),
       ids,
       promises: promises.map(({ promise }) => promise),
       state,

@@ -120,14 +120,14 @@ test('after a wait in vain, later rounds wait only for other replicas', () => {
   const waitsFor = (...nodes: number[]) => listener().propose(promises, nodes) === undefined;
 
   cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
-  cluster.wait(0.1);
+  cluster.wait(0.05);
   // The command needs evidence only once a round has proposed it.
   expect(waitsFor(3)).toBe(false);
   listener().ended('stale', NO_VERSION);
-  cluster.wait(0.1);
+  cluster.wait(0.05);
   expect([waitsFor(3), waitsFor()]).toEqual([true, false]);
   listener().ended('stale', NO_VERSION);
-  cluster.wait(0.1);
+  cluster.wait(0.05);
   expect(start).toHaveBeenCalledTimes(3);
   expect([waitsFor(3), waitsFor(4)]).toEqual([false, true]);
 });
