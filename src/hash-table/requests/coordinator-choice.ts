@@ -15,7 +15,7 @@ import type { RequestId } from '../messages/store-messages';
 import type { Command } from './command';
 import type { RequestContext } from './request-context';
 import { SlowPeers } from './slow-peers';
-import { slowTicksFor, UsualTime } from './usual-time';
+import { SLOW_FACTOR, slowTicksFor, UsualTime } from './usual-time';
 
 /** Builds a read that shows whether its recipient could coordinate a key quickly. */
 export type ProbeOf = (key: string) => { readonly message: Message; readonly id: RequestId };
@@ -24,6 +24,8 @@ export type ProbeOf = (key: string) => { readonly message: Message; readonly id:
 interface Incident {
   readonly key: string;
   readonly probeOf: ProbeOf;
+  /** A replica that answers within this time is a better coordinator than the one that was slow. */
+  readonly betterTicks: number;
   /** The time of the first probe that passed, with which the others are compared. */
   fastestTicks: number | undefined;
 }
@@ -85,25 +87,26 @@ export class CoordinatorChoice {
     this.demoteOverdue();
     if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return true;
     const isSlow = this.usual.observe(ticks);
-    if (isSlow) this.avoid(node, key, probeOf);
+    if (isSlow) this.avoid(node, ticks, key, probeOf);
     // The usual time may be that of a node that became slow gradually, or together with the others.
     else if (this.isComparisonDue(ticks) && probeOf !== undefined)
-      this.compare({ key, probeOf, fastestTicks: undefined });
+      this.compare({ key, probeOf, betterTicks: 0, fastestTicks: undefined });
     return isSlow && this.isAvoided(node);
   }
 
   /**
    * Avoids a coordinator, and tests the replicas that could take its place.
+   * @param ticks how long the command has spent with it
    * @param probeOf undefined for an engine whose coordinators do not compete, so that time suffices
    */
-  avoid(node: Address, key: string, probeOf: ProbeOf | undefined): void {
+  avoid(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): void {
     // Under overload, every node is slow at times, and competing coordinators would add to the work.
     if (this.context.peers.isCongested() || this.isAvoided(node)) return;
     if (probeOf === undefined || !this.context.peers.isNewerThan03(node)) {
       this.slow.avoid(node, 'after a time');
       return;
     }
-    const incident = { key, probeOf, fastestTicks: undefined };
+    const incident = { key, probeOf, betterTicks: ticks / SLOW_FACTOR, fastestTicks: undefined };
     this.demote(node, this.beginProbation(node, incident));
     this.compare(incident);
   }
@@ -127,7 +130,8 @@ export class CoordinatorChoice {
   onProbeResponse(node: Address, { client, request }: RequestId): void {
     const probation = this.probations.get(node);
     if (probation?.probe?.client !== client || probation.probe.request !== request) return;
-    if (this.isOverdue(probation)) return;
+    if (this.isOverdue(probation, this.isAvoided(node) ? 0 : probation.incident.betterTicks))
+      return;
     probation.incident.fastestTicks ??= this.context.host.monotonicNow() - probation.sentAt;
     probation.probe = undefined;
     if (++probation.passed >= probation.needed) this.endProbation(node);
@@ -151,7 +155,8 @@ export class CoordinatorChoice {
   private demoteOverdue(): void {
     if (this.probations.size === 0) return;
     for (const [node, probation] of this.probations) {
-      if (this.isAvoided(node) || !this.isOverdue(probation)) continue;
+      if (this.isAvoided(node) || !this.isOverdue(probation, probation.incident.betterTicks))
+        continue;
       this.demote(node, probation);
       this.dismissIfShared(probation.incident);
     }
@@ -189,7 +194,7 @@ export class CoordinatorChoice {
   }
 
   /** A probe has fewer steps than a command, and a node that barely passes would soon be slow again. */
-  private isOverdue({ incident, probe, sentAt }: Probation, leastTicks = 0): boolean {
+  private isOverdue({ incident, probe, sentAt }: Probation, leastTicks: number): boolean {
     if (probe === undefined) return false;
     const limit = Math.max(slowTicksFor(this.expectedTicks) / 2, 2 * (incident.fastestTicks ?? 0));
     return this.context.host.monotonicNow() - sentAt > Math.max(leastTicks, limit);

@@ -1,7 +1,7 @@
 /** Decides whether a response was slow, compared with the recent ones. */
 
 /** A response is slow if it takes this many times as long as usual, and at least `SLOW_TICKS_MIN`. */
-const SLOW_FACTOR = 4;
+export const SLOW_FACTOR = 4;
 const SLOW_TICKS_MIN = 100;
 /** The number of responses over which the usual time is smoothed. */
 const SMOOTHING = 8;
