@@ -1,5 +1,6 @@
 import { ReplicatedStore } from '../../../src/hash-table/replicated-store';
-import type { Result } from '../../../src/hash-table/requests/command';
+import { failure, type Result } from '../../../src/hash-table/requests/command';
+import { KeyQueue } from '../../../src/hash-table/requests/linearizable/key-queue';
 import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
 import { RingVersion } from '../../../src/hash-table/ring/ring-version';
@@ -11,7 +12,7 @@ import type {
 } from '../../../src/hash-table/messages/store-messages';
 import { fireTimer } from '../../../src/host/timer';
 import { FakeHost } from '../../host/support/fake-host';
-import { commandOf } from '../../support/production-cluster';
+import { commandOf, ProductionCluster } from '../../support/production-cluster';
 import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;
@@ -153,4 +154,19 @@ test('defers a write during the first clock check, and rejects it if the clock i
   wait(51);
   expect(results).toMatchObject([{ outcome: 'fail', reason: 'clock skew' }]);
   expect(attempts()).toEqual([]);
+});
+
+test.each([
+  ['stale', 2],
+  // Another quorum may have forgotten the request ID, and would apply the write again.
+  ['contended', 1],
+] as const)('a command that is undecided as %s goes to %i coordinators', (reason, count) => {
+  const cluster = new ProductionCluster({ nodes: 3 }).wait(3);
+  const add = jest.spyOn(KeyQueue.prototype, 'add').mockImplementation((_from, _command, done) => {
+    done(failure('unknown', reason));
+  });
+  const result = cluster.execute(1, commandOf('increment', 'k', '1'));
+  expect(result).toMatchObject({ outcome: 'unknown', reason });
+  expect(add).toHaveBeenCalledTimes(count);
+  add.mockRestore();
 });
