@@ -14,6 +14,7 @@ import { faultTimeline, findAfter } from './fault-timeline';
 
 /** A node is healthy while it can send this much within the operation timeout. */
 const BYTES_PER_TIMEOUT = 20 * 1024 * 1024;
+const DEFAULT_BURST_KEYS = ['hot'];
 
 /** A period in which some hosts had a fault. */
 export interface Impairment {
@@ -55,6 +56,15 @@ export function impairmentsOf(
 /** The least bandwidth of a healthy node, in bytes per 1,000 ticks. */
 export function healthyBandwidthOf({ store }: Scenario['cluster']): number {
   return Math.ceil((1_000 * BYTES_PER_TIMEOUT) / (store?.operationTimeoutTicks ?? 1));
+}
+
+/** Whether an impairment allows its clients' calls on a key to time out, and so the rounds that run them. */
+export function isLargeBurstOn(key: string, { cause }: Impairment): boolean {
+  return (
+    typeof cause !== 'string' &&
+    'burst' in cause &&
+    (cause.keys ?? DEFAULT_BURST_KEYS).includes(key)
+  );
 }
 
 function impairment(
@@ -139,7 +149,7 @@ function disturbances(faults: readonly ResolvedFault[]): Impairment[] {
     if ('clone' in step) return impairment(step, nodesIn(step.clone), step.at);
     if (!('burst' in step)) return [];
     // A client that sends a burst on large values may be slowed down until its calls time out.
-    const { burst, keys = ['hot'], valueBytes = 0 } = step;
+    const { burst, keys = DEFAULT_BURST_KEYS, valueBytes = 0 } = step;
     if (valueBytes > SMALL_BYTES) for (const key of keys) largeKeys.add(key);
     return keys.some((key) => largeKeys.has(key)) ? impairment(step, burst, step.at) : [];
   });

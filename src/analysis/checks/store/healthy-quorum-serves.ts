@@ -18,8 +18,8 @@ import { REPLICAS_NEEDING_ALL_WITNESSES } from '../../../hash-table/requests/lin
 import { sweepTicksOf } from '../../../hash-table/requests/request-context';
 import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { ClusterHealth, Outage } from '../../state/cluster-health';
-import type { Impairment } from '../../state/impairments';
+import { type ClusterHealth, type Outage, overlapping } from '../../state/cluster-health';
+import { type Impairment, isLargeBurstOn } from '../../state/impairments';
 import { LoneRounds } from '../../trackers/lone-rounds';
 import { type EndedRequest, RequestTracker } from '../../trackers/request-tracker';
 import { formatTime } from '../../../common/time-format';
@@ -163,6 +163,8 @@ export class HealthyQuorumServes implements EventSink {
     // A replaced cluster has no quorum, but the history has to confirm the client's claim.
     if (error === 'wrong cluster' && this.clusters > 1) return false;
     if (error === 'overloaded' && health.isCongested(request)) return false;
+    if (what === 'round' && overlapping(all, request).some((each) => isLargeBurstOn(key!, each)))
+      return false;
     const period = { from: ahead?.from ?? request.from, until };
     const waitTicks =
       (ahead?.count ?? 0) * ROUND_TRIPS_PER_COMMAND * health.roundTripDuring(all, period);

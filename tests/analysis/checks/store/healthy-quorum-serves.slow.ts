@@ -149,6 +149,14 @@ expect: [healthyQuorumServes]`);
     expect(verdictWith('')).toMatch(/^fail: a round of consensus on "hot" failed on n\d at 8/);
   });
 
+  test.each([
+    ['hot', 'pass'],
+    ['other', 'fail'],
+  ])('after a burst of large values on the key %s, the verdict is %s', (key, verdict) => {
+    const burst = `{ clients: [c1], keys: [${key}], operations: [put], valueSize: 20KB }`;
+    expect(verdictWith(`{ at: 2s, burst: ${burst} }`).split(':')[0]).toBe(verdict);
+  });
+
   test('an outage excuses the round, which does not count as a request', () => {
     expect(verdictWith('{ at: 6s, link: { loss: 1%, for: 1s } }')).toMatch(/, and none failed$/);
   });
