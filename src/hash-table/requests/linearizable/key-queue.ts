@@ -6,6 +6,7 @@
 
 import type { InFlightMap } from '../../../host/base/in-flight-map';
 import type { Reason } from '../../messages/store-messages';
+import { isTooFarAhead } from '../../clock/hybrid-clock';
 import { RESERVE_SWEEPS } from '../forwarder';
 import {
   compareTimes,
@@ -481,9 +482,12 @@ export class KeyQueue {
     // Ballots with equal times reject each other, so the competing round may have failed too. Only the
     // higher one tries again: while the clocks are behind the key's ballots, both would tie once more.
     const winsTie = compareTimes(ballot, conflict) === 0 && covers(ballot, conflict);
+    // The other round may have ended long ago, and the clock would take long to overtake its ballot.
+    const isInFuture =
+      this.failures === 0 && isTooFarAhead(conflict, context.options, context.clock.wall.now());
     this.conflict = laterVersion(this.conflict, conflict);
     this.waiting = [...batch, ...this.waiting];
-    this.needsRound = this.waiting.length > 0 || isNewMark || winsTie;
+    this.needsRound = this.waiting.length > 0 || isNewMark || winsTie || isInFuture;
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
     // A coordinator that is not a replica cannot see a competing round end, so it waits longer.
