@@ -103,8 +103,9 @@ function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment
   const server = deployment.server(node);
   const { reactor } = server;
   const check = () => {
-    const isMoving = reactor!.active?.ringFacts().state.moving.includes(node) === true;
-    const hasJoined = server.directory.identity?.isMember === true && !isMoving;
+    // A node that is still starting has not loaded its ring, which may show an unfinished join.
+    const isSettled = reactor!.active?.ringFacts().state.moving.includes(node) === false;
+    const hasJoined = server.directory.identity?.isMember === true && isSettled;
     if (hasJoined || server.reactor !== reactor || !kernel.isUp(node)) return;
     if (reactor!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
       kernel.at(kernel.now + OPERATOR_TICKS, 'faults', check);
