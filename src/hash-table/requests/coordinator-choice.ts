@@ -24,13 +24,20 @@ export type ProbeOf = (key: string) => { readonly message: Message; readonly id:
 interface Incident {
   readonly key: string;
   readonly probeOf: ProbeOf;
-  /** A replica that answers within this time is a better coordinator than the one that was slow. */
-  readonly betterTicks: number;
   /** The time of the first probe that passed, with which the others are compared. */
   fastestTicks: number | undefined;
 }
 
-/** A node that is being probed. If it is not avoided yet, it will be once its probe is overdue. */
+/** One probe to each of a key's replicas that this node does not avoid. */
+interface Comparison {
+  readonly incident: Incident;
+  readonly sentAt: number;
+  /** A replica that answers within this time is a better coordinator than the one that was slow. */
+  readonly betterTicks: number;
+  readonly unanswered: Map<Address, RequestId>;
+}
+
+/** A node that is avoided until it has passed enough probes. */
 interface Probation {
   readonly incident: Incident;
   /** The number of fast probes in a row that end the probation. */
@@ -46,7 +53,7 @@ const PROBES_MIN = 16;
 const PROBES_MAX = 256;
 /** How long a node waits before it repeats an unanswered probe. */
 const PROBE_SWEEPS = 4;
-/** The least time between comparisons of a key's replicas, while no command is unusually slow. */
+/** The least time between the comparisons that one coordinator causes, unless it is unusually slow. */
 const COMPARISON_TICKS = 100;
 /** A forwarded command goes to its coordinator, which then prepares and accepts. */
 const ROUND_TRIPS_PER_COMMAND = 3;
@@ -55,7 +62,8 @@ export class CoordinatorChoice {
   private readonly slow: SlowPeers<Address>;
   private readonly usual: UsualTime;
   private readonly probations = new Map<Address, Probation>();
-  private comparedAt = -Infinity;
+  private readonly comparisons = new Set<Comparison>();
+  private readonly comparedAt = new Map<Address, number>();
 
   constructor(private readonly context: RequestContext) {
     this.slow = new SlowPeers(context.host);
@@ -66,7 +74,7 @@ export class CoordinatorChoice {
   candidatesFor({ key, change }: Command): Address[] {
     const { context } = this;
     const { self } = context.host;
-    this.demoteOverdue();
+    this.concludeComparisons();
     const nodes = this.slow.order(this.replicasOf(key));
     if (!nodes.includes(self)) nodes.push(self);
     const reachable = nodes.filter(
@@ -84,13 +92,15 @@ export class CoordinatorChoice {
   /** Records how long a command has spent with a coordinator. Returns whether that node is to blame. */
   observe(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): boolean {
     const { host } = this.context;
-    this.demoteOverdue();
+    this.concludeComparisons();
     if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return true;
     const isSlow = this.usual.observe(ticks);
     if (isSlow) this.avoid(node, ticks, key, probeOf);
     // The usual time may be that of a node that became slow gradually, or together with the others.
-    else if (this.isComparisonDue(ticks) && probeOf !== undefined)
-      this.compare({ key, probeOf, betterTicks: 0, fastestTicks: undefined });
+    else if (this.isComparisonDue(node, ticks) && probeOf !== undefined) {
+      this.comparedAt.set(node, host.monotonicNow());
+      this.compare({ key, probeOf, fastestTicks: undefined }, 0);
+    }
     return isSlow && this.isAvoided(node);
   }
 
@@ -106,9 +116,9 @@ export class CoordinatorChoice {
       this.slow.avoid(node, 'after a time');
       return;
     }
-    const incident = { key, probeOf, betterTicks: ticks / SLOW_FACTOR, fastestTicks: undefined };
-    this.demote(node, this.beginProbation(node, incident));
-    this.compare(incident);
+    const incident = { key, probeOf, fastestTicks: undefined };
+    this.beginProbation(node, incident);
+    this.compare(incident, ticks / SLOW_FACTOR);
   }
 
   /** Sends a probe to each of these nodes that is due for one. */
@@ -117,67 +127,77 @@ export class CoordinatorChoice {
     for (const node of nodes) {
       const probation = this.probations.get(node);
       if (probation === undefined || !this.canProbe(node)) continue;
-      if (this.isOverdue(probation, PROBE_SWEEPS * this.context.sweepTicks)) {
+      const repeatTicks = PROBE_SWEEPS * this.context.sweepTicks;
+      if (probation.probe !== undefined && this.isOverdue(probation, repeatTicks)) {
         probation.passed = 0;
         probation.needed = Math.min(2 * probation.needed, PROBES_MAX);
         probation.probe = undefined;
       }
-      if (probation.probe === undefined) this.sendProbe(node, probation);
+      if (probation.probe !== undefined) continue;
+      probation.sentAt = this.context.host.monotonicNow();
+      probation.probe = this.sendProbe(node, probation.incident);
     }
   }
 
   /** Handles a response that belongs to no command. A late one counts as lost. */
   onProbeResponse(node: Address, { client, request }: RequestId): void {
+    const now = this.context.host.monotonicNow();
+    const isAnswered = (probe?: RequestId) => probe?.client === client && probe.request === request;
+    this.concludeComparisons();
+    for (const { incident, sentAt, unanswered } of this.comparisons) {
+      if (!isAnswered(unanswered.get(node))) continue;
+      incident.fastestTicks ??= now - sentAt;
+      unanswered.delete(node);
+    }
     const probation = this.probations.get(node);
-    if (probation?.probe?.client !== client || probation.probe.request !== request) return;
-    if (this.isOverdue(probation, this.isAvoided(node) ? 0 : probation.incident.betterTicks))
+    if (probation === undefined || !isAnswered(probation.probe) || this.isOverdue(probation, 0))
       return;
-    probation.incident.fastestTicks ??= this.context.host.monotonicNow() - probation.sentAt;
+    probation.incident.fastestTicks ??= now - probation.sentAt;
     probation.probe = undefined;
     if (++probation.passed >= probation.needed) this.endProbation(node);
   }
 
-  private isComparisonDue(ticks: number): boolean {
+  private isComparisonDue(node: Address, ticks: number): boolean {
     const { host, peers } = this.context;
     if (ticks <= slowTicksFor(this.expectedTicks) || peers.isCongested()) return false;
-    return host.monotonicNow() - this.comparedAt >= COMPARISON_TICKS;
+    return host.monotonicNow() - (this.comparedAt.get(node) ?? -Infinity) >= COMPARISON_TICKS;
   }
 
-  /** Sends one probe to each replica that is not being probed yet. */
-  private compare(incident: Incident): void {
-    this.comparedAt = this.context.host.monotonicNow();
+  private compare(incident: Incident, betterTicks: number): void {
+    const sentAt = this.context.host.monotonicNow();
+    const unanswered = new Map<Address, RequestId>();
     for (const node of this.replicasOf(incident.key))
-      if (this.canProbe(node) && !this.probations.has(node))
-        this.sendProbe(node, this.beginProbation(node, incident));
-    this.dismissIfShared(incident);
+      if (this.canProbe(node) && !this.isAvoided(node))
+        unanswered.set(node, this.sendProbe(node, incident));
+    this.comparisons.add({ incident, sentAt, betterTicks, unanswered });
   }
 
-  private demoteOverdue(): void {
-    if (this.probations.size === 0) return;
-    for (const [node, probation] of this.probations) {
-      if (this.isAvoided(node) || !this.isOverdue(probation, probation.incident.betterTicks))
-        continue;
-      this.demote(node, probation);
-      this.dismissIfShared(probation.incident);
+  /**
+   * A replica is to blame only if another was fast on the same key. Otherwise the cause is shared, as
+   * when the key has no quorum or all disks are slow.
+   */
+  private concludeComparisons(): void {
+    if (this.comparisons.size === 0) return;
+    for (const comparison of this.comparisons) {
+      const { incident, sentAt, betterTicks, unanswered } = comparison;
+      if (unanswered.size > 0 && !this.isOverdue(comparison, betterTicks)) continue;
+      this.comparisons.delete(comparison);
+      if (incident.fastestTicks === undefined) this.dismiss(incident);
+      else
+        for (const [node, probe] of unanswered) this.beginProbation(node, incident, probe, sentAt);
     }
   }
 
-  /** If no replica is fast, the cause is shared, as when the key has no quorum or all disks are slow. */
-  private dismissIfShared(incident: Incident): void {
-    const isFit = (node: Address) => this.canProbe(node) && !this.isAvoided(node);
-    if (this.replicasOf(incident.key).some(isFit)) return;
+  private dismiss(incident: Incident): void {
     for (const [node, probation] of this.probations)
       if (probation.incident === incident) this.endProbation(node);
   }
 
-  private beginProbation(node: Address, incident: Incident): Probation {
-    const probation = { incident, needed: 1, passed: 0, probe: undefined, sentAt: 0 };
-    this.probations.set(node, probation);
-    return probation;
-  }
-
-  private demote(node: Address, probation: Probation): void {
-    probation.needed = PROBES_MIN << this.slow.avoid(node, 'when forgiven');
+  /** @param probe the unanswered probe, if any, that was sent at `sentAt` */
+  private beginProbation(node: Address, incident: Incident, probe?: RequestId, sentAt = 0): void {
+    const needed =
+      this.probations.get(node)?.needed ?? PROBES_MIN << this.slow.avoid(node, 'when forgiven');
+    this.probations.set(node, { incident, needed, passed: 0, probe, sentAt });
   }
 
   private endProbation(node: Address): void {
@@ -185,17 +205,14 @@ export class CoordinatorChoice {
     this.slow.forgive(node);
   }
 
-  private sendProbe(node: Address, probation: Probation): void {
-    const { host } = this.context;
-    const { message, id } = probation.incident.probeOf(probation.incident.key);
-    probation.probe = id;
-    probation.sentAt = host.monotonicNow();
-    host.send(node, message);
+  private sendProbe(node: Address, { key, probeOf }: Incident): RequestId {
+    const { message, id } = probeOf(key);
+    this.context.host.send(node, message);
+    return id;
   }
 
   /** A probe has fewer steps than a command, and a node that barely passes would soon be slow again. */
-  private isOverdue({ incident, probe, sentAt }: Probation, leastTicks: number): boolean {
-    if (probe === undefined) return false;
+  private isOverdue({ incident, sentAt }: Probation | Comparison, leastTicks: number): boolean {
     const limit = Math.max(slowTicksFor(this.expectedTicks) / 2, 2 * (incident.fastestTicks ?? 0));
     return this.context.host.monotonicNow() - sentAt > Math.max(leastTicks, limit);
   }

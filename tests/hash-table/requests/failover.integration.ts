@@ -2,7 +2,7 @@
 
 import seedrandom from 'seedrandom';
 import { cluster, runScenario, type ScenarioSpec, simulation } from '../../../src';
-import { trialSeeds } from '../../support/trials';
+import { sweep, trialSeeds } from '../../support/trials';
 
 type Step = Parameters<ReturnType<typeof simulation>['inject']>[0];
 
@@ -74,6 +74,27 @@ test('keys without a quorum do not make a node return to a sick coordinator', ()
   );
   expect(slow.length).toBeLessThanOrEqual(2);
 });
+
+test.each(sweep(['17'], trialSeeds(16)))(
+  'a sick coordinator stays last if most keys lack a quorum: seed %s',
+  (seed) => {
+    const sim = start({ nodes: 7, replication: { n: 5, r: 4, w: 4 } }, seed);
+    const sick = ['n4', 'n7'];
+    const healthy = namesOf(7).filter((node) => !sick.includes(node));
+    sim.inject({ link: { from: healthy, to: sick, latency: '280ms' } });
+    const random = seedrandom(seed);
+    const calls = Array.from({ length: 150 }, (_, i) => {
+      const key = `k${i}-${Math.floor(random() * 1000)}`;
+      return { key, call: sim.runFor('125ms').node('n2').increment(key) };
+    });
+    const slow = calls.slice(40).filter(({ key, call }) => {
+      const { invokedAt, completedAt } = sim.result(call);
+      const hasQuorum = !sick.every((node) => sim.replicasOf(key).map(String).includes(node));
+      return hasQuorum && completedAt! - invokedAt > SLOW_TICKS;
+    });
+    expect(slow.length).toBeLessThanOrEqual(sick.length);
+  },
+);
 
 describe('with one key', () => {
   const others = (node: string) => namesOf(5).filter((each) => each !== node);
