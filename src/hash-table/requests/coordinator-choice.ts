@@ -24,7 +24,7 @@ export type ProbeOf = (key: string) => { readonly message: Message; readonly id:
 interface Incident {
   readonly key: string;
   readonly probeOf: ProbeOf;
-  /** The time of the first probe that passed, with which the others are compared. */
+  /** The time of the first of the comparison's probes to pass, with which the others are compared. */
   fastestTicks: number | undefined;
 }
 
@@ -53,7 +53,7 @@ const PROBES_MIN = 16;
 const PROBES_MAX = 256;
 /** How long a node waits before it repeats an unanswered probe. */
 const PROBE_SWEEPS = 4;
-/** The least time between the comparisons that one coordinator causes, unless it is unusually slow. */
+/** Limits how often a coordinator causes a comparison, while none of its commands is unusually slow. */
 const COMPARISON_TICKS = 100;
 /** A forwarded command goes to its coordinator, which then prepares and accepts. */
 const ROUND_TRIPS_PER_COMMAND = 3;
@@ -152,15 +152,16 @@ export class CoordinatorChoice {
     const probation = this.probations.get(node);
     if (probation === undefined || !isAnswered(probation.probe) || this.isOverdue(probation, 0))
       return;
-    probation.incident.fastestTicks ??= now - probation.sentAt;
     probation.probe = undefined;
     if (++probation.passed >= probation.needed) this.endProbation(node);
   }
 
   private isComparisonDue(node: Address, ticks: number): boolean {
-    const { host, peers } = this.context;
-    if (ticks <= slowTicksFor(this.expectedTicks) || peers.isCongested()) return false;
-    return host.monotonicNow() - (this.comparedAt.get(node) ?? -Infinity) >= COMPARISON_TICKS;
+    const { context } = this;
+    if (ticks <= slowTicksFor(this.expectedTicks) || context.peers.isCongested()) return false;
+    // Each coordinator has its own limit, but their total must not grow with the cluster.
+    const interval = (COMPARISON_TICKS * context.ring().owners.length) / context.options.replicas;
+    return context.host.monotonicNow() - (this.comparedAt.get(node) ?? -Infinity) >= interval;
   }
 
   private compare(incident: Incident, betterTicks: number): void {
