@@ -183,12 +183,16 @@ export class KeyCoordinator {
    * Whether a last failover leaves too little time for a round. Starting one would only interrupt the
    * first coordinator, whose response may still come in time.
    */
-  private isTooLate({ isRetry, timeoutTicks = Infinity }: KeyCommand): boolean {
-    const { roundTime, sweepTicks } = this.context;
+  private isTooLate({ key, isRetry, timeoutTicks = Infinity }: KeyCommand): boolean {
+    const { host, roundTime, sweepTicks } = this.context;
     // The forwarder fails over up to one sweep before the reserve begins.
     const isLast = isRetry && timeoutTicks <= (RESERVE_SWEEPS + 1) * sweepTicks;
     // A disk that has stalled says nothing about those of the other replicas.
-    return isLast && timeoutTicks < roundTime.diskTicks && !roundTime.isStalled;
+    if (!isLast || roundTime.isStalled) return false;
+    // A recent promise belongs to a round that is still running, and that would have to end first.
+    const isRunning =
+      host.monotonicNow() - this.acceptor.promises.raisedAt(key) <= roundTime.diskTicks;
+    return timeoutTicks < (isRunning ? 2 : 1) * roundTime.diskTicks;
   }
 
   private sweep(): void {

@@ -1,11 +1,11 @@
 import { runScenario } from '../../../../src';
 import { scenarioOf } from '../../../support/yaml-files';
 
-test('a last failover does not interrupt a coordinator whose disks are slow', () => {
+test.each([800, 900])('a last failover interrupts no round if syncs take %i ms', (ms) => {
   const scenario = scenarioOf(`duration: 40s
 cluster: { nodes: 5, preset: production }
 workload: { clients: 8, keys: 2, from: 8s, to: 30s, thinkTime: 300ms, timeout: 10s, retries: 0, mix: { increment: 100% } }
-faults: [{ at: 5s, disk: { nodes: [n1, n2, n3, n4, n5], slowSync: 900ms } }]`);
+faults: [{ at: 5s, disk: { nodes: [n1, n2, n3, n4, n5], slowSync: ${ms}ms } }]`);
   const { events } = runScenario(scenario, { events: 'outcomes' });
   const outcomes = events.flatMap((event) => (event.kind === 'answered' ? event.outcome : []));
   expect(outcomes.length).toBeGreaterThan(40);
