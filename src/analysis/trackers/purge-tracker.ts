@@ -58,6 +58,15 @@ export class PurgeTracker implements EventSink {
     return covers(newestPurgeable(this.deadlines.get(key), time), version);
   }
 
+  /** Records that replicas may purge a version from a given tick on. */
+  allowPurge(key: string, version: Version, from: number): void {
+    const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
+    this.deadlines.set(key, deadlines);
+    const { upcoming } = deadlines;
+    const after = upcoming.findLastIndex((other) => other.from <= from) + 1;
+    upcoming.splice(after, 0, { version, from });
+  }
+
   private onPurged({ key, version }: Purged): void {
     if (compareVersions(version, this.newestPurged(key)) > 0) this.purged.set(key, version);
     this.allowPurge(key, version, 0);
@@ -76,14 +85,6 @@ export class PurgeTracker implements EventSink {
     const { version, isValue, expiresAt } = write;
     const from = Math.max(isValue ? expiresAt : 0, version.timestamp + this.graceTicks);
     if (from < Infinity) this.allowPurge(key, version, from);
-  }
-
-  private allowPurge(key: string, version: Version, from: number): void {
-    const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
-    this.deadlines.set(key, deadlines);
-    const { upcoming } = deadlines;
-    const after = upcoming.findLastIndex((other) => other.from <= from) + 1;
-    upcoming.splice(after, 0, { version, from });
   }
 }
 

@@ -62,6 +62,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly unreported = new Map<Address, number>();
   /** Nodes that went down before they had reported every key. What their disks hold is unknown. */
   private readonly interrupted = new Set<Address>();
+  /** For each node, the tombstones and expiring values whose removal has begun and is not yet reported. */
+  private readonly removals = new Map<Address, Map<string, Version>>();
   /** For each key, the nodes that dropped it during this ring change, and have not served it since. */
   private readonly dropped = new Map<string, Set<Address>>();
   /** The findings that wait for the next ring version. */
@@ -80,10 +82,14 @@ export class QuorumsKeepAcknowledged implements EventSink {
     private readonly startsSmall = false,
     private readonly hasOtherQuorums = false,
   ) {
-    this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
+    this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt', 'removing'];
   }
 
   on(event: EventView): void {
+    if (event.kind === 'removing') {
+      this.onRemoving(event.node, event.data.key);
+      return;
+    }
     // Check keys only when the tick advances. During WAL replay, a node reports its keys one at a
     // time within a tick, so they would briefly appear to be missing.
     if (event.time !== this.time) this.checkChangedKeys();
@@ -99,6 +105,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     } else if (this.hasOtherQuorums && (kind === 'invoked' || kind === 'completed'))
       this.onOperation(event);
     this.followRecovery(event);
+    this.followRemovals(event);
     const key = eventKey(event);
     if (key !== undefined) this.changed.add(key);
     const { copies } = this;
@@ -145,6 +152,29 @@ export class QuorumsKeepAcknowledged implements EventSink {
     } else if (kind === 'recalled') unreported.set(node, (unreported.get(node) ?? 0) - 1);
     else if ((kind === 'crashed' || kind === 'stopped') && (unreported.get(node) ?? 0) > 0)
       interrupted.add(node);
+  }
+
+  private onRemoving(node: Address, key: string): void {
+    const state = this.copies.keys.get(key);
+    if (state === undefined || (state.isWritten && state.expiresAt === Infinity)) return;
+    if (isSame(state.held.get(node), state.acknowledged))
+      this.removals.set(
+        node,
+        (this.removals.get(node) ?? new Map<string, Version>()).set(key, state.acknowledged),
+      );
+  }
+
+  /**
+   * A purge can reach the disk just before a crash, and is then never reported. If the clocks were
+   * ahead, nothing else shows that it was due.
+   */
+  private followRemovals({ kind, node, data }: EventView): void {
+    if (kind === 'purged' || kind === 'handedOff') this.removals.get(node)?.delete(data.key);
+    else if (kind === 'crashed') {
+      for (const [key, version] of this.removals.get(node) ?? [])
+        if (this.copies.replicasOf(key).includes(node)) this.purges.allowPurge(key, version, 0);
+      this.removals.delete(node);
+    }
   }
 
   private onOperation({ kind, node, time, data }: EventView<'invoked' | 'completed'>): void {
