@@ -67,7 +67,7 @@ export class PurgeTracker implements EventSink {
     upcoming.splice(after, 0, { version, from });
   }
 
-  private onPurged({ key, version }: Purged): void {
+  onPurged({ key, version }: Pick<Purged, 'key' | 'version'>): void {
     if (compareVersions(version, this.newestPurged(key)) > 0) this.purged.set(key, version);
     this.allowPurge(key, version, 0);
   }

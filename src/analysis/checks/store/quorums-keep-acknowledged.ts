@@ -171,8 +171,12 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private followRemovals({ kind, node, data }: EventView): void {
     if (kind === 'purged' || kind === 'handedOff') this.removals.get(node)?.delete(data.key);
     else if (kind === 'crashed') {
-      for (const [key, version] of this.removals.get(node) ?? [])
-        if (this.copies.replicasOf(key).includes(node)) this.purges.allowPurge(key, version, 0);
+      for (const [key, version] of this.removals.get(node) ?? []) {
+        if (!this.copies.replicasOf(key).includes(node)) continue;
+        // During a ring change, the removal may have been a hand-off, which proves no purge.
+        if (this.copies.placement.ring.isMoving) this.purges.allowPurge(key, version, 0);
+        else this.purges.onPurged({ key, version });
+      }
       this.removals.delete(node);
     }
   }

@@ -130,6 +130,19 @@ test('a tombstone must not be purged while a replica still has the deleted value
   });
 });
 
+test.each([
+  { holders: [1, 2, 3], verdict: 'pass' },
+  { holders: [1, 2], verdict: 'fail' },
+])('a purge that a crash hides is judged like any other: %j', ({ holders, verdict }) => {
+  const trace = written();
+  const write = trace.createRequest(0, 'delete', 'k');
+  trace.at(30).invokes(1, write).serves(holders, write, { version: 30 });
+  trace.completes(1, write, { version: 30 }).at(50);
+  for (const node of [1, 2]) trace.emit('removing', node, { key: 'k' }).emit('crashed', node, {});
+  trace.at(60).starts([1, 2]).replaysWal(1, {}).replaysWal(2, {});
+  expect(verdictOf(trace)).toBe(verdict);
+});
+
 test('tolerates the reappearance of an older tombstone, but not of an older value', () => {
   const trace = written();
   const write = trace.createRequest(0, 'delete', 'k');
