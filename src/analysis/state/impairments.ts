@@ -5,7 +5,11 @@
 
 import { type Address, allNodes, isClient } from '../../host/base/address';
 import { SMALL_BYTES } from '../../hash-table/data/record-size';
-import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+import {
+  DEFAULT_BURST_KEYS,
+  type ResolvedFault,
+  type Target,
+} from '../../scenario/model/fault-plan';
 import { hasEffect, kindOf, targetOf } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
@@ -14,7 +18,6 @@ import { faultTimeline, findAfter } from './fault-timeline';
 
 /** A node is healthy while it can send this much within the operation timeout. */
 const BYTES_PER_TIMEOUT = 20 * 1024 * 1024;
-const DEFAULT_BURST_KEYS = ['hot'];
 
 /** A period in which some hosts had a fault. */
 export interface Impairment {

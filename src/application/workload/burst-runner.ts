@@ -2,6 +2,7 @@
 
 import { type Address, clientNumber } from '../../host/base/address';
 import type { Faults } from '../../scenario/generated/validators';
+import { DEFAULT_BURST_KEYS } from '../../scenario/model/fault-plan';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
 import type { ClientOperation } from '../../node/client/client-events';
@@ -49,7 +50,7 @@ export class BurstRunner {
   begin(burst: Faults['burst']): void {
     const { kernel } = this;
     const clients = burst.burst.filter((client) => kernel.isUp(client));
-    const { keys = ['hot'], operations = ['increment'], overTicks = 0 } = burst;
+    const { keys = DEFAULT_BURST_KEYS, operations = ['increment'], overTicks = 0 } = burst;
     const { count = keys.length * operations.length } = burst;
     for (const client of clients) {
       if (burst.scan === true)

@@ -67,6 +67,8 @@ export function sparesOf(steps: readonly Action[]): Address[] {
   return steps.flatMap((step) => ('addOwner' in step && step.spare !== false ? step.addOwner : []));
 }
 
+export const DEFAULT_BURST_KEYS: readonly string[] = ['hot'];
+
 /** A fault that waits for a call of an app. */
 export type Interrupt = Faults['interrupt'];
 
