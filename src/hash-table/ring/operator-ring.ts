@@ -355,7 +355,7 @@ export class OperatorRing implements RingPolicy {
   });
 
   onCommand(received: Message): boolean {
-    const command = received as QueuedCommand | ForceCommand;
+    const command = received as RingCommand | ForceCommand;
     switch (command.kind) {
       case 'forceRemove':
         this.force.begin(command.members);
@@ -365,9 +365,6 @@ export class OperatorRing implements RingPolicy {
       case 'addOwner':
       case 'removeOwner':
       case 'replaceOwner':
-        // Such a request was checked against the stored ring, which may not show a begun join yet.
-        if (command.isOwnRequest === true && this.consensus.newest.epoch > this.state.epoch)
-          return true;
         this.commands.push(this.withZone(command));
         this.startRetryTimer();
         this.proposeNext();

@@ -5,6 +5,10 @@
  *
  * Both records are in `node.json`, and either prevents a second request. An owner drops a queued
  * request once it has seen the join, or has missed an epoch.
+ *
+ * An owner that has missed an epoch may have missed a whole join, so it ignores requests for a while.
+ * A majority saw that join, because it voted for the cancellation. A node asks only if a majority has
+ * recently answered its keep-alives, and one of those answers tells it of the join.
  */
 
 import type { Address } from '../../host/base/address';
@@ -13,6 +17,7 @@ import type { QueuedCommand } from '../../hash-table/ring/consensus/change-queue
 import type { RingCommand } from '../../hash-table/ring/consensus/ring-messages';
 import { isOwner, type RingState, votersOf } from '../../hash-table/ring/consensus/ring-state';
 import type { Node } from '../node';
+import { SILENCE_TICKS } from './greeting';
 import type { IdentityStore } from './identity-store';
 import { Reachability } from './reachability';
 import type { NodeSession } from './session';
@@ -25,6 +30,8 @@ export class Ownership {
   private roundsSinceRequest = 0;
   private requests = 0;
   private hasOwnedTokens = false;
+  private seenEpoch = 1;
+  private missedEpochAt = -Infinity;
 
   constructor(
     private readonly host: Host,
@@ -42,6 +49,8 @@ export class Ownership {
     if (!identityStore.identity.isMember && (this.session.options.isSpare || isInRing === true))
       identityStore.change({ isMember: true });
     if (state === undefined) return;
+    if (state.epoch > this.seenEpoch + 1) this.missedEpochAt = this.session.now;
+    this.seenEpoch = state.epoch;
     const { peers } = identityStore;
     for (const { number } of peers.all) {
       if (isOwner(state, number)) peers.setJoinBegun(number, false);
@@ -75,6 +84,8 @@ export class Ownership {
   /** Handles a peer's request to join. Releases before 0.11 send it without any check of their own. */
   onRequest(member: Address): void {
     const { peers } = this.identityStore;
+    this.update();
+    if (this.state === undefined || this.session.now - this.missedEpochAt < SILENCE_TICKS) return;
     if (!peers.isConnected(member) || peers.get(member)!.hasBegunJoin === true) return;
     const command: QueuedCommand = { kind: 'addOwner', member, isOwnRequest: true };
     this.node.onCommand(command);
