@@ -1,12 +1,13 @@
 /** Applies the faults that need the production preset: backups, restores, clones and address changes. */
 
+import { isOwner } from '../../hash-table/ring/consensus/ring-state';
 import type { Address } from '../../host/base/address';
 import type { Target } from '../../scenario/model/fault-plan';
 import type { ActionWith } from '../../scenario/model/fault-traits';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
 
-/** How often the operator reads the log of a new node. */
+/** How often the operator reads the log of a node outside the ring. */
 const OPERATOR_TICKS = 1000;
 
 export interface IncidentContext {
@@ -96,7 +97,7 @@ function conditionOf({ ifOutdated }: { readonly ifOutdated?: boolean }): {
 }
 
 /**
- * The peers that know a new node may fail or drop it before they reach it. The node then asks for a
+ * The peers that know a node outside the ring may fail or drop it before they reach it. The node then asks for a
  * restart with the new --join addresses, and the operator follows that advice.
  */
 function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment): void {
@@ -104,8 +105,8 @@ function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment
   const { reactor } = server;
   const check = () => {
     // A node that is still starting has not loaded its ring, which may show an unfinished join.
-    const isSettled = reactor!.active?.ringFacts().state.moving.includes(node) === false;
-    const hasJoined = server.directory.identity?.isMember === true && isSettled;
+    const state = reactor!.active?.ringFacts().state;
+    const hasJoined = state !== undefined && isOwner(state, node) && !state.moving.includes(node);
     if (hasJoined || server.reactor !== reactor || !kernel.isUp(node)) return;
     if (reactor!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
       kernel.at(kernel.now + OPERATOR_TICKS, 'faults', check);

@@ -1,4 +1,4 @@
-/** Reports a ring change that has stalled, and a joining node that has lost contact with the ring. */
+/** Reports a ring change that has stalled, and a node outside the ring that has lost contact with it. */
 
 import type { Address } from '../../host/base/address';
 import { addressOf } from '../../host/base/contact';
@@ -28,7 +28,7 @@ export class RingMonitor {
     return this.blockedChecks >= CHECKS;
   }
 
-  /** Whether this new node has reported that no ring owner responds. */
+  /** Whether this node has reported that no ring owner responds. */
   get isIsolated(): boolean {
     return this.isolatedChecks >= CHECKS;
   }
@@ -50,13 +50,13 @@ export class RingMonitor {
     recordEvent(this.session.host, { kind: 'ringChangeStalled', from: this.view.stalledSources() });
   }
 
-  /** The owners dial only the nodes that they remember, so they may never find a new one again. */
+  /** The owners dial only the nodes that they remember, so they may never find another one again. */
   private checkContact({ state, isUnreachable }: RingFacts): void {
     const { identity, peers } = this.identityStore;
     const owners = votersOf(state);
-    const isIsolated =
-      (!identity.isMember || state.moving.includes(identity.number)) &&
-      owners.every((owner) => owner !== identity.number && !peers.isConnected(owner));
+    const isIsolated = owners.every(
+      (owner) => owner !== identity.number && !peers.isConnected(owner),
+    );
     this.isolatedChecks = isIsolated ? this.isolatedChecks + 1 : 0;
     if (this.isolatedChecks !== CHECKS) return;
     const known = owners.flatMap((owner) => peers.get(owner) ?? []);
