@@ -162,6 +162,10 @@ export class RingProgress implements EventSink {
     const state = this.stateOf(event);
     this.states.set(event.epoch, state);
     if (event.epoch < this.state.epoch) return;
+    // A sole owner can decide several commands within a tick, in order, and reports only the last state.
+    const own = this.requests.filter(({ node }) => node === event.coordinator);
+    const unreported = own.slice(0, Math.max(0, event.epoch - this.state.epoch - 1));
+    this.drop((request) => request.kind !== 'forceRemove' && unreported.includes(request));
     const [before] = this.moving;
     this.newest = state;
     if (this.moving[0] !== before) this.movingSince = time;

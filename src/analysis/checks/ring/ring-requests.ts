@@ -16,7 +16,8 @@ interface Receipt extends Moment {
   readonly node: Address;
   /** False once the node may have dropped the command as redundant. */
   isOpen: boolean;
-  rejection?: Moment;
+  /** When the node rejected the command, or decided it in an epoch that no node has reported. */
+  answer?: Moment;
 }
 
 export interface RingRequest {
@@ -46,30 +47,32 @@ export class RingRequests {
     // A node keeps only its latest forced removal.
     if (command.kind === 'forceRemove')
       this.receipts = this.receipts.filter(
-        (each) => each.node !== node || each.command.kind !== 'forceRemove' || each.rejection,
+        (each) => each.node !== node || each.command.kind !== 'forceRemove' || each.answer,
       );
     this.receipts.push({ command, node, time, event: id, isOpen });
   }
 
   onRingChanged({ id, time, data: ring }: EventView<'ringChanged'>): void {
+    // A sole owner can decide several commands within a tick, and reports only the last ring.
+    const unreported = ring.epoch - this.newest.ring.epoch - 1;
+    if (unreported > 0) {
+      const queued = this.waitingAt(ring.coordinator).filter(({ isOpen }) => isOpen);
+      for (const each of queued.slice(0, unreported)) each.answer = { time, event: id };
+    }
     for (const each of this.receipts) each.isOpen &&= !this.seemsRedundant(ring, each.command);
     if (ring.epoch > this.newest.ring.epoch) this.history.push({ ring, time, event: id });
   }
 
   /** A rejection answers one command, and a node takes its commands in order. */
   onRejected({ id, node, time, data }: EventView<'moveRefused'>): void {
-    const waiting = this.receipts
-      .filter((each) => each.node === node && mayReject(data, each.command))
-      .filter(
-        (each) => (each.rejection ?? this.acceptanceOf(each.command, each.time)) === undefined,
-      );
+    const waiting = this.waitingAt(node).filter(({ command }) => mayReject(data, command));
     const answered = waiting.find(({ isOpen }) => isOpen) ?? waiting[0];
-    if (answered !== undefined) answered.rejection = { time, event: id };
+    if (answered !== undefined) answered.answer = { time, event: id };
   }
 
   /** A node keeps commands only in memory. */
   onDown(node: Address): void {
-    this.receipts = this.receipts.filter((each) => each.node !== node || each.rejection);
+    this.receipts = this.receipts.filter((each) => each.node !== node || each.answer);
   }
 
   /** Returns what became of the requests among the executed fault steps. */
@@ -82,7 +85,7 @@ export class RingRequests {
         (each) => each.time >= at && canonicalJson(each.command) === canonicalJson(command),
       );
       const acceptance = this.acceptanceOf(command, at);
-      const [outcome] = [acceptance, ...receipts.map(({ rejection }) => rejection)]
+      const [outcome] = [acceptance, ...receipts.map(({ answer }) => answer)]
         .filter((each) => each !== undefined)
         .sort((a, b) => a.event - b.event);
       const queued = outcome === undefined ? receipts.find(({ isOpen }) => isOpen) : undefined;
@@ -99,6 +102,12 @@ export class RingRequests {
 
   isOwner({ added, taken }: AdoptedRing, node: Address): boolean {
     return added.includes(node) || (this.initialOwners.includes(node) && !taken.includes(node));
+  }
+
+  private waitingAt(node: Address): Receipt[] {
+    return this.receipts
+      .filter((each) => each.node === node)
+      .filter((each) => (each.answer ?? this.acceptanceOf(each.command, each.time)) === undefined);
   }
 
   private acceptanceOf(command: Command, since: number): Moment | undefined {
