@@ -12,6 +12,7 @@ import type { Address } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
 import { isProcedure } from '../data/procedure';
 import type { RequestId } from '../messages/store-messages';
+import { Baseline } from './baseline';
 import type { Command } from './command';
 import type { RequestContext } from './request-context';
 import { SlowPeers } from './slow-peers';
@@ -20,10 +21,13 @@ import { SLOW_FACTOR, slowTicksFor, UsualTime } from './usual-time';
 /** Builds a read that shows whether its recipient could coordinate a key quickly. */
 export type ProbeOf = (key: string) => { readonly message: Message; readonly id: RequestId };
 
-/** The slow command that has put a key's replicas in doubt. */
-interface Incident {
+interface Subject {
   readonly key: string;
   readonly probeOf: ProbeOf;
+}
+
+/** The slow command that has put a key's replicas in doubt. */
+interface Incident extends Subject {
   /** The time of the first of the comparison's probes to pass, with which the others are compared. */
   fastestTicks: number | undefined;
 }
@@ -61,6 +65,7 @@ const ROUND_TRIPS_PER_COMMAND = 3;
 export class CoordinatorChoice {
   private readonly slow: SlowPeers<Address>;
   private readonly usual: UsualTime;
+  private readonly baseline: Baseline;
   private readonly probations = new Map<Address, Probation>();
   private readonly comparisons = new Set<Comparison>();
   private readonly comparedAt = new Map<Address, number>();
@@ -68,6 +73,7 @@ export class CoordinatorChoice {
   constructor(private readonly context: RequestContext) {
     this.slow = new SlowPeers(context.host);
     this.usual = new UsualTime(() => this.expectedTicks);
+    this.baseline = new Baseline(context, this.usual);
   }
 
   /** The nodes to try, best first. This node is among them, even if it is not a replica. */
@@ -89,12 +95,22 @@ export class CoordinatorChoice {
     return this.slow.isAvoided(node);
   }
 
+  /** Records how long a command that is still running has spent with a coordinator. */
+  onWaiting(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): void {
+    if (probeOf === undefined || ticks <= this.usual.limit || this.baseline.isMeasuring) return;
+    if (this.context.peers.isCongested() || this.isAvoided(node)) return;
+    const replicas = this.replicasOf(key);
+    const others = replicas.filter((each) => each !== node);
+    this.baseline.begin(replicas, this.probeAll(others, { key, probeOf }));
+  }
+
   /** Records how long a command has spent with a coordinator. Returns whether that node is to blame. */
   observe(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): boolean {
     const { host } = this.context;
     this.concludeComparisons();
     if (this.slow.isExplained(node, host.monotonicNow() - ticks)) return true;
-    const isSlow = this.usual.observe(ticks);
+    const isShared = this.baseline.isOverdue && this.baseline.covers(this.replicasOf(key));
+    const isSlow = this.usual.observe(ticks) && !isShared;
     if (isSlow) this.avoid(node, ticks, key, probeOf);
     // The usual time may be that of a node that became slow gradually, or together with the others.
     else if (this.isComparisonDue(node, ticks) && probeOf !== undefined) {
@@ -143,6 +159,7 @@ export class CoordinatorChoice {
   onProbeResponse(node: Address, { client, request }: RequestId): void {
     const now = this.context.host.monotonicNow();
     const isAnswered = (probe?: RequestId) => probe?.client === client && probe.request === request;
+    this.baseline.onResponse(node, isAnswered);
     this.concludeComparisons();
     for (const { incident, sentAt, unanswered } of this.comparisons) {
       if (!isAnswered(unanswered.get(node))) continue;
@@ -166,11 +183,14 @@ export class CoordinatorChoice {
 
   private compare(incident: Incident, betterTicks: number): void {
     const sentAt = this.context.host.monotonicNow();
-    const unanswered = new Map<Address, RequestId>();
-    for (const node of this.replicasOf(incident.key))
-      if (this.canProbe(node) && !this.isAvoided(node))
-        unanswered.set(node, this.sendProbe(node, incident));
+    const unanswered = this.probeAll(this.replicasOf(incident.key), incident);
     this.comparisons.add({ incident, sentAt, betterTicks, unanswered });
+  }
+
+  /** Sends a probe to each of these nodes that is not avoided. */
+  private probeAll(nodes: readonly Address[], subject: Subject): Map<Address, RequestId> {
+    const targets = nodes.filter((node) => this.canProbe(node) && !this.isAvoided(node));
+    return new Map(targets.map((node) => [node, this.sendProbe(node, subject)]));
   }
 
   /**
@@ -206,7 +226,7 @@ export class CoordinatorChoice {
     this.slow.forgive(node);
   }
 
-  private sendProbe(node: Address, { key, probeOf }: Incident): RequestId {
+  private sendProbe(node: Address, { key, probeOf }: Subject): RequestId {
     const { message, id } = probeOf(key);
     this.context.host.send(node, message);
     return id;

@@ -63,8 +63,13 @@ export class RoundTime {
     return () => {
       this.writes.delete(write);
       this.lastWriteTicks = this.host.monotonicNow() - write.startedAt;
-      this.observe(WRITES_PER_ROUND * this.lastWriteTicks);
+      this.observePhase(this.lastWriteTicks);
     };
+  }
+
+  /** Records one of a round's phases, each of which needs a write. */
+  observePhase(ticks: number): void {
+    this.observe(WRITES_PER_ROUND * ticks);
   }
 
   /** Records a round that this node has coordinated. */

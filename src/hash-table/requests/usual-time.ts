@@ -17,10 +17,20 @@ export class UsualTime {
   /** @param expectedTicks what a request should take, as far as is known from other sources */
   constructor(private readonly expectedTicks: () => number = () => 0) {}
 
+  /** The longest time that is not slow. */
+  get limit(): number {
+    return slowTicksFor(Math.max(this.ticks, this.expectedTicks()));
+  }
+
+  /** Records that no peer can currently respond in less time. */
+  raiseTo(ticks: number): void {
+    this.ticks = Math.max(this.ticks, ticks);
+  }
+
   /** Records the time of a response, and returns whether it was slow. */
   observe(ticks: number): boolean {
     // Without a cap, one very slow peer would make another slow one look normal.
-    const capped = Math.min(ticks, slowTicksFor(Math.max(this.ticks, this.expectedTicks())));
+    const capped = Math.min(ticks, this.limit);
     this.ticks += (capped - this.ticks) / SMOOTHING;
     return capped < ticks;
   }

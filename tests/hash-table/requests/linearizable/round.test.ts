@@ -21,7 +21,7 @@ function roundOf({ connected = [1, 2, 3] } = {}) {
     host: { self: 1, monotonicNow: () => now, send },
     calls: { quorumFor: () => quorum },
     options: { operationTimeoutTicks: 5_000 },
-    roundTime: { boundedTicks: 0 },
+    roundTime: { boundedTicks: 0, observePhase: () => undefined },
     sweepTicks: 250,
     peers: {
       isNewerThan03: () => true,

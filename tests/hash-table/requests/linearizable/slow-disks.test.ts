@@ -1,4 +1,5 @@
 import { runScenario } from '../../../../src';
+import { verdictsOf } from '../../../support/anomalies';
 import { scenarioOf } from '../../../support/yaml-files';
 
 test.each([800, 900])('a last failover interrupts no round if syncs take %i ms', (ms) => {
@@ -20,6 +21,20 @@ faults: [{ at: 3s, disk: { nodes: [n2, n3], slowSync: 700ms } }]`);
   const { events } = runScenario(scenario, { events: 'outcomes' });
   const rounds = events.flatMap((event) => (event.kind === 'proposed' ? event.node : []));
   expect(rounds).toEqual(['n2']);
+});
+
+test.each([1, 4])('busy keys are served if every quorum gets a slow disk, seed %i', (seed) => {
+  const scenario = `duration: 11s
+cluster: { nodes: 4, preset: production, replication: { n: 4, r: 4, w: 4 } }
+network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
+disk: { fsync: 11ms }
+workload: { clients: 4, keys: 20, retries: 0, from: 1s, thinkTime: 1s }
+faults:
+  - at: 2s
+    burst: { clients: [c1, c2, c3, c4], keys: [a, b, c], operations: [put], count: 100, over: 6s }
+  - { at: ${2200 + 37 * seed}ms, disk: { nodes: n2, slow: 180ms } }
+expect: [healthyQuorumServes]`;
+  expect(verdictsOf(scenario, String(seed))).toEqual(['healthyQuorumServes: pass']);
 });
 
 test('a first attempt with a stale stamp does not wait for the evidence of a slow replica', () => {
