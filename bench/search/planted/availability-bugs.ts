@@ -10,7 +10,7 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     effect: 'Failover and backoff ignore how long a round takes, so slow disks cause duels.',
     scenario,
     file: 'hash-table/requests/round-time.ts',
-    right: 'return Math.max(this.current, this.previous, WRITES_PER_ROUND * this.waitedTicks);',
+    right: 'return Math.max(this.current, this.previous, running);',
     wrong: 'return 0;',
   },
   {

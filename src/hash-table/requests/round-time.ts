@@ -11,6 +11,7 @@ export class RoundTime {
   private period = 0;
   private lastWriteTicks = 0;
   private lastRoundTicks = 0;
+  private prediction = { ticks: 0, endsAt: 0 };
   /** The writes in progress, oldest first. */
   private readonly writes = new Set<{ readonly startedAt: number }>();
 
@@ -22,7 +23,8 @@ export class RoundTime {
   /** The longest recent round; 0 if there was none. */
   get ticks(): number {
     this.advance();
-    return Math.max(this.current, this.previous, WRITES_PER_ROUND * this.waitedTicks);
+    const running = Math.max(this.predictedTicks, WRITES_PER_ROUND * this.waitedTicks);
+    return Math.max(this.current, this.previous, running);
   }
 
   /** The same, but short enough that a command can wait that long and still meet its deadline. */
@@ -63,13 +65,15 @@ export class RoundTime {
     return () => {
       this.writes.delete(write);
       this.lastWriteTicks = this.host.monotonicNow() - write.startedAt;
-      this.observePhase(this.lastWriteTicks);
+      this.observe(WRITES_PER_ROUND * this.lastWriteTicks);
     };
   }
 
-  /** Records one of a round's phases, each of which needs a write. */
+  /** Records the first phase of a round, which stands in for the round until that should have ended. */
   observePhase(ticks: number): void {
-    this.observe(WRITES_PER_ROUND * ticks);
+    const roundTicks = WRITES_PER_ROUND * ticks;
+    if (roundTicks < this.predictedTicks) return;
+    this.prediction = { ticks: roundTicks, endsAt: this.host.monotonicNow() + roundTicks };
   }
 
   /** Records a round that this node has coordinated. */
@@ -81,6 +85,10 @@ export class RoundTime {
   observe(ticks: number): void {
     this.advance();
     this.current = Math.max(this.current, ticks);
+  }
+
+  private get predictedTicks(): number {
+    return this.host.monotonicNow() < this.prediction.endsAt ? this.prediction.ticks : 0;
   }
 
   /** A disk that has just become slow must count before its first write ends. */
