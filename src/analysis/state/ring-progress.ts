@@ -19,6 +19,7 @@ import {
   type RingFacts,
   type RingProblemCause,
 } from '../../hash-table/ring/diagnosis';
+import { SKIPPED_EPOCHS } from '../../hash-table/ring/consensus/forced-change';
 import { Movement } from '../../hash-table/ring/movement';
 import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import type { TokenRange } from '../../hash-table/ring/placement/token-range';
@@ -69,6 +70,14 @@ interface Request {
   readonly time: number;
   readonly member: Address;
   readonly kind: (RingCommand | ForceCommand)['kind'];
+}
+
+/**
+ * Returns the number of ring states between two that were reported in turn. A sole owner can decide
+ * several commands within a tick, in order, and reports only the last state.
+ */
+export function decisionsBetween(epoch: number, nextEpoch: number): number {
+  return Math.max(0, nextEpoch - epoch - 1) % SKIPPED_EPOCHS;
 }
 
 export class RingProgress implements EventSink {
@@ -162,9 +171,8 @@ export class RingProgress implements EventSink {
     const state = this.stateOf(event);
     this.states.set(event.epoch, state);
     if (event.epoch < this.state.epoch) return;
-    // A sole owner can decide several commands within a tick, in order, and reports only the last state.
     const own = this.requests.filter(({ node }) => node === event.coordinator);
-    const unreported = own.slice(0, Math.max(0, event.epoch - this.state.epoch - 1));
+    const unreported = own.slice(0, decisionsBetween(this.state.epoch, event.epoch));
     this.drop((request) => request.kind !== 'forceRemove' && unreported.includes(request));
     const [before] = this.moving;
     this.newest = state;

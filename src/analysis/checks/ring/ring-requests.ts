@@ -6,6 +6,7 @@ import type { Address } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
 import { type ActionWith, hasEffect } from '../../../scenario/model/fault-traits';
+import { decisionsBetween } from '../../state/ring-progress';
 import type { Moment } from '../last-fault';
 import { type AdoptedRing, INITIAL_RING } from './adopted-ring';
 
@@ -53,8 +54,7 @@ export class RingRequests {
   }
 
   onRingChanged({ id, time, data: ring }: EventView<'ringChanged'>): void {
-    // A sole owner can decide several commands within a tick, and reports only the last ring.
-    const unreported = ring.epoch - this.newest.ring.epoch - 1;
+    const unreported = decisionsBetween(this.newest.ring.epoch, ring.epoch);
     if (unreported > 0) {
       const queued = this.waitingAt(ring.coordinator).filter(({ isOpen }) => isOpen);
       for (const each of queued.slice(0, unreported)) each.answer = { time, event: id };

@@ -26,7 +26,7 @@ import {
  * A forced ring change skips this many epochs, so that it supersedes anything that the removed
  * owners decided on their own.
  */
-const SKIPPED_EPOCHS = 1_000_000;
+export const SKIPPED_EPOCHS = 1_000_000;
 /** The maximum number of previously force-removed nodes that a ring state lists. */
 const REMEMBERED_MAX = 100;
 
