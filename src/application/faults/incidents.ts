@@ -105,7 +105,8 @@ function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment
   const { reactor } = server;
   const check = () => {
     // A node that is still starting has not loaded its ring, which may show an unfinished join.
-    const state = reactor!.active?.ringFacts().state;
+    const { active } = reactor!;
+    const state = active?.store.replica.recovering === false ? active.ringFacts().state : undefined;
     const hasJoined = state !== undefined && isOwner(state, node) && !state.moving.includes(node);
     if (hasJoined || server.reactor !== reactor || !kernel.isUp(node)) return;
     if (reactor!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))

@@ -140,6 +140,7 @@ export class ActiveNode {
     this.ringMonitor = new RingMonitor(session, identityStore, {
       facts: () => this.ringFacts(),
       stalledSources: () => repairs.streaming.stalledSources(),
+      isRecovering: () => this.store.replica.recovering,
     });
     this.ownership = new Ownership(host, session, identityStore, node);
   }

@@ -21,7 +21,11 @@ export class RingMonitor {
   constructor(
     private readonly session: NodeSession,
     private readonly identityStore: IdentityStore,
-    private readonly view: { facts(): RingFacts; stalledSources(): Address[] },
+    private readonly view: {
+      facts(): RingFacts;
+      stalledSources(): Address[];
+      isRecovering(): boolean;
+    },
   ) {}
 
   get isStalled(): boolean {
@@ -37,7 +41,8 @@ export class RingMonitor {
     if (++this.rounds % CHECK_ROUNDS !== 0) return;
     const facts = this.view.facts();
     this.checkRingChange(facts);
-    this.checkContact(facts);
+    // Until the stored ring has been read, every node but the founders seems to be outside it.
+    if (!this.view.isRecovering()) this.checkContact(facts);
   }
 
   private checkRingChange(facts: RingFacts): void {

@@ -56,3 +56,19 @@ faults: [{ at: 2s, start: n2 }, { at: 2500ms, crash: n1 }]`,
     },
   });
 });
+
+test('an owner that is still reading its ring does not report the loss of a former founder', () => {
+  const { application, events } = simulate(
+    `duration: 60s
+cluster: { nodes: 2, later: [n2], preset: production, replication: { n: 1, r: 1, w: 1 } }
+faults:
+  - { at: 1s, start: n2 }
+  - { at: 6s, removeOwner: { node: n1, by: n2 } }
+  - { at: 10s, crash: n1 }
+  - { at: 11s, crash: { nodes: n2, restartAfter: 1s } }
+  - { at: 11s, disk: { nodes: n2, slow: 8s } }`,
+    'startup',
+  );
+  application.advance();
+  expect(JSON.stringify(events.map(({ data }) => data))).not.toContain('no ring owner');
+});
