@@ -28,6 +28,7 @@ test('the peer protocol and the table have the tested versions', () => {
     purgeGuard: 2,
     purgeScope: 3,
     busyKey: 4,
+    waiting: 4,
   });
   expect(TABLE_FORMAT_VERSION).toBe(1_001);
 });

@@ -19,7 +19,14 @@ export const SILENCE_TICKS = 3_000;
 /** The revision of the messages between nodes. Each revision only adds messages and optional fields. */
 export const PROTOCOL = 4;
 /** The first revision with each capability: those of releases 0.4 to 0.6, and 0.13. */
-export const REVISIONS = { procedures: 1, sizeLimits: 2, purgeGuard: 2, purgeScope: 3, busyKey: 4 };
+export const REVISIONS = {
+  procedures: 1,
+  sizeLimits: 2,
+  purgeGuard: 2,
+  purgeScope: 3,
+  busyKey: 4,
+  waiting: 4,
+};
 
 /** A node's identity, address, settings and state, which it sends in every handshake message. */
 export interface Profile extends Contact {

@@ -6,9 +6,9 @@
  * Both records are in `node.json`, and either prevents a second request. An owner drops a queued
  * request once it has seen the join, or has missed an epoch.
  *
- * An owner that has missed an epoch may have missed a whole join, so it ignores requests for a while.
- * A majority saw that join, because it voted for the cancellation. A node asks only if a majority has
- * recently answered its keep-alives, and one of those answers tells it of the join.
+ * An owner that has missed an epoch may have missed a whole join, so it ignores a node's requests until
+ * that node has had time to learn of it, and still reports that it is waiting. A majority saw the join,
+ * because it voted for the cancellation, and tells the node in the answers to its keep-alives.
  */
 
 import type { Address } from '../../host/base/address';
@@ -85,7 +85,8 @@ export class Ownership {
   onRequest(member: Address): void {
     const { peers } = this.identityStore;
     this.update();
-    if (this.state === undefined || this.session.now - this.missedEpochAt < SILENCE_TICKS) return;
+    if (this.state === undefined) return;
+    if (!peers.wasWaitingSince(member, this.missedEpochAt + SILENCE_TICKS)) return;
     if (!peers.isConnected(member) || peers.get(member)!.hasBegunJoin === true) return;
     const command: QueuedCommand = { kind: 'addOwner', member, isOwnRequest: true };
     this.node.onCommand(command);

@@ -132,6 +132,13 @@ export class PeerTable {
     return this.links.get(number)?.roundTripTicks ?? 0;
   }
 
+  /** Whether a peer's answer to a greeting that was sent since then shows that it has yet to join. */
+  wasWaitingSince(number: Address, time: number): boolean {
+    const link = this.links.get(number);
+    if (link === undefined || link.repliedAt - link.roundTripTicks < time) return false;
+    return this.records.get(number)!.isWaiting === true || this.lacks(number, 'waiting');
+  }
+
   answersWithin(number: Address, ticks: number): boolean {
     return this.isConnected(number) && this.roundTripTicksTo(number) <= ticks;
   }
