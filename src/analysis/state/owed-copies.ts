@@ -9,6 +9,7 @@ import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
 import { NO_VERSION } from '../../hash-table/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
+import { typicalLinkTicks } from '../../simulation/network/delay';
 import { earlyExpiryTicks } from './early-expiry';
 import { type KeyReplication, ReplicaTracker } from './replica-tracker';
 
@@ -34,6 +35,8 @@ export class OwedCopies implements EventSink {
   private readonly unsettled = new Set<KeyReplication>();
   /** The keys that each node has begun to delete from its disk. */
   private readonly removals = new Map<Address, Set<string>>();
+  /** For each key, when a fault last took down or wiped one of its holders. */
+  private readonly lossTimes = new Map<string, number>();
   /** For each key that has had a TTL, the first tick at which a value may have expired. */
   private readonly expiries = new Map<string, number>();
 
@@ -53,9 +56,14 @@ export class OwedCopies implements EventSink {
     const held = isLoss ? copies.heldBy(event.node).filter((each) => this.isHeld(each)) : [];
     if (this.changed.length > 0) this.changed = [];
     this.noteRemovals(event);
+    if (event.kind !== 'removing') copies.on(event);
+    for (const state of held) {
+      this.lossTimes.set(state.key, event.time);
+      if (!this.isKept(state)) writes.delete(state.key);
+    }
+    if (event.kind === 'removing' || event.kind === 'handedOff')
+      this.onHandOff(event.data.key, event.time);
     if (event.kind === 'removing') return;
-    copies.on(event);
-    for (const state of held) if (!this.isKept(state)) writes.delete(state.key);
     if (event.kind === 'invoked') this.noteTtl(event.data.key, event.time, event.data.options);
     for (const state of this.changed) {
       const owed = writes.get(state.key);
@@ -97,6 +105,13 @@ export class OwedCopies implements EventSink {
   /** A node cannot take back a removal that it began while another node still had the key. */
   private isKept({ key }: KeyReplication): boolean {
     return this.holders(key).some((node) => !this.isRemoving(node, key));
+  }
+
+  /** A node's confirmation that it holds a key may arrive after that node has crashed. */
+  private onHandOff(key: string, time: number): void {
+    const sinceLoss = time - (this.lossTimes.get(key) ?? -Infinity);
+    if (sinceLoss > typicalLinkTicks(this.scenario.network)) return;
+    if (!this.isKept(this.copies.keys.get(key)!)) this.writes.delete(key);
   }
 
   private isRemoving(node: Address, key: string): boolean {
