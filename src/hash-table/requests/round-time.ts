@@ -54,6 +54,11 @@ export class RoundTime {
     return this.ticks > this.timeoutTicks;
   }
 
+  /** Whether a write is still in progress, although its round has timed out. */
+  get hasOverdueWrite(): boolean {
+    return this.waitedTicks > this.timeoutTicks;
+  }
+
   get isTiming(): boolean {
     return this.writes.size > 0;
   }

@@ -56,6 +56,8 @@ export class Acceptor {
     if (!store.isAtomic || !this.admits(from, prepare, ballot)) return;
     // Storing a resent prepare again would make the accept wait for an additional fsync.
     if (this.promises.isStoring(key, ballot)) return;
+    // The promise would come too late, and would lengthen the queue that makes it late.
+    if (roundTime.hasOverdueWrite) return;
     const floor = this.promises.floorOf(key);
     const isNew = replica.get(key) === undefined;
     // Ballots with equal times would have equal fencing tokens.

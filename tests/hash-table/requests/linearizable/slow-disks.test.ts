@@ -54,3 +54,19 @@ faults:
   // The first round rejects the stamp, and the second applies the command.
   expect(times.filter((time) => time >= 12_000 && time < 12_100)).toHaveLength(2);
 });
+
+test('a replica stops queuing promises once its disk is behind by the timeout', () => {
+  const operations = [3, 6, 9, 12].map(
+    (at) => `{ at: ${at}s, operation: increment, key: k${at}, value: '1', coordinator: n1 }`,
+  );
+  const scenario = scenarioOf(`duration: 16s
+cluster: { nodes: 3, preset: production }
+workload: { operations: [${operations.join()}] }
+faults:
+  - { at: 2s, disk: { nodes: n3, slowSync: 12s } }
+  - { at: 2s, link: { to: n3, messages: [keyAccept, copy], loss: 100% } }
+  - { at: 13s, disk: { nodes: n3, slowSync: 0s } }`);
+  const { events } = runScenario(scenario, { events: 'protocol' });
+  const stored = events.filter(({ kind, node }) => kind === 'promised' && node === 'n3');
+  expect([...new Set(stored.map((event) => 'key' in event && event.key))]).toEqual(['k3', 'k6']);
+});
