@@ -26,7 +26,7 @@ type ConditionKind =
   /** The server has not passed its startup checks. `report` is its latest message about them. */
   | { readonly kind: 'starting'; readonly report: string | undefined };
 
-/** Maximum number of periods kept per node. The newest are kept. */
+/** The number of a node's newest periods that are kept. An older one is kept only while it lasts. */
 const CONDITIONS_MAX = 64;
 
 export class NodeConditions implements EventSink {
@@ -170,7 +170,9 @@ export class NodeConditions implements EventSink {
       this.voteless.add(node);
     }
     this.end(event, condition.kind);
-    const earlier = this.conditions.get(node)?.slice(1 - CONDITIONS_MAX) ?? [];
+    const earlier = (this.conditions.get(node) ?? []).filter(
+      ({ endId }, i, all) => endId === Infinity || all.length - i < CONDITIONS_MAX,
+    );
     this.conditions.set(node, [
       ...earlier,
       { ...condition, id, time, endId: Infinity, endTime: Infinity },
