@@ -230,7 +230,7 @@ export class GoesQuiet implements EventSink {
     const name = `${node} ${text}`;
     const activities = code in PERIODIC ? this.traffic : this.work;
     const known = activities.get(name);
-    if (known !== undefined && time <= known.until + gapTicks) {
+    if (known !== undefined && time <= known.until + gapTicks && !this.hasMovedUp(known)) {
       known.until = time;
       known.event = id;
       return;
@@ -250,6 +250,12 @@ export class GoesQuiet implements EventSink {
       countsFrom,
       event: id,
     });
+  }
+
+  /** A table purges a limited number of tombstones at a time, so one may be waiting for others. */
+  private hasMovedUp({ code, until }: Activity): boolean {
+    const hasTable = this.scenario.cluster.storage.kind === 'lsm';
+    return code === 'purge' && hasTable && this.lastCleanup > until;
   }
 
   /** Finds the nodes that have stopped probing. A single node has no peer to probe. */

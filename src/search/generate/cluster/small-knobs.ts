@@ -1,5 +1,6 @@
 /** Lowers the node's internal sizes and limits at random, so that a few keys fill a page or a batch. */
 
+import { WINDOW_KEYS } from '../../../hash-table/repair/purge-participant';
 import { KNOBS } from '../../../node/cluster/knobs';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -44,7 +45,17 @@ export function withSmallKnobs(scenario: Scenario, random: RandomRoot, mayFail: 
   if (lowered.length === 0) return scenario;
   // The order of `KNOBS` depends on the bundle.
   const knobs = Object.fromEntries(lowered.sort(([a], [b]) => (a < b ? -1 : 1)));
-  return { ...scenario, cluster: { ...cluster, knobs: { ...knobs, ...cluster.knobs } } };
+  const result = { ...scenario, cluster: { ...cluster, knobs: { ...knobs, ...cluster.knobs } } };
+  return { ...result, durationTicks: scenario.durationTicks + purgeBacklogTicks(result, keys) };
+}
+
+/** Returns the further time that `goesQuiet` needs if a table purges only some of the keys at once. */
+function purgeBacklogTicks({ cluster, expect }: Scenario, keys: number): number {
+  if (cluster.storage.kind !== 'lsm' || !expect.some(({ check }) => check === 'goesQuiet'))
+    return 0;
+  const { offerRetryTicks, operationTimeoutTicks } = cluster.store!;
+  const turns = Math.floor(keys / WINDOW_KEYS.on(cluster));
+  return turns * (operationTimeoutTicks + 2 * offerRetryTicks);
 }
 
 /** Whether the scenario lowers a knob that can make a healthy cluster fail requests. */
