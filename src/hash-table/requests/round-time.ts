@@ -81,9 +81,12 @@ export class RoundTime {
     this.prediction = { ticks: roundTicks, endsAt: this.host.monotonicNow() + roundTicks };
   }
 
-  /** Records a round that this node has coordinated. */
-  observeRound(ticks: number): void {
-    this.lastRoundTicks = ticks;
+  /**
+   * Records a round that this node has coordinated. It coordinates another node's key only if the
+   * replicas are sick, which says nothing about how long to wait for a round on one of its own keys.
+   */
+  observeRound(ticks: number, isReplica: boolean): void {
+    if (isReplica) this.lastRoundTicks = ticks;
     this.observe(ticks);
   }
 
