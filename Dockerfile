@@ -1,12 +1,12 @@
 # Image for one cluster node; compose.yaml starts three.
-FROM node:24 AS build
+FROM node:26 AS build
 WORKDIR /ringsim
 COPY package.json package-lock.json Makefile ./
 COPY scripts scripts
 COPY src src
 RUN make dist/ringsim.js && npm prune --omit=dev --ignore-scripts
 
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /ringsim
 COPY package.json Application ./
 COPY entry entry

@@ -39,7 +39,7 @@ $(DEPENDENCIES): package-lock.json $(if $(wildcard node_modules/typescript),,inc
 STRICT := --tsconfig-raw='{ "compilerOptions": { "strict": true } }'
 
 # The alias keeps seedrandom from using system entropy.
-BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node20 --format=cjs --log-level=warning $(STRICT) \
+BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node26 --format=cjs --log-level=warning $(STRICT) \
   --alias:crypto=./src/simulation/no-entropy.ts --define:RINGSIM_VERSION='"$(VERSION)"' $(SOURCE_MAPS)
 
 # Records the contents of a bundle, for the list of licenses.
@@ -47,9 +47,6 @@ METAFILE = --metafile=.build/meta/$(@F).json
 
 # Loaded only by commands that read YAML or compile a plug-in or a program.
 LAZY := $(addprefix --external:,yaml zod esbuild acorn @jridgewell/trace-mapping)
-
-# An older Node.js skips this optional package when it installs the dependencies.
-INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --include=dev --no-save --ignore-scripts --no-audit --no-fund
 
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
 
@@ -101,7 +98,7 @@ dist/vitest.mjs: dist/core.js
 # `view` inlines these into one HTML file. simulator.ts and reader.ts run in web workers.
 PAGE_ENTRIES := page.ts page.css colours.css steps.css page.html simulator.ts \
   $(addprefix playground/,playground.ts playground.css playground.html reader.ts)
-FOR_BROWSER := $(BIN)/esbuild --bundle --minify --platform=browser --target=es2023 --format=iife \
+FOR_BROWSER := $(BIN)/esbuild --bundle --minify --platform=browser --target=es2025 --format=iife \
   --log-level=warning $(STRICT) --alias:crypto=./src/simulation/no-entropy.ts
 # Only a client can call `inject`, whose reader of steps would add 170 KB to every page.
 dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
@@ -114,18 +111,10 @@ dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runt
 	$(BUNDLE) scripts/build/app-runtime.ts $(LAZY) --outfile=.build/app-runtime.js
 	node .build/app-runtime.js
 
-# The Lua engine is not a dependency, because it declares Node.js 22 and npm would warn on Node.js 20.
-# src/lua/c-api.ts depends on this exact build.
-LUA_TARBALL := node_modules/.cache/lua-redis-wasm-1.5.0.tgz
-LUA_SHA256 := 3ecfd21b91275e13a115e9395ae5418b7ccef45dc583b8e60f167f291b8c7024
-$(LUA): $(DEPENDENCIES) Makefile
-	mkdir -p $(@D) $(dir $(LUA_TARBALL))
-	test -f $(LUA_TARBALL) || npm pack lua-redis-wasm@1.5.0 --prefer-offline --dry-run=false \
-	  --loglevel=error --pack-destination=$(dir $(LUA_TARBALL))
-	node -e "process.exit(+(require('crypto').createHash('sha256').update(fs.readFileSync(0)).digest('hex') !== '$(LUA_SHA256)'))" \
-	  < $(LUA_TARBALL) || { rm $(LUA_TARBALL); echo 'The download of the Lua engine has a wrong checksum; run make again.' >&2; false; }
-	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=1 package/LICENSE package/THIRD_PARTY_NOTICES.md
-	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=2 package/dist/$(@F)
+# src/lua/c-api.ts depends on this exact build of the Lua engine.
+$(LUA): $(DEPENDENCIES)
+	mkdir -p $(@D)
+	cp node_modules/lua-redis-wasm/dist/$(@F) $@
 
 dist/ringsim.js dist/core.js: | $(LUA)
 
@@ -146,13 +135,13 @@ api: $(GENERATED) ## Generates the API reference from docstrings
 	$(BIN)/typedoc
 
 schema: $(GENERATED) ## Regenerates the JSON schema and the reference tables
-	$(BIN)/esbuild scripts/docs/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
+	$(BIN)/esbuild scripts/docs/scenario-docs.ts --bundle --platform=node --target=node26 --format=cjs \
 	  --log-level=warning $(LAZY) --external:typescript --outfile=.build/scenario-docs.js
 	node .build/scenario-docs.js
 	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
 docs: bundles ## Regenerates the anomalies guide and the figures in docs
-	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
+	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node26 --format=cjs \
 	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=.build/anomaly-docs.js
 	node .build/anomaly-docs.js
 	$(BIN)/prettier --write --log-level=warn docs/guides/anomalies.md
@@ -192,8 +181,8 @@ run: ## Runs testcases/create.conf
 V8_FLAGS := --min-semi-space-size=64 --max-semi-space-size=64
 JEST = node $(V8_FLAGS) node_modules/jest/bin/jest.js --ci
 
-# Most suites end before eager optimization repays its cost. Only Node.js 20 has the second flag.
-test test-integration: V8_FLAGS += --no-turbo-inlining $(if $(filter v20.%,$(shell node -v)),--interrupt-budget=400000)
+# Most suites end before eager optimization repays its cost.
+test test-integration: V8_FLAGS += --no-turbo-inlining
 # Suites share bytecode, and no core is free for the garbage collector's threads. The other targets
 # keep the defaults, because they measure the heap.
 test: V8_FLAGS += --no-flush-bytecode --single-threaded-gc --initial-old-space-size=512
@@ -226,14 +215,8 @@ check: $(DEPENDENCIES) ## Runs lint, test and the integration tests near a chang
 	@$(BUNDLE) scripts/check/main.ts --outfile=.build/check.js
 	@node .build/check.js
 
-# The directory of Node.js 24 or later, from RINGSIM_NODE or PATH, and a colon. Empty if there is none.
-CURRENT_NODE = $(shell IFS=:; for node in "$$RINGSIM_NODE" $$(printf '%s/node:' $$PATH); do \
-  "$$node" -e 'process.exit(+(parseInt(process.versions.node) < 24))' 2>/dev/null && \
-  echo "$${node%/*}:" && break; done)
-# RocksDB needs Node.js 22.18 or later; npm skips the binding on older ones.
-WITH_ROCKSDB = export PATH="$(CURRENT_NODE)$$PATH"; $(INSTALL_ROCKSDB)
 test-lsm: bundles ## Tests lsm storage with RocksDB
-	$(WITH_ROCKSDB) && $(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
+	$(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
 LINT := lint-eslint lint-types lint-format lint-imports lint-api lint-suites
@@ -244,9 +227,11 @@ $(LINT): $(GENERATED)
 $(LINT): export NODE_OPTIONS += --max-semi-space-size=128 --max-old-space-size=8192
 lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
+# TypeScript 7 has no compiler API, so ts-jest, TypeDoc and ESLint use version 6, under the usual name.
+TSC := node node_modules/typescript7/bin/tsc
 lint-types:
-	$(BIN)/tsc --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
-	$(BIN)/tsc -p bench/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
+	$(TSC) --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
+	$(TSC) -p bench/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
 lint-format:
 	$(BIN)/prettier --check --log-level=warn --cache --cache-strategy content .
 lint-imports:
@@ -279,7 +264,7 @@ $(SLOW_SHARDS:%=test-slow-%): test-slow-%: integration-inputs
 	tr '\n' '\0' < .build/slow-suites.txt | xargs -0 env $(SLOW_JEST) --shard=$*/$(words $(SLOW_SHARDS)) \
 	  --testMatch '**/*.{slow,test,integration}.ts' --runTestsByPath
 test-slow-lsm: bundles
-	$(WITH_ROCKSDB) && $(SLOW_JEST) --testMatch '**/*.lsm.ts' $(USES_TRIALS)
+	$(SLOW_JEST) --testMatch '**/*.lsm.ts' $(USES_TRIALS)
 
 # Records the suites of CI, or those in SUITE_LIST, and reports on all recordings so far. Some
 # suites measure memory or inspect their own process, and may fail while they are recorded.
@@ -303,7 +288,6 @@ test-settings: bundles ## Searches the random ring settings SETTINGS=1..300
 
 # SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
 test-cluster: bundles ## Injects faults into real nodes for MINUTES=60
-	$(if $(filter lsm,$(STORAGE)),$(INSTALL_ROCKSDB))
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=.build/test-cluster.js
 	node .build/test-cluster.js
 

@@ -6,6 +6,9 @@ const reporters = [
   process.env.RINGSIM_SUITE_TIMES && './scripts/jest/suite-times.js',
 ].filter(Boolean);
 
+/** The packages that the tests load, and that have no CommonJS build. */
+const ES_MODULES = ['chalk', 'fast-check', 'string-width', 'yargs'];
+
 /** @type {import('jest').Config} */
 module.exports = {
   testEnvironment: '<rootDir>/scripts/jest/environment.js',
@@ -25,12 +28,13 @@ module.exports = {
   ...(reporters.length > 0 && { reporters: ['default', ...reporters] }),
   // `make lint` checks types. CommonJS output turns import() into require(), which jest can follow.
   transform: {
+    '/node_modules/.+\\.m?js$': '<rootDir>/scripts/jest/transform.js',
     '^.+\\.ts$': [
       '<rootDir>/scripts/jest/transform.js',
       {
         diagnostics: false,
         tsconfig: {
-          target: 'ES2023',
+          target: 'ES2025',
           module: 'CommonJS',
           moduleResolution: 'Bundler',
           isolatedModules: true,
@@ -39,6 +43,9 @@ module.exports = {
       },
     ],
   },
+  transformIgnorePatterns: [
+    `^(?!${__dirname}/node_modules/(${ES_MODULES.join('|')})/(?!node_modules)).*/node_modules/`,
+  ],
   moduleNameMapper: {
     // Dynamic imports use the `.js` extension, as Node's module resolution requires.
     '^(\\.\\.?/.*)\\.js$': '$1',

@@ -21,9 +21,7 @@ bench-explorer: dist/apps/runtime.js $(TEST_PACKAGES)/$(DEPENDENCIES) ## Measure
 	$(BUNDLE) bench/explorer/main.ts $(LAZY) --outfile=.build/bench-explorer.js
 	node .build/bench-explorer.js
 
-# Needs Node.js 22.18 or later.
 bench-node: bundles ## Measures one real node with each storage engine
-	$(INSTALL_ROCKSDB)
 	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
 	node .build/bench-node.js
 

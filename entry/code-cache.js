@@ -14,13 +14,8 @@ const FILES_MAX = 32;
 /** The compiler's entries have longer names, and it removes them itself. */
 const FILE_NAME = /^[\da-f]{1,8}\.cache/;
 
-/** Loading node:crypto is slow, but Node.js has `crc32` only since 20.15. */
 function checksumOf(...parts) {
-  const all = [process.version + process.arch, ...parts];
-  if (zlib.crc32 !== undefined) return all.reduce((sum, part) => zlib.crc32(part, sum), 0);
-  const hash = require('node:crypto').createHash('sha1');
-  for (const part of all) hash.update(part);
-  return hash.digest().readUInt32LE();
+  return [process.version + process.arch, ...parts].reduce((sum, part) => zlib.crc32(part, sum), 0);
 }
 
 /**

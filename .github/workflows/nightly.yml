@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: make bundles
       # The number of the run selects the seeds, so no night repeats another.
       - run: |
@@ -59,7 +59,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: |
           first=$((GITHUB_RUN_NUMBER * 1000))
           make test-settings SETTINGS="$first..$((first + 299))"

@@ -38,10 +38,10 @@ for (const folder of [...folders].sort()) {
 }
 // The Lua engine is not an input of any bundle. Its notices omit the interpreter and the C library.
 const luaLicences = [
-  licenceIn('dist/lua'),
+  licenceIn('node_modules/lua-redis-wasm'),
   'Includes Lua 5.1 (Copyright (C) 1994-2012 Lua.org, PUC-Rio), Emscripten (Copyright (c) Emscripten\n' +
     'authors) and musl (Copyright (c) Rich Felker, et al.), each under the MIT license above.',
-  readFileSync('dist/lua/THIRD_PARTY_NOTICES.md', 'utf8').trim(),
+  readFileSync('node_modules/lua-redis-wasm/THIRD_PARTY_NOTICES.md', 'utf8').trim(),
 ];
 const texts = [
   ...Array.from(licences.values(), ({ terms, libraries }) => [...libraries, terms]),

@@ -17,7 +17,7 @@ module.exports = (source, path) => {
   const { code, map } = transformSync(source, {
     loader: 'ts',
     format: 'cjs',
-    target: 'es2023',
+    target: 'node26',
     // Jest can follow only `require`.
     supported: { 'dynamic-import': false },
     tsconfigRaw: { compilerOptions: { strict: true } },

@@ -17,9 +17,9 @@ module.exports = class extends TestEnvironment {
   /** @param {ConstructorParameters<typeof TestEnvironment>} args */
   constructor(...args) {
     // By default, every lookup of a global such as `Math` calls an interceptor, which doubles the
-    // time of a simulation. Before Node.js 20.18, the constant is missing and has no effect.
+    // time of a simulation.
     const { createContext } = vm;
-    vm.createContext = () => createContext(vm.constants?.DONT_CONTEXTIFY);
+    vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
     try {
       super(...args);
     } finally {

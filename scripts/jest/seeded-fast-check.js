@@ -3,7 +3,7 @@
  * the package's name to this file, because a `jest.mock` would slow down every `require`.
  */
 
-const fc = require('../../node_modules/fast-check/lib/cjs/fast-check');
+const fc = require('../../node_modules/fast-check/lib/fast-check');
 
 // `make test-slow` sets this variable, and so tries new cases in every run.
 if (!process.env.RINGSIM_SLOW) fc.configureGlobal({ seed: 1 });

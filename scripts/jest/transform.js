@@ -1,5 +1,5 @@
 /**
- * Compiles `src` with esbuild, as the build does, and the tests with ts-jest. All test targets share
+ * Compiles `src` and ES modules with esbuild, and the tests with ts-jest. All test targets share
  * one cache. The cache key of ts-jest includes the whole configuration, so each `--testMatch` would
  * compile every file again.
  */
@@ -7,7 +7,7 @@
 const { createHash } = require('node:crypto');
 const { readFileSync } = require('node:fs');
 const { join, sep } = require('node:path');
-const { dependencies, devDependencies } = require('../../package.json');
+const compilePackage = require('./compile-package');
 const compileSource = require('./compile-source');
 
 const SOURCES = join(__dirname, '../../src') + sep;
@@ -19,10 +19,11 @@ const SOURCES = join(__dirname, '../../src') + sep;
 module.exports.createTransformer = (settings) => {
   const compilers = [
     settings,
-    devDependencies['ts-jest'],
-    devDependencies.typescript,
-    dependencies.esbuild,
-    readFileSync(require.resolve('./compile-source'), 'utf8'),
+    ...['../../package-lock.json', './compile-package', './compile-source'].map((file) =>
+      createHash('sha1')
+        .update(readFileSync(require.resolve(file)))
+        .digest('hex'),
+    ),
   ];
   /** @type {import('ts-jest').TsJestTransformer | undefined} */
   let tsJest;
@@ -33,6 +34,7 @@ module.exports.createTransformer = (settings) => {
         .update(source)
         .digest('hex'),
     process(source, path, options) {
+      if (!path.endsWith('.ts')) return compilePackage(path);
       if (path.startsWith(SOURCES)) return compileSource(source, path);
       // With a warm cache, nothing needs TypeScript, which takes a second to load.
       tsJest ??= new (require('ts-jest').TsJestTransformer)(settings);

@@ -8,7 +8,6 @@ import { wrapWords } from '../common/word-wrap';
 import { stepsThatBeginFaults } from '../explain/cause/removable-steps';
 import { toFileObject } from '../scenario/formats/yaml/write';
 import type { Scenario } from '../scenario/model/scenario';
-import { groupBy } from '../common/group-by';
 import { kindOf } from '../scenario/model/fault-traits';
 
 /** Lists of which only the length is reported. */
@@ -25,7 +24,10 @@ export function generationLines(written: Scenario, generated: Scenario): string[
   ];
   // An explanation counts a fault and its end as one step.
   const faults = stepsThatBeginFaults(added);
-  const kinds = Array.from(groupBy(faults, kindOf), ([kind, { length }]) => `${length} ${kind}`);
+  const kinds = Array.from(
+    Map.groupBy(faults, kindOf),
+    ([kind, { length }]) => `${length} ${kind}`,
+  );
   return [
     ...sentence('The fault generator changed ', changes),
     ...(faults.length === 0

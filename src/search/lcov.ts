@@ -1,6 +1,5 @@
 /** Writes coverage in the tracefile format of LCOV, which `genhtml` and most editors read. */
 
-import { groupBy } from '../common/group-by';
 import { InputError } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import type { CodeCount } from './code-coverage';
@@ -18,7 +17,7 @@ export function validateCoverage(place: string, output: string, { name, apps }: 
 
 export function formatLcov(counts: readonly CodeCount[]): string {
   const sorted = counts.toSorted((a, b) => a.line - b.line);
-  const byFile = groupBy(sorted, ({ file }) => file);
+  const byFile = Map.groupBy(sorted, ({ file }) => file);
   return [...byFile.keys()]
     .sort()
     .map((file) => formatRecord(file, byFile.get(file)!))
@@ -34,7 +33,7 @@ function branchesOfLine(counts: readonly CodeCount[]): CodeCount[] {
 
 function formatRecord(file: string, counts: readonly CodeCount[]): string {
   const lines = counts.filter(({ decision }) => decision === undefined);
-  const branches = [...groupBy(counts, ({ line }) => line).values()].flatMap(branchesOfLine);
+  const branches = [...Map.groupBy(counts, ({ line }) => line).values()].flatMap(branchesOfLine);
   const reached = new Set(lines.flatMap(({ line, runs }) => (runs > 0 ? line : [])));
   /** Numbers the decisions of each line. */
   const blocks = new Map<number, (string | undefined)[]>();

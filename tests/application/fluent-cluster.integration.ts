@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { cluster, type FluentScenario, InputError } from '../../src/index';
 import { cluster as inTicks } from '../../src/scenario/builder/cluster';
@@ -291,8 +291,8 @@ function added(scenario: Steps, step: StepSpec): Steps {
   return next[name]!(what) as unknown as Steps;
 }
 
-test('any plan gives the same scenario as chained calls, as a list and in YAML', () => {
-  fc.assert(
+test('any plan gives the same scenario as chained calls, as a list and in YAML', async () => {
+  await fc.assert(
     fc.property(plan, (steps) => {
       // In code, a heal must come after the step that it heals.
       const faults = [...steps].sort((a, b) => Number('heal' in a) - Number('heal' in b));

@@ -4,7 +4,7 @@
  */
 
 import '../../src/jest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   cluster,
   type ClusterOptions,
@@ -180,7 +180,7 @@ function acknowledged(run: Run): string[] {
   return [...last].filter(([, operation]) => operation !== 'delete').map(([written]) => written);
 }
 
-test('a random run can be repeated, and its checks and matchers agree', () => {
+test('a random run can be repeated, and its checks and matchers agree', async () => {
   const property = fc.property(clusters, fc.string(), calls, (options, seed, plan) => {
     const { run, refused } = steered(options, seed, plan);
     expectAgreement(run, options);
@@ -195,5 +195,5 @@ test('a random run can be repeated, and its checks and matchers agree', () => {
     expect(run.operations).toHaveLength(asked.length);
     expect(new Set(run.operations.map(({ id }) => id)).size).toBe(asked.length);
   });
-  fc.assert(property, { seed: 11, numRuns: scaledTrials(200) });
+  await fc.assert(property, { seed: 11, numRuns: scaledTrials(200) });
 });

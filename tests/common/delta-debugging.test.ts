@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { minimize, bisect } from '../../src/common/delta-debugging';
 import { scaledTrials } from '../support/trials';
 
@@ -10,9 +10,9 @@ function answered<T, R>(search: Generator<T, R, boolean>, does: (found: T) => bo
   return { found: next.value, asked };
 }
 
-test('minimize keeps exactly the required items, in order', () => {
+test('minimize keeps exactly the required items, in order', async () => {
   const items = fc.uniqueArray(fc.nat(500), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(items, fc.uniqueArray(fc.nat(500)), (all, some) => {
       const needed = all.filter((item) => some.includes(item));
       const { found } = answered(minimize(all), (kept) =>

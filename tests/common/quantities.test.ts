@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   parseSize,
   parseRate,
@@ -109,8 +109,8 @@ test.each([
   expect(formatPercentage(share)).toBe(text);
 });
 
-test('every percentage round-trips exactly', () => {
-  fc.assert(
+test('every percentage round-trips exactly', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (share) => {
       expect(parsePercentage(formatPercentage(share))).toBe(share);
     }),
@@ -134,8 +134,8 @@ test.each([
   expect(formatDurationLiteral(ticks, micros)).toBe(text);
 });
 
-test('every whole number of ticks round-trips', () => {
-  fc.assert(
+test('every whole number of ticks round-trips', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 0x7fff_ffff }),
       fc.integer({ min: 10, max: 1_000_000 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeText, Utf8Converter } from '../../src/common/text-encoding';
 import { anyCharacter } from '../support/any-character';
 
@@ -34,9 +34,9 @@ const anyText = fc
   .string({ unit: anyCharacter })
   .filter((text) => !/^[\0\ufeff]|^.\0/su.test(text));
 
-test.each(SAVED)('decodes %s, whole or in chunks of any size', (_, save) => {
+test.each(SAVED)('decodes %s, whole or in chunks of any size', async (_, save) => {
   const pieces = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyText, pieces, (text, sizes) => {
       expect(decodeText('x', save(text))).toBe(text);
       expect(converted(save(text), ...sizes).toString()).toBe(text);

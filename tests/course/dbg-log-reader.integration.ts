@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DBG_LOG_HEAD, dbgLogLine, type LogEntry } from '../../src/course/dbg-log';
 import { DbgLogReader, LINE_BYTES_MAX } from '../../src/course/dbg-log-reader';
 import { recorded, shipped } from '../support/course-runs';
@@ -46,11 +46,11 @@ test('reads what the simulator writes', () => {
   expect(found).toEqual(entries.map((entry, i) => ({ ...entry, line: i + 3 })));
 });
 
-test('chunk boundaries do not affect the result', () => {
+test('chunk boundaries do not affect the result', async () => {
   const pieces = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
   const text = `${LOG}\r\n 3.0.0.0:0 [2] caf\u00e9 \u{1f600}\n\n nothing\n`;
   const { entries: whole } = read(text);
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, (sizes) => {
       expect(read(text, ...sizes).entries).toEqual(whole);
     }),
@@ -131,11 +131,11 @@ test('invalid UTF-8 does not stop the reader', () => {
   expect(entries[1]!.text).toBe('Trying to join... \ufffd\ufffd\u0000');
 });
 
-test('reads arbitrary bytes to the end, with valid line numbers', () => {
+test('reads arbitrary bytes to the end, with valid line numbers', async () => {
   const lines = fc.array(
     fc.oneof(fc.uint8Array({ maxLength: 50 }), fc.constantFrom(Buffer.from(' 1.0.0.0:0 [7] x'))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(lines, fc.integer({ min: 1, max: 20 }), (parts, size) => {
       // The header keeps a leading zero byte from being detected as UTF-16.
       const all = [

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type LogFilter, matchesFilter } from '../../src/course/log-filter';
 import { anyCharacter } from '../support/any-character';
 import { scaledTrials } from '../support/trials';
@@ -67,8 +67,8 @@ test('a key filter does not match other text', () => {
   }
 });
 
-test('a key may contain any characters', () => {
-  fc.assert(
+test('a key may contain any characters', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: anyCharacter, minLength: 1 }), (key) => {
       for (const text of linesWithKey(key)) expect(matches({ key }, text)).toBe(true);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatDottedAddress } from '../../src/host/base/address';
 import { MembershipSummary } from '../../src/course/membership-summary';
 
@@ -70,9 +70,9 @@ test('ignores entries that are not valid joins or removals', () => {
   expect(summary.lines()).toEqual([]);
 });
 
-test('a line of any course run fits in 80 columns, including the node name', () => {
+test('a line of any course run fits in 80 columns, including the node name', async () => {
   const anyMembers = fc.uniqueArray(fc.integer({ min: 1, max: 1000 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyMembers, anyMembers, (joined, removed) => {
       const summary = new MembershipSummary();
       for (const member of joined) summary.add(change(1000, member, member % 700));

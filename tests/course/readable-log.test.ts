@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatDottedAddress } from '../../src/host/base/address';
 import type { LogEntry } from '../../src/course/dbg-log';
 import type { LogFilter } from '../../src/course/log-filter';
@@ -87,7 +87,7 @@ test('the summary counts skipped, malformed and omitted lines', () => {
   );
 });
 
-test('control characters and line breaks are escaped', () => {
+test('control characters and line breaks are escaped', async () => {
   const anyText = fc.oneof(
     fc.string({ unit: anyCharacter }),
     fc.constantFrom(
@@ -100,7 +100,7 @@ test('control characters and line breaks are escaped', () => {
       '\u007f',
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(anyText, fc.nat(), anyText)),
       fc.boolean(),

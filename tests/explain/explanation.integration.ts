@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runScenario } from '../../src/index';
 import { EVERY_STORE_SETTING } from '../support/every-store-setting';
 import { explained } from '../support/explained-runs';
@@ -6,9 +6,9 @@ import { randomScenario, seeds } from '../support/random-plans';
 import { scaledTrials } from '../support/trials';
 import { expectEveryKindToFit, expectToFit } from './screen-fit';
 
-test('any event of a random run has an explanation that fits the screen', () => {
+test('any event of a random run has an explanation that fits the screen', async () => {
   const kinds = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(randomScenario, seeds, fc.nat(), (scenario, seed, pick) => {
       const { events } = runScenario(scenario, { seed, events: 'messages' });
       const of = [...new Set([...events].map(({ kind }) => kind))];

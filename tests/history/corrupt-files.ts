@@ -1,6 +1,6 @@
 /** Fuzz tests for the readers of saved runs and event logs. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createApplication } from '../../src/application/create-application';
 import { readEventLine, readHeader } from '../../src/history/event-log';
 import { readSavedRun } from '../../src/history/saved-run';
@@ -92,10 +92,10 @@ export function testCorruptFiles(numRuns: number): void {
 
   test(
     `${numRuns} corrupted runs either replay or are rejected with a one-line error`,
-    () => {
+    async () => {
       let refused = 0;
       const one = fc.array(change, { minLength: 1, maxLength: 3 });
-      fc.assert(
+      await fc.assert(
         fc.property(fc.constantFrom(...wholes), one, (kept, changes) => {
           const saved = read(() => readSavedRun('a file', changed(kept, changes)));
           if (saved === undefined) refused++;
@@ -112,7 +112,7 @@ export function testCorruptFiles(numRuns: number): void {
 
   test(
     `${numRuns} arbitrary texts are rejected with a one-line error`,
-    () => {
+    async () => {
       const cut = fc.nat({ max: whole.length - 1 }).map((length) => whole.slice(0, length));
       const texts = fc.oneof(
         cut,
@@ -120,7 +120,7 @@ export function testCorruptFiles(numRuns: number): void {
         fc.json(),
         fc.constant('[['.repeat(1e5)),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(texts, (text) => {
           expect(read(() => readSavedRun('a file', text))).toBeUndefined();
         }),
@@ -143,7 +143,7 @@ export function testCorruptFiles(numRuns: number): void {
 
   test(
     `${numRuns} corrupted event lines are either described or rejected with a one-line error`,
-    () => {
+    async () => {
       const views = [EVERY_ACTION, EVERY_STORE_SETTING].flatMap((each) => eventsOf(each, '3'));
       const lines = views.map((view) => JSON.stringify(toSimulationEvent(view)));
       const header = {
@@ -163,7 +163,7 @@ export function testCorruptFiles(numRuns: number): void {
         { weight: 1, arbitrary: fc.constantFrom('null', '[]', '7', '"x"', '[['.repeat(1e5)) },
       );
       let described = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(texts, (line) => {
           const event = read(() => readEventLine('a file', line));
           if (event !== undefined && describeEventWithTime(event, { faults: [] }).length > 0)

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EventLogWriter } from '../../src/history/event-log';
 import { readSavedRun } from '../../src/history/saved-run';
 import { replayScenario } from '../../src/history/replay-scenario';
@@ -34,8 +34,8 @@ function isOf({ id }: { readonly id: string }, step: string): boolean {
 }
 
 export function testRandomPlans(numRuns: number): void {
-  test(`${numRuns} random plans have the same fingerprint in another process, at any log level`, () => {
-    const stories = fc.sample(fc.record({ scenario: randomScenario, seed: seeds }), {
+  test(`${numRuns} random plans have the same fingerprint in another process, at any log level`, async () => {
+    const stories = await fc.sample(fc.record({ scenario: randomScenario, seed: seeds }), {
       numRuns,
       seed: 4,
     });
@@ -61,8 +61,8 @@ export function testRandomPlans(numRuns: number): void {
     expect(new Set(here).size).toBeGreaterThan(numRuns * 0.9);
   }, 600_000);
 
-  test(`${numRuns} random plans replay after being saved and read back`, () => {
-    fc.assert(
+  test(`${numRuns} random plans replay after being saved and read back`, async () => {
+    await fc.assert(
       fc.property(randomScenario, seeds, (scenario, seed) => {
         const kept = savedRun(scenario, seed);
         const back = readSavedRun('run.json', JSON.stringify(kept));
@@ -75,9 +75,9 @@ export function testRandomPlans(numRuns: number): void {
     );
   }, 600_000);
 
-  test(`${numRuns} random plans: removing a step does not change other random outcomes`, () => {
+  test(`${numRuns} random plans: removing a step does not change other random outcomes`, async () => {
     let compared = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(randomScenario, seeds, fc.nat(), (scenario, seed, pick) => {
         const kept = savedRun(scenario, seed);
         const { faults } = kept.plan;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkLinearizability } from '../../src/analysis/linearizability/check';
 import { InputError } from '../../src/common/input-error';
 import { type HistoryOptions, readHistory } from '../../src/io/history-file/read-history';
@@ -127,13 +127,13 @@ test.each([
   expect(() => readHistory('h', text)).toThrow(message);
 });
 
-test('a damaged file is either read or rejected with an input error', () => {
+test('a damaged file is either read or rejected with an input error', async () => {
   const damage = fc.tuple(
     fc.nat(),
     fc.nat(6),
     fc.string({ unit: fc.constantFrom(...'{}[]()"#:;\\ \n_1'.split('')), maxLength: 3 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...Object.values(FORMATS)),
       damage,

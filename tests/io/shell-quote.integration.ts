@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Shell, quoteShellArg, withEnvironment } from '../../src/io/shell-quote';
 import { escapeControlCharacters } from '../../src/common/input-error';
 import { scaledTrials } from '../support/trials';
@@ -98,8 +98,8 @@ test.each([
   expect(quoteShellArg(text, shell)).toBe(word);
 });
 
-test('any arguments round-trip through a real POSIX shell', () => {
-  fc.assert(
+test('any arguments round-trip through a real POSIX shell', async () => {
+  await fc.assert(
     fc.property(fc.array(anyWord, { minLength: 40, maxLength: 80 }), (words) => {
       const spelled = words.map((word) => quoteShellArg(word, 'posix')).join(' ');
       const command = `printf '%s\\0' ${spelled}`;
@@ -113,8 +113,8 @@ test('any arguments round-trip through a real POSIX shell', () => {
 /** cmd.exe cannot quote control characters. */
 const cmdWord = anyWord.filter((text) => escapeControlCharacters(text) === text);
 
-test('any arguments round-trip through cmd.exe and the C runtime', () => {
-  fc.assert(
+test('any arguments round-trip through cmd.exe and the C runtime', async () => {
+  await fc.assert(
     fc.property(fc.array(cmdWord, { maxLength: 6 }), (words) => {
       const spelled = words.map((word) => quoteShellArg(word, 'cmd')).join(' ');
       expect(windowsArguments(throughCmd(spelled))).toEqual(words);
@@ -123,8 +123,8 @@ test('any arguments round-trip through cmd.exe and the C runtime', () => {
   );
 });
 
-test('any argument round-trips through a batch file such as npx.cmd', () => {
-  fc.assert(
+test('any argument round-trips through a batch file such as npx.cmd', async () => {
+  await fc.assert(
     fc.property(cmdWord, (word) => {
       // A batch file forwards its arguments without expanding variables again.
       const once = throughCmd(quoteShellArg(word, 'cmd'));
@@ -148,8 +148,8 @@ function throughPowershell(spelled: string): string {
   return read.join('');
 }
 
-test('any argument round-trips through PowerShell', () => {
-  fc.assert(
+test('any argument round-trips through PowerShell', async () => {
+  await fc.assert(
     fc.property(anyWord, (word) => {
       const spelled = quoteShellArg(word, 'powershell');
       if (spelled === word) expect(word).toMatch(/^[\w./\\:][\w./\\:@+=-]*$/);
@@ -180,8 +180,8 @@ describe('withEnvironment', () => {
     expect(withEnvironment({}, 'x', 'cmd')).toBe('x');
   });
 
-  test('passes any value to the command in a real shell', () => {
-    fc.assert(
+  test('passes any value to the command in a real shell', async () => {
+    await fc.assert(
       fc.property(anyWord, (value) => {
         const command = withEnvironment({ GIVEN: value }, 'printenv GIVEN', 'posix');
         const { stdout } = spawnSync('sh', ['-c', command], { encoding: 'utf8' });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readLuaBinary } from '../../src/lua/binary';
 import { luaEngine } from '../../src/lua/engine';
 import { sha1Hex } from '../../src/host/base/sha1';
@@ -25,14 +25,14 @@ test('the module is the build whose function numbers the binding uses', () => {
   );
 });
 
-test('strings are binary-safe in arguments, commands, digests and replies', () => {
+test('strings are binary-safe in arguments, commands, digests and replies', async () => {
   const check = (bytes: Uint8Array) => {
     const text = Buffer.from(bytes).toString('latin1');
     const digest = createHash('sha1').update(bytes).digest('hex');
     const { reply } = run("return {redis.call('echo', ARGV[1]), redis.sha1hex(ARGV[1])}", [text]);
     expect(reply).toBe(`*2\r\n${bulk(text)}${bulk(digest)}`);
   };
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), check), { seed: 1 });
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), check), { seed: 1 });
   check(Uint8Array.from({ length: 1 << 19 }, (_, i) => i));
 });
 

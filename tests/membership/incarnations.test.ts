@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   firstIncarnationOfBoot,
   INCARNATION_MAX,
@@ -8,9 +8,9 @@ import {
 /** A node that restarts every second reaches this boot count in 24 days. */
 const BOOTS_MAX = 2_113_536;
 
-test('each boot has its own block of incarnations, above that of the previous boot', () => {
+test('each boot has its own block of incarnations, above that of the previous boot', async () => {
   const boots = fc.integer({ min: 1, max: BOOTS_MAX - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(boots, fc.nat({ max: 511 }), (boot, refutations) => {
       const first = firstIncarnationOfBoot(boot);
       expect(baseIncarnation(first + refutations)).toBe(first);

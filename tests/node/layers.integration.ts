@@ -1,6 +1,6 @@
 import '../../src/jest';
 import { COURSE_RING } from '../../src/hash-table/ring/placement/ring-settings';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { clockMessages } from '../../src/hash-table/clock/clock-messages';
 import { phiMessages } from '../../src/membership/phi/phi-messages';
@@ -32,9 +32,9 @@ const MEMBERSHIP = {
 };
 
 describe('node messages and events', () => {
-  test('messages of every layer round-trip', () => {
+  test('messages of every layer round-trip', async () => {
     const any = fc.oneof(...Object.values({ ...heartbeatMessage, ...storeMessage }));
-    fc.assert(
+    await fc.assert(
       fc.property(any, (message: Message) => {
         const bytes = nodeMessages.encode(message);
         expect(bytes.length).toBe(nodeMessages.size(message));

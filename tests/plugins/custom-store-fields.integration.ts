@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   cluster,
   type Field,
@@ -170,11 +170,11 @@ describe('mistakes in a plug-in', () => {
   });
 });
 
-test('signed integers and JSON values survive encoding', () => {
+test('signed integers and JSON values survive encoding', async () => {
   const catalog = catalogOf({
     m: { number: 1, fields: { any: fields.json(), n: fields.integer } },
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), fc.option(fc.json({ stringUnit: 'binary' })), (n, json) => {
       const record = {
         kind: 'm',

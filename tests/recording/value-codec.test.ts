@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ValueDecoder } from '../../src/recording/format/value-decoder';
 import { ValueEncoder } from '../../src/recording/format/value-encoder';
 import { findDifference } from '../../src/recording/value-difference';
@@ -26,7 +26,7 @@ function roundTrip(value: unknown, omitsBytes = false): unknown {
   return new ValueDecoder().load(encoder.take()).read();
 }
 
-test('a stream of plain values decodes to equal values, across blocks', () => {
+test('a stream of plain values decodes to equal values, across blocks', async () => {
   const property = fc.property(fc.array(plainData), (values) => {
     const encoder = new ValueEncoder();
     const decoder = new ValueDecoder();
@@ -37,10 +37,10 @@ test('a stream of plain values decodes to equal values, across blocks', () => {
       expect(findDifference(decoded, value)).toBeUndefined();
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });
 
-test('arbitrary bytes decode to a value or throw a RangeError', () => {
+test('arbitrary bytes decode to a value or throw a RangeError', async () => {
   const bytes = fc.array(fc.oneof(fc.nat(13), fc.integer({ min: 128, max: 132 }), fc.nat(255)));
   const property = fc.property(bytes, (input) => {
     try {
@@ -49,7 +49,7 @@ test('arbitrary bytes decode to a value or throw a RangeError', () => {
       expect(error).toEqual(new RangeError('malformed data'));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
 test.each([new Map([[1, 2]]), () => 1, 1n, new Float32Array(1)])('%p is rejected', (value) => {

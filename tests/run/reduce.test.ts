@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { minimize } from '../../src/common/delta-debugging';
 import { drive } from '../../src/run/drive';
 import { follow, reduceSteps } from '../../src/run/reduce';
@@ -19,10 +19,10 @@ function reduce(steps: readonly FaultStep[], fails: (kept: readonly FaultStep[])
   return { kept: asked.value, count };
 }
 
-test('the result fails, keeps its order, and has no step to spare', () => {
+test('the result fails, keeps its order, and has no step to spare', async () => {
   const families = fc.array(fc.constantFrom('pause', 'crash', 'zone'), { maxLength: 30 });
   const causes = fc.array(fc.array(fc.nat(29), { maxLength: 4 }), { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(families, causes, (names, indexes) => {
       const steps = names.map(stepOf);
       const sets = indexes.map((set) => set.flatMap((index) => steps[index] ?? []));

@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type NodeInput, NodeRequests } from '../../src/node/cluster/boundary';
 import { peerMessages } from '../../src/node/cluster/catalogs';
 import type { Greeting, Profile } from '../../src/node/cluster/greeting';
@@ -100,7 +100,7 @@ function peerOn(socket: Socket, hasSecret: boolean) {
 
 test('peers exchange a handshake, keep-alives and messages', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(storeMessage.operation, { maxLength: 4 }),
       fc.boolean(),
       chunkSizes,
@@ -140,53 +140,45 @@ test('peers exchange a handshake, keep-alives and messages', () =>
 
 test("the client library reads a node's replies", () =>
   fc.assert(
-    fc.asyncProperty(
-      fc.array(anyText),
-      fc.boolean(),
-      chunkSizes,
-      async (texts, hasPassword, sizes) => {
-        const { feed } = fakeSocket(sizes);
-        const seen: unknown[] = [];
-        const add = (each: unknown) => seen.push(each);
-        new NodeConnection(CONTACT, hasPassword ? { password: 'p' } : {}, {
-          message: add,
-          failed: add,
-        });
-        const replies = texts
-          .map((value, i) => ({
-            kind: 'clientReply',
-            request: i,
-            step: 'clientRead',
-            epoch: 1,
-            outcome: 'ok',
-            reason: '',
-            value,
-            version: NO_VERSION,
-            expiresAt: 0,
-            keys: [],
-            number: 0,
-          }))
-          .map((reply) => nodeReplyMessages.encode(reply));
-        await feed(
-          Buffer.concat([
-            Buffer.from(hasPassword ? '+OK\r\n' : ''),
-            bulks(replies),
-            Buffer.from('-ERR last\r\n'),
-            bulks(replies),
-          ]),
-        );
-        expect(seen).toMatchObject([
-          ...texts.map((value, i) => ({ request: i, value })),
-          'ERR last',
-        ]);
-      },
-    ),
+    fc.property(fc.array(anyText), fc.boolean(), chunkSizes, async (texts, hasPassword, sizes) => {
+      const { feed } = fakeSocket(sizes);
+      const seen: unknown[] = [];
+      const add = (each: unknown) => seen.push(each);
+      new NodeConnection(CONTACT, hasPassword ? { password: 'p' } : {}, {
+        message: add,
+        failed: add,
+      });
+      const replies = texts
+        .map((value, i) => ({
+          kind: 'clientReply',
+          request: i,
+          step: 'clientRead',
+          epoch: 1,
+          outcome: 'ok',
+          reason: '',
+          value,
+          version: NO_VERSION,
+          expiresAt: 0,
+          keys: [],
+          number: 0,
+        }))
+        .map((reply) => nodeReplyMessages.encode(reply));
+      await feed(
+        Buffer.concat([
+          Buffer.from(hasPassword ? '+OK\r\n' : ''),
+          bulks(replies),
+          Buffer.from('-ERR last\r\n'),
+          bulks(replies),
+        ]),
+      );
+      expect(seen).toMatchObject([...texts.map((value, i) => ({ request: i, value })), 'ERR last']);
+    }),
     RUNS,
   ));
 
 test("the CLI's client matches pipelined replies with their commands", () =>
   fc.assert(
-    fc.asyncProperty(values, chunkSizes, async (all, sizes) => {
+    fc.property(values, chunkSizes, async (all, sizes) => {
       const { feed } = fakeSocket(sizes);
       const [client] = await Promise.all([
         RespClient.connect(CONTACT),
@@ -202,7 +194,7 @@ test("the CLI's client matches pipelined replies with their commands", () =>
 
 test('the Redis server answers a pipeline, part of which arrived before it took the socket', () =>
   fc.assert(
-    fc.asyncProperty(values, fc.nat(50), chunkSizes, async (all, early, sizes) => {
+    fc.property(values, fc.nat(50), chunkSizes, async (all, early, sizes) => {
       const { socket, feed, take } = fakeSocket(sizes);
       const bytes = Buffer.concat(all.map((value) => request('ECHO', value)));
       await feed(bytes.subarray(0, early));
@@ -216,7 +208,7 @@ test('the Redis server answers a pipeline, part of which arrived before it took 
 
 test('a stream that is paused after every chunk loses no bytes before its end', () =>
   fc.assert(
-    fc.asyncProperty(values, chunkSizes, async (all, sizes) => {
+    fc.property(values, chunkSizes, async (all, sizes) => {
       const { socket, feed, take } = fakeSocket(sizes);
       const stream = new SocketStream(socket);
       const closed = new Promise<void>((onClose) => {

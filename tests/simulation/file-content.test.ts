@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BLOCK_BYTES, FileContent } from '../../src/simulation/file-content';
 
 const SIZE_MAX = 6 * BLOCK_BYTES;
@@ -22,7 +22,7 @@ function read(content: FileContent, offset: number, length: number): Buffer {
   return bytes;
 }
 
-test('any writes and truncations leave the same bytes as in one buffer', () => {
+test('any writes and truncations leave the same bytes as in one buffer', async () => {
   const write = fc.tuple(position, position, fc.constantFrom(1, 8, 13, 1_000, SIZE_MAX));
   const property = fc.property(fc.array(fc.oneof(position, write)), position, (changes, from) => {
     const content = new FileContent();
@@ -41,7 +41,7 @@ test('any writes and truncations leave the same bytes as in one buffer', () => {
     }
     return read(content, from, plain.length - from).equals(plain.subarray(from));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test('a file of long runs takes a tenth of its size', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NodeClock } from '../../src/simulation/node-clock';
 
 test('by default a clock shows simulation time', () => {
@@ -36,7 +36,7 @@ test('a fast clock shortens waits and a slow clock lengthens them, rounding up',
   expect(clock.wait(10)).toBe(20);
 });
 
-test('under any drift, the monotonic clock never goes backward and timers do not fire early', () => {
+test('under any drift, the monotonic clock never goes backward and timers do not fire early', async () => {
   const changes = fc.array(
     fc.record({
       ppm: fc.integer({ min: -900_000, max: 1_000_000 }),
@@ -45,7 +45,7 @@ test('under any drift, the monotonic clock never goes backward and timers do not
     }),
     { maxLength: 20 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (list) => {
       const clock = new NodeClock();
       let now = 0;

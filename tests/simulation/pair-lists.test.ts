@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PairLists } from '../../src/simulation/pair-lists';
 import { scaledTrials } from '../support/trials';
 
@@ -15,7 +15,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   times: fc.integer({ min: 1, max: 40 }),
 });
 
-test('any sequence of append, peek and shift matches plain arrays', () => {
+test('any sequence of append, peek and shift matches plain arrays', async () => {
   const follow = (steps: readonly Step[]) => {
     const lists = new PairLists(LISTS);
     const plain: [number, number][][] = Array.from({ length: LISTS }, () => []);
@@ -49,7 +49,7 @@ test('any sequence of append, peek and shift matches plain arrays', () => {
     }
   };
   const runs = { seed: 20_251_121, numRuns: scaledTrials(500) };
-  fc.assert(fc.property(fc.array(step, { maxLength: 60, size: 'max' }), follow), runs);
+  await fc.assert(fc.property(fc.array(step, { maxLength: 60, size: 'max' }), follow), runs);
 });
 
 test('firstFilled finds the first nonempty list in any range', () => {

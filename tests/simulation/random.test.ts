@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type KeyedRandom, RandomRoot, type Stream } from '../../src/simulation/random';
 
 const root = new RandomRoot('a seed');
@@ -64,7 +64,7 @@ describe('a stream', () => {
     expect(Math.abs(unevenness(counts))).toBeLessThan(4);
   });
 
-  test('below returns integers less than any bound', () => {
+  test('below returns integers less than any bound', async () => {
     const bound = fc.oneof(fc.integer({ min: 1, max: 2 ** 32 }), fc.constantFrom(1, 2 ** 32));
     const property = fc.property(bound, fc.string(), (below, name) => {
       const stream = root.stream(name);
@@ -73,7 +73,7 @@ describe('a stream', () => {
         expect(Number.isInteger(value) && value >= 0 && value < below).toBe(true);
       }
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
     expect(root.stream('x').below(2 ** 32)).toBe(root.stream('x').next());
   });
 
@@ -119,7 +119,7 @@ function flip(value: number, bit: number): number {
 describe('a keyed random value', () => {
   const bits = (count: number) => Array.from({ length: count }, (_, bit) => bit);
 
-  test('depends only on its key, not on the order of calls', () => {
+  test('depends only on its key, not on the order of calls', async () => {
     const keys: Key[] = bits(200).map((i) => [i % 5, i % 7, i * 1000, i % 3]);
     const expected = keys.map((key) => root.keyed('loss').of(...key));
     const order = fc.shuffledSubarray(bits(200), { minLength: 1 });
@@ -127,7 +127,7 @@ describe('a keyed random value', () => {
       const draw = new RandomRoot('a seed').keyed('loss');
       for (const i of indexes) expect(draw.of(...keys[i]!)).toBe(expected[i]);
     });
-    fc.assert(property, { seed: 2, numRuns: 30 });
+    await fc.assert(property, { seed: 2, numRuns: 30 });
   });
 
   test.each([

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Handle, Scheduler } from '../../src/simulation/scheduler';
 import { scaledTrials } from '../support/trials';
 
@@ -186,19 +186,19 @@ describe.each([RANKS, 20])('a timing wheel with %i ranks matches the reference',
     followWith(ranks, steps);
   };
 
-  test('for any sequence of schedule, cancel and take', () => {
-    fc.assert(fc.property(fc.array(step, { maxLength: 120, size: 'max' }), follow), {
+  test('for any sequence of schedule, cancel and take', async () => {
+    await fc.assert(fc.property(fc.array(step, { maxLength: 120, size: 'max' }), follow), {
       seed: 20_250_701,
       numRuns: scaledTrials(700),
     });
   });
 
-  test('for many entries in a few ticks, with inserts while a tick is being drained', () => {
+  test('for many entries in a few ticks, with inserts while a tick is being drained', async () => {
     const at = fc.record({ span: fc.constant(1), ahead: fc.nat(2), offset: fc.constant(0) });
     const nearStep = step.chain<Step>((each) =>
       each.do === 'cancel' ? fc.constant(each) : at.map((soon) => ({ ...each, at: soon })),
     );
-    fc.assert(fc.property(fc.array(nearStep, { maxLength: 150, size: 'max' }), follow), {
+    await fc.assert(fc.property(fc.array(nearStep, { maxLength: 150, size: 'max' }), follow), {
       seed: 20_250_702,
       numRuns: scaledTrials(350),
     });

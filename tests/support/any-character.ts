@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The first surrogate. Surrogates are not valid characters on their own. */
 const SURROGATES = 0xd800;

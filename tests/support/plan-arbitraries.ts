@@ -1,6 +1,6 @@
 /** fast-check arbitraries for fault plans on five nodes over 60 ticks. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { numberIn } from '../../src/scenario/parts/field-ranges';
 import type { Action, FaultStep, Target, Trigger } from '../../src/scenario/model/fault-plan';
 import type { LinkSettings } from '../../src/simulation/network/links';

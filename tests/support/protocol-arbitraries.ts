@@ -1,6 +1,6 @@
 /** fast-check arbitraries for protocol messages and records. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../src/host/base/address';
 import type { HeartbeatMessage } from '../../src/membership/heartbeat/heartbeat-messages';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createApplication } from '../../src/application/create-application';
 import type { RunRecord } from '../../src/history/run';
 import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Split positions, as fractions of a buffer's length. */
 export const splitPoints = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 20 });

@@ -55,7 +55,8 @@ export function describeTableContract(create: () => TableSubject): void {
       limit: fc.integer({ min: 1, max: 20 }),
     });
     const model = new Map<string, string>();
-    for (const { changes, then, from, to, limit } of fc.sample(step, { seed: 1, numRuns: 60 })) {
+    const steps = await fc.sample(step, { seed: 1, numRuns: 60 });
+    for (const { changes, then, from, to, limit } of steps) {
       await write(
         ...changes.map(([name, value]): TableChange => [
           name,

@@ -5,7 +5,7 @@ runs:
   steps:
     - uses: actions/setup-node@v5
       with:
-        node-version: 20
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
     # The tests of a full disk mount a small one in a user namespace.
     - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

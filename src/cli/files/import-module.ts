@@ -1,6 +1,6 @@
 /** Leaves to Node.js an ES module that cannot be bundled, such as one with top-level `await`. */
 
-import { createRequire, register } from 'node:module';
+import { createRequire, registerHooks, type ResolveHookSync } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { PACKAGE_FILE } from '../../plugins/loading/compile-module';
 import { evaluate } from '../../plugins/loading/compiled-module';
@@ -9,26 +9,21 @@ import { evaluate } from '../../plugins/loading/compiled-module';
 let loads = 0;
 
 /**
- * Source code of a module resolution hook. It copies a module's `#loadN` URL fragment to the local
- * files that the module imports, so that they bypass the module cache too.
+ * Copies a module's `#loadN` URL fragment to the local files that the module imports, so that they
+ * bypass the module cache too.
  */
-const RESOLVE_HOOK = `export async function resolve(specifier, context, next) {
-  const found = await next(specifier, context);
-  const [load] = /#load\\d+$/.exec(context.parentURL) ?? [];
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const found = next(specifier, context);
+  const [load] = /#load\d+$/.exec(context.parentURL ?? '') ?? [];
   const isTheirs = found.url.startsWith('file:') && !found.url.includes('/node_modules/');
   return load !== undefined && isTheirs ? { ...found, url: found.url + load } : found;
-}`;
+};
 
 /** Returns the exports of a fresh instance of a module and of the local files that it imports. */
 export function importModule(file: string): Promise<unknown> {
   const { cache } = createRequire(file);
   for (const name in cache) if (!PACKAGE_FILE.test(name)) Reflect.deleteProperty(cache, name);
-  if (loads === 0) {
-    // Node.js 20.5 and older lack `register`. On those versions, the module's imports are not
-    // reloaded.
-    const given = register as typeof register | undefined;
-    given?.(`data:text/javascript,${encodeURIComponent(RESOLVE_HOOK)}`);
-  }
+  if (loads === 0) registerHooks({ resolve });
   const url = `${pathToFileURL(file).href}#load${++loads}`;
   return evaluate(`import(${JSON.stringify(url)})`) as Promise<unknown>;
 }

@@ -44,7 +44,7 @@ export async function loadNodeColors(): Promise<(node: number, text: string) => 
   return (node, text) => chalk[NODE_COLORS[node % NODE_COLORS.length]!](text);
 }
 
-async function loadChalk(): Promise<import('chalk').Chalk | undefined> {
+async function loadChalk(): Promise<import('chalk').ChalkInstance | undefined> {
   if (!process.stdout.isTTY || (process.env['NO_COLOR'] ?? '') !== '') return undefined;
   return (await import('chalk')).default;
 }
@@ -128,7 +128,7 @@ export function wrapToTerminal(
 ): string {
   if (!isTTY || line.includes('\n')) return line;
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- needed only on a terminal
-  const widthOf = require('string-width') as typeof import('string-width');
+  const { default: widthOf } = require('string-width') as typeof import('string-width');
   return wrapTerminalLine(line, columns > 0 ? columns : COLUMNS, widthOf).join('\n');
 }
 

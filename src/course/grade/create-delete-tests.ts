@@ -1,6 +1,5 @@
 /** Grades the create and delete tests, which require four success lines per key. */
 
-import { groupBy } from '../../common/group-by';
 import { COURSE_TIMES, INVALID_KEY } from '../timeline';
 import { describeDiscarded } from './grading-budget';
 import { type RowExplanation, createRow, type RubricRow } from './rubric-row';
@@ -140,5 +139,5 @@ function gradeInvalidDelete(
 }
 
 function groupedByKey(lines: readonly OutcomeLine[]): Map<string, OutcomeLine[]> {
-  return groupBy(lines, ({ entry }) => /key=([^,]*)/i.exec(entry.text)?.[1] ?? '');
+  return Map.groupBy(lines, ({ entry }) => /key=([^,]*)/i.exec(entry.text)?.[1] ?? '');
 }

@@ -1,6 +1,5 @@
 /** Says which fault steps a failure needs. */
 
-import { groupBy } from '../../common/group-by';
 import { wrapLine } from '../../analysis/wrap-line';
 import { joinAbridged } from '../../common/join-with-and';
 import type { Section } from '../model/types';
@@ -60,7 +59,7 @@ export function costSection(finder: CauseFinder): Section {
     (a, b) => isBlamed(b.step) - isBlamed(a.step),
   );
   const lines = Array.from(
-    groupBy(ranked, ({ reason }) => reason),
+    Map.groupBy(ranked, ({ reason }) => reason),
     ([reason, alike]) => {
       const names = formatSteps(
         alike.map(({ step }) => step),

@@ -1,6 +1,5 @@
 /** Decides which fault steps a rerun can leave out, and what it runs without them. */
 
-import { groupBy } from '../../common/group-by';
 import type { RunRecord } from '../../history/run';
 import { replayScenario } from '../../history/replay-scenario';
 import { targetsOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
@@ -34,7 +33,7 @@ export class RemovableSteps {
     this.scenario = 'course' in run.scenario.workload ? replayScenario(run) : run.scenario;
     const { faults } = this.scenario;
     this.names = new Set(faults.map(({ id }) => id));
-    this.plan = groupBy(run.plan.faults, (step) => this.ownerOf(step));
+    this.plan = Map.groupBy(run.plan.faults, (step) => this.ownerOf(step));
     const own = stepsThatBeginFaults(faults);
     this.ids = own.filter((step) => !isPremise(step)).map(({ id }) => id);
     this.hasPremise = this.ids.length < own.length;

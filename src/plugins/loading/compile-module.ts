@@ -33,6 +33,7 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Compi
       platform,
       ...NODE_RESOLUTION,
       ...(platform === 'browser' && { mainFields: ['browser', 'main'] }),
+      // Newer syntax, such as `using`, must also run in the viewer's browser.
       target: 'node20',
       banner: { js: '"use strict";' },
       // Debuggers read the inline copy.

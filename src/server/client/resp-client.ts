@@ -62,7 +62,7 @@ export class RespClient {
           `no reply within ${REPLY_TIMEOUT_MS / 1000} seconds; if the node is still starting, check its log`,
         );
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.read(chunk);
     });
     socket.on('error', (error: NodeJS.ErrnoException) => {

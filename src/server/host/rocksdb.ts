@@ -39,7 +39,7 @@ export async function loadRocksDb(): Promise<RocksBinding> {
   } catch {
     throw new InputError(
       'storage.kind',
-      `lsm needs the optional package ${PACKAGE}, which cannot be loaded; install Node.js 24 (or 22.18+), then reinstall ringsim with its optional dependencies`,
+      `lsm needs the optional package ${PACKAGE}, which cannot be loaded; reinstall ringsim with its optional dependencies`,
     );
   }
 }

@@ -107,7 +107,7 @@ export function initiateHandshake(
   };
   const timer = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
   socket.write(Buffer.concat([MAGIC_BYTES, encodeFrame(helloBytes)]));
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     try {
       if (!reader.read(chunk, onFrame)) socket.destroy();
     } catch (error) {

@@ -83,7 +83,7 @@ export class PeerTransport {
       else this.onMessage(sender, bytes);
     };
     socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       if (!reader.read(chunk, onFrame)) socket.destroy();
       if (sender === undefined && (handshakeBytes += chunk.length) > HANDSHAKE_BYTES_MAX)
         socket.destroy();

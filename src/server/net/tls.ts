@@ -1,7 +1,7 @@
 /** TLS for client and peer connections. */
 
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
-import { Duplex, PassThrough } from 'node:stream';
+import { duplexPair } from 'node:stream';
 import {
   checkServerIdentity,
   connect as connectTls,
@@ -116,9 +116,7 @@ export function findCertificateProblem(
  * this runs one in memory. With a CA, it verifies both directions, as peers do.
  */
 export function verifyChain(pems: Certificates): Promise<string | undefined> {
-  const up = new PassThrough();
-  const down = new PassThrough();
-  const socket = Duplex.from({ readable: down, writable: up });
+  const [socket, serverSocket] = duplexPair();
   const options = { socket, rejectUnauthorized: false, checkServerIdentity: () => undefined };
   const client = connectTls({ ...(pems as Record<keyof Certificates, Buffer>), ...options });
   return new Promise<string | undefined>((resolve, reject) => {
@@ -127,7 +125,7 @@ export function verifyChain(pems: Certificates): Promise<string | undefined> {
       server.on('error', reject);
       const failed = (pems.ca ? [client, server] : [client]).find((end) => !end.authorized);
       resolve(failed && String(failed.authorizationError));
-    }).emit('connection', Duplex.from({ readable: up, writable: down }));
+    }).emit('connection', serverSocket);
   }).finally(() => client.destroy());
 }
 

@@ -6,12 +6,11 @@ const KILL_AFTER_MS = 1000;
 
 /**
  * Ends the process even if a thread is stuck in a system call, which `process.exit` would wait for.
- * Before Node.js 22.15, only a signal can do that, so a stuck process loses its exit code.
+ * Without `execve` and a shell, only a signal can do that, so a stuck process loses its exit code.
  */
 export function forceExit(code: number): void {
-  const { execve } = process as { execve?: (file: string, args: string[]) => never };
   try {
-    if (existsSync(SHELL)) execve?.(SHELL, ['sh', '-c', `exit ${code}`]);
+    if (existsSync(SHELL)) process.execve?.(SHELL, ['sh', '-c', `exit ${code}`]);
     const { pid } = process;
     const killer = `setTimeout(() => process.ppid === ${pid} && process.kill(${pid}, 'SIGKILL'), ${KILL_AFTER_MS})`;
     const env = { ...process.env, NODE_OPTIONS: '' };

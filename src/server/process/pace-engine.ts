@@ -16,14 +16,12 @@ const HOLD_MS = 3_000;
 /** After each such number of checks, V8 may optimize for one interval, because starvation can last. */
 const CHECKS_MAX = 75;
 
-/** Without the compiler Maglev, as in Node.js 20 and 22, hot functions are optimized once TurboFan is back. */
-const WITHOUT_MAGLEV = { usual: '--turbofan', starved: '--no-turbofan' };
 /**
  * A function that became hot while TurboFan was disabled would keep its Maglev code for good, so
  * TurboFan runs rarely instead, and without inlining. Maglev is cheap enough to replace the discarded
  * code. Parallel garbage collection costs more CPU time in all.
  */
-const WITH_MAGLEV = {
+const FLAGS = {
   usual:
     '--maglev-inlining --turbo-inlining --parallel-scavenge --invocation-count-for-turbofan=3000',
   starved:
@@ -37,8 +35,7 @@ const WITH_MAGLEV = {
 const COLLECT_NEAR_LIMIT = '--incremental-marking-hard-trigger=95';
 
 export function paceEngine(): void {
-  const { v8_enable_maglev: maglev } = process.config.variables as { v8_enable_maglev?: number };
-  const { usual, starved } = maglev === 1 ? WITH_MAGLEV : WITHOUT_MAGLEV;
+  const { usual, starved } = FLAGS;
   setFlagsFromString(COLLECT_NEAR_LIMIT);
   let last = sample();
   let starvedUntil = 0;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import type { Outcome } from '../../../src/hash-table/messages/store-events';
 import { feed } from '../../support/feed-event';
@@ -51,7 +51,7 @@ test('all counts start at zero', () => {
   });
 });
 
-test('percentiles use the nearest rank, separately for each outcome', () => {
+test('percentiles use the nearest rank, separately for each outcome', async () => {
   const latency = fc.array(fc.nat({ max: 50 }), { maxLength: 250 });
   const property = fc.property(latency, latency, latency, (ok, fail, unknown) => {
     const outcomes = new OperationCounter();
@@ -72,7 +72,7 @@ test('percentiles use the nearest rank, separately for each outcome', () => {
       expect(result[outcome]).toEqual(outcome === 'fail' ? failures(expected) : expected);
     }
   });
-  fc.assert(property, { seed: 6, numRuns: 60 });
+  await fc.assert(property, { seed: 6, numRuns: 60 });
 });
 
 test('latencies are sorted as numbers', () => {

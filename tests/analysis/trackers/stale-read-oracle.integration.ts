@@ -1,6 +1,6 @@
 /** Compares `StaleReadDetector` with a search over the times at which the writes take effect. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StaleReadDetector } from '../../../src/analysis/trackers/stale-read-detector';
 import { ClientHistoryBuilder } from '../support/client-histories';
 import { scaledTrials } from '../../support/trials';
@@ -91,7 +91,7 @@ function histories(valueOf: (index: number) => string | undefined): fc.Arbitrary
 
 const PARAMETERS = { seed: 21, numRuns: scaledTrials(10_000) };
 
-test('agrees with the oracle if no value is written twice', () => {
+test('agrees with the oracle if no value is written twice', async () => {
   let failures = 0;
   const distinct = histories((i) => `v${i}`);
   const property = fc.property(distinct, (history) => {
@@ -99,22 +99,22 @@ test('agrees with the oracle if no value is written twice', () => {
     failures += Number(!expected);
     return passes(history) === expected;
   });
-  fc.assert(property, PARAMETERS);
+  await fc.assert(property, PARAMETERS);
   expect(failures / PARAMETERS.numRuns).toBeGreaterThan(0.1);
   expect(failures / PARAMETERS.numRuns).toBeLessThan(0.9);
 });
 
-test('agrees with the oracle if one write is a delete', () => {
+test('agrees with the oracle if one write is a delete', async () => {
   const withDelete = histories((i) => (i === 1 ? undefined : `v${i}`));
-  const disagreements = fc
-    .sample(withDelete, PARAMETERS)
-    .filter((history) => passes(history) !== isExplained(history));
+  const disagreements = (await fc.sample(withDelete, PARAMETERS)).filter(
+    (history) => passes(history) !== isExplained(history),
+  );
   expect(disagreements.slice(0, 1)).toEqual([]);
 });
 
-test('raises no false alarm if values and deletes repeat', () => {
+test('raises no false alarm if values and deletes repeat', async () => {
   const repeating = histories((i) => ['a', undefined, 'a', 'b', undefined][i % 5]);
-  const alarms = fc.sample(repeating, PARAMETERS).filter((history) => !passes(history));
+  const alarms = (await fc.sample(repeating, PARAMETERS)).filter((history) => !passes(history));
   expect(alarms.length).toBeGreaterThan(0);
   expect(alarms.filter(isExplained).slice(0, 1)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Random sequences of the calls that a test can make. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cluster, InputError, loadScenario, type Scenario, WaitError } from '../../../src/index';
 import type { InjectedStep, Simulation } from '../../../src/api/simulation/simulation';
 import type { SimulatedOperation } from '../../../src/api/simulation/operations';

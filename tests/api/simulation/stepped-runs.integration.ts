@@ -1,6 +1,6 @@
 /** A stepped test is a scenario, and only its operations and faults decide its run. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { saveRun, simulation } from '../../../src/index';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
@@ -11,7 +11,7 @@ const a = tempDirectoryPerTest();
 
 test.each(Object.entries(CLUSTERS))('random calls with %s', async (_, build) => {
   const scenario = build();
-  const property = fc.asyncProperty(calls, fc.nat(1000), async (list, seed) => {
+  const property = fc.property(calls, fc.nat(1000), async (list, seed) => {
     const sim = simulation(scenario, { seed }).runUntil(60);
     const caller = new Caller(sim);
     const times = list.map((call) => {

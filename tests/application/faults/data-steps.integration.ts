@@ -1,6 +1,6 @@
 /** The steps `plant` and `repair`, and `link.operations`. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cluster, runScenario, simulation } from '../../../src/index';
 import '../../../src/jest/index';
 import { scaledTrials, trialSeeds } from '../../support/trials';
@@ -30,7 +30,7 @@ const plant = fc.record({
 
 test.each(Object.entries(STORES))(
   'the checks of %s accept planted records',
-  (_, [settings, checks]) => {
+  async (_, [settings, checks]) => {
     const property = fc.property(fc.array(plant, { minLength: 6 }), fc.nat(), (plants, seed) => {
       const faults = plants.map(({ at, nodes, isTombstone }, i) => {
         const content = isTombstone ? 'tombstone: true' : `value: planted${i}`;
@@ -46,7 +46,7 @@ expect: [replicasAgree, versionsNeverFall, ${checks}]`);
       expect(run.idleSteps).toEqual([]);
       expect(unmetOf(run).filter(({ verdict }) => verdict === 'fail')).toEqual([]);
     });
-    fc.assert(property, { numRuns: scaledTrials(60, 3), endOnFailure: true });
+    await fc.assert(property, { numRuns: scaledTrials(60, 3), endOnFailure: true });
   },
 );
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FaultStep, ResolvedFault } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
@@ -30,7 +30,7 @@ function others(resolved: readonly ResolvedFault[], without: string): readonly R
   return resolved.filter(({ id }) => id.split(' ')[0] !== without);
 }
 
-test('a plan is deterministic, and replaying its resolved steps gives the same run', () => {
+test('a plan is deterministic, and replaying its resolved steps gives the same run', async () => {
   let actions = 0;
   const property = fc.property(plan, fc.nat(), (faults, seed) => {
     const scenario = scenarioOf(faults);
@@ -46,30 +46,30 @@ test('a plan is deterministic, and replaying its resolved steps gives the same r
     actions += first.resolved.length;
   });
   const numRuns = scaledTrials(200);
-  fc.assert(property, { seed: 11, numRuns });
+  await fc.assert(property, { seed: 11, numRuns });
   expect(actions).toBeGreaterThan(5 * numRuns);
 });
 
-test('resolved step ids are unique', () => {
+test('resolved step ids are unique', async () => {
   const property = fc.property(plan, fc.nat(), (faults, seed) => {
     const { resolved } = new FaultRun(scenarioOf(faults), `${seed}`);
     const ids = resolved.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
   });
-  fc.assert(property, { seed: 12, numRuns: scaledTrials(100) });
+  await fc.assert(property, { seed: 12, numRuns: scaledTrials(100) });
 });
 
-test('removing a step does not change the random choices of the others', () => {
+test('removing a step does not change the random choices of the others', async () => {
   const property = fc.property(quietPlan, fc.nat(), fc.nat(), (faults, pick, seed) => {
     const { id } = faults[pick % faults.length]!;
     const all = new FaultRun(scenarioOf(faults), `${seed}`);
     const fewer = new FaultRun(scenarioOf(faults.filter((step) => step.id !== id)), `${seed}`);
     expect(fewer.resolved).toEqual(others(all.resolved, id));
   });
-  fc.assert(property, { seed: 13, numRuns: scaledTrials(150) });
+  await fc.assert(property, { seed: 13, numRuns: scaledTrials(150) });
 });
 
-test('random choices do not depend on the order of steps', () => {
+test('random choices do not depend on the order of steps', async () => {
   const property = fc.property(quietPlan, fc.nat(), (faults, seed) => {
     const byId = (run: FaultRun) =>
       [...run.resolved].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
@@ -77,7 +77,7 @@ test('random choices do not depend on the order of steps', () => {
     const back = new FaultRun(scenarioOf([...faults].reverse()), `${seed}`);
     expect(byId(back)).toEqual(byId(there));
   });
-  fc.assert(property, { seed: 14, numRuns: scaledTrials(100) });
+  await fc.assert(property, { seed: 14, numRuns: scaledTrials(100) });
 });
 
 const partition = [{ nodes: [1] }, { nodes: [2] }];

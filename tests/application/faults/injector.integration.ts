@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createApplication } from '../../../src/application/create-application';
 import type { FaultStep, ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { runScenario } from '../../../src/index';
@@ -71,7 +71,7 @@ test('a crashed node records an event and stays down', () => {
   expect(after.filter(({ kind }) => kind !== 'dropped')).toEqual([]);
 });
 
-test('selects replicas from the ring of live nodes', () => {
+test('selects replicas from the ring of live nodes', async () => {
   const property = fc.property(key, (of) => {
     const [primary, secondary, tertiary] = replicasOf(of, range(1, 10));
     const one = (replica: 'primary' | 'secondary' | 'tertiary') =>
@@ -80,10 +80,10 @@ test('selects replicas from the ring of live nodes', () => {
     expect(one('secondary')).toEqual([[secondary]]);
     expect(one('tertiary')).toEqual([[tertiary]]);
   });
-  fc.assert(property, { seed: 7, numRuns: 15 });
+  await fc.assert(property, { seed: 7, numRuns: 15 });
 });
 
-test('resolves replicas again for each step, excluding crashed nodes', () => {
+test('resolves replicas again for each step, excluding crashed nodes', async () => {
   const property = fc.property(key, (of) => {
     const plan = (['tertiary', 'tertiary', 'secondary', 'primary'] as const).map((replica, i) =>
       step(`${i}`, ALL_UP, { replica, of }),
@@ -96,10 +96,10 @@ test('resolves replicas again for each step, excluding crashed nodes', () => {
     });
     expect(struck(plan)).toEqual(expected);
   });
-  fc.assert(property, { seed: 8, numRuns: 15 });
+  await fc.assert(property, { seed: 8, numRuns: 15 });
 });
 
-test('noReplicaOf selects the lowest live node that is not a replica', () => {
+test('noReplicaOf selects the lowest live node that is not a replica', async () => {
   const property = fc.property(key, (noReplicaOf) => {
     const others = range(1, 10).filter(
       (node) => !replicasOf(noReplicaOf, range(1, 10)).includes(node),
@@ -108,7 +108,7 @@ test('noReplicaOf selects the lowest live node that is not a replica', () => {
     const [first, second] = others;
     expect(struck(plan)).toEqual([[first], [second]]);
   });
-  fc.assert(property, { seed: 9, numRuns: 15 });
+  await fc.assert(property, { seed: 9, numRuns: 15 });
 });
 
 test('selects no node if the cluster is too small for the target', () => {

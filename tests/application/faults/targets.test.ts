@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Target } from '../../../src/scenario/model/fault-plan';
 import { type TargetContext, nodesOf } from '../../../src/application/faults/targets';
 import {
@@ -64,7 +64,7 @@ test('`random` selects all live nodes if there are fewer than requested', () => 
   expect(nodesOf({ draw: 'one' }, given([]))).toEqual([]);
 });
 
-test('each replica of a key is the next live node clockwise', () => {
+test('each replica of a key is the next live node clockwise', async () => {
   const property = fc.property(key, upNodes, (of, up) => {
     const expected = replicasOf(of, up);
     const ranks = ['primary', 'secondary', 'tertiary'] as const;
@@ -74,31 +74,31 @@ test('each replica of a key is the next live node clockwise', () => {
     const others = up.filter((node) => !expected.includes(node));
     expect(nodesOf({ noReplicaOf: of }, given(up))).toEqual(others.slice(0, 1));
   });
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(200) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(200) });
 });
 
-test("`replicas` selects a random subset of the key's replicas", () => {
+test("`replicas` selects a random subset of the key's replicas", async () => {
   const property = fc.property(key, upNodes, fc.integer({ min: 1, max: 4 }), (of, up, count) => {
     const replicas = replicasOf(of, up);
     const drawn = nodesOf({ replicas: count, of }, given(up));
     expect(new Set(drawn).size).toBe(Math.min(count, replicas.length));
     expect(replicas).toEqual(expect.arrayContaining(drawn));
   });
-  fc.assert(property, { seed: 2, numRuns: scaledTrials(200) });
+  await fc.assert(property, { seed: 2, numRuns: scaledTrials(200) });
   const seen = new Set<number>();
   const circumstances = given(range(1, 12));
   for (let i = 0; i < 50; i++) seen.add(nodesOf({ replicas: 1, of: 'k' }, circumstances)[0]!);
   expect(rising([...seen])).toEqual(rising(replicasOf('k', range(1, 12))));
 });
 
-test('`slots` selects an inclusive clockwise range', () => {
+test('`slots` selects an inclusive clockwise range', async () => {
   const slot = fc.integer({ min: 0, max: RING_SIZE - 1 });
   const property = fc.property(slot, slot, upNodes, (from, to, up) => {
     const count = ((to - from + RING_SIZE) % RING_SIZE) + 1;
     const expected = rising(clockwiseFrom(from, up, count));
     expect(nodesOf({ slots: [from, to] }, given(up))).toEqual(expected);
   });
-  fc.assert(property, { seed: 3, numRuns: scaledTrials(300) });
+  await fc.assert(property, { seed: 3, numRuns: scaledTrials(300) });
   const at = positionOfNode(4);
   const one = (from: number, to: number) => nodesOf({ slots: [from, to] }, given([4]));
   expect([one(at, at), one(at - 1, at), one(at, at + 1)]).toEqual([[4], [4], [4]]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FrameReader } from '../../../src/application/production/resp-frames';
 import { chunkSizes, inChunks } from '../../support/split-bytes';
 
@@ -12,8 +12,8 @@ const reply = fc.constantFrom(
   '*2\r\n$4\r\na\r\nb\r\n%1\r\n+k\r\n_\r\n',
 );
 
-test("an app's replies are framed the same way however they are split and joined", () => {
-  fc.assert(
+test("an app's replies are framed the same way however they are split and joined", async () => {
+  await fc.assert(
     fc.property(fc.array(reply), chunkSizes, (replies, sizes) => {
       const reader = new FrameReader();
       const chunks = inChunks(Buffer.from(replies.join('')), sizes);

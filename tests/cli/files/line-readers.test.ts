@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextScanner } from '../../../src/cli/commands/dump/text-scanner';
 import { readLines } from '../../../src/cli/commands/kv/read-lines';
 import { FileLineReader } from '../../../src/cli/files/saved-run-file';
@@ -26,14 +26,14 @@ afterEach(() => jest.restoreAllMocks());
 
 test('the commands of kv', () =>
   fc.assert(
-    fc.asyncProperty(lines, newline, fc.boolean(), chunkSizes, async (all, end, isEnded, sizes) => {
+    fc.property(lines, newline, fc.boolean(), chunkSizes, async (all, end, isEnded, sizes) => {
       const chunks = inChunks(Buffer.from(all.join(end) + (isEnded ? end : '')), sizes);
       expect(await Readable.from(readLines(Readable.from(chunks))).toArray()).toEqual(all);
     }),
   ));
 
-test('the text of a dump, with its line numbers', () => {
-  fc.assert(
+test('the text of a dump, with its line numbers', async () => {
+  await fc.assert(
     fc.property(lines, fc.constantFrom('', '\ufeff'), chunkSizes, (all, mark, sizes) => {
       const scanner = new TextScanner(shortReads(Buffer.from(mark + all.join('\n')), sizes));
       const found = [];
@@ -45,9 +45,9 @@ test('the text of a dump, with its line numbers', () => {
   );
 });
 
-test('the events of a saved run', () => {
+test('the events of a saved run', async () => {
   const encodings = fc.constantFrom('utf8', 'utf16le');
-  fc.assert(
+  await fc.assert(
     fc.property(lines, newline, encodings, chunkSizes, (all, end, encoding, sizes) => {
       const read = shortReads(Buffer.from(`\ufeff${all.join(end)}`, encoding), sizes);
       const reader = new FileLineReader(__filename);

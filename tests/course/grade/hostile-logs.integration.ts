@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Grade, Grader } from '../../../src/course/grade/grade';
 import {
   COURSE_NODES,
@@ -33,8 +33,8 @@ const FILES = REFERENCE_NAMES.map((name) => {
   return { name, file: Buffer.from(fileOf(texts)) };
 });
 
-test.each(FILES)('a truncated log of $name gets a consistent grade', ({ name, file }) => {
-  fc.assert(
+test.each(FILES)('a truncated log of $name gets a consistent grade', async ({ name, file }) => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: file.length }), (length) => {
       const { rows, points, of } = gradeOf(name, file.subarray(0, length));
       expect(points).toBeLessThanOrEqual(of);
@@ -47,9 +47,9 @@ test.each(FILES)('a truncated log of $name gets a consistent grade', ({ name, fi
 
 test.each(FILES)(
   'random bytes in a log of $name put no control characters in the grade',
-  ({ name, file }) => {
+  async ({ name, file }) => {
     const place = fc.integer({ min: 0, max: file.length });
-    fc.assert(
+    await fc.assert(
       fc.property(place, fc.uint8Array({ maxLength: 200 }), (at, bytes) => {
         const spoiled = Buffer.concat([file.subarray(0, at), bytes, file.subarray(at)]);
         const { rows } = gradeOf(name, spoiled);
@@ -63,8 +63,8 @@ test.each(FILES)(
   },
 );
 
-test.each(FILES)('random bytes earn nothing as $name', ({ name }) => {
-  fc.assert(
+test.each(FILES)('random bytes earn nothing as $name', async ({ name }) => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
       expect(gradeOf(name, bytes).points).toBe(0);
     }),

@@ -3,7 +3,7 @@
  * guarantee to survive them.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../../src/run/run-to-end';
 import { createEvaluator } from '../../../src/analysis/checks/evaluators';
 import { SinkRegistry } from '../../../src/analysis/checks/sink-registry';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RunChecks } from '../../../src/analysis/checks/run-checks';
 import { findCheckpointDivergence } from '../../../src/history/checkpoints';
 import { canonicalJson, digestOf } from '../../../src/history/canonical-json';
@@ -102,8 +102,8 @@ describe('checks', () => {
   });
 });
 
-test('a digest depends on field values but not on field order', () => {
-  fc.assert(
+test('a digest depends on field values but not on field order', async () => {
+  await fc.assert(
     fc.property(fc.object(), (value) => {
       const json = JSON.parse(JSON.stringify(value)) as object;
       const turned = Object.fromEntries(Object.entries(json).reverse());

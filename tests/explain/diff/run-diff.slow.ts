@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type EventView, withoutMessage } from '../../../src/host/base/events';
 import { eventsOf } from '../../support/course-runs';
 import { randomScenario, seeds } from '../../support/random-plans';
@@ -9,8 +9,8 @@ function shown(event: EventView | undefined): string {
   return JSON.stringify(event && withoutMessage(event));
 }
 
-test('the fingerprint search finds the same first difference as a full comparison', () => {
-  fc.assert(
+test('the fingerprint search finds the same first difference as a full comparison', async () => {
+  await fc.assert(
     fc.property(randomScenario, seeds, fc.nat(), (scenario, seed, pick) => {
       const { faults } = scenario;
       if (faults.length === 0) return;
@@ -30,9 +30,9 @@ test('the fingerprint search finds the same first difference as a full compariso
   );
 });
 
-test('a diff always fits on one screen', () => {
+test('a diff always fits on one screen', async () => {
   let longest = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(randomScenario, seeds, (scenario, seed) => {
       const lines = compared(scenario, { ...scenario, faults: [] }, seed);
       longest = Math.max(longest, lines.length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { compareTimes, compareVersions } from '../../../src/hash-table/data/record';
 import type { HybridTime } from '../../../src/host/stored-record';
@@ -68,9 +68,9 @@ describe('a version clock', () => {
 
   test.each(['wall', 'hybrid'] as const)(
     'in %s mode never assigns the same version twice',
-    (kind) => {
+    async (kind) => {
       const what = fc.array(fc.oneof(set, observe, restart), { maxLength: 30 });
-      fc.assert(
+      await fc.assert(
         fc.property(what, (all) => {
           const host = new FakeHost(3);
           let clock = new VersionClock(host, { clock: kind });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyWrite, repeatWrite } from '../../../src/hash-table/conflicts/dotted-write';
 import { mergeRecords } from '../../../src/hash-table/conflicts/make-resolution';
 import { VectorClocks } from '../../../src/hash-table/conflicts/vector-clocks';
@@ -28,7 +28,7 @@ function put(record: State, actor: number, number: number, seen: State): StoredR
   ) as StoredRecord;
 }
 
-test('replicas merge, in any order, to the values that no write has seen', () => {
+test('replicas merge, in any order, to the values that no write has seen', async () => {
   const replica = fc.nat(2);
   const step = fc.record({ isCopy: fc.boolean(), from: replica, to: replica });
   const property = fc.property(fc.array(step, { maxLength: 25, size: 'max' }), (steps) => {
@@ -47,7 +47,7 @@ test('replicas merge, in any order, to the values that no write has seen', () =>
       expect(merge(all, a)).toBe(all);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test('a retried write stays replaced when its second dot arrives much later', () => {

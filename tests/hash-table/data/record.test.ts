@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ByteReader, ByteWriter } from '../../../src/host/base/fields';
 import {
@@ -25,8 +25,8 @@ const maybeRecord = fc.option(
 );
 
 describe('the order of versions', () => {
-  test('is total', () => {
-    fc.assert(
+  test('is total', async () => {
+    await fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(Math.sign(compareVersions(a, b))).toBe(0 - Math.sign(compareVersions(b, a)));
         if (compareVersions(a, b) <= 0 && compareVersions(b, c) <= 0) {
@@ -37,8 +37,8 @@ describe('the order of versions', () => {
     );
   });
 
-  test('ties only for the same write', () => {
-    fc.assert(
+  test('ties only for the same write', async () => {
+    await fc.assert(
       fc.property(version, version, (a, b) => {
         const same = JSON.stringify(a) === JSON.stringify(b);
         expect(compareVersions(a, b) === 0).toBe(same);
@@ -64,8 +64,8 @@ describe('the order of versions', () => {
 });
 
 describe('newest()', () => {
-  test('is commutative, associative and idempotent', () => {
-    fc.assert(
+  test('is commutative, associative and idempotent', async () => {
+    await fc.assert(
       fc.property(maybeRecord, maybeRecord, maybeRecord, (a, b, c) => {
         expect(newest(a, b)).toEqual(newest(b, a));
         expect(newest(newest(a, b), c)).toEqual(newest(a, newest(b, c)));
@@ -76,8 +76,8 @@ describe('newest()', () => {
     );
   });
 
-  test('returns an argument that is not older than the other', () => {
-    fc.assert(
+  test('returns an argument that is not older than the other', async () => {
+    await fc.assert(
       fc.property(maybeRecord, maybeRecord, (a, b) => {
         const winner = newest(a, b);
         expect([a, b]).toContain(winner);
@@ -122,8 +122,8 @@ describe('a record', () => {
     expect(recordField.size({ ...stored, expiresAt: 5 })).toBe(35);
   });
 
-  test('round-trips, and size() equals the encoded length', () => {
-    fc.assert(
+  test('round-trips, and size() equals the encoded length', async () => {
+    await fc.assert(
       fc.property(recordOf(anyVersion), (record) => {
         const writer = new ByteWriter(recordField.size(record));
         recordField.write(record, writer);

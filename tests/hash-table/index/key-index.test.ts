@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { rangesBetween, mergeRanges } from '../../../src/hash-table/ring/placement/token-range';
 import { COURSE_RING } from '../../../src/hash-table/ring/placement/ring-settings';
@@ -35,8 +35,8 @@ describe.each([
   ['of 512 positions', COURSE],
   ['of 2^32 positions', MURMUR],
 ] as const)('the key index on a ring %s', (_, space) => {
-  test('finds the keys in token ranges in insertion order, including ranges that wrap around', () => {
-    fc.assert(
+  test('finds the keys in token ranges in insertion order, including ranges that wrap around', async () => {
+    await fc.assert(
       fc.property(changes, stretches, (done, chosen) => {
         const index = new KeyIndex(space);
         const list = listAfter(done, index);
@@ -55,8 +55,8 @@ describe.each([
     );
   });
 
-  test('visits each key in a range once, with its token', () => {
-    fc.assert(
+  test('visits each key in a range once, with its token', async () => {
+    await fc.assert(
       fc.property(changes, fraction, fraction, (done, a, b) => {
         const index = new KeyIndex(space);
         const list = listAfter(done, index);

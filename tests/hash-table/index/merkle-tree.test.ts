@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { TokenRange } from '../../../src/hash-table/ring/placement/token-range';
 import { TOKEN_COUNT, MerkleTree, type HashSums } from '../../../src/hash-table/index/merkle-tree';
@@ -42,8 +42,8 @@ function sumsOf(items: readonly Item[]): HashSums {
 }
 
 describe('MerkleTree', () => {
-  test('returns the correct items and hash sums for any range after random changes', () => {
-    fc.assert(
+  test('returns the correct items and hash sums for any range after random changes', async () => {
+    await fc.assert(
       fc.property(
         somePoints,
         steps,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { TokenRange } from '../../../src/hash-table/ring/placement/token-range';
 import { COURSE_RING } from '../../../src/hash-table/ring/placement/ring-settings';
@@ -71,8 +71,8 @@ class Records {
 }
 
 describe('range digests', () => {
-  test('depend only on the current records, not on history or insertion order', () => {
-    fc.assert(
+  test('depend only on the current records, not on history or insertion order', async () => {
+    await fc.assert(
       fc.property(changes, arcs, fc.constantFrom(COURSE, EVEN), (done, arc, space) => {
         const records = new Records(space);
         for (const { key, version } of done) records.set(key, version);
@@ -83,12 +83,12 @@ describe('range digests', () => {
     );
   });
 
-  test('of subranges sum to the digest of the whole range', () => {
+  test('of subranges sum to the digest of the whole range', async () => {
     const records = new Records();
     for (let i = 0; i < 5000; i++) {
       records.set(`key ${i}`, { timestamp: i % 7, storageId: 1, counter: i });
     }
-    fc.assert(
+    await fc.assert(
       fc.property(arcs, fc.nat(), ({ first, last }, at) => {
         const middle = first + (at % (last - first + 1));
         const left = records.digests.of({ first, last: middle });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Digest } from '../../../src/host/base/fields';
 import type { Message } from '../../../src/host/base/message';
@@ -24,8 +24,8 @@ const version: Version = { timestamp: 1, storageId: 2, counter: 3 };
 describe('store messages', () => {
   test.each(storeMessages.kinds().map(({ name }) => name as StoreMessage['kind']))(
     'of kind %s round-trip, and size() equals the encoded length',
-    (kind) => {
-      fc.assert(
+    async (kind) => {
+      await fc.assert(
         fc.property(storeMessage[kind] as fc.Arbitrary<StoreMessage>, (message) => {
           const bytes = storeMessages.encode(message);
           expect(bytes.length).toBe(storeMessages.size(message));
@@ -52,9 +52,9 @@ describe('store messages', () => {
     expect(() => storeMessages.encode(asked(REPLICAS_MAX + 1))).toThrow();
   });
 
-  test('of every kind are rejected if truncated', () => {
+  test('of every kind are rejected if truncated', async () => {
     const any = fc.oneof(...(Object.values(storeMessage) as fc.Arbitrary<StoreMessage>[]));
-    fc.assert(
+    await fc.assert(
       fc.property(any, fc.nat(), (message, at) => {
         const bytes = storeMessages.encode(message);
         const cut = at % bytes.length;
@@ -100,8 +100,8 @@ describe('store messages', () => {
     expect(() => storeMessages.encode(copy('', `${value}v`))).toThrow(RangeError);
   });
 
-  test('match the size constants that are used to split lists', () => {
-    fc.assert(
+  test('match the size constants that are used to split lists', async () => {
+    await fc.assert(
       fc.property(fc.array(anyText), (keys) => {
         const utf8 = keys.map((key) => new TextEncoder().encode(key).length);
         const bytes = utf8.reduce((sum, length) => sum + length, 0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { COURSE_RING } from '../../../src/hash-table/ring/placement/ring-settings';
 import {
@@ -131,9 +131,9 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
   test.each([
     ['the course’s ring', SIXTEENTHS],
     ['eight tokens per node', TOKENS],
-  ])('converges on the newest versions despite loss and duplication: %s', (_, space) => {
+  ])('converges on the newest versions despite loss and duplication: %s', async (_, space) => {
     const networks = fc.record({ lost: fc.nat(40), doubled: fc.nat(40), seed: fc.string() });
-    fc.assert(
+    await fc.assert(
       fc.property(divergence, fc.integer({ min: 2, max: 5 }), networks, (held, count, network) => {
         const nodes = Array.from({ length: count }, (__, i) => 3 * i + 1);
         const stores = comparing({ kind, nodes, seed: network.seed, space });
@@ -292,7 +292,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
   });
 });
 
-test('merges are idempotent and commutative', () => {
+test('merges are idempotent and commutative', async () => {
   /** A list of copies, and a shuffled list that contains each of them twice. */
   const copies = fc.array(fc.tuple(fc.nat(5), fc.nat(9)), { maxLength: 30 }).chain((once) => {
     const twice = [...once, ...once];
@@ -304,7 +304,7 @@ test('merges are idempotent and commutative', () => {
     for (const [key, version] of given) stores.give(1, `key ${key}`, versionOf(1 + version));
     return stateOf(stores).get(1);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(copies, ([once, twice]) => {
       expect(endOf(twice)).toEqual(endOf(once));
     }),
@@ -312,8 +312,8 @@ test('merges are idempotent and commutative', () => {
   );
 });
 
-test('full and Merkle anti-entropy reach the same state', () => {
-  fc.assert(
+test('full and Merkle anti-entropy reach the same state', async () => {
+  await fc.assert(
     fc.property(divergence, (held) => {
       const ends = KINDS.map((kind) => {
         const stores = comparing({ kind, nodes: [1, 4, 7, 10] });

@@ -1,6 +1,6 @@
 /** Tombstone GC: all replicas purge a tombstone, but only after each has acknowledged it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import type { TombstoneMessage } from '../../../src/hash-table/messages/store-messages';
 import { RandomRoot } from '../../../src/simulation/random';
@@ -107,7 +107,7 @@ test('a write during GC is kept', () => {
   expect(holdersOf(world).map(([, deleted]) => deleted)).toEqual([false, false, false]);
 });
 
-test('despite loss and restarts, no deleted value returns and every tombstone is eventually purged', () => {
+test('despite loss and restarts, no deleted value returns and every tombstone is eventually purged', async () => {
   const trouble = fc.record({
     seed: fc.nat(1_000_000).map(String),
     lossPercent: fc.constantFrom(0, 20, 50),
@@ -132,7 +132,7 @@ test('despite loss and restarts, no deleted value returns and every tombstone is
     world.run(30 * RETRY);
     expect(holdersOf(world)).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(200) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(200) });
 });
 
 test.each([[[1]], [[1, 2]]])('a large purge on nodes %j runs in paced batches', (nodes) => {

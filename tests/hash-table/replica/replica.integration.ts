@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   compareVersions,
@@ -264,8 +264,8 @@ describe('the newest record wins', () => {
     minLength: 1,
   });
 
-  test('in any order of updates, deletes, copies and disk completions', () => {
-    fc.assert(
+  test('in any order of updates, deletes, copies and disk completions', async () => {
+    await fc.assert(
       fc.property(writes, fc.array(fc.boolean()), (all, completes) => {
         const { replica, host, completeOne, settle } = started([['k', recordOf(-1)]]);
         let expected: StoredRecord | undefined = recordOf(-1);
@@ -287,8 +287,8 @@ describe('the newest record wins', () => {
     );
   });
 
-  test('and the stored version never decreases', () => {
-    fc.assert(
+  test('and the stored version never decreases', async () => {
+    await fc.assert(
       fc.property(writes, (all) => {
         const { replica, host, completeOne } = started();
         for (const { version, deleted } of all) {
@@ -885,7 +885,7 @@ describe('merges', () => {
     return replica.get('k');
   }
 
-  test('of copies and writes are commutative, idempotent and monotonic', () => {
+  test('of copies and writes are commutative, idempotent and monotonic', async () => {
     const two = arrivals.chain((all) => {
       // A delete of a missing key is rejected, so deliver deletes as copies.
       const safe = all.map((each) => ({
@@ -895,7 +895,7 @@ describe('merges', () => {
       const shuffled = fc.shuffledSubarray(safe, { minLength: safe.length });
       return fc.tuple(fc.constant(safe), shuffled, fc.constantFrom(0, 101, 200));
     });
-    fc.assert(
+    await fc.assert(
       fc.property(two, ([one, other, end]) => {
         expect(merged(one, end)).toEqual(merged(other, end));
       }),
@@ -903,8 +903,8 @@ describe('merges', () => {
     );
   });
 
-  test('never decrease a version, even if deletes are rejected', () => {
-    fc.assert(
+  test('never decrease a version, even if deletes are rejected', async () => {
+    await fc.assert(
       fc.property(arrivals, (all) => {
         merged(all, 200);
       }),

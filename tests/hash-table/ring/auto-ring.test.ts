@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { AutoRing } from '../../../src/hash-table/ring/auto-ring';
 import { COURSE_RING } from '../../../src/hash-table/ring/placement/ring-settings';
@@ -95,8 +95,8 @@ describe('a ring that follows the membership view', () => {
     expect(host.timers.map(({ kind }) => kind.layer)).toEqual(['store']);
   });
 
-  test('lists the current members by address after each tick, however changes are batched', () => {
-    fc.assert(
+  test('lists the current members by address after each tick, however changes are batched', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(anyChange)), (ticks) => {
         const follower = new Follower();
         const members = new Map<number, number>();
@@ -117,10 +117,10 @@ describe('a ring that follows the membership view', () => {
     );
   });
 
-  test('does not depend on the order in which members joined', () => {
+  test('does not depend on the order in which members joined', async () => {
     const ids = Array.from({ length: 40 }, (_, i) => 64 * (i + 1));
     const all = ids.map((id): Change => [id, 0]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(all, { minLength: 40 }), fc.nat(40), (order, cut) => {
         const follower = new Follower().change(order.slice(0, cut)).endTick();
         follower.change(order.slice(cut)).endTick();

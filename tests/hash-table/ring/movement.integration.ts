@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { gainersOf } from '../../../src/hash-table/ring/placement/token-ring';
 import { RingWorld } from '../support/ring-world';
 import { scaledTrials } from '../../support/trials';
@@ -296,9 +296,9 @@ const anyAction = fc.oneof(
   fc.record({ do: fc.constant('heal' as const) }),
 );
 
-test('under loss, partitions and crashes, epochs never decrease and all nodes converge', () => {
+test('under loss, partitions and crashes, epochs never decrease and all nodes converge', async () => {
   const things = fc.array(fc.record({ thing: anyAction, wait: fc.nat(40) }), { maxLength: 14 });
-  fc.assert(
+  await fc.assert(
     fc.property(things, fc.nat(3), fc.nat(9), fc.nat(6), (list, loss, seed, storeTicks) => {
       const world = four({ loss: loss / 10, seed: `${seed}`, storeTicks });
       for (const { thing, wait } of list) {

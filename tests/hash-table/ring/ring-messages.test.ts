@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../../src/host/base/address';
 import { ringEvents, type RingEvent } from '../../../src/hash-table/ring/consensus/ring-events';
@@ -51,8 +51,8 @@ const messages: {
   }),
 };
 
-test.each(Object.entries(messages))('%s round-trips', (_, message) => {
-  fc.assert(
+test.each(Object.entries(messages))('%s round-trips', async (_, message) => {
+  await fc.assert(
     fc.property<[RingMessage]>(message, (sent) => {
       const bytes = ringMessages.encode(sent);
       expect(ringMessages.size(sent)).toBe(bytes.length);
@@ -86,9 +86,9 @@ test.each([
   ],
   ['that end before they begin', [[5, 1]]],
   ['that exceed the maximum ring size', [[1, ADDRESS_MAX]]],
-])('owner ranges %s are rejected', (_, pairs) => {
+])('owner ranges %s are rejected', async (_, pairs) => {
   const owners = pairs.map(([first, last]) => ({ first: first!, last: last! }));
-  const [state] = fc.sample(anyRingState, { seed: 1, numRuns: 1 });
+  const [state] = await fc.sample(anyRingState, { seed: 1, numRuns: 1 });
   const message: RingMessage = { kind: 'ringState', ...state!, owners };
   const bytes = ringMessages.encode(message);
   expect(ringMessages.decode(bytes)).toBeUndefined();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { rangesContain } from '../../../src/hash-table/ring/placement/token-range';
 import { positionOfKey, RING_SIZE } from '../../../src/hash-table/ring/placement/course-hash';
@@ -35,8 +35,8 @@ const at = (address: number, position: number) => ({ address, incarnation: 0, po
 const addressesOf = (owners: readonly Owner[]) => owners.map(({ address }) => address);
 
 describe('a preference list', () => {
-  test('matches a brute-force walk over all slots', () => {
-    fc.assert(
+  test('matches a brute-force walk over all slots', async () => {
+    await fc.assert(
       fc.property(anyOwners, anyKey, fc.nat(6), (owners, key, count) => {
         const list = placedVersion(1, owners).preferenceList(key, count);
         expect(list).toEqual(walk(owners, key, count));
@@ -45,8 +45,8 @@ describe('a preference list', () => {
     );
   });
 
-  test('has no duplicates, and contains every owner of a small ring', () => {
-    fc.assert(
+  test('has no duplicates, and contains every owner of a small ring', async () => {
+    await fc.assert(
       fc.property(anyOwners, anyKey, (owners, key) => {
         const list = placedVersion(1, owners).preferenceList(key, 40);
         expect(new Set(list).size).toBe(owners.length);
@@ -64,8 +64,8 @@ describe('a preference list', () => {
     expect(addressesOf(ring.preferenceList('abcde', 3))).toEqual([3, 9, 2]);
   });
 
-  test('keeps the order of the others when a node leaves', () => {
-    fc.assert(
+  test('keeps the order of the others when a node leaves', async () => {
+    await fc.assert(
       fc.property(anyOwners, anyKey, fc.nat(), (owners, key, pick) => {
         const gone = owners[pick % Math.max(1, owners.length)]?.address ?? 0;
         const before = placedVersion(1, owners).preferenceList(key, 40);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { crc32 } from '../../../src/hash-table/storage/crc32';
 import { scaledTrials } from '../../support/trials';
@@ -24,9 +24,9 @@ test.each([
   expect(crc32(ascii(text))).toBe(sum);
 });
 
-test('the checksum of a byte range of any length matches the reference implementation', () => {
+test('the checksum of a byte range of any length matches the reference implementation', async () => {
   const bytes = fc.uint8Array({ maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, bytes, (before, part, after) => {
       const all = Uint8Array.from([...before, ...part, ...after]);
       expect(crc32(all, before.length, before.length + part.length)).toBe(bitwiseCrc32(part));

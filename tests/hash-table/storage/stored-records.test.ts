@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeHeader, FORMAT_VERSION } from '../../../src/hash-table/storage/file-header';
 import { readStoredRecords } from '../../../src/hash-table/storage/stored-records';
 import {
@@ -20,7 +20,7 @@ function read(files: Parameters<typeof diskWith>[0]) {
   return runTask(diskWith(files), reading) ?? visited;
 }
 
-test('visits each client record that recovery loads exactly once', () => {
+test('visits each client record that recovery loads exactly once', async () => {
   const key = fc.constantFrom('a', 'b', 'c', 'd', '\0hint');
   const changes = fc.array(fc.tuple(key, fc.boolean()), { maxLength: 12 });
   const property = fc.property(fc.array(key), changes, fc.nat(), fc.nat(), (keys, log, i, j) => {
@@ -44,7 +44,7 @@ test('visits each client record that recovery loads exactly once', () => {
     expect(visited).toHaveLength(expected.length);
     expect(visited).toEqual(expect.arrayContaining(expected));
   });
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(1000) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(1000) });
 });
 
 test('reports data that is incomplete, damaged or too new', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { HEADER_BYTES, versionOf } from '../../../src/hash-table/storage/file-header';
 import type { WalEntry } from '../../../src/hash-table/storage/wal-format';
@@ -22,8 +22,8 @@ const THREE = [entry(1), entry(2, 'removed'), entry(3)].map((each) =>
   each.key === 'removed' ? { ...each, record: undefined } : each,
 );
 
-test('entries round-trip with and without checksums', () => {
-  fc.assert(
+test('entries round-trip with and without checksums', async () => {
+  await fc.assert(
     fc.property(entries, fc.boolean(), (written, isChecked) => {
       const bytes = logBytes(written, isChecked);
       const read = readLog(bytes, isChecked);
@@ -63,9 +63,9 @@ test('an entry is encoded as length, checksum and content', () => {
   ]);
 });
 
-test('corruption never yields an entry that was not written', () => {
+test('corruption never yields an entry that was not written', async () => {
   const bend = fc.record({ at: fc.double({ min: 0, max: 1, noNaN: true }), byte: fc.nat(255) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       entries,
       fc.array(bend, { maxLength: 3 }),
@@ -84,8 +84,8 @@ test('corruption never yields an entry that was not written', () => {
   );
 });
 
-test('reading a corrupted file without checksums never throws', () => {
-  fc.assert(
+test('reading a corrupted file without checksums never throws', async () => {
+  await fc.assert(
     fc.property(entries, fc.uint8Array(), fc.nat(200), (written, damage, at) => {
       const bytes = logBytes(written, false);
       bytes.set(damage.slice(0, Math.max(0, bytes.length - at)), Math.min(at, bytes.length));

@@ -1,6 +1,6 @@
 /** Model-based test: without faults, a store of one to five nodes behaves like a map. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { LOG_DEFAULTS, MEMORY } from '../../../src/hash-table/storage/storage-options';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
@@ -238,8 +238,8 @@ const drawn: fc.Arbitrary<Drawn> = fc.integer({ min: 1, max: 5 }).chain((nodes) 
     });
 });
 
-test('without faults, a store with any settings behaves like a map', () => {
-  fc.assert(
+test('without faults, a store with any settings behaves like a map', async () => {
+  await fc.assert(
     fc.property(drawn, commands, (setting, all) => {
       fc.modelRun(() => ({ model: { values: new Map() }, real: new Real(setting) }), all);
     }),

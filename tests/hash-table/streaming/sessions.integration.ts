@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Message } from '../../../src/host/base/message';
 import {
@@ -358,13 +358,13 @@ const someKeys = fc.uniqueArray(
   { maxLength: 40 },
 );
 
-test('a stream delivers every unchanged key despite loss, duplication, delay and concurrent changes', () => {
+test('a stream delivers every unchanged key despite loss, duplication, delay and concurrent changes', async () => {
   const arcs = fc.array(fc.tuple(point, point), { minLength: 1, maxLength: 3 }).map((ends) => {
     return mergeRanges(ends.flatMap(([after, upTo]) => rangesBetween(after, upTo, TOKEN_COUNT)));
   });
   const bytes = fc.integer({ min: 68, max: 200 });
   const steps = fc.integer({ min: 0, max: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(someKeys, someKeys, arcs, bytes, steps, fc.string(), (keys, others, ...setting) => {
       const [asked, most, troubled, seed] = setting;
       const pair = streaming(keys, asked, most);

@@ -1,6 +1,6 @@
 /** A fast-check arbitrary for the state of the operator-managed ring. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ADDRESS_MAX } from '../../../src/host/base/address';
 import { mergeRanges } from '../../../src/hash-table/ring/placement/token-range';
 import type { RingState } from '../../../src/hash-table/ring/consensus/ring-state';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ADDRESS_MAX,
   formatDottedAddress,
@@ -22,13 +22,13 @@ test.each([
   expect([nodeName(id), formatIdAndPort(id), formatDottedAddress(id)]).toEqual([name, port, bytes]);
 });
 
-test('every address format round-trips', () => {
+test('every address format round-trips', async () => {
   const property = fc.property(address, (id) => {
     return [nodeName, formatIdAndPort, formatDottedAddress].every(
       (format) => parseAddress(format(id)) === id,
     );
   });
-  fc.assert(property, { seed: 8, numRuns: 1000 });
+  await fc.assert(property, { seed: 8, numRuns: 1000 });
 });
 
 test.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   address,
   ByteReader,
@@ -95,7 +95,7 @@ function digestOf(field: Field<unknown>, value: unknown): string {
 }
 
 describe.each(types)('%s', (_name, field, values, refused) => {
-  test('round-trips, and size() equals the encoded length', () => {
+  test('round-trips, and size() equals the encoded length', async () => {
     const property = fc.property(values, (value) => {
       const bytes = encoded(field, value);
       expect(bytes.length).toBe(field.size(value));
@@ -103,7 +103,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       expect(field.read(reader)).toEqual(value);
       expect(reader.intact()).toBe(true);
     });
-    fc.assert(property, { seed: 9, numRuns: scaledTrials(600) });
+    await fc.assert(property, { seed: 9, numRuns: scaledTrials(600) });
   });
 
   test('rejects out-of-range values with a RangeError', () => {
@@ -115,17 +115,17 @@ describe.each(types)('%s', (_name, field, values, refused) => {
     }
   });
 
-  test('detects truncation at any offset', () => {
+  test('detects truncation at any offset', async () => {
     const property = fc.property(values, fc.nat(), (value, cut) => {
       const bytes = encoded(field, value);
       const reader = new ByteReader(bytes.subarray(0, cut % bytes.length));
       field.read(reader);
       expect(reader.intact()).toBe(false);
     });
-    fc.assert(property, { seed: 10, numRuns: scaledTrials(600) });
+    await fc.assert(property, { seed: 10, numRuns: scaledTrials(600) });
   });
 
-  test('decodes arbitrary bytes without throwing, and valid input re-encodes identically', () => {
+  test('decodes arbitrary bytes without throwing, and valid input re-encodes identically', async () => {
     const random = fc.uint8Array({ maxLength: 40 });
     const flipped = fc.tuple(values, fc.nat(), fc.nat(255)).map(([value, at, byte]) => {
       const bytes = encoded(field, value);
@@ -137,16 +137,16 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       const value = field.read(reader);
       if (reader.intact()) expect([...encoded(field, value)]).toEqual([...bytes]);
     });
-    fc.assert(property, { seed: 11, numRuns: scaledTrials(1000) });
+    await fc.assert(property, { seed: 11, numRuns: scaledTrials(1000) });
   });
 
-  test('has equal digests exactly for equal values', () => {
+  test('has equal digests exactly for equal values', async () => {
     const property = fc.property(values, values, (one, other) => {
       const same = JSON.stringify(one) === JSON.stringify(other);
       expect(digestOf(field, one) === digestOf(field, structuredClone(one))).toBe(true);
       expect(digestOf(field, one) === digestOf(field, other)).toBe(same);
     });
-    fc.assert(property, { seed: 12, numRuns: scaledTrials(1000) });
+    await fc.assert(property, { seed: 12, numRuns: scaledTrials(1000) });
   });
 });
 
@@ -244,7 +244,7 @@ describe('Digest', () => {
     expect(slice([1, 2, 3, 4, 5, 6, 7], 1, 6)).toBe(slice([2, 3, 4, 5, 6], 0, 5));
   });
 
-  test('addWords() depends on every word', () => {
+  test('addWords() depends on every word', async () => {
     const property = fc.property(
       fc.array(int32, { minLength: 1, maxLength: 20 }),
       fc.nat(),
@@ -255,7 +255,7 @@ describe('Digest', () => {
         expect(listed(words.with(index, value))).not.toBe(listed(words));
       },
     );
-    fc.assert(property, { seed: 13, numRuns: scaledTrials(2000) });
+    await fc.assert(property, { seed: 13, numRuns: scaledTrials(2000) });
   });
 
   test('addWords() depends on length and order', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Fingerprint } from '../../../src/host/base/fingerprint';
 import { scaledTrials } from '../../support/trials';
 
@@ -28,7 +28,7 @@ describe('the fingerprint', () => {
     expect(fingerprintOf(events)).toBe(fingerprintOf(events));
   });
 
-  test('changes if any word of any event changes', () => {
+  test('changes if any word of any event changes', async () => {
     const property = fc.property(
       fc.array(words, { minLength: 1, maxLength: 20 }),
       fc.nat(),
@@ -42,7 +42,7 @@ describe('the fingerprint', () => {
         expect(fingerprintOf(changed)).not.toBe(fingerprintOf(events));
       },
     );
-    fc.assert(property, { seed: 3, numRuns: scaledTrials(2000) });
+    await fc.assert(property, { seed: 3, numRuns: scaledTrials(2000) });
   });
 
   test('changes if any bit of any word changes', () => {
@@ -57,14 +57,14 @@ describe('the fingerprint', () => {
     }
   });
 
-  test('depends on the order of events', () => {
+  test('depends on the order of events', async () => {
     const property = fc.property(fc.array(words), words, words, (before, one, other) => {
       fc.pre(one.join() !== other.join());
       const straight = [...before, one, other];
       const swapped = [...before, other, one];
       expect(fingerprintOf(swapped)).not.toBe(fingerprintOf(straight));
     });
-    fc.assert(property, { seed: 4, numRuns: scaledTrials(1000) });
+    await fc.assert(property, { seed: 4, numRuns: scaledTrials(1000) });
   });
 
   test('depends on which word holds a value', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { HashTrie } from '../../../src/host/base/hash-trie';
 import { scaledTrials } from '../../support/trials';
@@ -18,9 +18,9 @@ function trieOf(keys: readonly string[]): HashTrie<number> {
 }
 
 describe('a hash trie', () => {
-  test.each([0, 4_000, 20_000])('with %i initial keys behaves like a Map', (size) => {
+  test.each([0, 4_000, 20_000])('with %i initial keys behaves like a Map', async (size) => {
     const others = MANY.slice(0, size);
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (done) => {
         const trie = trieOf(others);
         const map = new Map(others.map((key, i) => [key, i]));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   address,
   counter,
@@ -43,13 +43,13 @@ function digestOf(value: Kinded): string {
   return `${digest.low} ${digest.high}`;
 }
 
-test('every kind round-trips, and its size is the encoded length', () => {
+test('every kind round-trips, and its size is the encoded length', async () => {
   const property = fc.property(notes, (note) => {
     const bytes = catalog.encode(note);
     expect(bytes.length).toBe(catalog.size(note));
     expect(catalog.decode(bytes)).toEqual(note);
   });
-  fc.assert(property, { seed: 14, numRuns: scaledTrials(1000) });
+  await fc.assert(property, { seed: 14, numRuns: scaledTrials(1000) });
 });
 
 test('the encoding is the kind number followed by the fields in declaration order', () => {
@@ -58,7 +58,7 @@ test('the encoding is the kind number followed by the fields in declaration orde
   expect([...catalog.encode({ kind: 'empty' })]).toEqual([1]);
 });
 
-test('decode() never throws on corrupted, truncated, extended or random bytes', () => {
+test('decode() never throws on corrupted, truncated, extended or random bytes', async () => {
   const bytes = notes.map((note) => catalog.encode(note));
   const cut = fc.tuple(bytes, fc.nat()).map(([it, at]) => it.subarray(0, at % it.length));
   const longer = fc
@@ -68,7 +68,7 @@ test('decode() never throws on corrupted, truncated, extended or random bytes', 
     const property = fc.property(spoiled, (it) => {
       expect(catalog.decode(it)).toBeUndefined();
     });
-    fc.assert(property, { seed: 15, numRuns: scaledTrials(500) });
+    await fc.assert(property, { seed: 15, numRuns: scaledTrials(500) });
   }
   const flipped = fc.tuple(bytes, fc.nat(), fc.nat(255)).map(([it, at, byte]) => {
     it[at % it.length] = byte;
@@ -80,7 +80,7 @@ test('decode() never throws on corrupted, truncated, extended or random bytes', 
     const note = catalog.decode(it);
     if (note !== undefined) expect([...catalog.encode(note)]).toEqual([...it]);
   });
-  fc.assert(property, { seed: 16, numRuns: scaledTrials(2000) });
+  await fc.assert(property, { seed: 16, numRuns: scaledTrials(2000) });
 });
 
 test('unknown kinds and empty input decode to undefined', () => {
@@ -109,7 +109,7 @@ test('an out-of-range field cannot be encoded', () => {
   for (const note of wrong) expect(() => catalog.encode(note)).toThrow(RangeError);
 });
 
-test('the digest depends on content and kind, but not on property order', () => {
+test('the digest depends on content and kind, but not on property order', async () => {
   const property = fc.property(notes, notes, (one, other) => {
     const reversed = Object.fromEntries(Object.entries(one).reverse()) as unknown as Note;
     expect(digestOf(reversed)).toBe(digestOf(one));
@@ -117,7 +117,7 @@ test('the digest depends on content and kind, but not on property order', () => 
     const b = catalog.encode(other);
     expect(digestOf(one) === digestOf(other)).toBe(a.join() === b.join());
   });
-  fc.assert(property, { seed: 17, numRuns: scaledTrials(1000) });
+  await fc.assert(property, { seed: 17, numRuns: scaledTrials(1000) });
 });
 
 describe('a catalog', () => {

@@ -1,17 +1,17 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { utf8Bytes, utf8Length, utf8Text } from '../../../src/host/base/utf8';
 import { anyCharacter } from '../../support/any-character';
 import { scaledTrials } from '../../support/trials';
 
 const wellFormed = fc.string({ unit: anyCharacter });
 
-test('any text round-trips, and utf8Length() equals the encoded length', () => {
+test('any text round-trips, and utf8Length() equals the encoded length', async () => {
   const property = fc.property(wellFormed, (text) => {
     const bytes = utf8Bytes(text);
     expect(utf8Length(text)).toBe(bytes.length);
     expect(utf8Text(bytes)).toBe(text);
   });
-  fc.assert(property, { seed: 6, numRuns: scaledTrials(500) });
+  await fc.assert(property, { seed: 6, numRuns: scaledTrials(500) });
 });
 
 test('a byte order mark is preserved', () => {

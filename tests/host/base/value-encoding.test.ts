@@ -1,6 +1,6 @@
 /** Values use one byte per character if possible, and each value has exactly one encoding. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { byteLength, byteText } from '../../../src/host/base/value-encoding';
 import { ByteReader, ByteWriter } from '../../../src/host/base/fields';
 import { utf8Length } from '../../../src/host/base/utf8';
@@ -25,11 +25,11 @@ function readFrom(bytes: Uint8Array): string | undefined {
 const byte = fc.integer({ min: 0, max: 0xff }).map((code) => String.fromCharCode(code));
 const value = fc.oneof(fc.string(), fc.string({ unit: byte }), fc.string({ unit: anyCharacter }));
 
-test('every value round-trips', () => {
+test('every value round-trips', async () => {
   const property = fc.property(value, (text) => {
     expect(readFrom(written(text))).toBe(text);
   });
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(500) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(500) });
 });
 
 test.each([
@@ -55,7 +55,7 @@ test.each([
   expect(() => written(text)).toThrow(RangeError);
 });
 
-test('arbitrary bytes are rejected unless they are the canonical encoding of a value', () => {
+test('arbitrary bytes are rejected unless they are the canonical encoding of a value', async () => {
   const head = fc.constantFrom<number[]>([], [0xff, 0xff, 0], [0xff, 0xff, 1], [0xff, 0xff, 2]);
   const length = fc.constantFrom<number[]>([3, 0], [0, 0], [3, 0, 0, 0], [0xff, 0xff, 0xff, 0xff]);
   const some = fc.array(fc.constantFrom(0x41, 0x80, 0xc3, 0xa9, 0xc4), { maxLength: 4 });
@@ -64,7 +64,7 @@ test('arbitrary bytes are rejected unless they are the canonical encoding of a v
     const text = readFrom(bytes);
     if (text !== undefined) expect(written(text)).toEqual(bytes);
   });
-  fc.assert(property, { seed: 2, numRuns: scaledTrials(2000) });
+  await fc.assert(property, { seed: 2, numRuns: scaledTrials(2000) });
 });
 
 test('Latin-1 text that is encoded as UTF-8 is rejected', () => {

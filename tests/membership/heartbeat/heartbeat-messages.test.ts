@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Digest } from '../../../src/host/base/fields';
 import {
@@ -22,8 +22,8 @@ function digestOf(message: HeartbeatMessage): string {
 describe('heartbeat messages', () => {
   test.each(heartbeatMessages.kinds().map(({ name }) => name as HeartbeatMessage['kind']))(
     'of kind %s round-trip, and size() equals the encoded length',
-    (kind) => {
-      fc.assert(
+    async (kind) => {
+      await fc.assert(
         fc.property(heartbeatMessage[kind] as fc.Arbitrary<HeartbeatMessage>, (message) => {
           const bytes = heartbeatMessages.encode(message);
           expect(bytes.length).toBe(heartbeatMessages.size(message));
@@ -74,8 +74,8 @@ describe('rows in a shared buffer', () => {
   const row = fc.tuple(fc.integer({ min: 1, max: 1000 }), fc.nat(9), fc.nat(1000));
   const anyMessages = fc.array(fc.array(row, { minLength: 1, maxLength: 300 }), { maxLength: 12 });
 
-  test('are not changed by later messages', () => {
-    fc.assert(
+  test('are not changed by later messages', async () => {
+    await fc.assert(
       fc.property(anyMessages, (messages) => {
         const writer = new RowWriter();
         const written = messages.map((rows) => {
@@ -93,8 +93,8 @@ describe('rows in a shared buffer', () => {
     );
   });
 
-  test('have the same size, digest and encoding as rows in their own buffer', () => {
-    fc.assert(
+  test('have the same size, digest and encoding as rows in their own buffer', async () => {
+    await fc.assert(
       fc.property(fc.array(row, { minLength: 1 }), fc.nat(7), (rows, before) => {
         const writer = new RowWriter();
         writer.begin(before);
@@ -113,8 +113,8 @@ describe('rows in a shared buffer', () => {
     );
   });
 
-  test('have a different digest if any word changes', () => {
-    fc.assert(
+  test('have a different digest if any word changes', async () => {
+    await fc.assert(
       fc.property(
         fc.array(row, { minLength: 1, maxLength: 40 }),
         fc.nat(),
@@ -133,8 +133,8 @@ describe('rows in a shared buffer', () => {
 describe('packed rows', () => {
   const row = fc.tuple(fc.integer({ min: 1, max: 0x7fff }), fc.constant(0), fc.nat(0x7fff));
 
-  test('have the same size, digest and encoding as wide rows', () => {
-    fc.assert(
+  test('have the same size, digest and encoding as wide rows', async () => {
+    await fc.assert(
       fc.property(fc.array(row, { minLength: 1, maxLength: 20, size: 'max' }), (rows) => {
         const words = Int32Array.from(rows, (each) => packRow(...each));
         const writer = new RowWriter();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../../src/host/base/address';
 import { ALIVE, MemberTable, OWN_ROW } from '../../../src/membership/heartbeat/member-table';
@@ -12,8 +12,8 @@ const anyAddress = fc.oneof(
 );
 
 describe('MemberTable', () => {
-  test('lookups match those of a Map', () => {
-    fc.assert(
+  test('lookups match those of a Map', async () => {
+    await fc.assert(
       fc.property(fc.array(anyAddress, { maxLength: 300 }), anyAddress, (addresses, other) => {
         const table = new MemberTable();
         const rows = new Map<number, number>();
@@ -58,45 +58,52 @@ describe('MemberTable', () => {
     }
   });
 
-  test.each([0, 0xffff - 5])('merges like a table without a fast path, from period %d', (first) => {
-    const report = fc.tuple(
-      fc.oneof(fc.integer({ min: 1, max: 70 }), fc.constant(ADDRESS_MAX)),
-      fc.nat(1),
-      fc.oneof(fc.nat(50), fc.constantFrom(0x7fff, 0x8000, 0x7fffffff)),
-    );
-    fc.assert(
-      fc.property(fc.array(fc.array(report), { size: 'large', maxLength: 30 }), (periods) => {
-        const table = new MemberTable();
-        table.setState(table.add(1000), ALIVE);
-        const model = new Map<number, [incarnation: number, heartbeat: number, heardAt: number]>();
-        for (const [period, reports] of periods.entries()) {
-          const now = first + period;
-          table.heartbeat[OWN_ROW] = now;
-          for (const [address, incarnation, heartbeat] of reports) {
-            const known = model.get(address);
-            const isSame = known?.[0] === incarnation;
-            if (!isSame || heartbeat > known[1]) model.set(address, [incarnation, heartbeat, now]);
-            const words = Int32Array.of(address, incarnation, heartbeat);
-            expect(table.mergeHeartbeats(words, 0, 3)).toBe(isSame ? 3 : 0);
-            if (isSame) continue;
-            const row = known === undefined ? table.add(address) : table.find(address);
-            table.incarnation[row] = incarnation;
-            table.heartbeat[row] = heartbeat;
-            table.heardAt[row] = now;
-            table.setState(row, ALIVE);
+  test.each([0, 0xffff - 5])(
+    'merges like a table without a fast path, from period %d',
+    async (first) => {
+      const report = fc.tuple(
+        fc.oneof(fc.integer({ min: 1, max: 70 }), fc.constant(ADDRESS_MAX)),
+        fc.nat(1),
+        fc.oneof(fc.nat(50), fc.constantFrom(0x7fff, 0x8000, 0x7fffffff)),
+      );
+      await fc.assert(
+        fc.property(fc.array(fc.array(report), { size: 'large', maxLength: 30 }), (periods) => {
+          const table = new MemberTable();
+          table.setState(table.add(1000), ALIVE);
+          const model = new Map<
+            number,
+            [incarnation: number, heartbeat: number, heardAt: number]
+          >();
+          for (const [period, reports] of periods.entries()) {
+            const now = first + period;
+            table.heartbeat[OWN_ROW] = now;
+            for (const [address, incarnation, heartbeat] of reports) {
+              const known = model.get(address);
+              const isSame = known?.[0] === incarnation;
+              if (!isSame || heartbeat > known[1])
+                model.set(address, [incarnation, heartbeat, now]);
+              const words = Int32Array.of(address, incarnation, heartbeat);
+              expect(table.mergeHeartbeats(words, 0, 3)).toBe(isSame ? 3 : 0);
+              if (isSame) continue;
+              const row = known === undefined ? table.add(address) : table.find(address);
+              table.incarnation[row] = incarnation;
+              table.heartbeat[row] = heartbeat;
+              table.heardAt[row] = now;
+              table.setState(row, ALIVE);
+            }
+            const columns = [table.incarnation, table.heartbeat, table.heardAt];
+            const actual = [...model.keys()].map((address) => {
+              const row = table.find(address);
+              table.refresh(row);
+              return columns.map((column) => column[row]);
+            });
+            expect(actual).toEqual([...model.values()]);
           }
-          const columns = [table.incarnation, table.heartbeat, table.heardAt];
-          const actual = [...model.keys()].map((address) => {
-            const row = table.find(address);
-            table.refresh(row);
-            return columns.map((column) => column[row]);
-          });
-          expect(actual).toEqual([...model.values()]);
-        }
-      }),
-      { numRuns: 30 },
-    );
-  });
+        }),
+        { numRuns: 30 },
+      );
+    },
+  );
 
   test.each([1, 0xffff, 0x1_0000])(
     'a packed heartbeat keeps its first arrival, in period %d',

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   type AccrualOptions,
@@ -72,7 +72,7 @@ test('the measured deviation is used if it exceeds the minimum', () => {
   expect(limit(intervals)).toBe(Math.ceil(1000 + deviationsAt(8) * 300));
 });
 
-test('ArrivalWindow computes the mean and deviation of the most recent intervals', () => {
+test('ArrivalWindow computes the mean and deviation of the most recent intervals', async () => {
   const property = fc.property(
     fc.array(fc.integer({ min: 1, max: 100_000 }), { maxLength: 200 }),
     fc.integer({ min: 2, max: 50 }),
@@ -86,5 +86,5 @@ test('ArrivalWindow computes the mean and deviation of the most recent intervals
       expect(intervals.deviation).toBeCloseTo(Math.sqrt(variance), 2);
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { heartbeatMessages } from '../../../src/membership/heartbeat/heartbeat-messages';
 import { Phi, type PhiOptions } from '../../../src/membership/phi/phi';
@@ -226,14 +226,14 @@ test('duplicate heartbeats are ignored', () => {
   expect(limit).toBeLessThan(5000);
 });
 
-test('a heartbeat round-trips, and size() equals the encoded length', () => {
+test('a heartbeat round-trips, and size() equals the encoded length', async () => {
   const int31 = fc.integer({ min: 0, max: 0x7fffffff });
   const beat = fc.record({
     kind: fc.constant('beat' as const),
     incarnation: int31,
     sequence: int31,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(beat, (sent) => {
       const bytes = phiMessages.encode(sent);
       expect(bytes).toHaveLength(phiMessages.size(sent));

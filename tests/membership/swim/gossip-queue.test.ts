@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { GossipQueue, retransmitLimit } from '../../../src/membership/swim/gossip-queue';
 import { MemberColumns } from '../../../src/membership/swim/table/member-columns';
@@ -116,7 +116,7 @@ class ReferenceQueue {
   }
 }
 
-test('messages match those of the reference queue and are not changed later', () => {
+test('messages match those of the reference queue and are not changed later', async () => {
   const format = (updates: readonly Update[]) =>
     updates.map((u) => `${u.state} ${u.member} ${u.incarnation} ${u.accuser}`).join();
   // A member to queue an update for, or 0 to take a message.
@@ -124,7 +124,7 @@ test('messages match those of the reference queue and are not changed later', ()
   const step = fc.oneof(member, { weight: 2, arbitrary: fc.constant(0) });
   const steps = fc.array(step, { maxLength: 200, size: 'max' });
   const words = fc.record({ steps, capacity: fc.integer({ min: 1, max: 9 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.integer({ min: 1, max: 9 }), ({ steps, capacity }, limit) => {
       const news = new News(capacity);
       const reference = new ReferenceQueue(capacity);

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ceilLog10, log10 } from '../../../src/membership/swim/logarithm';
 
 describe('log10()', () => {
-  test('matches Math.log10 to twelve digits', () => {
-    fc.assert(
+  test('matches Math.log10 to twelve digits', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1, max: 1e9, noNaN: true }), (x) => {
         expect(log10(x)).toBeCloseTo(Math.log10(x), 12);
       }),

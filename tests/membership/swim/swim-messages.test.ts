@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../../src/host/base/address';
 import { Digest } from '../../../src/host/base/fields';
@@ -49,8 +49,8 @@ const message: {
 };
 const anyMessage = fc.oneof(...(Object.values(message) as fc.Arbitrary<SwimMessage>[]));
 
-test('every message round-trips, and size() equals the encoded length', () => {
-  fc.assert(
+test('every message round-trips, and size() equals the encoded length', async () => {
+  await fc.assert(
     fc.property(anyMessage, (sent) => {
       const bytes = swimMessages.encode(sent);
       expect(bytes).toHaveLength(swimMessages.size(sent));
@@ -59,8 +59,8 @@ test('every message round-trips, and size() equals the encoded length', () => {
   );
 });
 
-test('a corrupted message is rejected or re-encodes identically, and a truncated one is rejected', () => {
-  fc.assert(
+test('a corrupted message is rejected or re-encodes identically, and a truncated one is rejected', async () => {
+  await fc.assert(
     fc.property(anyMessage, fc.nat(), fc.nat(255), (sent, place, value) => {
       const bytes = swimMessages.encode(sent);
       bytes[place % bytes.length] = value;

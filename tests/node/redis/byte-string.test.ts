@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from '../../support/any-character';
 
 type ByteStrings = typeof import('../../../src/node/redis/protocol/byte-string');
@@ -18,10 +18,10 @@ function withoutBuffer(): ByteStrings {
   return loaded!;
 }
 
-test('the portable conversions agree with Buffer', () => {
+test('the portable conversions agree with Buffer', async () => {
   const { byteStringOf, bytesOf, strictTextOf, textOf, toByteString } = withoutBuffer();
   expect(Buffer.isBuffer(bytesOf('a'))).toBe(false);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.string({ unit: anyCharacter }), (bytes, text) => {
       const latin1 = Buffer.from(bytes).toString('latin1');
       expect(byteStringOf(bytes)).toBe(latin1);

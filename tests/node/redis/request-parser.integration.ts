@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ProtocolError, RequestParser } from '../../../src/node/redis/protocol/request-parser';
 import { splitBytes, splitPoints } from '../../support/split-bytes';
 import { liveBytes } from '../../support/heap';
@@ -28,7 +28,7 @@ function parsed(chunks: readonly Buffer[], bytesMax = BYTES_MAX): unknown[] {
 
 const words = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 5 });
 
-test('parses requests however they are split into chunks', () => {
+test('parses requests however they are split into chunks', async () => {
   const property = fc.property(
     fc.array(words, { maxLength: 10 }),
     splitPoints,
@@ -39,10 +39,10 @@ test('parses requests however they are split into chunks', () => {
       expect(parsed(splitBytes(bytes, ends))).toEqual(expected);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(4000) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(4000) });
 });
 
-test('arbitrary bytes give the same requests and at most one error however they are split', () => {
+test('arbitrary bytes give the same requests and at most one error however they are split', async () => {
   const piece = fc.constantFrom(
     ...['*', '$', '\r\n', '\n', '-', '1', '2', '3', '*2\r\n', '$3\r\nGET\r\n', '$1\r\na\r\n'],
     ...['"', "'", '\\', 'GET a\r\n', ' ', '\0', 'x', '\xff', '*0\r\n', '*-1\r\n', '$99999999\r\n'],
@@ -53,7 +53,7 @@ test('arbitrary bytes give the same requests and at most one error however they 
     expect(found.filter((one) => typeof one === 'string').length).toBeLessThanOrEqual(1);
     expect(parsed(splitBytes(bytes, ends))).toEqual(found);
   });
-  fc.assert(property, { seed: 2, numRuns: scaledTrials(8000) });
+  await fc.assert(property, { seed: 2, numRuns: scaledTrials(8000) });
 });
 
 test.each([

@@ -1,10 +1,9 @@
-/** The APIs that Node.js 24 and 26 have added. The simulator has them under Node.js 20 too. */
+/** The APIs that Node.js 24 and 26 have added. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/common/bundle';
 import { outputOf, run } from '../process/test-machine';
-import { currentNode } from '../node-releases';
 import { compareWithNode, packagePath } from './compare-with-node';
 
 compareWithNode(
@@ -142,7 +141,7 @@ compareWithNode(
       await report('/a');
       return [['ftp://a'], ['a'], [url + '#a'], [url, ['a', 'a']]].map((args) => nameOf(() => new WebSocket(...args)));`,
   },
-  currentNode(),
+  process.execPath,
 );
 
 test('the built-ins of Node.js 26 work', () => {

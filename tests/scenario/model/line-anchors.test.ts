@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anchorAt, findAnchor } from '../../../src/scenario/model/line-anchors';
 
 const SOURCE = `const fs = require('fs');
@@ -39,7 +39,7 @@ test('a line is lost if it is joined with another call of the same function', ()
   expect([afterJoin(split('fetch')), afterJoin(split('sleep'))]).toEqual([[], [1]]);
 });
 
-test('every line is found, however often its code repeats', () => {
+test('every line is found, however often its code repeats', async () => {
   const line = fc.constantFrom('a();', 'b();', 'a(b);', 'b(a, a);', '}', '', '// a');
   const property = fc.property(fc.array(line, { maxLength: 12 }), fc.nat(3), (lines, shift) => {
     const source = lines.join('\n');
@@ -49,5 +49,5 @@ test('every line is found, however often its code repeats', () => {
       expect(found).toEqual(text.includes('(') ? [index + 1 + shift] : undefined);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   array,
   bulk,
@@ -33,7 +33,7 @@ function repliesIn(chunks: readonly Buffer[]): unknown[] {
   return found;
 }
 
-test("parses the server's replies however they are split into chunks", () => {
+test("parses the server's replies however they are split into chunks", async () => {
   const characters = fc
     .uint8Array({ maxLength: 40 })
     .map((it) => Buffer.from(it).toString('latin1'));
@@ -52,10 +52,10 @@ test("parses the server's replies however they are split into chunks", () => {
     const bytes = Buffer.from(replies.map(([sent]) => sent).join(''), 'latin1');
     expect(repliesIn(splitBytes(bytes, ends))).toEqual(replies.map(([, read]) => read));
   });
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(4000) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(4000) });
 });
 
-test('arbitrary bytes give the same replies and error however they are split', () => {
+test('arbitrary bytes give the same replies and error however they are split', async () => {
   const piece = fc.constantFrom(
     ...[
       '$',
@@ -78,7 +78,7 @@ test('arbitrary bytes give the same replies and error however they are split', (
     const bytes = Buffer.from(pieces.join(''), 'latin1');
     expect(repliesIn(splitBytes(bytes, ends))).toEqual(repliesIn([bytes]));
   });
-  fc.assert(property, { seed: 2, numRuns: scaledTrials(8000) });
+  await fc.assert(property, { seed: 2, numRuns: scaledTrials(8000) });
 });
 
 test.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeFrames, FrameReader } from '../../../src/server/net/frames';
 
 /** Returns the frames of a stream that is split at `cuts`, or undefined if the reader rejects it. */
@@ -20,11 +20,11 @@ test('a stream may be split anywhere, including inside the length of a frame', (
   expect(read(stream, positionsIn(stream))).toEqual(frames);
 });
 
-test('the result for any bytes does not depend on how they are split', () => {
+test('the result for any bytes does not depend on how they are split', async () => {
   const streams = fc
     .tuple(fc.array(fc.uint8Array()), fc.uint8Array())
     .map(([frames, garbage]) => Buffer.concat([encodeFrames(frames), garbage]));
-  fc.assert(
+  await fc.assert(
     fc.property(
       streams.chain((stream) => fc.tuple(fc.constant(stream), fc.subarray(positionsIn(stream)))),
       ([stream, cuts]) => {

@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NodeListener } from '../../../src/server/net/listener';
 import { freePort } from '../../support/free-port';
 import { openConnection, readUntilClose } from '../../support/resp-servers';
@@ -27,7 +27,7 @@ test.each([
 
 test('any prefix of the magic bytes, split at random', () =>
   fc.assert(
-    fc.asyncProperty(fc.constantFrom(0, 1, 4, 7, 8, 8, 8), chunkSizes, async (length, sizes) => {
+    fc.property(fc.constantFrom(0, 1, 4, 7, 8, 8, 8), chunkSizes, async (length, sizes) => {
       const text = `${'\0ringsim'.slice(0, length)}hello`;
       expect(await echo(inChunks(Buffer.from(text), sizes))).toBe(
         length === 8 ? 'peer hello' : `client ${text}`,

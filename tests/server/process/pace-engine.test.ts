@@ -1,10 +1,7 @@
 import v8 from 'node:v8';
 import { paceEngine } from '../../../src/server/process/pace-engine';
 
-const { config } = process;
-
 afterEach(() => {
-  Object.defineProperty(process, 'config', { value: config });
   jest.restoreAllMocks();
   jest.useRealTimers();
 });
@@ -36,17 +33,14 @@ test.each([
   expect(changes).toEqual(['fewer collections from 0', ...expected]);
 });
 
-test.each([
-  [0, '--no-turbofan'],
-  [1, '--invocation-count-for-turbofan=90000'],
-])('a starved process whose build has v8_enable_maglev=%i uses %s', (maglev, flag) => {
+test('a starved process runs TurboFan rarely', () => {
   jest.useFakeTimers();
-  const variables = { ...config.variables, v8_enable_maglev: maglev };
-  Object.defineProperty(process, 'config', { value: { ...config, variables } });
   jest.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(500);
   jest.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
   const setFlags = jest.spyOn(v8, 'setFlagsFromString').mockReturnValue();
   paceEngine();
   jest.advanceTimersToNextTimer();
-  expect(setFlags).toHaveBeenLastCalledWith(expect.stringContaining(flag));
+  expect(setFlags).toHaveBeenLastCalledWith(
+    expect.stringContaining('--invocation-count-for-turbofan=90000'),
+  );
 });

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LinkRules } from '../../../src/simulation/network/link-rules';
 import {
   cutBetween,
@@ -147,7 +147,7 @@ function walked(
   );
 }
 
-test('matches the reference implementation for any sequence of added and removed rules', () => {
+test('matches the reference implementation for any sequence of added and removed rules', async () => {
   const many = Array.from({ length: 200 }, (_, i) => i + 1);
   const nodes = fc.constantFrom('all' as const, [1], [2], [1, 2], [2, 3], many);
   const changes = fc.constantFrom<Partial<LinkSettings>>(
@@ -186,7 +186,7 @@ test('matches the reference implementation for any sequence of added and removed
       }
     }
   });
-  fc.assert(property, { numRuns: scaledTrials(800) });
+  await fc.assert(property, { numRuns: scaledTrials(800) });
 });
 
 test('a lookup skips superseded rules and rules for other links', () => {

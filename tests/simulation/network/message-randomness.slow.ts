@@ -1,6 +1,6 @@
 /** Random network faults: their rates, and their independence from each other. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Delay } from '../../../src/simulation/network/delay';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';
 import type { LinkRule } from '../../../src/simulation/network/links';
@@ -210,7 +210,7 @@ describe("a message's fate depends only on its link, tick and send order", () =>
     for (const { id } of sent) expect(after.get(id)).toBe(before.get(id));
   }
 
-  test('removing a message affects only later messages on the same link in the same tick', () => {
+  test('removing a message affects only later messages on the same link in the same tick', async () => {
     const property = fc.property(sendings, rulings, fc.nat(), (sent, rules, pick) => {
       const victim = sent[pick % sent.length]!;
       const others = sent.filter((each) => each !== victim);
@@ -220,18 +220,18 @@ describe("a message's fate depends only on its link, tick and send order", () =>
       );
       expectSame(unrelated, fates(sent, rules), fates(others, rules));
     });
-    fc.assert(property, { seed: 5, numRuns: scaledTrials(200) });
+    await fc.assert(property, { seed: 5, numRuns: scaledTrials(200) });
   });
 
-  test('removing a node does not affect messages between other nodes', () => {
+  test('removing a node does not affect messages between other nodes', async () => {
     const property = fc.property(sendings, rulings, node, (sent, rules, victim) => {
       const others = sent.filter(({ from, to }) => from !== victim && to !== victim);
       expectSame(others, fates(sent, rules), fates(others, rules));
     });
-    fc.assert(property, { seed: 6, numRuns: scaledTrials(200) });
+    await fc.assert(property, { seed: 6, numRuns: scaledTrials(200) });
   });
 
-  test('removing a rule does not affect links that it does not match', () => {
+  test('removing a rule does not affect links that it does not match', async () => {
     const property = fc.property(sendings, rulings, fc.nat(), (sent, rules, pick) => {
       fc.pre(rules.length > 0);
       const victim = rules[pick % rules.length]!;
@@ -243,7 +243,7 @@ describe("a message's fate depends only on its link, tick and send order", () =>
       const others = rules.filter((each) => each !== victim);
       expectSame(untouched, fates(sent, rules), fates(sent, others));
     });
-    fc.assert(property, { seed: 7, numRuns: scaledTrials(200) });
+    await fc.assert(property, { seed: 7, numRuns: scaledTrials(200) });
   });
 
   test('disabling duplication does not change delays or reordering', () => {

@@ -254,7 +254,7 @@ export class GoesQuiet implements EventSink {
 
   /** A table purges a limited number of tombstones at a time, so one may be waiting for others. */
   private hasMovedUp({ code, until }: Activity): boolean {
-    const hasTable = this.scenario.cluster.storage.kind === 'lsm';
+    const hasTable = this.scenario.cluster.storage?.kind === 'lsm';
     return code === 'purge' && hasTable && this.lastCleanup > until;
   }
 

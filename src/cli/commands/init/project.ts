@@ -63,7 +63,7 @@ type TemplateName = keyof typeof TEMPLATES;
 export const TEMPLATE_NAMES = Object.keys(TEMPLATES) as TemplateName[];
 
 const COMPILER_OPTIONS = {
-  target: 'ES2023',
+  target: 'ES2025',
   module: 'node20',
   strict: true,
   isolatedModules: true,

@@ -185,7 +185,7 @@ export class ClientRequest extends OutgoingMessage {
         this._emitClose();
         stopReading();
       }),
-      timeout: bindContext(() => [this, this.res].map((each) => each?.emit('timeout'))),
+      timeout: bindContext(() => [this.emit('timeout'), this.res?.emit('timeout')]),
     });
     const release = () => {
       stopReading();

@@ -1,7 +1,7 @@
 /** The module `crypto`: hashes, secret keys and key derivation. */
 
 import { Buffer } from 'buffer';
-import type { CHash } from '@noble/hashes/utils';
+import type { CHash } from '@noble/hashes/utils.js';
 import { Transform, type TransformCallback, type TransformOptions } from 'stream';
 import { failure } from '../node-errors';
 import { timerFunctions } from '../timers';
@@ -13,9 +13,10 @@ type State = ReturnType<CHash['create']>;
 
 /** Many packages import `crypto` and never call it. */
 const noble = {
-  hmac: () => (require('@noble/hashes/hmac') as typeof import('@noble/hashes/hmac')).hmac,
-  hkdf: () => (require('@noble/hashes/hkdf') as typeof import('@noble/hashes/hkdf')).hkdf,
-  pbkdf2: () => (require('@noble/hashes/pbkdf2') as typeof import('@noble/hashes/pbkdf2')).pbkdf2,
+  hmac: () => (require('@noble/hashes/hmac.js') as typeof import('@noble/hashes/hmac.js')).hmac,
+  hkdf: () => (require('@noble/hashes/hkdf.js') as typeof import('@noble/hashes/hkdf.js')).hkdf,
+  pbkdf2: () =>
+    (require('@noble/hashes/pbkdf2.js') as typeof import('@noble/hashes/pbkdf2.js')).pbkdf2,
 };
 
 const HASHES = ['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'];
@@ -24,8 +25,8 @@ function algorithmOf(given: string): CHash {
   const name = given.toLowerCase().replace(/^rsa-|-/g, '');
   if (!HASHES.includes(name)) rejectApi(`the hash function ${given}`);
   const family: unknown = /^(md5|sha1)$/.test(name)
-    ? require('@noble/hashes/legacy')
-    : require('@noble/hashes/sha2');
+    ? require('@noble/hashes/legacy.js')
+    : require('@noble/hashes/sha2.js');
   return (family as Record<string, CHash>)[name]!;
 }
 

@@ -51,7 +51,7 @@ export function withSmallKnobs(scenario: Scenario, random: RandomRoot, mayFail: 
 
 /** Returns the further time that `goesQuiet` needs if a table purges only some of the keys at once. */
 function purgeBacklogTicks({ cluster, expect }: Scenario, keys: number): number {
-  if (cluster.storage.kind !== 'lsm' || !expect.some(({ check }) => check === 'goesQuiet'))
+  if (cluster.storage?.kind !== 'lsm' || !expect.some(({ check }) => check === 'goesQuiet'))
     return 0;
   const { offerRetryTicks, operationTimeoutTicks } = cluster.store!;
   const turns = Math.floor(keys / WINDOW_KEYS.on(cluster));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type DumpEntry,
   formatEntry,
@@ -31,7 +31,7 @@ const text = fc.oneof(
 const key = text.map((suffix) => `k${suffix}`);
 const chunk = fc.integer({ min: 1, max: 50 });
 
-test('reads back any dump, in chunks of any size', () => {
+test('reads back any dump, in chunks of any size', async () => {
   const entry = fc.record({
     key,
     value: fc.oneof(text, fc.uint8Array()).map((value) => Buffer.from(value)),
@@ -40,19 +40,19 @@ test('reads back any dump, in chunks of any size', () => {
   const property = fc.property(fc.array(entry), chunk, (entries, size) => {
     expect(read(dumpOf(entries), size)).toEqual(entries);
   });
-  fc.assert(property, { seed: 1, numRuns: scaledTrials(500) });
+  await fc.assert(property, { seed: 1, numRuns: scaledTrials(500) });
 });
 
-test('reads any plain object as JSON.parse does', () => {
+test('reads any plain object as JSON.parse does', async () => {
   const object = fc.dictionary(key, fc.oneof(text, fc.integer(), fc.boolean()));
   const property = fc.property(object, fc.nat(2), chunk, (values, indent, size) => {
     const expected = Object.entries(values).map(([key, value]) => [key, String(value)]);
     expect(pairs(read(JSON.stringify(values, undefined, indent), size))).toEqual(expected);
   });
-  fc.assert(property, { seed: 2, numRuns: scaledTrials(500) });
+  await fc.assert(property, { seed: 2, numRuns: scaledTrials(500) });
 });
 
-test('accepts random text only if it is valid JSON, and otherwise reports a line', () => {
+test('accepts random text only if it is valid JSON, and otherwise reports a line', async () => {
   const piece = fc.constantFrom(
     '"a":',
     '"b"',
@@ -81,7 +81,7 @@ test('accepts random text only if it is valid JSON, and otherwise reports a line
       ...new Set(entries.map(({ key }) => key)),
     ]);
   });
-  fc.assert(property, { seed: 3, numRuns: scaledTrials(3000) });
+  await fc.assert(property, { seed: 3, numRuns: scaledTrials(3000) });
 });
 
 test.each([

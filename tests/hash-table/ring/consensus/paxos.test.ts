@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   afterAccept,
   afterPrepare,
@@ -93,7 +93,7 @@ class Instance {
   }
 }
 
-test('at most one value is chosen, despite network faults and concurrent proposers', () => {
+test('at most one value is chosen, despite network faults and concurrent proposers', async () => {
   const step = fc.oneof(
     {
       weight: 1,
@@ -106,7 +106,7 @@ test('at most one value is chosen, despite network faults and concurrent propose
   );
   let chosen = 0;
   const steps = fc.array(step, { minLength: 60, maxLength: 200, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5 }), steps, (acceptors, list) => {
       const instance = new Instance(Array.from({ length: acceptors }, (_, i) => i + 1));
       for (const each of list) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChangeQueue } from '../../../../src/hash-table/ring/consensus/change-queue';
 import { ringMessages } from '../../../../src/hash-table/ring/consensus/ring-messages';
 import { ringOf } from '../../../../src/hash-table/ring/placement/initial-ring';
@@ -37,8 +37,8 @@ const kept: fc.Arbitrary<PersistedRing> = fc.record({
   isVoter: fc.boolean(),
 });
 
-test('a persisted ring round-trips', () => {
-  fc.assert(
+test('a persisted ring round-trips', async () => {
+  await fc.assert(
     fc.property(kept, (each) => {
       expect(decodePersistedRing(encodePersistedRing(each))).toEqual(each);
     }),
@@ -46,7 +46,7 @@ test('a persisted ring round-trips', () => {
   );
 });
 
-test('a corrupted ring is rejected or decodes to a state that round-trips', () => {
+test('a corrupted ring is rejected or decodes to a state that round-trips', async () => {
   const text = encodePersistedRing({
     state: firstState(INITIAL),
     vote: { promised: NO_ONE },
@@ -56,7 +56,7 @@ test('a corrupted ring is rejected or decodes to a state that round-trips', () =
     Array(4).fill(undefined),
   );
   expect(['4 1 0', text].map(decodeVersionName)).toEqual([undefined, undefined]);
-  fc.assert(
+  await fc.assert(
     fc.property(kept, fc.nat(), fc.nat(255), (each, at, byte) => {
       const whole = encodePersistedRing(each);
       const place = at % whole.length;
@@ -94,9 +94,9 @@ function afterAll(commands: readonly (readonly [number, number])[]): RingState {
   }, firstState(INITIAL));
 }
 
-test('after any changes, token assignments are unique and the difference reproduces the owners', () => {
+test('after any changes, token assignments are unique and the difference reproduces the owners', async () => {
   const member = fc.integer({ min: 1, max: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(member, member), { maxLength: 30 }), (commands) => {
       const state = afterAll(commands);
       const owners = [...addressesIn(state.owners)];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../../../src/host/base/address';
 import {
@@ -48,9 +48,9 @@ describe('the position of a key', () => {
     expect(positionOfKey(key)).toBe(position);
   });
 
-  test('is the reference hash of its UTF-8 bytes, for any text', () => {
+  test('is the reference hash of its UTF-8 bytes, for any text', async () => {
     const anyKey = fc.string({ unit: anyCharacter, maxLength: 70 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyKey, (key) => {
         expect(positionOfKey(key)).toBe(reference(new TextEncoder().encode(key)));
       }),
@@ -82,12 +82,12 @@ describe('the position of a node', () => {
     expect(positionOfNode(id)).toBe(position);
   });
 
-  test('is the reference hash of the id’s bytes up to the first zero', () => {
+  test('is the reference hash of the id’s bytes up to the first zero', async () => {
     const anyId = fc.oneof(
       fc.integer({ min: 1, max: 70_000 }),
       fc.integer({ min: 1, max: ADDRESS_MAX }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyId, (id) => {
         const bytes = new Uint8Array(Int32Array.of(id).buffer);
         const zero = bytes.indexOf(0);

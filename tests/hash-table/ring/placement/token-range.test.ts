@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   type TokenRange,
@@ -32,8 +32,8 @@ function ringOf(tokensOf: readonly (readonly number[])[]): TokenRing {
   return TokenRing.of(space, owners);
 }
 
-test('partnersOf() returns the owners that share a preference list with a node', () => {
-  fc.assert(
+test('partnersOf() returns the owners that share a preference list with a node', async () => {
+  await fc.assert(
     fc.property(tokens, fc.integer({ min: 1, max: 4 }), (tokensOf, count) => {
       const ring = ringOf(tokensOf);
       const lists = POSITIONS.map((position) =>
@@ -54,7 +54,7 @@ test('a node that is not on the ring has no partners', () => {
   expect(ringOf([[3], [9]]).partnersOf(5, 3)).toEqual([]);
 });
 
-test('intersectRanges() returns the common positions as sorted, disjoint ranges', () => {
+test('intersectRanges() returns the common positions as sorted, disjoint ranges', async () => {
   const position = fc.nat(SIZE - 1);
   const arcs = fc
     .array(fc.tuple(position, position))
@@ -63,7 +63,7 @@ test('intersectRanges() returns the common positions as sorted, disjoint ranges'
         ends.map(([a, b]): TokenRange => ({ first: Math.min(a, b), last: Math.max(a, b) })),
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(arcs, arcs, (a, b) => {
       const common = intersectRanges(a, b);
       expect(common).toEqual([...common].sort((x, y) => x.first - y.first));
@@ -76,12 +76,12 @@ test('intersectRanges() returns the common positions as sorted, disjoint ranges'
   );
 });
 
-test('subtractRange() returns the remaining positions as disjoint ranges', () => {
+test('subtractRange() returns the remaining positions as disjoint ranges', async () => {
   const position = fc.nat(SIZE - 1);
   const arc = fc.tuple(position, position).map(([a, b]): TokenRange => {
     return { first: Math.min(a, b), last: Math.max(a, b) };
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(arc).map(mergeRanges), arc, (arcs, gone) => {
       const left = subtractRange(arcs, gone);
       const expected = POSITIONS.filter(
@@ -94,10 +94,10 @@ test('subtractRange() returns the remaining positions as disjoint ranges', () =>
   );
 });
 
-test('splitRanges() returns non-empty ranges with constant owners on both rings', () => {
+test('splitRanges() returns non-empty ranges with constant owners on both rings', async () => {
   const position = fc.nat(SIZE - 1);
   const ends = fc.uniqueArray(position, { minLength: 2, maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(tokens, tokens, ends, (a, b, [one, other]) => {
       const rings = [ringOf(a), ringOf(b)];
       const arcs = mergeRanges([

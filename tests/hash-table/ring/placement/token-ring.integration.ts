@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { courseRing } from '../../../support/course-plan';
 
 import {
@@ -89,8 +89,8 @@ function positionsOf(arcs: readonly TokenRange[]): number[] {
 }
 
 describe('a preference list', () => {
-  test('matches a brute-force walk and has no duplicates', () => {
-    fc.assert(
+  test('matches a brute-force walk and has no duplicates', async () => {
+    await fc.assert(
       fc.property(anyWorld, anyOwners, fc.nat(SIZE - 1), fc.nat(9), (world, owners, at, count) => {
         const list = TokenRing.of(world.space, owners).preferenceListAt(at, count);
         expect(list).toEqual(walk(world, owners, at, count));
@@ -150,8 +150,8 @@ describe('ties on a token', () => {
 });
 
 describe('a changed ring', () => {
-  test('equals a ring built directly from its owners', () => {
-    fc.assert(
+  test('equals a ring built directly from its owners', async () => {
+    await fc.assert(
       fc.property(
         anyWorld,
         anyOwners,
@@ -240,8 +240,8 @@ describe('the checksum', () => {
 });
 
 describe('token ranges', () => {
-  test('rangesOf() returns the positions whose preference list contains the owner', () => {
-    fc.assert(
+  test('rangesOf() returns the positions whose preference list contains the owner', async () => {
+    await fc.assert(
       fc.property(
         anyWorld,
         anyOwners,
@@ -264,8 +264,8 @@ describe('token ranges', () => {
     );
   });
 
-  test('changedRanges() returns the positions whose preference list changed', () => {
-    fc.assert(
+  test('changedRanges() returns the positions whose preference list changed', async () => {
+    await fc.assert(
       fc.property(
         anyWorld,
         anyOwners,
@@ -287,8 +287,8 @@ describe('token ranges', () => {
     );
   });
 
-  test('gainersOf() returns the nodes that are new in some preference list', () => {
-    fc.assert(
+  test('gainersOf() returns the nodes that are new in some preference list', async () => {
+    await fc.assert(
       fc.property(
         anyWorld,
         anyOwners,

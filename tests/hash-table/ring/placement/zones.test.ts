@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rangesContain } from '../../../../src/hash-table/ring/placement/token-range';
 import {
   changedRanges,
@@ -56,8 +56,8 @@ function plainOrder(nodes: readonly TestNode[], position: number): number[] {
   return clockwise.toSorted((a, b) => round(a) - round(b)).map((node) => nodes.indexOf(node) + 1);
 }
 
-test('preference lists and the ranges of each owner agree with a plain calculation', () => {
-  fc.assert(
+test('preference lists and the ranges of each owner agree with a plain calculation', async () => {
+  await fc.assert(
     fc.property(anyNodes, anyCount, (nodes, count) => {
       const ring = ringOf(nodes);
       const expected = POSITIONS.map((position) => plainOrder(nodes, position).slice(0, count));
@@ -72,8 +72,8 @@ test('preference lists and the ranges of each owner agree with a plain calculati
   );
 });
 
-test('a join brings no other node into a list', () => {
-  fc.assert(
+test('a join brings no other node into a list', async () => {
+  await fc.assert(
     fc.property(anyNodes, anyCount, (nodes, count) => {
       const after = ringOf(nodes);
       const before = after.withChanges({ left: [1] });
@@ -88,8 +88,8 @@ test('a join brings no other node into a list', () => {
   );
 });
 
-test('changedRanges() and the checksum notice that an owner has another zone', () => {
-  fc.assert(
+test('changedRanges() and the checksum notice that an owner has another zone', async () => {
+  await fc.assert(
     fc.property(anyNodes, anyZone, anyCount, (nodes, zone, count) => {
       fc.pre(zone !== nodes[0]!.zone);
       const before = ringOf(nodes);

@@ -35,7 +35,7 @@ function settleFiles(machine: StorageMachine): void {
   }
 }
 
-test('records, digests, deadlines and totals match a model, through crashes', () => {
+test('records, digests, deadlines and totals match a model, through crashes', async () => {
   const key = fc.constantFrom(...Array.from('abcdefgh'), 'é', '鍵', '😀', '\x7f\0');
   const kind = fc.constantFrom('value', 'large', 'expiring', 'tombstone', 'remove', 'crash');
   const token = fc.integer({ min: 0, max: 0xffff_ffff });
@@ -76,7 +76,7 @@ test('records, digests, deadlines and totals match a model, through crashes', ()
     const tombstones = [...model.values()].filter(({ deleted }) => deleted).length;
     expect(table.status()).toMatchObject({ tombstones, expiring: times.length });
   });
-  fc.assert(property, { seed: 1, numRuns: 10 });
+  await fc.assert(property, { seed: 1, numRuns: 10 });
 });
 
 test('a collection shows changes in flight, and recovery loads only its first record', () => {

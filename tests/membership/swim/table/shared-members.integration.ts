@@ -1,6 +1,6 @@
 /** Shared view storage must give each node the same view as separate storage. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { createApplication } from '../../../../src/application/create-application';
 import type { FaultStep } from '../../../../src/scenario/model/fault-plan';
@@ -60,9 +60,9 @@ function contents(members: Members): unknown[] {
   return [members.size, members.viewSize, ...rows];
 }
 
-test('a shared store gives each node the same view as separate stores', () => {
+test('a shared store gives each node the same view as separate stores', async () => {
   const converged: fc.Arbitrary<readonly number[]> = fc.constantFrom([], [1, 2, 3]);
-  fc.assert(
+  await fc.assert(
     fc.property(converged, fc.array(change, { maxLength: 300, size: 'max' }), (first, changes) => {
       const stores = [new SharedMembers(first), new SeparateMembers(first)];
       const views = stores.map(
@@ -137,14 +137,14 @@ const fault = fc.oneof(
 describe.each(['swim', 'lifeguard'] as const)('a run of %s', (protocol) => {
   test.each(['converged', 'joining'] as const)(
     'that starts %s is identical with and without shared views',
-    (start) => {
+    async (start) => {
       const runs = fc.record({
         plan: fc.array(fault, { maxLength: 12, size: 'max' }),
         loss: fc.constantFrom(0, 0.05, 0.3),
         duplicate: fc.constantFrom(0, 0.2),
         seed: fc.string(),
       });
-      fc.assert(
+      await fc.assert(
         fc.property(runs, ({ plan, loss, duplicate, seed }) => {
           const faults = plan.map((step, i) => ({
             id: `f${i}`,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Lru } from '../../../../src/node/client/cache/lru';
 
 const step = fc.record({
@@ -7,7 +7,7 @@ const step = fc.record({
   bytes: fc.integer({ min: 0, max: 12 }),
 });
 
-test('keeps the most recently used entries that fit both limits', () => {
+test('keeps the most recently used entries that fit both limits', async () => {
   const property = fc.property(fc.array(step, { size: 'medium' }), (steps) => {
     const lru = new Lru<number>(3, 10);
     let model: { key: string; bytes: number }[] = [];
@@ -24,5 +24,5 @@ test('keeps the most recently used entries that fit both limits', () => {
     expect([lru.size, lru.bytes]).toEqual([model.length, total()]);
     expect(model.map(({ key }) => lru.peek(key))).toEqual(model.map(({ bytes }) => bytes));
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });

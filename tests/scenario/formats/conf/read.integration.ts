@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CONF_BYTES_MAX, type Part, readConf } from '../../../../src/scenario/formats/conf/read';
 import { InputError } from '../../../../src/common/input-error';
 import { anyCharacter } from '../../../support/any-character';
@@ -92,13 +92,13 @@ describe('accepted syntax', () => {
     expect(read(text)).toEqual(plain());
   });
 
-  test('any order of lines', () => {
+  test('any order of lines', async () => {
     const lines = ['MAX_NNB: 12', 'SINGLE_FAILURE: 0', 'DROP_MSG: 1', 'MSG_DROP_PROB: 0.3'];
     const orders = fc.shuffledSubarray(lines, { minLength: lines.length });
     const property = fc.property(orders, (order) => {
       expect(read(order.join('\n'))).toEqual(plain());
     });
-    fc.assert(property, { seed: 1, numRuns: 24 });
+    await fc.assert(property, { seed: 1, numRuns: 24 });
   });
 });
 
@@ -355,20 +355,23 @@ describe('any input is either parsed or rejected with a one-line error', () => {
   }
   const part = fc.constantFrom<Part | undefined>(undefined, 'membership', 'store');
 
-  test('random bytes', () => {
+  test('random bytes', async () => {
     const bytes = fc.uint8Array({ maxLength: 300, size: 'max' });
-    fc.assert(fc.property(bytes, part, isReadOrRefused), { seed: 2, numRuns: scaledTrials(1000) });
+    await fc.assert(fc.property(bytes, part, isReadOrRefused), {
+      seed: 2,
+      numRuns: scaledTrials(1000),
+    });
   });
 
-  test('random text', () => {
+  test('random text', async () => {
     const text = fc.string({ unit: anyCharacter, maxLength: 60 });
     const property = fc.property(text, part, (content, chosen) => {
       isReadOrRefused(new TextEncoder().encode(content), chosen);
     });
-    fc.assert(property, { seed: 3, numRuns: scaledTrials(1000) });
+    await fc.assert(property, { seed: 3, numRuns: scaledTrials(1000) });
   });
 
-  test('random sequences of tokens', () => {
+  test('random sequences of tokens', async () => {
     const piece = fc.oneof(
       ...[fc.constantFrom(...KNOWN.split(', '), 'NODES', 'max_nnb', 'CRUD_TSET', 'constructor')],
       fc.constantFrom('10', '0', '1', '0.1', '-5', '1e3', 'READ', 'CREATE', '', '__proto__'),
@@ -388,10 +391,10 @@ describe('any input is either parsed or rejected with a one-line error', () => {
     const property = fc.property(fc.array(piece, { maxLength: 25 }), part, (pieces, chosen) => {
       isReadOrRefused(new TextEncoder().encode(pieces.join('')), chosen);
     });
-    fc.assert(property, { seed: 4, numRuns: scaledTrials(5000) });
+    await fc.assert(property, { seed: 4, numRuns: scaledTrials(5000) });
   });
 
-  test('a valid file with characters replaced, deleted or inserted', () => {
+  test('a valid file with characters replaced, deleted or inserted', async () => {
     const good = '\ufeffMAX_NNB: 10\r\nSINGLE_FAILURE: 1\nDROP_MSG: 1\nMSG_DROP_PROB: 0.1\n';
     const change = fc.record({
       at: fc.nat({ max: good.length }),
@@ -402,7 +405,7 @@ describe('any input is either parsed or rejected with a one-line error', () => {
       const text = good.slice(0, at) + insert + good.slice(at + remove);
       isReadOrRefused(new TextEncoder().encode(text), chosen);
     });
-    fc.assert(property, { seed: 5, numRuns: scaledTrials(2000) });
+    await fc.assert(property, { seed: 5, numRuns: scaledTrials(2000) });
   });
 
   test.each(LONG_RUNS)('long runs of %s', (_, text) => {

@@ -1,6 +1,6 @@
 /** A fuzz test for the YAML reader, with a configurable number of files. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InputError } from '../../../../src/common/input-error';
 import { readYaml, YAML_BYTES_MAX } from '../../../../src/scenario/formats/yaml/read';
 import { SHIPPED_YAML } from '../../../support/yaml-files';
@@ -123,9 +123,9 @@ const bytes = fc.oneof(
 export function testHostileFiles(numRuns: number, name: string): void {
   test(
     name,
-    () => {
+    async () => {
       let scenarios = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(bytes, fc.string(), (content, seed) => {
           expect(content.length).toBeLessThanOrEqual(YAML_BYTES_MAX);
           const message = messageOf(content, seed);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FaultStep } from '../../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
@@ -373,8 +373,8 @@ expectFailure: ${listOf('expectFailure')}
     );
   };
 
-  test("an item's samples do not depend on its position or on other items", () => {
-    fc.assert(
+  test("an item's samples do not depend on its position or on other items", async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...ITEMS]), fc.string(), (items, seed) => {
         const alone = items.map((item) => itemsOf([item], seed));
         expect(itemsOf(items, seed)).toEqual(Object.assign({}, ...alone));
@@ -392,13 +392,13 @@ expectFailure: ${listOf('expectFailure')}
     expect(one!.at).not.toBe(other!.at);
   });
 
-  test('rates and think times need not be a whole number of ticks', () => {
+  test('rates and think times need not be a whole number of ticks', async () => {
     const clients = (pace: string, seed: string) =>
       (scenarioOf(`${MINIMAL_SCENARIO}workload: { clients: 2, ${pace} }`, seed).workload as Script)
         .clients!;
     expect(clients('ratePerClient: 30/s', '1').intervalTicks).toBe(1000 / 30);
     expect(clients('thinkTime: 2.5ms', '1').intervalTicks).toBe(2.5);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (seed) => {
         const { intervalTicks } = clients('ratePerClient: 7/s..90/s', seed);
         expect(intervalTicks).toBeGreaterThan(1000 / 90 - 1e-9);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { toYaml } from '../../../../src/scenario/formats/yaml/write';
@@ -27,8 +27,8 @@ test.each(COURSE_SCENARIOS)('the course scenario %s round-trips, except for its 
   expectRoundTrip({ ...shipped(name), rubric: undefined });
 });
 
-test('any fault plan round-trips', () => {
-  fc.assert(
+test('any fault plan round-trips', async () => {
+  await fc.assert(
     fc.property(
       plan,
       fc.constantFrom(undefined, 10, 700, 1000, 1_000_000),
@@ -75,8 +75,8 @@ const odd = fc.oneof(
   fc.string({ unit: anyCharacter, maxLength: 20 }),
 );
 
-test('any string round-trips in names, ids, keys, values and announcements', () => {
-  fc.assert(
+test('any string round-trips in names, ids, keys, values and announcements', async () => {
+  await fc.assert(
     fc.property(odd, odd, odd, odd, (name, id, key, value) => {
       expectRoundTrip(
         cluster({
@@ -108,7 +108,7 @@ function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], un
   return Object.fromEntries(all) as never;
 }
 
-test('any store settings and workload round-trip', () => {
+test('any store settings and workload round-trip', async () => {
   const ticks = fc.integer({ min: 1, max: 100_000 });
   const share = fc.double({ min: 0, max: 1, noNaN: true });
   const settings = fc.record({
@@ -130,7 +130,7 @@ test('any store settings and workload round-trip', () => {
     stamp: maybe(fc.constantFrom('coordinator' as const, 'client' as const)),
   });
   const tickMicros = fc.constantFrom(undefined, 10, 1000);
-  fc.assert(
+  await fc.assert(
     fc.property(settings, beside, ofClients, tickMicros, (store, operation, clients, micros) => {
       const { put, ...more } = clients;
       const isSloppy = store.quorum === 'sloppy';
@@ -179,11 +179,11 @@ test('any store settings and workload round-trip', () => {
   );
 });
 
-test('any number round-trips exactly', () => {
+test('any number round-trips exactly', async () => {
   const ticks = fc.integer({ min: 1, max: 1_000_000 });
   const share = fc.double({ min: 0, max: 1, noNaN: true });
   const mean = fc.double({ min: 1, max: 1e6, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(
       ticks,
       share,

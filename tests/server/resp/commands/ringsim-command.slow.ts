@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type ClientRequestMessage,
   clientRequestMessages,
@@ -96,7 +96,7 @@ describe('a real node', () => {
         for (const [index, byte] of edits) bytes[index % bytes.length] = byte;
         return bytes;
       });
-    const messages = fc.sample(damaged, { seed: 1, numRuns: 600 });
+    const messages = await fc.sample(damaged, { seed: 1, numRuns: 600 });
     expect(await send(nodes.ports[0]!, messages)).toHaveLength(messages.length);
     expect(await call(nodes.ports[0]!, 'SET', 'other', 'v')).toBe('OK');
   });
