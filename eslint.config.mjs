@@ -132,6 +132,12 @@ export default tseslint.config(
       // The kernel constantly indexes typed arrays within known bounds.
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
+      // An annotation that could be inferred still tells the reader what is meant.
+      '@typescript-eslint/no-unnecessary-type-annotations': 'off',
+      // `key in Object(value)` cannot throw, but `Object` returns `any`.
+      '@typescript-eslint/no-unsafe-in': 'off',
+      // `as never` passes a value that is invalid on purpose, or that comes from untyped code.
+      '@typescript-eslint/no-unsafe-never': 'off',
       // `{ rule: _rule, ...rest }` omits a field.
       '@typescript-eslint/no-unused-vars': ['error', { ignoreRestSiblings: true }],
       'no-restricted-syntax': ['error', PACKED_FIELDS],

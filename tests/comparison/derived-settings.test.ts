@@ -132,8 +132,6 @@ test('every key with a computed default is shown, or is exempt for a reason', ()
   const exempt = Object.values(EXEMPT).flatMap((lines) => lines.flatMap((line) => line.split(' ')));
   const known = [...DERIVED.map(([key]) => key), ...exempt];
   // The options of a check only judge a run, and do not change it.
-  const keys = new Set(
-    [...computedKeys(schema as SchemaNode, '')].filter((key) => !key.startsWith('expect')),
-  );
+  const keys = new Set([...computedKeys(schema, '')].filter((key) => !key.startsWith('expect')));
   expect([...keys].filter((key) => !known.includes(key))).toEqual([]);
 });

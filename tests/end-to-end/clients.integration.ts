@@ -36,9 +36,7 @@ test('if only responses are lost, writes are applied but their outcome is unknow
   const faults = [1, 2, 3].map((client) => `{ at: 4s, link: { to: c${client}, loss: 100% } }`);
   const { answered, served } = runOf(`faults: [${faults.join(', ')}]`);
   expect(outcomes(answered)).toEqual(['unknown']);
-  const done = new Set(
-    served.filter(({ outcome }) => outcome === 'ok').map((each) => idOf(each as never)),
-  );
+  const done = new Set(served.filter(({ outcome }) => outcome === 'ok').map((each) => idOf(each)));
   const creates = answered.filter(({ operation }) => operation === 'create');
   expect(creates.length).toBeGreaterThan(10);
   for (const create of creates) expect(done).toContain(idOf(create));

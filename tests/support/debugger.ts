@@ -5,7 +5,7 @@ import { ENVIRONMENT, Result, type TempDirectory } from './cli-program';
 
 /**
  * Runs `node --inspect-brk ARGS` with a breakpoint at each `FILE:LINE`, and prints what it saw at the
- * first stop there. It is a program of its own, because Node.js 20 has WebSocket only with a flag.
+ * first stop there.
  */
 const DEBUGGER = `const { spawn } = require('node:child_process');
 const maps = require(${JSON.stringify(require.resolve('@jridgewell/trace-mapping'))});
@@ -61,7 +61,7 @@ export function debug(here: TempDirectory, breakpoints: Record<string, string>, 
   here.write('debugger.js', DEBUGGER);
   const { stdout, stderr } = spawnSync(
     process.execPath,
-    ['--experimental-websocket', 'debugger.js', JSON.stringify({ breakpoints, args })],
+    ['debugger.js', JSON.stringify({ breakpoints, args })],
     { cwd: here.path, env: ENVIRONMENT, encoding: 'utf8' },
   );
   expect(stdout || stderr).toMatch(/^\{/);

@@ -1,7 +1,7 @@
 /** The seeds that a test runs, and the replay command that ends each failure. */
 
 import { sep } from 'node:path';
-import { inspect, types } from 'node:util';
+import { inspect } from 'node:util';
 import { OWN_DIRECTORY } from '../../common/bundle';
 import { detectShell } from '../../io/detect-shell';
 import type { Task } from '../../run/task';
@@ -134,7 +134,7 @@ export function shortenError(thrown: unknown): unknown {
 export function appendToError(thrown: unknown, line: string): unknown {
   // Use `isNativeError` as well, because errors thrown by Node.js itself fail `instanceof Error`
   // inside jest's sandbox.
-  const isError = types.isNativeError(thrown) || thrown instanceof Error;
+  const isError = Error.isError(thrown) || thrown instanceof Error;
   const shown = typeof thrown === 'string' ? thrown : inspect(thrown);
   const error = isError ? thrown : new Error(`thrown: ${shown}`);
   if (Object.isFrozen(error)) return new Error(`${error.message}\n\n${line}`, { cause: error });

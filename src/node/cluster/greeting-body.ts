@@ -28,8 +28,7 @@ export function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
   let latest: T | undefined;
   let latestTail = '';
   const tailOf = (body: T) => {
-    // In Node.js 20, a literal that begins with a spread is ten times as slow.
-    if (body !== latest) latestTail = JSON.stringify(Object.assign({}, body, NO_SENDER)).slice(1);
+    if (body !== latest) latestTail = JSON.stringify({ ...body, ...NO_SENDER }).slice(1);
     latest = body;
     return latestTail;
   };

@@ -93,7 +93,7 @@ function setUp(
   const checkIndex = () => {
     expect(index).toEqual(
       new Map(
-        Object.keys(replica.inspect() as object)
+        Object.keys(replica.inspect())
           .filter((key) => replica.get(key))
           .map((key) => [key, replica.get(key)]),
       ),
@@ -506,7 +506,7 @@ describe('a dropped key', () => {
     replica.drop('k');
     expect([
       replica.get('k'),
-      Object.keys(replica.inspect() as object).filter((key) => replica.get(key)),
+      Object.keys(replica.inspect()).filter((key) => replica.get(key)),
       host.events,
     ]).toEqual([undefined, [], []]);
     expect(replica.inspect()).toEqual({ k: recordOf(5) });
@@ -575,10 +575,7 @@ describe('after a restart', () => {
   test('a replica has every acknowledged record, including tombstones', () => {
     const stored = [...ALIVE, ['gone', recordOf(3, true)]] as const;
     const { replica, ask } = started(stored);
-    expect(Object.keys(replica.inspect() as object).filter((key) => replica.get(key))).toEqual([
-      'k',
-      'gone',
-    ]);
+    expect(Object.keys(replica.inspect()).filter((key) => replica.get(key))).toEqual(['k', 'gone']);
     expect(replica.inspect()).toEqual(Object.fromEntries(stored));
     expect(ask(requestOf('read', 9)).found).toEqual([recordOf(5)]);
   });

@@ -159,9 +159,9 @@ test('integer width depends on the maximum value', () => {
 });
 
 test('numbers are little-endian, and an address ends with port 0', () => {
-  expect([...encoded(unsigned(65_535) as Field<unknown>, 0x1234)]).toEqual([0x34, 0x12]);
-  expect([...encoded(counter as Field<unknown>, 2 ** 40 + 5)]).toEqual([5, 0, 0, 0, 0, 1, 0, 0]);
-  expect([...encoded(address as Field<unknown>, 257)]).toEqual([1, 1, 0, 0, 0, 0]);
+  expect([...encoded(unsigned(65_535), 0x1234)]).toEqual([0x34, 0x12]);
+  expect([...encoded(counter, 2 ** 40 + 5)]).toEqual([5, 0, 0, 0, 0, 1, 0, 0]);
+  expect([...encoded(address, 257)]).toEqual([1, 1, 0, 0, 0, 0]);
   const reader = new ByteReader(Uint8Array.from([1, 0, 0, 0, 1, 0]));
   address.read(reader);
   expect(reader.intact()).toBe(false);

@@ -19,6 +19,7 @@ test('fields with arbitrary names are processed in declaration order', () => {
   const all = of({
     'a "b"': field(1),
     '`${1}`': field(2),
+    // eslint-disable-next-line @typescript-eslint/no-base-to-string -- a field, not a function
     constructor: field(4),
     '\n': field(8),
   });

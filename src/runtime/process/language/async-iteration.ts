@@ -234,6 +234,7 @@ function functionPrototype(name: string, more?: object): object {
   const constructor = unsupportedApi(name) as { prototype: object };
   Object.defineProperty(constructor, 'name', { value: name });
   return (constructor.prototype = Object.create(Object.getPrototypeOf(Object) as object, {
+    // eslint-disable-next-line @typescript-eslint/no-base-to-string -- a descriptor, not a function
     constructor: { value: constructor, writable: true },
     [Symbol.toStringTag]: { value: name },
     ...more,

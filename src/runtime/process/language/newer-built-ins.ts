@@ -28,7 +28,7 @@ type Resizable = ArrayBuffer & { resizable: boolean; maxByteLength: number };
 
 function transfer(source: Resizable, length = source.byteLength, isResizable = false): ArrayBuffer {
   const options = isResizable ? { maxByteLength: source.maxByteLength } : {};
-  const target = Reflect.construct(ArrayBuffer, [length, options]) as ArrayBuffer;
+  const target = new ArrayBuffer(length, options);
   new Uint8Array(target).set(new Uint8Array(source).subarray(0, length));
   realm.natives.structuredClone(source, { transfer: [source] });
   return target;

@@ -130,7 +130,8 @@ Emitter.prototype = Object.assign(Base.prototype, {
     if (!capturing.has(this) || !entryOf(this, name))
       return original.emit.call(this, name, ...args) as boolean;
     for (const listener of this.rawListeners(name)) {
-      const result = listener.apply(this, args) as Partial<PromiseLike<unknown>> | undefined;
+      const result = Reflect.apply(listener as () => unknown, this, args as []) as
+        Partial<PromiseLike<unknown>> | undefined;
       void result?.then?.(undefined, (error: unknown) => {
         nextTick(reportRejection.bind(undefined, this, error, [name, ...args]));
       });
