@@ -190,8 +190,11 @@ test.simulate('with an unreached always', options, async () => {
   if (!options) always(1, 'b');
 });`;
     here.write('a.test.js', source);
-    const { stdout } = here.shell(`'${process.execPath}' node_modules/${command}`);
-    const report = JSON.parse(stdout) as { testResults: { assertionResults: TestResult[] }[] };
+    here.write('report.json', '');
+    here.shell(`'${process.execPath}' node_modules/${command} --outputFile=report.json`);
+    const report = JSON.parse(here.read('report.json')) as {
+      testResults: { assertionResults: TestResult[] }[];
+    };
     results = report.testResults[0]!.assertionResults;
   }, 300_000);
 

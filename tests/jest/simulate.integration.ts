@@ -118,8 +118,10 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
 
   beforeAll(() => {
     here.write(`test/${file}`, source);
-    const { stdout } = here.shell(`'${process.execPath}' node_modules/${command}`);
-    const report = JSON.parse(stdout) as { testResults: { assertionResults: TestResult[] }[] };
+    here.shell(`'${process.execPath}' node_modules/${command} --outputFile=${file}.json`);
+    const report = JSON.parse(here.read(`${file}.json`)) as {
+      testResults: { assertionResults: TestResult[] }[];
+    };
     results = report.testResults[0]!.assertionResults;
   });
 

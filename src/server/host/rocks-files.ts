@@ -34,6 +34,8 @@ const OPTIONS = {
   writeBufferSize: 24 * MIB,
   maxWriteBufferNumber: 3,
   maxWriteBufferSizeToMaintain: 1,
+  // Larger values go to blob files, which compaction rarely rewrites. Every release has stored them so.
+  minBlobSize: 2048,
   // One thread for flushes and one for compactions.
   parallelismThreads: 2,
   maxLogFileSize: MIB,

@@ -5,7 +5,7 @@ test('lsm storage without the RocksDB binding says what to install, and creates 
   const node = new ServeProcess();
   try {
     expect(await node.run({ nodeFlags: ['--no-addons'] })).toBe(2);
-    expect(node.log).toMatch(/lsm needs .*@harperfast\/rocksdb-js.*install Node\.js 24/);
+    expect(node.log).toMatch(/lsm needs .*@harperfast\/rocksdb-js.*optional dependencies/);
     expect(existsSync(node.directory)).toBe(false);
   } finally {
     await node.remove();
