@@ -63,6 +63,8 @@ interface Group {
   readonly declared: string;
   /** An expression for each option, or for each list of options. */
   readonly work: Readonly<Record<string, string>>;
+  /** The same for the options that Node.js 20 lacks. */
+  readonly newer?: Readonly<Record<string, string>>;
   /** A statement for each option. */
   readonly stop?: Readonly<Record<string, string>>;
   /** The options that no case observes, by the reason for that. */
@@ -73,7 +75,12 @@ const stops = (call: (option: string) => string, values: Record<string, string>)
   Object.fromEntries(Object.entries(values).map(([key, value]) => [key, call(`${key}: ${value}`)]));
 
 const ROUTE = { family: '6', localAddress: `'10.0.0.9'`, localPort: '7', lookup: '() => {}' };
-const PARSER = { insecureHTTPParser: 'true', joinDuplicateHeaders: 'true', uniqueHeaders: `['a']` };
+const PARSER = {
+  httpValidation: `'relaxed'`,
+  insecureHTTPParser: 'true',
+  joinDuplicateHeaders: 'true',
+  uniqueHeaders: `['a']`,
+};
 const TCP = {
   'no write waits for an acknowledgment': 'noDelay',
   'probes of an idle connection take too long to compare': 'keepAlive keepAliveInitialDelay',
@@ -92,6 +99,9 @@ const GROUPS: Record<string, Group> = {
       setHost: `request({ setHost: false })`,
       signal: `request({ signal: aborted })`,
       timeout: `request({ timeout: 9000 })`,
+    },
+    newer: {
+      setDefaultHeaders: `request({ setDefaultHeaders: false }).then(([status]) => status)`,
     },
     stop: stops((option) => `http.get({ ${option} })`, {
       ...ROUTE,
@@ -113,7 +123,15 @@ const GROUPS: Record<string, Group> = {
       ...PARSER,
       rejectNonStandardBodyWrites: 'true',
     }),
-    unobserved: { ...TCP, 'the tests of http cover it': 'connectionsCheckingInterval' },
+    newer: {
+      keepAliveTimeoutBuffer: `http.createServer({ keepAliveTimeoutBuffer: 7 }).keepAliveTimeoutBuffer`,
+    },
+    unobserved: {
+      ...TCP,
+      'the tests of http cover it': 'connectionsCheckingInterval',
+      'the suite newer-apis covers it': 'shouldUpgradeCallback',
+      'the run notes that it has no effect': 'optimizeEmptyRequests',
+    },
   },
   'http.Agent': {
     declared: '@types/node/http.d.ts AgentOptions',
@@ -125,7 +143,15 @@ const GROUPS: Record<string, Group> = {
       'scheduling timeout': `agent({ scheduling: 'fifo', timeout: 3000 })`,
       'host port': `request((port) => ({ host: 'localhost', port: 1, agent: new http.Agent({ host, port }) }))`,
     },
-    stop: stops((option) => `http.get({ agent: new http.Agent({ ${option} }) })`, ROUTE),
+    newer: {
+      agentKeepAliveTimeoutBuffer: `agent({ timeout: 9000, agentKeepAliveTimeoutBuffer: 3000 }).then(([, sockets]) => sockets)`,
+      defaultPort: `request((defaultPort) => ({ port: undefined, agent: new http.Agent({ defaultPort }) })).then(([status]) => status)`,
+      protocol: `request({ agent: new http.Agent({ protocol: 'ftp:' }) })`,
+    },
+    stop: stops((option) => `http.get({ agent: new http.Agent({ ${option} }) })`, {
+      ...ROUTE,
+      proxyEnv: `{ HTTP_PROXY: 'http://n2' }`,
+    }),
     unobserved: { 'probes of an idle connection take too long to compare': 'keepAliveMsecs' },
   },
   fetch: {
@@ -154,10 +180,17 @@ const GROUPS: Record<string, Group> = {
       'host port allowHalfOpen highWaterMark pauseOnConnect': `accepted({ allowHalfOpen: true, highWaterMark: 9, pauseOnConnect: true }, { allowHalfOpen: true })`,
       signal: `(await once(new net.Socket({ signal: aborted }), 'error'))[0].code`,
     },
+    newer: {
+      reusePort: `codeOf(async () => { const servers = [net.createServer(), net.createServer()];
+        for (const each of servers) await once(each.listen({ host, port: servers[0].address()?.port ?? 0, reusePort: true }), 'listening');
+        return servers.map((each) => each.close().listening); })`,
+    },
     stop: {
       ...stops((option) => `net.connect({ port: 7, ${option} })`, {
         ...ROUTE,
+        blockList: '{}',
         fd: '3',
+        handle: '{}',
         onread: '{}',
         path: `'path'`,
       }),
@@ -165,6 +198,7 @@ const GROUPS: Record<string, Group> = {
     },
     unobserved: {
       ...TCP,
+      'the network has no priorities': 'typeOfService',
       'a name has one address': 'hints autoSelectFamily autoSelectFamilyAttemptTimeout',
       'they need fd or path': 'readable writable readableAll writableAll',
       'one process accepts all connections': 'backlog exclusive',
@@ -185,6 +219,7 @@ const GROUPS: Record<string, Group> = {
     stop: stops((option) => `zlib.createGzip({ ${option} })`, {
       dictionary: 'Buffer.alloc(1)',
       info: 'true',
+      rejectGarbageAfterEnd: 'true',
     }),
   },
   'fs streams': {
@@ -219,8 +254,8 @@ function declaredOptions(declared: string): string[] {
 const groups = Object.entries(GROUPS);
 
 test.each(groups)('each declared option of %s is accounted for', (_, group) => {
-  const { work, stop = {}, unobserved = {} } = group;
-  const known = [...Object.keys({ ...work, ...stop }), ...Object.values(unobserved)]
+  const { work, newer = {}, stop = {}, unobserved = {} } = group;
+  const known = [...Object.keys({ ...work, ...newer, ...stop }), ...Object.values(unobserved)]
     .join(' ')
     .split(' ');
   const declared = declaredOptions(group.declared);
@@ -228,14 +263,18 @@ test.each(groups)('each declared option of %s is accounted for', (_, group) => {
   expect(declared.filter((name) => !known.includes(name))).toEqual([]);
 });
 
-compareWithNode(
-  PRELUDE,
+const casesOf = (kind: 'work' | 'newer') =>
   Object.fromEntries(
-    groups.flatMap(([call, { work }]) =>
-      Object.entries(work).map(([names, code]) => [`${call} follows ${names}`, `return ${code};`]),
+    groups.flatMap(([call, group]) =>
+      Object.entries(group[kind] ?? {}).map(([names, code]) => [
+        `${call} follows ${names}`,
+        `return ${code};`,
+      ]),
     ),
-  ),
-);
+  );
+
+compareWithNode(PRELUDE, casesOf('work'));
+compareWithNode(PRELUDE, casesOf('newer'), process.execPath);
 
 describe('an option that cannot be simulated', () => {
   const cases = groups.flatMap(([call, { stop = {} }]) =>

@@ -55,8 +55,8 @@ export function keepAliveHintMs({ _httpMessage: request }: HttpSocket): number |
 }
 
 export class Agent extends EventEmitter {
-  defaultPort = 80;
-  protocol = 'http:';
+  defaultPort: number;
+  protocol: string;
   keepAlive: boolean;
   maxSockets: number;
   maxFreeSockets: number;
@@ -71,6 +71,8 @@ export class Agent extends EventEmitter {
     readonly options: Partial<Agent & Target> & { scheduling?: string; proxyEnv?: object } = {},
   ) {
     super();
+    this.defaultPort = options.defaultPort ?? 80;
+    this.protocol = options.protocol ?? 'http:';
     this.keepAlive = options.keepAlive ?? false;
     // Zero also means the default.
     this.maxSockets = Number(options.maxSockets) || Infinity;

@@ -54,7 +54,7 @@ interface Target {
   readonly timeout?: number;
 }
 
-const UNSUPPORTED_OPTIONS = ['fd', 'onread'];
+const UNSUPPORTED_OPTIONS = ['fd', 'handle', 'onread'];
 const ROUTE_OPTIONS = ['localPort', 'blockList', 'lookup'];
 /** Linux counts this time in whole seconds, and has this default. */
 const KEEP_ALIVE_MS = { min: 1000, default: 7_200_000 };
