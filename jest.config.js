@@ -7,7 +7,14 @@ const reporters = [
 ].filter(Boolean);
 
 /** The packages that the tests load, and that have no CommonJS build. */
-const ES_MODULES = ['chalk', 'fast-check', 'string-width', 'yargs'];
+const ES_MODULES = [
+  'chalk',
+  'connect-redis',
+  'fast-check',
+  'redis-semaphore',
+  'string-width',
+  'yargs',
+];
 
 /** @type {import('jest').Config} */
 module.exports = {
@@ -51,6 +58,8 @@ module.exports = {
     '^(\\.\\.?/.*)\\.js$': '$1',
     // The examples import the package by its name.
     '^ringsim$': '<rootDir>/src/index.ts',
+    // This package exports its code only for `import`.
+    '^connect-redis$': '<rootDir>/node_modules/connect-redis/dist/connect-redis.js',
     '^fast-check$': '<rootDir>/scripts/jest/seeded-fast-check.js',
   },
 };

@@ -104,6 +104,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/leader-election.mjs',
     'examples/plan.yaml',
     'examples/quorum-store.ts',
+    'examples/quorum-store.yaml',
     'examples/quorums.yaml',
     'examples/raft-store.ts',
     'examples/raft.yaml',
@@ -336,7 +337,7 @@ test.each(
     expect(solved.stderr).not.toContain('ts-jest[config]');
     const withoutCopies = project
       .read(join('examples', solution))
-      .replace('else this.store(message.key, message.entry);', '');
+      .replace('this.store(key, entry);', '');
     project.write(join(template, skeleton), withoutCopies);
     expect(npm('test', '--', '-t', 'keys survive').stderr).toMatch(/^Tests: +1 failed/m);
   },
