@@ -22,7 +22,9 @@ const a = tempDirectoryPerTest();
 function offlineCommandsIn(block: string): string[] {
   // This block prepares files for the commands that follow it.
   if (block.startsWith('cp ')) return [`set -e\n${block}`];
+  const valueOf = (name: string) => new RegExp(`^${name}=(\\S+)$`, 'm').exec(block)?.[1];
   return block
+    .replace(/\$([A-Z]+)/g, (variable, name: string) => valueOf(name) ?? variable)
     .replaceAll('\\\n', ' ')
     .split('\n')
     .map((line) => line.replace(/^\$ /, ''))
