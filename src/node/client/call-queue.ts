@@ -23,7 +23,7 @@ const ACTIVE_CALLS_MIN = 16;
 const RECOVERY_STEP = 1 / 8;
 /**
  * Below the minimum, a few calls that wait for a dead node can take up the whole limit. If no call has
- * started for this long, the limit rises to admit one more.
+ * started or been rejected for this long, the limit rises to admit one more.
  */
 const STALL_TICKS = 1_000;
 /** A call starts only if twice the usual duration is left, within these shares of its time limit. */
@@ -62,7 +62,7 @@ export class CallQueue<Call extends QueuedCall> {
   private head: readonly [Call, Arrival] | undefined;
   private activeBytes = 0;
   private started = 0;
-  private lastStartedAt = 0;
+  private stalledSince = 0;
   private limit = ACTIVE_CALLS_MAX;
   /** A moving average of the time from the start of a call to its end. */
   private runTicks = 0;
@@ -76,7 +76,7 @@ export class CallQueue<Call extends QueuedCall> {
   add(call: Call): void {
     const at = this.listener.now();
     const wanted = this.active.size + 1;
-    if (wanted < ACTIVE_CALLS_MIN && at - this.lastStartedAt >= STALL_TICKS) {
+    if (wanted < ACTIVE_CALLS_MIN && at - this.stalledSince >= STALL_TICKS) {
       this.limit = Math.max(this.limit, wanted);
       this.startWaiting(at);
     }
@@ -95,6 +95,7 @@ export class CallQueue<Call extends QueuedCall> {
 
   /** Halves the limit, because the cluster has rejected a call for lack of CPU time. */
   onCongestion(): void {
+    this.stalledSince = this.listener.now();
     this.limit = Math.max(1, Math.min(this.limit, this.active.size / 2));
   }
 
@@ -115,7 +116,7 @@ export class CallQueue<Call extends QueuedCall> {
     this.active.set(call, now);
     this.activeBytes += call.bytes;
     this.started++;
-    this.lastStartedAt = now;
+    this.stalledSince = now;
     this.listener.start(call);
   }
 
