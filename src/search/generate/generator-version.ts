@@ -19,7 +19,7 @@ const VERSIONS = {
   programs: 16,
   upgrades: 17,
   systemCalls: 18,
-  builtInNode: 23,
+  builtInNode: 25,
   programsBeyond: 21,
   stoppedProtocol: 22,
   unusualQuorums: 24,

@@ -88,5 +88,5 @@ test('the faults of a production cluster change only together with the generator
   expect([
     generatorVersionOf(PRODUCTION),
     digestOf(runs.map(({ scenario }) => scenario.faults)),
-  ]).toEqual([23, 'f2efdbaae8e31203']);
+  ]).toEqual([25, 'e03cb746985e211c']);
 });
