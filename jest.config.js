@@ -51,7 +51,7 @@ module.exports = {
     ],
   },
   transformIgnorePatterns: [
-    `^(?!${__dirname}/node_modules/(${ES_MODULES.join('|')})/(?!node_modules)).*/node_modules/`,
+    `^(?!${RegExp.escape(__dirname)}/node_modules/(${ES_MODULES.join('|')})/(?!node_modules)).*/node_modules/`,
   ],
   moduleNameMapper: {
     // Dynamic imports use the `.js` extension, as Node's module resolution requires.
