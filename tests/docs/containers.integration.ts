@@ -37,7 +37,8 @@ test('the Dockerfile copies only files that exist, and runs serve', () => {
 
 test('as process 1, the program exits on SIGTERM unless a command handles the signal', () => {
   const exit = jest.fn();
-  const fake = Object.assign(new EventEmitter(), { pid: 1, argv: [], exit });
+  const { versions } = process;
+  const fake = Object.assign(new EventEmitter(), { pid: 1, argv: [], versions, exit });
   const require = () => ({ join, existsSync: () => true });
   const launcher = readFileSync(join(ROOT, 'Application'), 'utf8');
   runInNewContext(launcher, { process: fake, require, __dirname: ROOT });
