@@ -85,8 +85,13 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
       blockedKeys: active.blockedKeys.count,
       isRingChangeStalled: active.ringMonitor.isStalled,
     }),
-    ids: () =>
-      new Map([identityStore.identity, ...peers.present].map(({ id, number }) => [id, number])),
+    ids: () => {
+      // When the failure detector removes an unreachable peer, it seems to have left until it greets again.
+      const known = peers.all.filter(
+        ({ number, hasLeft }) => hasLeft !== true || peers.isUnreachable(number),
+      );
+      return new Map([identityStore.identity, ...known].map(({ id, number }) => [id, number]));
+    },
     idOf: (number) => (number === host.self ? identityStore.identity : peers.get(number))?.id,
     isUp: (number) => node.isUp(number),
     isAdmitted: (peer, given) => peers.admitted(peer)?.session === given,

@@ -2,6 +2,7 @@
 
 import { diagnose } from '../../../src/hash-table/ring/diagnosis';
 import type { Address } from '../../../src/host/base/address';
+import { queriesOf } from '../../../src/node/cluster/queries';
 import { Reachability } from '../../../src/node/cluster/reachability';
 import type { ScenarioSpec } from '../../../src/scenario/fluent/input-types';
 import type { Action } from '../../../src/scenario/model/fault-plan';
@@ -96,6 +97,17 @@ describe('a new node', () => {
     for (const owner of OWNERS) sim.resolvers.add(owner);
     expect(sim.wait(10).ring.owners).toEqual(FOUR);
     expect(diagnose(sim.active(1)!.ringFacts())).toEqual([]);
+  });
+
+  test('stays known to operators after the failure detector has removed it', () => {
+    const sim = new Join([]).inject({ start: NEW }).wait(1);
+    const queries = queriesOf(sim.active(1)!, 0);
+    expect(queries.isUp(4)).toBe(true);
+    for (let i = 0; i < 3000; i++) {
+      sim.wait(0.01);
+      expect(queries.ids().get('n4')).toBe(4);
+    }
+    expect(queries.isUp(4)).toBe(false);
   });
 
   test('waits while it is partitioned from one owner', () => {
