@@ -5,7 +5,7 @@
  */
 
 import { requestKey, type RequestKey } from '../../history/request-key';
-import { type Address, clientAddress, isClient } from '../../host/base/address';
+import { type Address, clientAddress, clientNumber, isClient } from '../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { ACTIVE_CALLS_MAX } from '../../node/client/call-queue';
 import type { ClientOperation } from '../../node/client/client-events';
@@ -13,6 +13,7 @@ import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Contention, Period } from '../state/cluster-health';
 import { isAnswered, type OperationEnd } from '../../history/operation-span';
+import type { ClientReply } from '../../hash-table/messages/client-messages';
 import type { OperationResponse, RequestId } from '../../hash-table/messages/store-messages';
 import { isRedisCall, keyOfCall, storeErrorOf } from './redis-calls';
 
@@ -31,6 +32,8 @@ export interface Request {
   readonly askedAt: number;
   /** The earlier commands of a pipeline, for which this one has to wait. */
   ahead?: { readonly count: number; readonly from: number } | undefined;
+  /** The attempts of a library call that were rejected as `stale`, after which it started over. */
+  staleAttempts?: Period[];
   /** ID of the event that began the request. */
   readonly start: number;
   /** ID of the latest event that shows what became of the request. */
@@ -90,6 +93,7 @@ export class RequestTracker implements EventSink {
         this.begin(event, data as ClientOperation, event.to);
       else if (data?.kind === 'answer' && isClient(event.to))
         this.onResponse(event, data as OperationResponse, node);
+      else if (data?.kind === 'clientReply') this.onStepReply(event, data as ClientReply);
     } else if (kind === 'command') {
       if (data.kind === 'operation' && data.client === 0) this.begin(event, data, node);
     } else if (kind === 'completed') {
@@ -164,6 +168,14 @@ export class RequestTracker implements EventSink {
     if (request.event === request.start) request.event = id;
     this.report(request, time, isAnswered(data) ? undefined : data.reason || 'timeout');
     this.remove(nameOf(data, node), request);
+  }
+
+  private onStepReply({ time, to }: EventView, { request, reason }: ClientReply): void {
+    if (reason !== 'stale') return;
+    const call = this.pending.get(nameOf({ client: clientNumber(to), request }, undefined));
+    if (call === undefined) return;
+    const attempts = (call.staleAttempts ??= []);
+    attempts.push({ from: attempts.at(-1)?.until ?? call.from, until: time });
   }
 
   private onServed({ id, time, data }: EventView<'appServed'>): void {

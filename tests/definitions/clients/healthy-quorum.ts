@@ -1,5 +1,6 @@
 /** "Health" in docs/reference/generated-faults.md. */
 
+import type { ClientReply } from '../../../src/hash-table/messages/client-messages';
 import type {
   Operation as Sent,
   OperationResponse,
@@ -29,6 +30,8 @@ export interface Request {
   readonly from: number;
   /** For a write, when its client began it. */
   readonly firstAttempt?: number | undefined;
+  /** For a call of the library, when a node rejected one of its attempts as `stale`. */
+  readonly staleAt?: readonly number[];
   readonly end: { time: number; data: { outcome: string; reason: string } } | undefined;
 }
 
@@ -37,6 +40,9 @@ export function requestsOf(log: Log): Request[] {
   const answers = sent
     .filter(({ data }) => data?.kind === 'answer')
     .map(({ id, node, time, data }) => ({ id, node, time, data: data as OperationResponse }));
+  const stale = sent.filter(
+    ({ data }) => data?.kind === 'clientReply' && (data as ClientReply).reason === 'stale',
+  );
   return [
     ...operationsOf(log)
       .filter(({ client }) => client <= (clientsOf(log)?.libraryCount ?? 0))
@@ -46,6 +52,12 @@ export function requestsOf(log: Log): Request[] {
         key,
         from: start.time,
         firstAttempt: start.data.operation === 'read' ? undefined : start.time,
+        staleAt: stale
+          .filter(
+            ({ to, data }) =>
+              to === start.node && (data as ClientReply).request === start.data.request,
+          )
+          .map(({ time }) => time),
         end,
       })),
     ...sent
@@ -175,6 +187,12 @@ export function healthyQuorumServes(log: Log): Answer {
         firstAttempt !== undefined && ['stale', 'contended'].includes(end?.data.reason ?? '');
       const skew = clockStepsOf(log).some(({ at }) => at <= to) ? maxClockOffsetTicks : 0;
       if (isUncertain && to - firstAttempt + skew >= graceTicks / 2) return 'excused';
+      const slowAttempts = (request.staleAt ?? [])
+        .filter((time) => time <= to)
+        .map((time, i, times) => time - (times[i - 1] ?? from))
+        .filter((ticks) => ticks + skew >= graceTicks / 2);
+      const slowTicks = slowAttempts.reduce((sum, ticks) => sum + ticks, 0);
+      if (end?.data.reason === '' && slowTicks > (to - from) / 2) return 'excused';
       if (isUncertain && wereClocksSetBack(log, key!, from, to)) return 'excused';
       const byTick = unhealthyDuring(log, isUncertain ? firstAttempt : from, to, isContended, key);
       if (isUncertain && lacksReceipts(log, key!, firstAttempt, to, byTick.flat()))

@@ -18,7 +18,12 @@ import { REPLICAS_NEEDING_ALL_WITNESSES } from '../../../hash-table/requests/lin
 import { sweepTicksOf } from '../../../hash-table/requests/request-context';
 import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { type ClusterHealth, type Outage, overlapping } from '../../state/cluster-health';
+import {
+  type ClusterHealth,
+  type Outage,
+  overlapping,
+  type Period,
+} from '../../state/cluster-health';
 import { type Impairment, isLargeBurstOn } from '../../state/impairments';
 import { LoneRounds } from '../../trackers/lone-rounds';
 import { type EndedRequest, RequestTracker } from '../../trackers/request-tracker';
@@ -163,6 +168,7 @@ export class HealthyQuorumServes implements EventSink {
     // A replaced cluster has no quorum, but the history has to confirm the client's claim.
     if (error === 'wrong cluster' && this.clusters > 1) return false;
     if (error === 'overloaded' && health.isCongested(request)) return false;
+    if (error === 'timeout' && this.keptStartingOver(request, run)) return false;
     if (what === 'round' && overlapping(all, request).some((each) => isLargeBurstOn(key!, each)))
       return false;
     const period = { from: ahead?.from ?? request.from, until };
@@ -174,7 +180,7 @@ export class HealthyQuorumServes implements EventSink {
     if (what === 'read' || !UNCERTAIN_REASONS.includes(error))
       return health.healthDuring(all, period, contention, key).every(serves);
     if (
-      this.isSlowWrite(request, run) ||
+      this.isSlowWrite({ from: request.askedAt, until }, run) ||
       health.hasFutureTimestamps(run, request, request.storedAt)
     )
       return false;
@@ -194,10 +200,17 @@ export class HealthyQuorumServes implements EventSink {
   }
 
   /** Whether a write may have seemed older than half of the grace period, by the nodes' clocks. */
-  private isSlowWrite({ askedAt, until }: FailedRequest, { plan }: RunRecord): boolean {
+  private isSlowWrite({ from, until }: Period, { plan }: RunRecord): boolean {
     const { graceTicks = Infinity, maxClockOffsetTicks = 0 } = this.store;
     const isSkewed = plan.faults.some((step) => 'clock' in step && step.at <= until);
-    return until - askedAt + (isSkewed ? maxClockOffsetTicks : 0) >= graceTicks / 2;
+    return until - from + (isSkewed ? maxClockOffsetTicks : 0) >= graceTicks / 2;
+  }
+
+  /** Whether a library call spent most of its time on slow writes, which the replicas may reject. */
+  private keptStartingOver(call: FailedRequest, run: RunRecord): boolean {
+    const slow = (call.staleAttempts ?? []).filter((attempt) => this.isSlowWrite(attempt, run));
+    const lostTicks = slow.reduce((sum, { from, until }) => sum + until - from, 0);
+    return 2 * lostTicks > call.until - call.from;
   }
 
   private onEnded(request: EndedRequest): void {

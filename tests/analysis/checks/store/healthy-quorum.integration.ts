@@ -2,6 +2,7 @@ import { runScenario } from '../../../../src';
 import { storeErrorOf } from '../../../../src/analysis/trackers/redis-calls';
 import { Dispatcher } from '../../../../src/hash-table/requests/dispatcher';
 import { failure } from '../../../../src/hash-table/requests/command';
+import { KeyState } from '../../../../src/hash-table/requests/linearizable/key-state';
 import type { RequestContext } from '../../../../src/hash-table/requests/request-context';
 import { clientAddress } from '../../../../src/host/base/address';
 import { createView } from '../../../../src/host/base/events';
@@ -11,6 +12,7 @@ import {
   readError,
   writeError,
 } from '../../../../src/node/redis/commands/error-replies';
+import { healthyQuorumServes } from '../../../definitions/clients/healthy-quorum';
 import { eventsOf } from '../../../definitions/definition';
 import { edited, logOf, verdictsOf } from '../../../definitions/logs';
 import { patchMethod } from '../../../support/patch-method';
@@ -81,6 +83,35 @@ describe('a pipeline', () => {
   test('needs a client without the library', () => {
     const file = fileWith('linearizable', pipeline(2), '', 'clients: 1, libraryClients: 1');
     expect(problemsIn(file)).toEqual([expect.stringContaining('c1 cannot pipeline')]);
+  });
+});
+
+describe('a library call that keeps starting over after `stale`', () => {
+  const verdictWith = (grace: string) => {
+    // A replica rejects old writes only while it has recently purged a tombstone.
+    const writes = [
+      '{ at: 2500ms, burst: { clients: [c2], operations: [put], count: 1 } }',
+      '{ at: 3s, burst: { clients: [c2], operations: [delete], count: 1 } }',
+      '{ at: 3200ms, burst: { clients: [c1], operations: [increment], count: 1 } }',
+    ].join();
+    const clients = 'clients: 2, libraryClients: 1';
+    const file = fileWith('healthyQuorumServes', writes, 'network: { latency: 20ms }', clients);
+    const replication = `preset: production, replication: { tombstoneGrace: ${grace} }`;
+    const log = logOf(file.replace('preset: production', replication));
+    const timedOut = { time: 13_200, data: { client: 1, reason: '' } };
+    expect(eventsOf(log, 'answered').at(-1)).toMatchObject(timedOut);
+    const { verdict } = verdictsOf(log, log.scenario.expect)[0]!;
+    expect(healthyQuorumServes(log) === 'fail').toBe(verdict === 'fail');
+    return verdict;
+  };
+
+  test('may time out if each attempt outlasts half of the grace period', () => {
+    expect(verdictWith('150ms')).toBe('pass');
+  });
+
+  test('fails healthyQuorumServes if the attempts were not that old', () => {
+    patchMethod(KeyState, 'find', () => () => 'missing');
+    expect(verdictWith('1s')).toBe('fail');
   });
 });
 
