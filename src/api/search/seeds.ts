@@ -132,8 +132,7 @@ export function shortenError(thrown: unknown): unknown {
 
 /** Appends a line to an error's message and to its stack, because jest prints the stack. */
 export function appendToError(thrown: unknown, line: string): unknown {
-  // Use `isNativeError` as well, because errors thrown by Node.js itself fail `instanceof Error`
-  // inside jest's sandbox.
+  // Errors thrown by Node.js itself fail `instanceof Error` inside jest's sandbox.
   const isError = Error.isError(thrown) || thrown instanceof Error;
   const shown = typeof thrown === 'string' ? thrown : inspect(thrown);
   const error = isError ? thrown : new Error(`thrown: ${shown}`);

@@ -109,7 +109,7 @@ function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment
     const state = active?.store.replica.recovering === false ? active.ringFacts().state : undefined;
     const hasJoined = state !== undefined && isOwner(state, node) && !state.moving.includes(node);
     if (hasJoined || server.reactor !== reactor || !kernel.isUp(node)) return;
-    if (reactor!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
+    if (active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
       kernel.at(kernel.now + OPERATOR_TICKS, 'faults', check);
     else {
       kernel.crash(node);

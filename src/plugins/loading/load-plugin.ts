@@ -115,7 +115,7 @@ function commonJsFactory(entry: string): () => unknown {
       try {
         if (isShared) return shared(name);
       } catch (error) {
-        // Jest and older versions of Node.js cannot require a package of ES modules.
+        // Jest cannot require a package of ES modules.
         const { name: type, code = '' } = Object(error) as NodeJS.ErrnoException;
         if (type !== 'SyntaxError' && !code.startsWith('ERR_REQUIRE_')) throw error;
       }

@@ -23,8 +23,8 @@ export function defaultMaxMemory(
   heapLimit = getHeapStatistics().heap_size_limit,
   flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
 ): number {
-  // Also honor --max-old-space-size, because some Node.js versions have a larger young generation
-  // than assumed, which matters for small heaps.
+  // Also honor --max-old-space-size, because the young generation may be larger than assumed, which
+  // matters for small heaps.
   const flag = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];
   const oldSpace = Math.min(heapLimit - YOUNG_GENERATION_BYTES, Number(flag ?? Infinity) * MIB);
   return Math.max(MIB, Math.floor((oldSpace - BASELINE_BYTES) * RECORDS_SHARE));

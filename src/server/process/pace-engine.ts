@@ -35,12 +35,11 @@ const FLAGS = {
 const COLLECT_NEAR_LIMIT = '--incremental-marking-hard-trigger=95';
 
 export function paceEngine(): void {
-  const { usual, starved } = FLAGS;
   setFlagsFromString(COLLECT_NEAR_LIMIT);
   let last = sample();
   let starvedUntil = 0;
   let starvedChecks = 0;
-  let flags = usual;
+  let flags = FLAGS.usual;
   setInterval(() => {
     const now = sample();
     const elapsedMs = now.ms - last.ms;
@@ -49,7 +48,7 @@ export function paceEngine(): void {
     if (elapsedMs >= CHECK_INTERVAL_MS + LAG_MS_MIN && cores < CORES_MAX)
       starvedUntil = now.ms + HOLD_MS;
     starvedChecks = now.ms < starvedUntil ? (starvedChecks + 1) % CHECKS_MAX : 0;
-    const wanted = starvedChecks > 0 ? starved : usual;
+    const wanted = starvedChecks > 0 ? FLAGS.starved : FLAGS.usual;
     if (wanted !== flags) setFlagsFromString(wanted);
     flags = wanted;
   }, CHECK_INTERVAL_MS).unref();
