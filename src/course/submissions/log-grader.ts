@@ -15,6 +15,7 @@ import { DbgLogReader, type LineCount } from '../dbg-log-reader';
 import { InputError } from '../../common/input-error';
 import { unreadable } from '../../common/system-error';
 import type { NamedScenario } from '../../scenario/formats/conf/read';
+import { ARCHIVE, PACKED } from './student-directory';
 
 const LOG_BYTES_MAX = 2 ** 32;
 const CHUNK_BYTES = 1 << 18;
@@ -45,6 +46,7 @@ export async function gradeLog(
   given: NamedScenario | undefined,
   onRead: OnRead,
 ): Promise<GradedLog> {
+  if (ARCHIVE.test(log)) throw new InputError(log, PACKED);
   const descriptor = openLog(log);
   try {
     const chosen =

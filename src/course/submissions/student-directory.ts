@@ -11,8 +11,8 @@ const ENTRIES_MAX = 10_000;
 /** Maximum depth searched below a student's directory. */
 const DEPTH_MAX = 3;
 const LINK = 'symbolic links are not followed';
-const ARCHIVE = /(\.(zip|tar|tgz|gz|bz2|xz|zst|7z|rar))+$/i;
-const PACKED = 'an archive; extract it first';
+export const ARCHIVE = /(\.(zip|tar|tgz|gz|bz2|xz|zst|7z|rar))+$/i;
+export const PACKED = 'an archive; extract it first';
 
 export interface FoundLog {
   readonly path: string;
@@ -88,8 +88,9 @@ function listSubmissions(directory: string): Submissions {
   return { students, skipped };
 }
 
+/** An archive from macOS keeps the attributes of its files in `__MACOSX`. */
 function isHidden({ name }: Dirent): boolean {
-  return name.startsWith('.');
+  return name.startsWith('.') || name === '__MACOSX';
 }
 
 /** Whether a file is a log to grade: any `.log` file except stats.log and msgcount.log. */

@@ -438,7 +438,7 @@ describe('a directory', () => {
   test('has a row for every entry, and only a student without a log fails', async () => {
     const { here } = a;
     put(here, 'class/ann/dbg.log', fullMarks('read'));
-    const others = ['.dan/dbg.log', 'ann/mp1.zip', 'ann.tar.gz', 'cyd.pdf'];
+    const others = ['.dan/dbg.log', '__MACOSX/dbg.log', 'ann/mp1.zip', 'ann.tar.gz', 'cyd.pdf'];
     for (const path of others) put(here, `class/${path}`, 'x');
     const grade = (...flags: string[]) => runCli(here, 'grade', '--log', 'class', ...flags);
     const json = await grade('--json');
@@ -454,6 +454,9 @@ describe('a directory', () => {
     put(here, 'packed/bob.zip', 'PK');
     expect((await runCli(here, 'grade', '--log', 'packed')).stderr).toContain(
       'extract the archives',
+    );
+    expect((await runCli(here, 'grade', '--log', 'packed/bob.zip')).stderr).toContain(
+      'extract it first',
     );
   });
 
