@@ -456,7 +456,7 @@ test.each<[string, () => unknown, string[]]>([
   [
     'settings that conflict',
     () => wild({ nodes: 5, duration: '60s', membership: { remove: '1s' } }),
-    ['membership.remove: a member cannot be removed before it is suspected'],
+    ['membership.remove: must be at least the time after which a member is suspected'],
   ],
   [
     'an unknown node',

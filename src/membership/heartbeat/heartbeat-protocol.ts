@@ -62,7 +62,10 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   },
   problem: ({ failTicks, removeTicks }) =>
     removeTicks < failTicks
-      ? { parameter: 'removeTicks', text: 'a member cannot be removed before it is suspected' }
+      ? {
+          parameter: 'removeTicks',
+          text: 'must be at least the time after which a member is suspected',
+        }
       : undefined,
   // A node can be paused for up to the failure timeout without being suspected.
   patienceTicks: ({ failTicks }) => failTicks,

@@ -76,7 +76,7 @@ async function handleRequest(
   if (text !== undefined) {
     respond(response, 200, text, 'text/plain; version=0.0.4; charset=utf-8');
   } else if (path === '/metrics') respond(response, 503, 'the node has not started yet\n');
-  else respond(response, 404, 'not found; use /healthz or /metrics\n');
+  else respond(response, 404, 'not found; use /healthz, /may-stop or /metrics\n');
 }
 
 function respond(

@@ -98,7 +98,7 @@ test.each<[Omit<ClusterOptions, 'nodes'> & { nodes?: number }, string]>([
   [{ membership: { failTicks: 0 } }, 'membership.failTicks: cannot be 0'],
   [
     { membership: { removeTicks: 4 } },
-    'membership.removeTicks: a member cannot be removed before it is suspected',
+    'membership.removeTicks: must be at least the time after which a member is suspected',
   ],
   [{ membership: { joinRetryTicks: 0 } }, 'membership.joinRetryTicks: cannot be 0'],
   [{ store: { replicas: 0 } }, 'store.replicas: cannot be 0'],

@@ -15,7 +15,7 @@ test.each([
     { protocol: 'heartbeat', periodTicks: 0 },
     'membership.periodTicks: cannot be 0: expected an integer from 1 to 2147483647',
   ],
-  [{ failTicks: 9, removeTicks: 8 }, 'membership.removeTicks: a member cannot be removed before'],
+  [{ failTicks: 9, removeTicks: 8 }, 'membership.removeTicks: must be at least the time after'],
   [
     { protocol: 'swim', indirectChecks: 6 },
     'membership.indirectChecks: must not exceed the number of nodes (5)',

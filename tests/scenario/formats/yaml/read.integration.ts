@@ -665,7 +665,7 @@ test.each([
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, membership: { fail: 9s, remove: 8s } }',
-    'x.yaml:2:54: cluster.membership.remove: a member cannot be removed before',
+    'x.yaml:2:54: cluster.membership.remove: must be at least the time after',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, replication: { r: 4 } }',
