@@ -153,7 +153,8 @@ docs: bundles ## Regenerates the anomalies guide and the figures in docs
 	M=cluster.membership; ./Application compare examples/which-protocol.yaml --vary network.loss=30% \
 	  --vary $$M=heartbeat,phi,swim,lifeguard --vary swim:$$M.suspicionMult=1,2,4,8 \
 	  --vary heartbeat:$$M.fanOut=5 --vary heartbeat:$$M.fail=1s --vary heartbeat:$$M.remove=2s,3s,4s,6s \
-	  --vary phi:$$M.period=4s --vary phi:$$M.remove=1s --vary phi:$$M.threshold=0.5,1,2,3 \
+	  --vary phi:$$M.period=2500ms --vary phi:$$M.remove=1s --vary phi:$$M.pullInterval=10s \
+	  --vary phi:$$M.threshold=0.5,1,2,3 \
 	  --vary lifeguard:$$M.probeInterval=3s --vary lifeguard:$$M.suspicionMult=1,2,3,4 \
 	  --against 'all removed' --measures 'false removal rate,messages' --svg docs/trade-off.svg > /dev/null
 	./Application compare examples/zone-outage.yaml --vary cluster.zones=2,3,4,6 \

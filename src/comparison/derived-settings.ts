@@ -82,10 +82,11 @@ export function formatDerivedSettings(
   { variants, settings }: Variants,
   columns: number,
 ): string[] {
-  const causesOf = ({ values }: DerivedSetting) => {
+  const causesOf = ({ name, values }: DerivedSetting) => {
+    // A variant that sets the key itself must not share its label with one that derives it.
     const known = variants
       .map((variant, i) => ({ variant, value: values[i] }))
-      .filter(({ value }) => value !== undefined);
+      .filter(({ variant, value }) => value !== undefined || textFor(name, variant) !== undefined);
     const decides = (some: typeof settings) =>
       groups(known, ({ variant }) => labelOf(variant, some)).every(([, same]) =>
         same.every(({ value }) => value === same[0]!.value),

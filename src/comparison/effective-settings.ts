@@ -1,7 +1,9 @@
 /** Lists the settings with which a scenario runs, including every one that ringsim derives. */
 
 import { formatDurationLiteral, parseRate } from '../common/quantities';
+import { ROUNDS as CLOCK_ROUNDS } from '../hash-table/clock/clock-guard';
 import { fanOutOf } from '../membership/heartbeat/fan-out';
+import { pullIntervalOf } from '../membership/heartbeat/introducers';
 import type { BuiltInMembershipOptions } from '../membership/protocols';
 import { retransmitLimit } from '../membership/swim/gossip-queue';
 import { pushPullScale } from '../membership/swim/push-pull';
@@ -65,6 +67,10 @@ export function resolvedSettings(scenario: Scenario): EffectiveSettings {
     store.retentionTicks === undefined
   )
     settings.set('cluster.replication.tombstoneRetention', time(store.graceTicks));
+  if (store?.clockGuard === true) {
+    const ticks = Math.ceil(store.maxClockOffsetTicks! / CLOCK_ROUNDS.trusted);
+    settings.set('cluster.replication.clock probe interval', time(ticks));
+  }
   if (store !== undefined && clients !== undefined && clients.stamp === undefined)
     settings.set('workload.stamp', stampsWrites(clients, store) ? 'client' : 'coordinator');
   if (zones !== undefined && network.zoneDelay === undefined) {
@@ -85,6 +91,8 @@ function protocolSettings(
   switch (options.protocol) {
     case 'heartbeat':
       return options.fanOut === 'auto' ? { fanOut: String(fanOutOf(options, nodes)) } : {};
+    case 'phi':
+      return options.pullIntervalTicks === 0 ? { pullInterval: time(pullIntervalOf(options)) } : {};
     case 'swim':
     case 'lifeguard': {
       const { suspicionMult, probeIntervalTicks, retransmitMult, pushPullIntervalTicks } = options;

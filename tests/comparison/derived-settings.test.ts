@@ -32,6 +32,7 @@ const R = 'cluster.replication';
 const DERIVED: readonly (readonly [key: string, flags: string, values: string, fixed: string])[] = [
   [`${M}.fanOut`, `${M}.remove=5s,20s`, '21,3', '3'],
   [`${M}.joinRetry`, `${M}.protocol=heartbeat,swim`, '5s,1s', '2s'],
+  [`${M}.pullInterval`, `${M}=phi ${M}.remove=1s,9s`, '1s,9s', '5s'],
   [`${R}.w`, `${R}.n=1,3`, '1,2', '1'],
   [`${R}.atomic`, `cluster.preset=production ${R}.clock=hybrid,wall`, 'true,false', 'false'],
   [`${R}.tombstoneGrace`, `cluster.preset=production ${R}.timeout=1s,1min`, '90s,400s', '1h'],
@@ -62,6 +63,12 @@ test('shows how SWIM scales with the cluster', () => {
     [`${M}.suspicion timeout`]: '4s,8s',
     [`${M}.retransmit limit`]: '4,12',
     [`${M}.pushPullInterval`]: '30s,90s',
+  });
+});
+
+test('shows how often clocks are probed', () => {
+  expect(derivedBy(`cluster.preset=production ${R}.maxClockOffset=500ms,2s`)).toEqual({
+    [`${R}.clock probe interval`]: '50ms,200ms',
   });
 });
 

@@ -56,6 +56,14 @@ test('the table and the JSON give the fan-out that the nodes use', async () => {
   expect((await compare(`${flags} --csv`)).stderr).toBe(lines);
 });
 
+test('a derived value is not listed under the label of a row that sets the key', async () => {
+  write();
+  const flags = `--vary ${M}.fanOut=auto,1 --vary ${M}.remove=8s,20s --measures messages`;
+  expect((await compare(flags)).stdout).toContain(
+    `  auto, 8s   ${M}.fanOut: 5\n  auto, 20s  ${M}.fanOut: 2\n`,
+  );
+});
+
 test('a run with a fixed fan-out can be saved and replayed', async () => {
   write('cluster: { nodes: 4, membership: { fanOut: 1..2 } }');
   await runCliCommand(a.here, './Application run x.yaml --save saved');

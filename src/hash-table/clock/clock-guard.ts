@@ -58,7 +58,7 @@ const VOTERS_MAX = knob('clockVoters', 6, 2, 'causesErrors');
  * How many times peers' clocks are probed in each period of `maxOffsetTicks`. Probes are more
  * frequent while the local clock is not trusted.
  */
-const ROUNDS = { trusted: 10, untrusted: 50 };
+export const ROUNDS = { trusted: 10, untrusted: 50 };
 const SAMPLE_LIFETIME_ROUNDS = 3;
 /**
  * The number of probe rounds for which a starting node waits for a majority of nodes to confirm its

@@ -12,12 +12,15 @@ export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
 export interface IntroducerOptions {
   readonly introducers: readonly Address[];
-  /**
-   * Ticks between join requests until the node has joined a group. After that, the interval is
-   * `removeTicks`.
-   */
+  /** Ticks between join requests until the node has joined a group. */
   readonly joinRetryTicks: number;
   readonly removeTicks: number;
+  readonly pullIntervalTicks?: number;
+}
+
+/** Returns the ticks between the join requests of a node that is in a group. */
+export function pullIntervalOf({ pullIntervalTicks = 0, removeTicks }: IntroducerOptions): number {
+  return pullIntervalTicks === 0 ? removeTicks : pullIntervalTicks;
 }
 
 export class Introducers {
@@ -50,7 +53,7 @@ export class Introducers {
   }
 
   scheduleRetry(): void {
-    const { joinRetryTicks, removeTicks } = this.options;
-    this.host.setTimer(this.inGroup ? removeTicks : joinRetryTicks, CONTACT);
+    const { options } = this;
+    this.host.setTimer(this.inGroup ? pullIntervalOf(options) : options.joinRetryTicks, CONTACT);
   }
 }

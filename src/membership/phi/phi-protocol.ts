@@ -72,6 +72,13 @@ export const phi: MembershipProtocol<PhiOptions> = {
       min: 1,
       default: '1s',
     },
+    pullIntervalTicks: {
+      what: 'Interval at which a node asks a random member and missing introducers for their views. With 0, it equals `remove`.',
+      kind: 'time',
+      min: 0,
+      default: '0s',
+      before: 0,
+    },
   },
   problem: () => undefined,
   noticeTicks: (options) => {

@@ -26,6 +26,8 @@ export interface PhiOptions extends AccrualOptions {
   readonly removeTicks: number;
   /** Ticks between join requests until the node receives a reply. */
   readonly joinRetryTicks: number;
+  /** Ticks between requests for other nodes' views. If it is 0 or omitted, `removeTicks` applies. */
+  readonly pullIntervalTicks?: number;
 }
 
 interface Member {

@@ -51,13 +51,19 @@ test('all nodes join and none is suspected', () => {
   expect(cluster.recorded('joined')).toHaveLength(100);
 });
 
-test('each node sends a heartbeat to all others every period, and occasionally requests a view', () => {
-  const cluster = settled(10);
-  const before = cluster.simulation.net.counts.sent;
-  cluster.run(10_000);
-  // Each node sends one view request and receives one reply per removal timeout.
-  expect(cluster.simulation.net.counts.sent - before).toBe(10 * 10 * 9 + 10 * 2);
-});
+test.each([
+  { pullIntervalTicks: 0, pulls: 1 },
+  { pullIntervalTicks: 2_000, pulls: 5 },
+])(
+  'each node sends a heartbeat to all others every period, and $pulls requests for a view in 10 s',
+  ({ pullIntervalTicks, pulls }) => {
+    const cluster = settled(10, { ...AKKA, pullIntervalTicks });
+    const before = cluster.simulation.net.counts.sent;
+    cluster.run(10_000);
+    // Each request gets one reply.
+    expect(cluster.simulation.net.counts.sent - before).toBe(10 * 10 * 9 + 10 * 2 * pulls);
+  },
+);
 
 test.each([
   ['Cassandra’s', CASSANDRA, 18_420],

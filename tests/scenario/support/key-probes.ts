@@ -188,6 +188,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     distribution: probe('normal', PHI),
     threshold: probe(1, PHI),
     window: probe(2, PHI),
+    pullInterval: probe('700ms', PHI),
     minDeviation: probe('5ms', PHI, NORMAL),
     pause: probe('100ms', PHI, NORMAL),
     probeInterval: probe('50ms'),
