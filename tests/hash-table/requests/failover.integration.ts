@@ -2,11 +2,16 @@
 
 import seedrandom from 'seedrandom';
 import { cluster, runScenario, type ScenarioSpec, simulation } from '../../../src';
+import type { AtomicContext } from '../../../src/hash-table/requests/linearizable/context';
+import { Round } from '../../../src/hash-table/requests/linearizable/round';
+import { patchMethod } from '../../support/patch-method';
 import { sweep, trialSeeds } from '../../support/trials';
 
 type Step = Parameters<ReturnType<typeof simulation>['inject']>[0];
 
 const SLOW_TICKS = 100;
+
+afterEach(() => jest.restoreAllMocks());
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 
@@ -238,6 +243,30 @@ test('a coordinator that is busy with other keys does not hide a lost response',
     [true, true],
     [false, true],
   ]);
+});
+
+test('a second coordinator stops competing once the first has answered', () => {
+  const sim = start({ nodes: 4 });
+  const key = namesOf(400).find((each) => sim.replicasOf(each).join() === 'n1,n2,n3')!;
+  sim.inject({ link: { from: 'n1', to: 'n4', latency: '1600ms', messages: ['keyResponse'] } });
+  // n2 proposes the command, but keeps losing its rounds.
+  patchMethod(Round, 'onReply', (original) => {
+    return function (from, reply) {
+      const { host } = Reflect.get(this, 'context') as AtomicContext;
+      const refusal = { kind: 'keyRefusal', refused: 'keyAccept', reason: 'stale' } as const;
+      const conflict = { ...reply.ballot, timestamp: reply.ballot.timestamp + 1 };
+      const isLost = host.self === 2 && reply.kind === 'keyAccepted';
+      original.call(this, from, isLost ? { ...reply, ...refusal, conflict } : reply);
+    };
+  });
+  const { completedAt } = sim.result(sim.runFor('1ms').node('n4').increment(key));
+  const proposals = sim
+    .runFor('3s')
+    .events.filter((event) => event.kind === 'proposed' && event.node === 'n2');
+  const later = proposals.filter(({ time }) => time > completedAt!);
+  expect(proposals.length - later.length).toBeGreaterThan(1);
+  // One more round closes its promises.
+  expect(later.length).toBeLessThanOrEqual(1);
 });
 
 test('a put takes a round while one of five replicas is down, so that a retry needs no witnesses', () => {

@@ -111,8 +111,12 @@ export class KeyQueue {
     this.advance();
   }
 
+  /** A retry is dropped even after a proposal, because another coordinator may have answered it. */
   cancel(stamp: Version): void {
-    this.giveUp(({ command, isProposed }) => !isProposed && isSameVersion(command.stamp, stamp));
+    this.giveUp(
+      ({ command, isProposed }) =>
+        (!isProposed || command.isRetry) && isSameVersion(command.stamp, stamp),
+    );
   }
 
   /** Runs a round even without commands, which closes the promises of an abandoned round. */

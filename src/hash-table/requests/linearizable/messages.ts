@@ -211,7 +211,7 @@ export interface Refusal {
   readonly conflict: Version;
 }
 
-/** Withdraws a command that its coordinator has not proposed yet. Its response is then a failure. */
+/** Withdraws a retry, or a command that has not been proposed yet. Its response is then a failure. */
 export interface KeyCancel extends Pick<KeyCommand, 'key' | 'stamp'> {
   readonly kind: 'keyCancel';
 }

@@ -6,6 +6,7 @@ import { RoundTime } from '../../../../src/hash-table/requests/round-time';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
 
 const SUSPECTED = 3;
+const TURN_TICKS = 40;
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -16,12 +17,15 @@ function roundOf({ connected = [1, 2, 3] } = {}) {
     isMetBy: (nodes: readonly number[]) => nodes.length >= 2,
   };
   const send = jest.fn();
+  const timers: [number, () => void][] = [];
   let now = 0;
   const context = {
     host: { self: 1, monotonicNow: () => now, send },
     calls: { quorumFor: () => quorum },
     options: { operationTimeoutTicks: 5_000 },
-    roundTime: { boundedTicks: 0, observePhase: () => undefined },
+    roundTime: { boundedTicks: 0, observePhase: () => undefined, turnTicks: () => TURN_TICKS },
+    roundTripTicks: () => 0,
+    after: (ticks: number, action: () => void) => timers.push([now + ticks, action]),
     sweepTicks: 250,
     peers: {
       isNewerThan03: () => true,
@@ -45,10 +49,12 @@ function roundOf({ connected = [1, 2, 3] } = {}) {
       round.onReply(node, { kind: 'keyPromise' } as never);
     },
     refuse: (node: number, reason: string) => {
-      round.onReply(node, { kind: 'keyRefusal', refused: 'keyPrepare', reason } as never);
+      const refusal = { kind: 'keyRefusal', refused: 'keyPrepare', reason, conflict: NO_VERSION };
+      round.onReply(node, refusal as never);
     },
     checkAt: (tick: number) => {
       now = tick;
+      for (const [at, action] of timers) if (at === tick) action();
       round.check();
     },
   };
@@ -99,6 +105,41 @@ test.each([
   refuse(2, reason);
   checkAt(250);
   expect([ended.mock.calls.map(([each]) => each as string), asked()]).toEqual([ends, to]);
+});
+
+describe('a round that one replica has rejected as stale', () => {
+  function outbid(options?: Parameters<typeof roundOf>[0]) {
+    const round = roundOf(options);
+    round.promise(1);
+    round.refuse(2, 'stale');
+    return { ...round, ends: () => round.ended.mock.calls.map(([reason]) => reason as string) };
+  }
+
+  test('goes on with the other replicas', () => {
+    const { promise, propose, ends } = outbid();
+    promise(3);
+    expect(propose).toHaveBeenCalledTimes(1);
+    expect(ends()).toEqual([]);
+  });
+
+  test('waits for them for only one turn', () => {
+    const { checkAt, ends } = outbid();
+    checkAt(TURN_TICKS - 1);
+    expect(ends()).toEqual([]);
+    checkAt(TURN_TICKS);
+    expect(ends()).toEqual(['stale']);
+  });
+
+  test('does not wait for a disconnected one', () => {
+    expect(outbid({ connected: [1, 2] }).ends()).toEqual(['stale']);
+  });
+
+  test.each(['stale', 'full'])('ends once as stale if another refuses as %s', (reason) => {
+    const { refuse, checkAt, ends } = outbid();
+    refuse(3, reason);
+    checkAt(TURN_TICKS);
+    expect(ends()).toEqual(['stale']);
+  });
 });
 
 test('a round may wait for more evidence only from a connected replica, even a suspected one', () => {
