@@ -400,7 +400,7 @@ export class KeyQueue {
     const writes = commands.filter(({ type }) => type !== 'read');
     const floor = laterVersion(this.conflict, context.floorOf(key));
     const above = writes.reduce((latest, { stamp }) => laterVersion(latest, stamp), floor);
-    const ballot = nextBallot(context.clock, this.withHeadStart(above));
+    const ballot = nextBallot(context.clock, context.host.random, this.withHeadStart(above));
     const growth = writes.reduce(
       (most, { change }) => Math.max(most, recordBytes(key, { value: change.operand })),
       0,
@@ -484,7 +484,7 @@ export class KeyQueue {
     const isNewMark =
       conflict.storageId === NO_VERSION.storageId && !covers(this.conflict, conflict);
     // Ballots with equal times reject each other, so the competing round may have failed too. Only the
-    // higher one tries again: while the clocks are behind the key's ballots, both would tie once more.
+    // higher one tries again, so that they cannot tie once more.
     const winsTie = compareTimes(ballot, conflict) === 0 && covers(ballot, conflict);
     // The other round may have ended long ago, and the clock would take long to overtake its ballot.
     const isInFuture =

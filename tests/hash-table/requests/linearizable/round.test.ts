@@ -1,8 +1,11 @@
-import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import { VersionClock } from '../../../../src/hash-table/clock/hybrid-clock';
+import { compareTimes, NO_VERSION } from '../../../../src/hash-table/data/record';
+import { nextBallot, tokenOf } from '../../../../src/hash-table/requests/linearizable/ballot';
 import type { AtomicContext } from '../../../../src/hash-table/requests/linearizable/context';
 import { KeyState } from '../../../../src/hash-table/requests/linearizable/key-state';
 import { Round, type RoundListener } from '../../../../src/hash-table/requests/linearizable/round';
 import { RoundTime } from '../../../../src/hash-table/requests/round-time';
+import { FakeHost } from '../../../host/support/fake-host';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
 
 const SUSPECTED = 3;
@@ -186,4 +189,16 @@ test('a coordinator that keeps losing gets a head start of one round', () => {
   cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
   cluster.wait(0.9);
   expect(leads).toEqual([0, 0, 0, 0, 400]);
+});
+
+test.each([0, 0xf_ffc0])('ballots above a future one with counter %i rarely tie', (logical) => {
+  const host = new FakeHost(1);
+  const clock = new VersionClock(host, { clock: 'hybrid' });
+  const above = { ...NO_VERSION, timestamp: 60_000, logical };
+  const ballots = Array.from({ length: 40 }, () => nextBallot(clock, host.random, above));
+  for (const ballot of ballots) {
+    expect(compareTimes(ballot, above)).toBeGreaterThan(0);
+    expect(BigInt(tokenOf(ballot))).toBeGreaterThan(BigInt(tokenOf(above)));
+  }
+  expect(new Set(ballots.map(tokenOf)).size).toBeGreaterThan(5);
 });
