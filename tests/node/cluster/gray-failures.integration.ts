@@ -60,3 +60,15 @@ test('a full disk is reported by its node and by the others, until it stores a w
   cluster.inject({ disk: { nodes: [1] }, full: false }).wait(60);
   expect(problemsAt(2)).toEqual([]);
 });
+
+// A periodic retry can hide the delay in only one of the two cases.
+test.each([4, 5])('a ring that met a full disk for %i s is stored once it is needed', (seconds) => {
+  const cluster = new ProductionCluster({ nodes: 4 }).wait(5);
+  const { ring } = cluster.active(1)!.node;
+  cluster.inject({ disk: { nodes: [1] }, full: true }, { removeOwner: 4, by: 2 }).wait(seconds);
+  expect(ring!.isOutdated).toBe(true);
+  cluster.inject({ disk: { nodes: [1] }, full: false }).wait(0.3);
+  expect(cluster.request(2, 'increment', 'k', '1')).toBe('1');
+  cluster.wait(0.05);
+  expect(ring!.isOutdated).toBe(false);
+});

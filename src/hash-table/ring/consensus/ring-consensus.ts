@@ -207,6 +207,8 @@ export class RingConsensus {
         const { kind: _, ...state } = message;
         if (state.epoch > this.newest.epoch) this.learn(state);
         else if (state.epoch < this.newest.epoch) this.sendState(from);
+        // This node refuses its peers' requests until it has stored their ring, and its disk may have room.
+        else if (this.hasWriteFailed) this.persistState(() => undefined);
         break;
       }
       case 'ringPrepare':
