@@ -114,11 +114,11 @@ export class ClusterHealth implements EventSink {
   constructor(private readonly scenario: Scenario) {
     const { cluster, network } = scenario;
     this.recoveryTicks = recoveryTicksOf(scenario);
-    const { atomic, operationTimeoutTicks = 0 } = cluster.store ?? {};
+    const { atomic, operationTimeoutTicks = 0, maxClockOffsetTicks = 0 } = cluster.store ?? {};
     this.recoversPromptly = atomic === true && operationTimeoutTicks >= DEFAULT_TIMEOUT_TICKS;
     this.conditions = new NodeConditions(cluster);
     this.progress = new RingProgress(cluster, this.conditions);
-    this.readiness = new Readiness(this.conditions, () => this.owners);
+    this.readiness = new Readiness(this.conditions, () => this.owners, maxClockOffsetTicks / 4);
     this.cpus = new CpuQueues(cluster, spareRoundTripTicks(scenario) / FAILOVER_FACTOR);
     const parts: EventSink[] = [this.conditions, this.progress, this.readiness, this.cpus];
     const own = ['joined', 'clientStarted', 'clientCrashed'] as const;

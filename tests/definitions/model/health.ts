@@ -2,6 +2,7 @@
 
 import { ticksFrom } from './deadlines';
 import { allNodes, isClient } from '../../../src/host/base/address';
+import type { EventView } from '../../../src/host/base/events';
 import type { ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { eventsOf, type Log, memoized } from '../definition';
 import { clocksAt, clockStepsOf } from './clocks';
@@ -180,9 +181,17 @@ function passesHealthCheck(log: Log, node: number, tick: number): boolean {
     isMajority(owners, sees) &&
     latest('recovered')?.kind === 'recovered' &&
     latest('clockSkewed', 'clockRecovered')?.kind !== 'clockSkewed' &&
+    !awaitsFailingClockCheck(log, latest('recovered')!, tick) &&
     latest('diskStalled', 'diskResumed')?.kind !== 'diskStalled' &&
     !isRebuilding(log, node, tick)
   );
+}
+
+/** Whether a starting node has yet to learn that its clock is wrong. */
+function awaitsFailingClockCheck(log: Log, recovery: EventView, tick: number): boolean {
+  const next = nextOn(log, recovery, 'clockSkewed', 'started');
+  const limit = (log.scenario.cluster.store!.maxClockOffsetTicks ?? 0) / 4;
+  return next?.kind === 'clockSkewed' && tick < next.time && next.time - recovery.time <= limit;
 }
 
 /** A node that waits to regain its vote serves requests before it reports `rebuilt`. */
