@@ -170,7 +170,7 @@ export class RequestTracker implements EventSink {
     this.remove(nameOf(data, node), request);
   }
 
-  private onStepReply({ time, to }: EventView, { request, reason }: ClientReply): void {
+  private onStepReply({ time, to }: EventView<'sent'>, { request, reason }: ClientReply): void {
     if (reason !== 'stale') return;
     const call = this.pending.get(nameOf({ client: clientNumber(to), request }, undefined));
     if (call === undefined) return;
