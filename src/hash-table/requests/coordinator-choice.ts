@@ -127,7 +127,12 @@ export class CoordinatorChoice {
    */
   avoid(node: Address, ticks: number, key: string, probeOf: ProbeOf | undefined): void {
     // Under overload, every node is slow at times, and competing coordinators would add to the work.
-    if (this.context.peers.isCongested() || this.isAvoided(node)) return;
+    if (this.context.peers.isCongested()) return;
+    // All of the key's replicas may be avoided, some only because another key's quorum is slow for them.
+    if (this.isAvoided(node)) {
+      this.slow.demote(node);
+      return;
+    }
     if (probeOf === undefined || !this.context.peers.isNewerThan03(node)) {
       this.slow.avoid(node, 'after a time');
       return;

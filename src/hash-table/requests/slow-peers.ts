@@ -12,17 +12,26 @@ const RELAPSES_MAX = 4;
 const MEMORY_TICKS = 60_000;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
+interface SlowRecord {
+  readonly since: number;
+  until: number;
+  readonly relapses: number;
+  /** When the peer was last slow although it was being avoided, or 0. */
+  demotedAt: number;
+}
+
 export class SlowPeers<Peer> {
-  private readonly records = new Map<Peer, { since: number; until: number; relapses: number }>();
+  private readonly records = new Map<Peer, SlowRecord>();
 
   constructor(private readonly host: Pick<Host, 'monotonicNow'>) {}
 
-  /** Sorts peers by how long they will still be avoided, and otherwise keeps their order. */
+  /** Sorts peers by how long they will still be avoided, then by demotion, and otherwise keeps their order. */
   order(peers: Peer[]): Peer[] {
     if (this.records.size === 0) return peers;
     const now = this.host.monotonicNow();
     const rank = (peer: Peer) => Math.max(now, this.records.get(peer)?.until ?? now);
-    return peers.toSorted((a, b) => rank(a) - rank(b));
+    const demotion = (peer: Peer) => this.records.get(peer)?.demotedAt ?? 0;
+    return peers.toSorted((a, b) => rank(a) - rank(b) || demotion(a) - demotion(b));
   }
 
   isAvoided(peer: Peer): boolean {
@@ -49,11 +58,20 @@ export class SlowPeers<Peer> {
     const last = this.records.get(peer);
     const relapses = last === undefined ? 0 : Math.min(last.relapses + 1, RELAPSES_MAX);
     const until = end === 'after a time' ? now + (AVOID_TICKS << (2 * relapses)) : NEVER;
-    this.records.set(peer, { since: now, until, relapses });
+    this.records.set(peer, { since: now, until, relapses, demotedAt: 0 });
     return relapses;
   }
 
+  /** Puts an avoided peer behind the others that are avoided until they are forgiven. */
+  demote(peer: Peer): void {
+    const record = this.records.get(peer)!;
+    if (record.until === NEVER) record.demotedAt = this.host.monotonicNow();
+  }
+
   forgive(peer: Peer): void {
-    if (this.isAvoided(peer)) this.records.get(peer)!.until = this.host.monotonicNow();
+    if (!this.isAvoided(peer)) return;
+    const record = this.records.get(peer)!;
+    record.until = this.host.monotonicNow();
+    record.demotedAt = 0;
   }
 }

@@ -7,6 +7,7 @@ import type { RequestId } from '../../../src/hash-table/messages/store-messages'
 import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 import { allNodes } from '../../../src/host/base/address';
 import type { Message } from '../../../src/host/base/message';
+import { commandOf } from '../../support/production-cluster';
 
 const REPLICAS = [1, 2, 3];
 
@@ -16,6 +17,7 @@ function setUp(owners: number) {
   const probes: { to: number; id: RequestId }[] = [];
   const context = {
     host: {
+      self: 1,
       monotonicNow: () => clock.now,
       send: (to: number, id: RequestId) => probes.push({ to, id }),
     },
@@ -52,6 +54,18 @@ test.each([
   clock.now += 1000;
   choice.observe(2, 3, 'other', probeOf);
   expect(REPLICAS.filter((node) => choice.isAvoided(node))).toEqual(avoided);
+});
+
+test('an avoided replica that is slow again is tried after the other avoided ones', () => {
+  const { choice, clock, probes, probeOf } = setUp(3);
+  const order = () => choice.candidatesFor(commandOf('increment', 'k', '1'));
+  choice.observe(1, 1000, 'other', probeOf);
+  for (const { to, id } of probes) if (to === 2) choice.onProbeResponse(to, id);
+  clock.now += 1000;
+  expect(order()).toEqual([2, 1, 3]);
+  clock.now += 1000;
+  choice.observe(1, 1000, 'k', probeOf);
+  expect(order()).toEqual([2, 3, 1]);
 });
 
 test('if all coordinators are slow, a larger cluster gets no more probes', () => {

@@ -3,6 +3,7 @@
 import seedrandom from 'seedrandom';
 import { cluster, runScenario, type ScenarioSpec, simulation } from '../../../src';
 import type { AtomicContext } from '../../../src/hash-table/requests/linearizable/context';
+import type { AcceptorReply } from '../../../src/hash-table/requests/linearizable/messages';
 import { Round } from '../../../src/hash-table/requests/linearizable/round';
 import { patchMethod } from '../../support/patch-method';
 import { sweep, trialSeeds } from '../../support/trials';
@@ -251,7 +252,7 @@ test('a second coordinator stops competing once the first has answered', () => {
   sim.inject({ link: { from: 'n1', to: 'n4', latency: '1600ms', messages: ['keyResponse'] } });
   // n2 proposes the command, but keeps losing its rounds.
   patchMethod(Round, 'onReply', (original) => {
-    return function (from, reply) {
+    return function (from: number, reply: AcceptorReply) {
       const { host } = Reflect.get(this, 'context') as AtomicContext;
       const refusal = { kind: 'keyRefusal', refused: 'keyAccept', reason: 'stale' } as const;
       const conflict = { ...reply.ballot, timestamp: reply.ballot.timestamp + 1 };
