@@ -126,6 +126,7 @@ export class GeneratedRun {
     const phases = this.options?.isFixed
       ? []
       : [this.readAllKeys.bind(this), this.probe.bind(this)];
+    const restartsAt = lastRestartOf(this.scenario);
     let wasSettled = false;
     // Eventual properties are only sampled until the last operation or action has settled.
     const quietTicks =
@@ -136,7 +137,8 @@ export class GeneratedRun {
     while (tick < durationTicks) {
       yield* advanceTo(application, tick);
       const run = application.run();
-      const isSettled = this.evaluator.isSettled(run, tick);
+      // While all nodes are down, no check has anything to wait for.
+      const isSettled = tick > restartsAt && this.evaluator.isSettled(run, tick);
       if (
         !isSettled &&
         hasViolation(requiredOf(this.evaluator.finish(run, tick).unmet, this.requires))
@@ -325,4 +327,13 @@ export class GeneratedRun {
 function hasViolation(unmet: readonly UnmetExpectation[]): boolean {
   const isFinal = (name: string) => name === 'goesQuiet' || !isConvergenceCheck(name);
   return unmet.some(({ name, isUndecided }) => !isUndecided && isFinal(name));
+}
+
+/** Returns the last tick of the run at which a timed crash restarts its nodes, or 0. */
+function lastRestartOf({ faults, durationTicks }: Scenario): number {
+  return faults.reduce((last, step) => {
+    if (!('crash' in step && 'at' in step) || step.restartAfter === undefined) return last;
+    const tick = step.at + step.restartAfter;
+    return tick < durationTicks ? Math.max(last, tick) : last;
+  }, 0);
 }

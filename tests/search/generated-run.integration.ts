@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { createApplication } from '../../src/application/create-application';
+import { drive } from '../../src/run/drive';
 import { RunEvaluator } from '../../src/run/run-evaluator';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import type { Script } from '../../src/scenario/parts/workload';
 import { generationLines } from '../../src/search/changes';
 import { generate } from '../../src/search/generate/generate-scenario';
+import { GeneratedRun } from '../../src/search/generated-run';
 import { trialSeeds } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 import { runGenerated } from './run-generated';
@@ -104,4 +106,17 @@ test('a changed share is reported without the error of its computation', () => {
   expect(generationLines(withLoss('15%'), withLoss('0.049999999999999996e2%'))[0]).toContain(
     '15% → 5%',
   );
+});
+
+test('a run does not end before the nodes of a blackout have restarted', () => {
+  const written = scenarioOf(`duration: 4s
+cluster: { nodes: 3, preset: production }
+faults: [{ at: 3s, crash: { nodes: [n1, n2, n3], restartAfter: 20s } }]`);
+  const generated = generate(written, '1', { kinds: ['delay'] });
+  // This check never asks for a longer run.
+  const scenario = { ...generated.scenario, expect: [{ check: 'invariants' } as const] };
+  const run = new GeneratedRun(written, '1', undefined, undefined, { ...generated, scenario });
+  drive(run.direct(createApplication(scenario, '1', run.sinks)));
+  expect(run.scenario.durationTicks).toBeGreaterThan(23_000);
+  expect(run.scenario.durationTicks).toBeLessThan(scenario.durationTicks);
 });
