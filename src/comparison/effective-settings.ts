@@ -1,7 +1,7 @@
 /** Lists the settings with which a scenario runs, including every one that ringsim derives. */
 
 import { formatDurationLiteral, parseRate } from '../common/quantities';
-import { ROUNDS as CLOCK_ROUNDS } from '../hash-table/clock/clock-guard';
+import { probeIntervalTicks } from '../hash-table/clock/clock-guard';
 import { fanOutOf } from '../membership/heartbeat/fan-out';
 import { pullIntervalOf } from '../membership/heartbeat/introducers';
 import type { BuiltInMembershipOptions } from '../membership/protocols';
@@ -68,7 +68,7 @@ export function resolvedSettings(scenario: Scenario): EffectiveSettings {
   )
     settings.set('cluster.replication.tombstoneRetention', time(store.graceTicks));
   if (store?.clockGuard === true) {
-    const ticks = Math.ceil(store.maxClockOffsetTicks! / CLOCK_ROUNDS.trusted);
+    const ticks = probeIntervalTicks(store.maxClockOffsetTicks!, 'trusted');
     settings.set('cluster.replication.clock probe interval', time(ticks));
   }
   if (store !== undefined && clients !== undefined && clients.stamp === undefined)

@@ -58,13 +58,17 @@ const VOTERS_MAX = knob('clockVoters', 6, 2, 'causesErrors');
  * How many times peers' clocks are probed in each period of `maxOffsetTicks`. Probes are more
  * frequent while the local clock is not trusted.
  */
-export const ROUNDS = { trusted: 10, untrusted: 50 };
+const ROUNDS = { trusted: 10, untrusted: 50 };
 const SAMPLE_LIFETIME_ROUNDS = 3;
 /**
  * The number of probe rounds for which a starting node waits for a majority of nodes to confirm its
  * clock. After that, agreement among W nodes is enough.
  */
 const BOOT_ROUNDS = 10;
+
+export function probeIntervalTicks(maxOffsetTicks: number, clock: keyof typeof ROUNDS): number {
+  return Math.ceil(maxOffsetTicks / ROUNDS[clock]);
+}
 
 export class ClockGuard implements StoreClock {
   readonly roundTrips = new RoundTrips(
@@ -155,8 +159,8 @@ export class ClockGuard implements StoreClock {
     this.chooseVoters();
     this.evaluate();
     this.probe();
-    const rounds = this.state === 'ok' ? ROUNDS.trusted : ROUNDS.untrusted;
-    this.schedule(Math.ceil(this.options.maxOffsetTicks / rounds));
+    const clock = this.state === 'ok' ? 'trusted' : 'untrusted';
+    this.schedule(probeIntervalTicks(this.options.maxOffsetTicks, clock));
   });
 
   onReply(from: Address, { sentAt, boot, wall, state }: ClockReply): void {
