@@ -59,7 +59,8 @@ export class Acceptor {
     // The promise would come too late, and would lengthen the queue that makes it late.
     if (roundTime.hasOverdueWrite) return;
     const floor = this.promises.floorOf(key);
-    const isNew = replica.get(key) === undefined;
+    // A promise already commits the replica to a record, and reads need a round until it has one.
+    const isNew = replica.get(key) === undefined && !this.promises.has(key);
     // Ballots with equal times would have equal fencing tokens.
     if (compareTimes(ballot, floor) === 0 && !isSameVersion(ballot, floor))
       this.refuse(from, prepare, ballot, 'stale');

@@ -7,6 +7,7 @@ import {
   changeCommand,
   type Command,
   putCommand,
+  readCommand,
   type Result,
 } from '../../../../src/hash-table/requests/command';
 import { KeyHistories } from '../../../../src/hash-table/requests/linearizable/key-histories';
@@ -16,6 +17,7 @@ import {
 } from '../../../../src/hash-table/requests/linearizable/messages';
 import { lineageToSend } from '../../../../src/hash-table/requests/linearizable/receipts';
 import { VALUE_BYTES_MAX } from '../../../../src/hash-table/data/record';
+import { MemoryBudget } from '../../../../src/hash-table/replica/memory-budget';
 import { PeerTable } from '../../../../src/node/cluster/peer-table';
 import { stampFor } from '../../../../src/hash-table/requests/request-context';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
@@ -219,6 +221,14 @@ test('a round with a restarted replica does not make an earlier command undecida
   sim.inject({ crash: { nodes: [first] }, restartAfter: 10 }).wait(3);
   sim.inject({ disk: { nodes: [third] }, slowSyncTicks: 50 }).execute(first, INCREMENT);
   expect(sim.execute(second, { ...command, isRetry: true })).toMatchObject({ number: '12' });
+});
+
+test('replicas that have run out of memory since their promise still serve a read of the key', () => {
+  const { sim, first, second, third } = start();
+  begin(sim.inject(lose('keyAccept', first, [first, second, third])), first, INCREMENT);
+  sim.wait(0.02).inject({ crash: { nodes: [first] } });
+  jest.spyOn(MemoryBudget.prototype, 'admitsCopy').mockImplementation((growth) => growth <= 0);
+  expect(sim.execute(second, readCommand('k'))).toMatchObject({ outcome: 'ok', existed: false });
 });
 
 test('a duplicate of a confirmed put does not take away its witness', () => {
