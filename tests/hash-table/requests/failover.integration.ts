@@ -202,6 +202,21 @@ test('a command keeps time for a third coordinator if two only report that they 
   expect(run.expected).toMatchObject([{ result: 'pass' }]);
 });
 
+test('with five replicas, the third coordinator gets the whole reserve', () => {
+  const sim = start({ nodes: 6, replication: { n: 5, r: 3, w: 3 } });
+  const key = namesOf(400).find((each) => !sim.replicasOf(each).map(String).includes('n6'))!;
+  const replicas = sim.replicasOf(key).map(String);
+  const sick = replicas.slice(0, 2);
+  // Slow rounds on another key make n6 patient with silent coordinators.
+  sim.inject({ disk: { nodes: namesOf(6), slowSync: '400ms' } });
+  increment(sim.runFor('1ms'), 'n6', 'other');
+  sim.inject({ disk: { nodes: namesOf(6), slowSync: '0s' } });
+  sim.inject({ link: { from: 'n6', to: sick, loss: '100%', messages: ['keyCommand'] } });
+  const ticks = increment(sim.runFor('300ms'), 'n6', key);
+  expect(ticks).toBeGreaterThan(3_000);
+  expect(ticks).toBeLessThanOrEqual(5_000 - 1_750 + 10);
+});
+
 test('the client library avoids a node whose links to its peers are slow', () => {
   const { events } = runScenario(
     cluster({
