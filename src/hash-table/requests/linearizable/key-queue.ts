@@ -322,7 +322,6 @@ export class KeyQueue {
     const { key, ballot } = prepare;
     const own = context.replica.stateOf(key)?.version ?? NO_VERSION;
     const seen = [own, this.found, ...batch.map(({ command }) => command.stamp)];
-    const startedAt = this.now;
     let output: BatchOutput | undefined;
     let wait: { readonly promises: number; readonly nodes: readonly Address[] } | undefined;
     const round: Round = new Round(context, prepare, {
@@ -349,8 +348,10 @@ export class KeyQueue {
             .filter(
               (node) => lacksEvidence || context.silent.isWorthAwaiting(node, state.lineage.since),
             );
-          wait = { promises: promises.length, nodes };
-          if (nodes.length > 0) return undefined;
+          if (nodes.length > 0) {
+            wait = { promises: promises.length, nodes };
+            return undefined;
+          }
         }
         this.preparing = undefined;
         this.askedAt = this.now;
@@ -367,7 +368,10 @@ export class KeyQueue {
       },
       ended: (reason, conflict) => {
         this.preparing = undefined;
-        this.lostRoundTicks = reason === 'stale' ? this.now - startedAt : 0;
+        this.lostRoundTicks = reason === 'stale' ? round.quorumTicks : 0;
+        // Evidence that comes this late lets a competitor interrupt every round.
+        if (reason === 'stale' && round.evidenceTicks > context.sweepTicks)
+          this.awaitedInVain = [...this.awaitedInVain, ...wait!.nodes];
         context.rounds.delete(ballot.counter);
         recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
         for (const resume of round.withheldCopies) resume();
@@ -379,7 +383,7 @@ export class KeyQueue {
       },
     });
     this.step = round;
-    this.askedAt = startedAt;
+    this.askedAt = this.now;
     this.preparing = batch;
     context.rounds.set(ballot.counter, round);
     round.start();
