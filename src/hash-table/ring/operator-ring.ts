@@ -345,7 +345,6 @@ export class OperatorRing implements RingPolicy {
   private readonly retryDue = new Timer('ringRetry', () => {
     this.host.setTimer(this.options.retryTicks, this.retryDue);
     this.force.onRetry();
-    // Send health reports first, because retrying a failed write clears `hasWriteFailed`.
     this.health?.onRetry();
     this.consensus.onRetry();
     this.reportStreamed();

@@ -72,3 +72,14 @@ test.each([4, 5])('a ring that met a full disk for %i s is stored once it is nee
   cluster.wait(0.05);
   expect(ring!.isOutdated).toBe(false);
 });
+
+test('a full disk stays reported while the ring is being written again', () => {
+  const cluster = new ProductionCluster({ nodes: 4 }).wait(5);
+  const { problemsAt } = observe(cluster);
+  cluster.inject({ disk: { nodes: [1] }, full: true }, { removeOwner: 4, by: 2 }).wait(4);
+  cluster.inject({ disk: { nodes: [1] }, slowTicks: 500 });
+  for (let i = 0; i < 30; i++) {
+    cluster.wait(0.2);
+    expect(problemsAt(1)).toContainEqual({ cause: 'diskFull', nodes: [1] });
+  }
+});

@@ -94,8 +94,9 @@ export class RingConsensus {
    * The latest ring state and Paxos vote written to disk. Its epoch never exceeds `newest.epoch`.
    */
   private persisted: PersistedRing;
-  /** Whether the latest disk write failed and must be retried. */
+  /** Whether the latest disk write to finish has failed. */
   hasWriteFailed = false;
+  private writesInFlight = 0;
 
   /** @param newest the newest state known to be decided; its epoch never decreases */
   constructor(
@@ -208,7 +209,7 @@ export class RingConsensus {
         if (state.epoch > this.newest.epoch) this.learn(state);
         else if (state.epoch < this.newest.epoch) this.sendState(from);
         // This node refuses its peers' requests until it has stored their ring, and its disk may have room.
-        else if (this.hasWriteFailed) this.persistState(() => undefined);
+        else this.retryFailedWrite();
         break;
       }
       case 'ringPrepare':
@@ -239,7 +240,7 @@ export class RingConsensus {
 
   /** Retries a failed disk write and resends unanswered requests. */
   onRetry(): void {
-    if (this.hasWriteFailed) this.persistState(() => undefined);
+    this.retryFailedWrite();
     if (this.proposer === undefined) return;
     if (this.backoffPeriods === 0) this.sendRequests();
     else if (--this.backoffPeriods === 0) this.startBallot(this.proposer.value);
@@ -388,15 +389,18 @@ export class RingConsensus {
     this.options.decided(state, hasSkipped);
   }
 
+  private retryFailedWrite(): void {
+    if (this.hasWriteFailed && this.writesInFlight === 0) this.persistState(() => undefined);
+  }
+
   private persistState(then: () => void): void {
     const { newest: state, vote, isVoter } = this;
     const ring = { state, vote, isVoter };
-    this.hasWriteFailed = false;
+    this.writesInFlight++;
     this.options.persist(ring, (isDurable) => {
-      if (!isDurable) {
-        this.hasWriteFailed = true;
-        return;
-      }
+      this.writesInFlight--;
+      this.hasWriteFailed = !isDurable;
+      if (!isDurable) return;
       const isNewer = state.epoch > this.persisted.state.epoch;
       this.persisted = ring;
       if (isNewer) this.options.stored(state);
