@@ -65,8 +65,8 @@ const BATCH_MAX = knob('consensusBatchCommands', 1_024, 1, 'causesErrors');
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
 /**
- * A node with a backlog of scripts rejects them this many sweeps before their deadline. That must
- * precede the forwarder's failover, which would spread the backlog and make the outcome unknown.
+ * A node with a backlog of scripts rejects them this many sweeps before their deadline. With three
+ * replicas, that precedes a failover, which would spread the backlog and make the outcome unknown.
  */
 const SHED_SWEEPS = RESERVE_SWEEPS + 2;
 const BACKOFF_DOUBLINGS_MAX = 4;
