@@ -119,7 +119,7 @@ export class RecordExchange {
   sendWant(to: Address, keys: readonly string[]): boolean {
     // When memory is full, request only keys that are already stored here. New keys would be
     // rejected, but a newer version of a stored key may be a tombstone that frees memory.
-    const { isExhausted } = this.replica.memory;
+    const isExhausted = this.replica.isMemoryExhausted;
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
     if (keys.length > 0 && !this.canRequest()) this.pruneTimedOut();
     const wanted = keys.filter(

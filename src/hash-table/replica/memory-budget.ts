@@ -49,7 +49,6 @@ export class MemoryBudget {
    * repair can complete a write that only some replicas accepted.
    */
   private readonly repairLimit: number;
-  private lastRejectedCopyBytes = 0;
   private largestWriteBytes = 0;
   private isReported = false;
 
@@ -59,14 +58,6 @@ export class MemoryBudget {
   ) {
     this.writeLimit = options.maxMemoryBytes ?? Infinity;
     this.repairLimit = this.writeLimit + allowance(options, 'repair');
-  }
-
-  /** Whether memory is so full that a repair that adds a new key would probably be rejected. */
-  get isExhausted(): boolean {
-    return (
-      this.usedBytes >= this.writeLimit * LOW_WATERMARK &&
-      this.usedBytes + this.lastRejectedCopyBytes > this.repairLimit
-    );
   }
 
   /** The memory that would be left after another write like the largest so far. */
@@ -87,9 +78,13 @@ export class MemoryBudget {
   }
 
   admitsCopy(growth: number): boolean {
-    if (growth <= 0 || this.admits(growth, this.repairLimit)) return true;
-    this.lastRejectedCopyBytes = growth;
-    return false;
+    return growth <= 0 || this.admits(growth, this.repairLimit);
+  }
+
+  /** Whether memory is nearly full, and has no room for a copy of this size. */
+  isExhaustedFor(bytes: number): boolean {
+    const { usedBytes } = this;
+    return usedBytes >= this.writeLimit * LOW_WATERMARK && usedBytes + bytes > this.repairLimit;
   }
 
   status(): MemoryStatus {

@@ -162,6 +162,8 @@ export class Replica {
   /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
   private readonly accepted = new InFlightMap<string, WriteInProgress>();
   private readonly writes = new InFlightMap<StorageToken, WriteInProgress>();
+  /** The last copy of a new key for which there was no memory. */
+  private rejectedCopy: { readonly key: string; readonly bytes: number } | undefined;
   /**
    * Keys whose removal is in flight. They are still in `records`, but `get` and `keys` hide them.
    */
@@ -372,6 +374,16 @@ export class Replica {
   }
 
   /**
+   * Whether the copy of a new key would probably be rejected, as the last one was. Once that key has
+   * been stored, its size says nothing about the keys that are still missing.
+   */
+  get isMemoryExhausted(): boolean {
+    const { rejectedCopy: copy } = this;
+    const isMissing = copy !== undefined && this.get(copy.key) === undefined;
+    return this.memory.isExhaustedFor(isMissing ? copy.bytes : 0);
+  }
+
+  /**
    * Removes a stored key without leaving a tombstone. Returns false if a write to it is in flight.
    */
   drop(key: string): boolean {
@@ -532,7 +544,10 @@ export class Replica {
     // Accept a tombstone past its grace period even when memory is full, because no replica can
     // purge it and free memory until all have stored it.
     const isBeingPurged = record.deleted && this.expiryScheduler.isOlderThanGrace(record.version);
-    return isBeingPurged || this.memory.admitsCopy(this.growth(key, record));
+    const bytes = this.growth(key, record);
+    if (isBeingPurged || this.memory.admitsCopy(bytes)) return true;
+    if (this.get(key) === undefined) this.rejectedCopy = { key, bytes };
+    return false;
   }
 
   private growth(key: string, record: Pick<StoredRecord, 'value'>): number {

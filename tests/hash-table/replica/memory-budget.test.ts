@@ -77,6 +77,14 @@ test('repair stops at the limit and resumes when memory is freed', () => {
   expect(world.run(100).store(3).keys).toBe(9);
 });
 
+test('a large copy that was rejected does not stop repair once its key has been stored', () => {
+  const world = fill(limitedTo(100, 100, 4), 5).run(100);
+  expect(world.store(3).keys).toBe(4);
+  world.put(1, 'k13', 'short');
+  world.run(100).put(1, 'a', 'short');
+  expect(world.run(100).store(3).keys).toBe(6);
+});
+
 test('a rebuild that does not fit stays unfinished', () => {
   const world = fill(limitedTo(100, 100, 10), 14).crash(3);
   world.host(3).wipe();
