@@ -3,7 +3,11 @@ import { compareTimes, NO_VERSION } from '../../../../src/hash-table/data/record
 import { nextBallot, tokenOf } from '../../../../src/hash-table/requests/linearizable/ballot';
 import type { AtomicContext } from '../../../../src/hash-table/requests/linearizable/context';
 import { KeyState } from '../../../../src/hash-table/requests/linearizable/key-state';
-import { Round, type RoundListener } from '../../../../src/hash-table/requests/linearizable/round';
+import {
+  type ProposedState,
+  Round,
+  type RoundListener,
+} from '../../../../src/hash-table/requests/linearizable/round';
 import { RoundTime } from '../../../../src/hash-table/requests/round-time';
 import { FakeHost } from '../../../host/support/fake-host';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
@@ -40,7 +44,7 @@ function roundOf({ connected = [1, 2, 3] } = {}) {
     onRingMismatch: jest.fn(),
     isReachable: (node: number) => connected.includes(node) && node !== SUSPECTED,
   };
-  const propose = jest.fn<undefined, Parameters<RoundListener['propose']>>();
+  const propose = jest.fn<ProposedState | undefined, Parameters<RoundListener['propose']>>();
   const ended = jest.fn();
   const prepare = { kind: 'keyPrepare', key: 'k', ring: 1, ballot: NO_VERSION };
   const round = new Round(context as never, prepare as never, { propose, ended });
@@ -120,9 +124,25 @@ describe('a round that one replica has rejected as stale', () => {
 
   test('goes on with the other replicas', () => {
     const { promise, propose, ends } = outbid();
+    propose.mockReturnValue({} as ProposedState);
     promise(3);
     expect(propose).toHaveBeenCalledTimes(1);
     expect(ends()).toEqual([]);
+  });
+
+  test("starts over if it needs that replica's evidence", () => {
+    const { promise, propose, ends } = outbid();
+    promise(3);
+    expect(propose.mock.calls.map(([, expected]) => expected)).toEqual([[2]]);
+    expect(ends()).toEqual(['stale']);
+  });
+
+  test('also starts over if it was already waiting for that evidence', () => {
+    const { promise, refuse, ended } = roundOf();
+    promise(1);
+    promise(3);
+    refuse(2, 'stale');
+    expect(ended.mock.calls).toEqual([['stale', NO_VERSION]]);
   });
 
   test('waits for them for only one turn', () => {
