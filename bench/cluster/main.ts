@@ -19,8 +19,8 @@ const SYSTEMS = BASE === '' ? WITH_PEERS : withBase(selectBase(BASE).build);
 /** The system of the ratios. */
 const RIVAL = SYSTEMS[1]!.name;
 const PLAN = IS_QUICK
-  ? { warmUp: '0.3s', duration: '0.3s' }
-  : { warmUp: '20s', duration: DURATION };
+  ? { turns: 1, warmUp: '0.3s', duration: '0.3s' }
+  : { turns: 5, warmUp: '4s', duration: DURATION };
 
 const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
   SET: { reads: 0 },
@@ -83,6 +83,18 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
   }
 }
 
+/** The clusters take turns, so that none has been idle for long when the measurement begins. */
+async function warmUp(clusters: readonly Cluster[]): Promise<void> {
+  const load = { clients: 64, duration: PLAN.warmUp };
+  for (let turn = 0; turn < PLAN.turns; turn++)
+    for (const cluster of clusters) {
+      await drive(cluster, { ...load, reads: 0.5, fill: turn === 0 });
+      // Atomic writes run other code, which the JIT compiler has not seen yet.
+      if (cluster.system.lacks?.includes('cas') !== true)
+        await drive(cluster, { ...load, reads: 0, write: 'cas' });
+    }
+}
+
 async function main(): Promise<void> {
   console.error('Building the load generator');
   buildDriver();
@@ -90,16 +102,13 @@ async function main(): Promise<void> {
   const clusters: Cluster[] = [];
   try {
     for (const system of SYSTEMS.filter(isAvailable)) {
-      console.error(`Starting and warming up ${system.name}`);
+      console.error(`Starting ${system.name}`);
       const processes = new Processes();
       started.push(processes);
-      const cluster = { system, processes, ports: await system.start(processes) };
-      await drive(cluster, { clients: 64, reads: 0.5, duration: PLAN.warmUp, fill: true });
-      // Atomic writes run other code, which the JIT compiler has not seen yet.
-      if (system.lacks?.includes('cas') !== true)
-        await drive(cluster, { clients: 64, reads: 0, write: 'cas', duration: PLAN.warmUp });
-      clusters.push(cluster);
+      clusters.push({ system, processes, ports: await system.start(processes) });
     }
+    console.error('Warming up');
+    await warmUp(clusters);
     await compare(clusters);
   } finally {
     for (const processes of started) await processes.end();
