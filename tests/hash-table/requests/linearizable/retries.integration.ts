@@ -231,6 +231,19 @@ test('replicas that have run out of memory since their promise still serve a rea
   expect(sim.execute(second, readCommand('k'))).toMatchObject({ outcome: 'ok', existed: false });
 });
 
+test('a key that full replicas refused to create is readable everywhere once they have room', () => {
+  const { sim, first, second, third } = start();
+  const refusals = [second, third].map((node) => {
+    const { memory } = sim.active(node)!.store.store.replica;
+    return jest.spyOn(memory, 'admitsCopy').mockImplementation((growth) => growth <= 0);
+  });
+  expect(sim.execute(first, INCREMENT).reason).toBe('out of memory');
+  expect(sim.execute(first, readCommand('k')).reason).toBe('out of memory');
+  for (const each of refusals) each.mockRestore();
+  for (const node of [first, second, third])
+    expect(sim.execute(node, readCommand('k'))).toMatchObject({ outcome: 'ok', existed: false });
+});
+
 test('a duplicate of a confirmed put does not take away its witness', () => {
   const { sim, first } = start();
   const { version } = sim.execute(first, putCommand('k', 'v'));
