@@ -49,6 +49,7 @@ function roundOf({ connected = [1, 2, 3] } = {}) {
   const prepare = { kind: 'keyPrepare', key: 'k', ring: 1, ballot: NO_VERSION };
   const round = new Round(context as never, prepare as never, { propose, ended });
   return {
+    round,
     propose,
     ended,
     asked: () => send.mock.calls.map(([node]) => node as number),
@@ -85,6 +86,15 @@ test('a round that waits for evidence asks a replica that had another ring once 
     checkAt(tick);
   }
   expect(asked()).toEqual([3]);
+});
+
+test('a wait for evidence does not count as the time of the quorum', () => {
+  const { round, promise, checkAt } = roundOf();
+  promise(1);
+  checkAt(10);
+  promise(2);
+  checkAt(110);
+  expect([round.quorumTicks, round.evidenceTicks]).toEqual([10, 100]);
 });
 
 test.each([
@@ -174,7 +184,8 @@ test('it also waits if a replica that counts as disconnected has answered', () =
   expect(mayWaitIf([1])).toBe(true);
 });
 
-test('after a wait in vain, later rounds wait only for other replicas', () => {
+/** Returns ways to drive the rounds of a command that has been proposed, and lacks evidence. */
+function roundsLackingEvidence() {
   const cluster = new ProductionCluster({ nodes: 3 }).wait(3);
   const start = jest.spyOn(Round.prototype, 'start').mockImplementation();
   jest.spyOn(KeyState.prototype, 'find').mockReturnValueOnce('new').mockReturnValue('missing');
@@ -182,16 +193,34 @@ test('after a wait in vain, later rounds wait only for other replicas', () => {
   const promises = [1, 2].map((from) => ({ from, promise: promise as never }));
   const listener = () => Reflect.get(start.mock.contexts.at(-1), 'listener') as RoundListener;
   const waitsFor = (...nodes: number[]) => listener().propose(promises, nodes) === undefined;
+  const lose = () => {
+    listener().ended('stale', NO_VERSION);
+    cluster.wait(0.05);
+  };
 
   cluster.submit(1, commandOf('increment', 'k', '1'), jest.fn());
   cluster.wait(0.05);
   // The command needs evidence only once a round has proposed it.
   expect(waitsFor(3)).toBe(false);
-  listener().ended('stale', NO_VERSION);
-  cluster.wait(0.05);
+  lose();
+  return { start, waitsFor, lose };
+}
+
+test.each([
+  [250, true],
+  [251, false],
+])('after losing a round that waited %i ms for evidence, the next one waits: %s', (ms, waits) => {
+  const { waitsFor, lose } = roundsLackingEvidence();
+  expect(waitsFor(3)).toBe(true);
+  jest.spyOn(Round.prototype, 'evidenceTicks', 'get').mockReturnValue(ms);
+  lose();
+  expect(waitsFor(3)).toBe(waits);
+});
+
+test('after a wait in vain, later rounds wait only for other replicas', () => {
+  const { start, waitsFor, lose } = roundsLackingEvidence();
   expect([waitsFor(3), waitsFor()]).toEqual([true, false]);
-  listener().ended('stale', NO_VERSION);
-  cluster.wait(0.05);
+  lose();
   expect(start).toHaveBeenCalledTimes(3);
   expect([waitsFor(3), waitsFor(4)]).toEqual([false, true]);
 });
