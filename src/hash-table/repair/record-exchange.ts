@@ -31,6 +31,12 @@ const LIST_ENTRIES = knob('repairEntriesPerMessage', LIST_MAX, 1);
 /** With a table, the maximum number of requested records that have not arrived yet. */
 const REQUESTED_MAX = knob('repairRequestedRecords', 10_000, 2);
 
+/**
+ * A copy that did not fit stops the requests for new keys for this many times `offerRetry`. The pause
+ * must end, because the record may since have shrunk, been purged or moved to another node.
+ */
+const FULL_PERIODS = 100;
+
 /** Up to this many outstanding requests can be repeated to another peer without a probe. */
 const FEW_REQUESTS = knob('repairFewRequests', 128, 0);
 /** The number of retry periods for which a busy node remembers a request. */
@@ -69,6 +75,11 @@ export class RecordExchange {
   /** Whether the records that this node has requested may be overdue only because it is slow. */
   get isBusy(): boolean {
     return this.backlog.isBehind || this.requests.size > FEW_REQUESTS.on(this.host);
+  }
+
+  /** Whether memory is too full to request the records of new keys. */
+  get isMemoryExhausted(): boolean {
+    return this.replica.wouldRejectCopy(FULL_PERIODS * this.options.offerRetryTicks);
   }
 
   /** Whether there is room for enough requests to be worth a pass over the keys that were left out. */
@@ -119,7 +130,7 @@ export class RecordExchange {
   sendWant(to: Address, keys: readonly string[]): boolean {
     // When memory is full, request only keys that are already stored here. New keys would be
     // rejected, but a newer version of a stored key may be a tombstone that frees memory.
-    const isExhausted = this.replica.isMemoryExhausted;
+    const isExhausted = this.isMemoryExhausted;
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
     if (keys.length > 0 && !this.canRequest()) this.pruneTimedOut();
     const wanted = keys.filter(

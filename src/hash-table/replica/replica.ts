@@ -163,7 +163,7 @@ export class Replica {
   private readonly accepted = new InFlightMap<string, WriteInProgress>();
   private readonly writes = new InFlightMap<StorageToken, WriteInProgress>();
   /** The last copy of a new key for which there was no memory. */
-  private rejectedCopy: { readonly key: string; readonly bytes: number } | undefined;
+  private rejectedCopy: Readonly<{ key: string; bytes: number; at: number }> | undefined;
   /**
    * Keys whose removal is in flight. They are still in `records`, but `get` and `keys` hide them.
    */
@@ -374,12 +374,13 @@ export class Replica {
   }
 
   /**
-   * Whether the copy of a new key would probably be rejected, as the last one was. Once that key has
-   * been stored, its size says nothing about the keys that are still missing.
+   * Whether the copy of a new key would probably be rejected, as one was within the last `ticks`.
+   * Once that key has been stored, its size says nothing about the keys that are still missing.
    */
-  get isMemoryExhausted(): boolean {
+  wouldRejectCopy(ticks: number): boolean {
     const { rejectedCopy: copy } = this;
-    const isMissing = copy !== undefined && this.get(copy.key) === undefined;
+    const isRecent = copy !== undefined && this.host.monotonicNow() - copy.at < ticks;
+    const isMissing = isRecent && this.get(copy.key) === undefined;
     return this.memory.isExhaustedFor(isMissing ? copy.bytes : 0);
   }
 
@@ -546,7 +547,8 @@ export class Replica {
     const isBeingPurged = record.deleted && this.expiryScheduler.isOlderThanGrace(record.version);
     const bytes = this.growth(key, record);
     if (isBeingPurged || this.memory.admitsCopy(bytes)) return true;
-    if (this.get(key) === undefined) this.rejectedCopy = { key, bytes };
+    if (this.get(key) === undefined)
+      this.rejectedCopy = { key, bytes, at: this.host.monotonicNow() };
     return false;
   }
 

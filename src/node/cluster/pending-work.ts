@@ -18,7 +18,7 @@ export function pendingWorkOf(active: ActiveNode | undefined): PendingWork[] {
     rebuild: store.recovery.isRebuilding,
     offer: repairs.offers.size > 0,
     hint: repairs.hints?.isEmpty === false,
-    memory: replica.memory.spareBytes === 0 || replica.isMemoryExhausted,
+    memory: replica.memory.spareBytes === 0 || repairs.exchange.isMemoryExhausted,
   };
   const kinds = Object.keys(isPending) as (keyof typeof isPending)[];
   return [

@@ -85,6 +85,22 @@ test('a large copy that was rejected does not stop repair once its key has been 
   expect(world.run(100).store(3).keys).toBe(6);
 });
 
+test.each([
+  ['shrunk', (world: FullNodes) => world.put(1, 'k14', 'short'), 6],
+  ['been purged', (world: FullNodes) => world.delete(1, 'k14'), 5],
+])('a large copy that was rejected does not stop repair once it has %s', (_, change, keys) => {
+  const world = fill(limitedTo(100, 100, 4), 5).run(100);
+  change(world);
+  world.run(1500).put(1, 'a', 'short');
+  expect(world.run(100).store(3).keys).toBe(keys);
+});
+
+test('a full node rarely requests a record that does not fit', () => {
+  const world = fill(limitedTo(100, 100, 4), 5).run(100);
+  const since = world.history.length;
+  expect(world.run(1100).sentOf('copy', since)).toHaveLength(2);
+});
+
 test('a rebuild that does not fit stays unfinished', () => {
   const world = fill(limitedTo(100, 100, 10), 14).crash(3);
   world.host(3).wipe();

@@ -57,7 +57,7 @@ class Node {
       if (this.storing === undefined) then();
       else this.storing.push(then);
     };
-    const replica = { get, peek: get, afterWrites, isMemoryExhausted: false };
+    const replica = { get, peek: get, afterWrites, wouldRejectCopy: () => false };
     Object.defineProperty(replica, 'table', { get: () => this.table });
     const exchange = new RecordExchange(
       host,

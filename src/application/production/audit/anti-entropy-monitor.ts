@@ -135,7 +135,7 @@ export class AntiEntropyMonitor implements Monitor {
       if (version === undefined || !covers(version, replica.get(key)!.version))
         this.unoffered.add(key);
     }
-    if (replica.isMemoryExhausted) return;
+    if (store.repairs.exchange.isMemoryExhausted) return;
     // A busy node waits for the records that it has requested, however long ago.
     const retryAt = store.repairs.exchange.isBusy
       ? -Infinity
