@@ -49,7 +49,7 @@ test('/healthz returns 503 with the reason until the node is healthy', async () 
   expect(await get('/healthz')).toEqual([200, 'ok\nwarning: keys are at risk\n']);
   warning = undefined;
   expect(await get('/healthz', 'HEAD')).toEqual([200, '']);
-  expect((await get('/'))[0]).toBe(404);
+  expect(await get('/')).toEqual([404, 'not found; use /healthz, /may-stop or /metrics\n']);
   expect((await get('/metrics', 'POST'))[0]).toBe(405);
 });
 
