@@ -14,6 +14,7 @@ import {
   type AnySection,
   type Diagram,
   type Explanation,
+  type Line,
   listsOf,
   sectionOf,
 } from '../../src/explain/model/types';
@@ -212,10 +213,15 @@ function omissions(diagram: Diagram, events: readonly SimulationEvent[], text: s
       ['crashed', 'stopped', 'paused'].includes(each.kind) && diagram.nodes.includes(each.node!)
     );
   });
+  // The list drops each sentence that the explanation has already stated, and so can become empty.
+  const isStated = (line: Line) => typeof line === 'string' && text.includes(line);
+  const { lines } = disruptions;
+  const isPrinted =
+    text.includes('Disruptions from') || (lines.length > 0 && lines.every(isStated));
   return [
     ...due.flatMap(({ id, kind }) =>
       listed.some((each) => each.id === id) ? [] : `omits event ${id} (${kind})`,
     ),
-    ...(due.length > 0 && !text.includes('Disruptions from') ? ['prints no disruptions'] : []),
+    ...(due.length > 0 && !isPrinted ? ['prints no disruptions'] : []),
   ];
 }
