@@ -12,6 +12,11 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     file: 'hash-table/requests/round-time.ts',
     right: 'return Math.max(this.current, this.previous, running);',
     wrong: 'return 0;',
+    also: {
+      file: 'hash-table/requests/round-time.ts',
+      right: 'Math.max(Math.min(this.ticks, 2 * latest), 2 * lostTicks)',
+      wrong: '0',
+    },
   },
   {
     name: 'availability: future promise',
