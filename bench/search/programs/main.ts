@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { firstFailingSeed } from '../failing-seed';
 
 const { BUG = '', CORRECT, SEEDS = '100' } = process.env;
 const FOLDER = 'bench/search/programs';
@@ -34,7 +35,7 @@ function search(cluster: string, bug: string) {
     process.exitCode = 1;
   }
   const [user, system] = stderr.trim().split(/\s/).slice(-2).map(Number);
-  return { seed: /first seed: (\d+)/.exec(stdout)?.[1], cpu: user! + system! };
+  return { seed: firstFailingSeed(stdout), cpu: user! + system! };
 }
 
 console.log('| Cluster | Bug | First seed | CPU (s) |\n|---|---|---|---|');

@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { firstFailingSeed } from '../failing-seed';
 import { BLIND, type Case, CHORD, TUNED, writeCase } from './cases';
 
 const { BUG = '', CORRECT, JOBS = '2' } = process.env;
@@ -28,7 +29,7 @@ function search(each: Case, first: number) {
   writeFileSync(`${cwd}/report.txt`, stdout + stderr);
   const report = stdout.replace(/\s+/g, ' ');
   const [user, system, elapsed] = stderr.trim().split(/\s/).slice(-3).map(Number);
-  const seeds = Number(/first seed: (\d+)/.exec(report)?.[1]) - first + 1;
+  const seeds = Number(firstFailingSeed(report)) - first + 1;
   const isFound = seeds > 0;
   const isBroken = status !== 1 && status !== 124;
   if (isBroken || (each.isCorrect && isFound) || report.includes('did not confirm')) {
