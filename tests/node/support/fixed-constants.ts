@@ -134,7 +134,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'node/cluster/ring-monitor CHECKS',
   ],
   'counted in a time that a search shortens': [
-    'hash-table/repair/record-exchange BUSY_PERIODS',
+    'hash-table/repair/record-exchange BUSY_PERIODS FULL_PERIODS',
     'hash-table/requests/full-replicas FULL_FOR_TIMEOUTS',
     'hash-table/ring/operator-ring JOINER_DOWN_PERIODS_MAX',
   ],
