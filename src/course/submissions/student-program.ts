@@ -9,6 +9,7 @@ import { copyDirectory } from '../../os/copy-directory';
 import { onExit } from '../../os/exit-hooks';
 import { describeSystemError } from '../../common/system-error';
 import { type ProcessExit, type ProcessLimits, runInProcessGroup } from '../../os/process-group';
+import { buildEnvironment } from './student-environment';
 
 /**
  * Resource limits for one run of a student's program. They are generous: a typical run takes 0.1 s
@@ -83,10 +84,7 @@ export class StudentProgram {
     } catch (error) {
       throw new InputError(original, `cannot be copied: ${describeSystemError(error)}`);
     }
-    // Do not inherit the flags of a parent make. Set LC_ALL=C so that compiler errors are in
-    // English and can be recognized.
-    const own = Object.entries(process.env).filter(([name]) => !/^(MAKE|MFLAGS)/.test(name));
-    const env = { ...Object.fromEntries(own), LC_ALL: 'C' };
+    const env = buildEnvironment();
     // Like the course's graders, ignore a failing `make clean`.
     await runInProcessGroup(['make', 'clean'], copy, errors, env, BUILD_LIMITS);
     const ended = await runInProcessGroup(['make'], copy, errors, env, BUILD_LIMITS);
@@ -110,7 +108,8 @@ export class StudentProgram {
     rmSync(log, { recursive: true, force: true });
     while (secondNow() === this.lastSecond) await pause(1000 - (Date.now() % 1000));
     const command = ['./Application', `./testcases/${scenario}.conf`];
-    const ended = await runInProcessGroup(command, this.copy, this.errors, process.env, limits);
+    const env = buildEnvironment();
+    const ended = await runInProcessGroup(command, this.copy, this.errors, env, limits);
     this.lastSecond = secondNow();
     if (ended.code === NOT_EXECUTABLE) {
       const help =

@@ -5,6 +5,7 @@
 import { existsSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import type { LogLines } from '../../../course/grade/line-sample';
+import { withStudentEnvironment } from '../../../course/submissions/student-environment';
 import type { Part } from '../../../scenario/formats/conf/read';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
@@ -77,13 +78,14 @@ export const grade = command({
       const format = json ? 'json' : csv ? 'csv' : 'text';
       return gradeLogCommand({ log, scenario, part, format });
     }
-    return gradeCommand({
+    const options = {
       files: requireScenarioFiles(flags, 'grade'),
       seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
       part,
       json,
       paths: pluginPathsIn(flags),
-    });
+    };
+    return withStudentEnvironment(() => gradeCommand(options));
   },
 });
 

@@ -313,3 +313,27 @@ test('if both assignments have scenarios, the source files determine the assignm
   here.write('mp/MP2Node.cpp', '');
   expect(await graded()).toContain('running create (1 run,');
 });
+
+describe("a student's code", () => {
+  beforeEach(() => {
+    jest.replaceProperty(process, 'env', { ...process.env, GRADER: 'hunter2', CXXFLAGS: '-O1' });
+  });
+
+  test('is built and run with only the variables that a build needs', async () => {
+    const { here } = a;
+    put(here, ['create'], `env > '${here.at('run.env')}'`);
+    writeFileSync(here.at('mp', 'Makefile'), `${MAKEFILE}\tenv > '${here.at('make.env')}'\n`);
+    await runCli(here, 'grade', '--program', 'mp', '--runs', '1');
+    for (const name of ['make.env', 'run.env']) {
+      expect(here.read(name)).toContain('CXXFLAGS=-O1');
+      expect(here.read(name)).not.toContain('hunter2');
+    }
+  });
+
+  test('does not see the others as a plug-in', () => {
+    const { here } = a;
+    writeFileSync(here.at('mine.js'), 'throw new Error(`sees ${process.env.GRADER}`);');
+    const words = ['grade', 'testcases/singlefailure.conf', '--protocol', 'mine.js'];
+    expect(here.runWith({ GRADER: 'hunter2' }, ...words).stderr).toContain('sees undefined');
+  });
+});
