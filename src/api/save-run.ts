@@ -1,14 +1,14 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Run } from '../application/run';
 import { VERSION } from '../common/bundle';
 import { InputError } from '../common/input-error';
-import { describeSystemError } from '../common/system-error';
 import { EventLogWriter } from '../history/event-log';
 import { replayScenario } from '../history/replay-scenario';
 import { createSavedRun, EVENTS_FILE, RUN_BYTES_MAX, RUN_FILE } from '../history/saved-run';
 import { withPathsFrom } from '../io/app-programs';
 import { Failures } from './simulation/failures';
+import { EVENTS_FORMAT, SAVED_RUN_FORMAT } from '../io/output-formats';
+import { requireMayOverwrite, writeOutput } from '../io/overwrite-rule';
 
 /**
  * Saves a finished run as `run --save` does, with the operations and faults that the test added. The
@@ -38,11 +38,8 @@ function write(run: Run, directory: string): void {
   const text = `${JSON.stringify(saved, null, 2)}\n`;
   if (Buffer.byteLength(text) > RUN_BYTES_MAX)
     throw new InputError('saveRun', `the run has too many steps for ${RUN_FILE}; use fewer`);
-  try {
-    mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, EVENTS_FILE), lines.join(''));
-    writeFileSync(join(directory, RUN_FILE), text);
-  } catch (error) {
-    throw new InputError(directory, `cannot be written: ${describeSystemError(error)}`);
-  }
+  const file = join(directory, RUN_FILE);
+  requireMayOverwrite(directory, file, SAVED_RUN_FORMAT);
+  writeOutput(directory, join(directory, EVENTS_FILE), EVENTS_FORMAT, lines.join(''));
+  writeOutput(directory, file, SAVED_RUN_FORMAT, text);
 }

@@ -1,6 +1,5 @@
 /** Opens the run of a failed test in the viewer, or says how to. */
 
-import { writeFileSync } from 'node:fs';
 import type { Observation } from '../application/run';
 import { replayUntil } from '../history/replay-scenario';
 import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
@@ -14,6 +13,8 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { ReactorError } from '../simulation/execution-context';
 import { callingTest, seedVariable } from './search/seeds';
 import { type RunningTest, testCommand, testRunner } from './search/test-command';
+import { PAGE_FORMAT } from '../io/output-formats';
+import { writeOutput } from '../io/overwrite-rule';
 
 /**
  * The environment variable that requests an explanation. Its value is `yes`, an event id, or the
@@ -67,11 +68,10 @@ function writePage(file: string, run: ViewedRun, failed: Expectation | undefined
   const scenario = isNew ? { ...replayed, expect: [failed, ...expect] } : replayed;
   try {
     const real = asRecorded(run);
-    if (real === undefined) writeFileSync(file, renderRerun({ scenario, seed: run.seed }));
-    else {
-      const html = renderViewerHtml(recordedViewerRun(real.window(), real.gaps));
-      writeFileSync(file, html, { mode: 0o600 });
-    }
+    const html = real
+      ? renderViewerHtml(recordedViewerRun(real.window(), real.gaps))
+      : renderRerun({ scenario, seed: run.seed });
+    writeOutput(EXPLAIN_VARIABLE, file, PAGE_FORMAT, html, real && 0o600);
   } catch (error) {
     // Do not throw, which would hide the test's own failure.
     return `Cannot write ${file}: ${(error as Error).message}`;

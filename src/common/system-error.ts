@@ -38,3 +38,9 @@ export function describeSystemError(error: unknown, named = ''): string {
 export function unreadable(path: string, error: unknown): InputError {
   return new InputError(path, `cannot be read: ${describeSystemError(error)}`);
 }
+
+/** Converts the error of a failed write, unless it already names its cause for the user. */
+export function unwritable(place: string, error: unknown): InputError {
+  if (error instanceof InputError) return error;
+  return new InputError(place, `cannot be written: ${describeSystemError(error)}`);
+}

@@ -1,6 +1,6 @@
 /** Writes a shrunk failure as one scenario file. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import { hasStory } from '../explain/story/story';
 import { pluralize } from '../common/pluralize';
@@ -15,6 +15,7 @@ import { withPathsFrom } from './app-programs';
 import { describeSystemError } from '../common/system-error';
 import { withAnchors } from '../scenario/builder/step-lines';
 import type { ExplainedFailure } from '../search/explain-shrunk';
+import { mayOverwrite } from './overwrite-rule';
 
 const DIRECTORY = 'shrunk';
 /** Stands for an unknown module. Without any path, the file would silently run built-in code. */
@@ -83,11 +84,20 @@ interface SavedScenario {
   readonly problem?: string;
 }
 
-/** Names the file after its contents, so that concurrent tests never overwrite each other's. */
+/**
+ * Names the file after its contents, so that concurrent tests never overwrite each other's. If the
+ * user has edited that file, the name gets a number.
+ */
 function save(shrunk: SeededScenario, check: string): SavedScenario {
   const text = reproducerYaml(shrunk, DIRECTORY);
-  const file = `${DIRECTORY}/${check}-${digestOf(text).slice(0, 6)}.yaml`;
+  const stem = `${DIRECTORY}/${check}-${digestOf(text).slice(0, 6)}`;
+  const format = {
+    name: 'a reproducer',
+    isOwn: (path: string) => readFileSync(path, 'utf8') === text,
+  };
+  let file = `${stem}.yaml`;
   try {
+    for (let copy = 2; !mayOverwrite(file, format); copy++) file = `${stem}-${copy}.yaml`;
     mkdirSync(DIRECTORY, { recursive: true });
     writeFileSync(file, text);
     return { text, file };

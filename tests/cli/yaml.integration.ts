@@ -29,6 +29,8 @@ expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
   const replay = './Application run x.yaml --seed 1';
   expect(lastLine).toBe(`small met both expectations. Replay: ${replay}`);
   expect((await runCliCommand(here, replay)).fingerprint).toBe(fingerprint);
+  expect(here.list()).toEqual(['x.yaml']);
+  expect((await runCli(here, 'x.yaml', '--out', '.')).replay).toBe(`${replay} --out .`);
   // msgcount.log is not written, because it would have an entry per node per millisecond.
   expect(here.list()).toEqual(['dbg.log', 'stats.log', 'x.yaml']);
   expect(here.read('dbg.log')).toContain('CREATE OPERATION KEY: 007 VALUE: bond at time: 5000');
@@ -126,7 +128,7 @@ test('--seeds reports the first failing seed and its check', async () => {
   expect(lines.slice(1, -1)).toEqual([
     'viewsAgree passed unexpectedly in 2 of 2 runs of x (first seed: 1): ' +
       'the views of all 3 live nodes agree',
-    '  Replay: ./Application run x.yaml --seed 1 --no-logs',
+    '  Replay: ./Application run x.yaml --seed 1',
     'View the first failure: ./Application view x.yaml --seed 1',
   ]);
   expect(lines.at(-1)).toMatch(/^2 of 2 runs failed\. Replay the first: /);
@@ -175,7 +177,7 @@ test('escapes control characters from the scenario file', async () => {
 test('a key with a newline stays on one log line', async () => {
   const { here } = a;
   here.write('x.yaml', SMALL.replace('007', '"k\\n 1.0.0.0:0 [5] Node failed at time=5"'));
-  expect((await runCli(here, 'x.yaml')).code).toBe(0);
+  expect((await runCli(here, 'x.yaml', '--out', '.')).code).toBe(0);
   const lines = here.read('dbg.log').split('\n');
   expect(lines.filter((line) => line.startsWith(' 1.0.0.0:0 [5] Node failed'))).toEqual([]);
   expect(lines.some((line) => line.includes('KEY: k\\u000a 1.0.0.0:0'))).toBe(true);

@@ -28,7 +28,7 @@ test('the library and the CLI give the same rows and the same trade-off', async 
     `${flags.join(' ')} --measures messages --against 'all removed' --json --svg x.svg --page x.html`,
   );
   expect((JSON.parse(stdout) as { rows: unknown }).rows).toEqual(comparison.rows);
-  expect(a.here.read('x.svg')).toBe(comparison.toSvg());
+  expect(a.here.read('x.svg')).toContain(comparison.toSvg());
   for (const file of ['x.svg', 'x.html'])
     expect(a.here.read(file)).toMatch(
       /(?=.*swim has indirectChecks=1)(?=.*suspicionMult of swim)/s,

@@ -57,7 +57,7 @@ describe('during the first candidate with fewer nodes', () => {
 
   test('shrink writes all files for the smallest scenario so far', () => {
     expect(interrupted('shrink x.yaml').stdout).toMatch(
-      /\nInterrupted: reduced .* 4 nodes to [^]* 2\s+nodes\..* Rerun: \S+ run shrunk\/shrunk.yaml --no-logs\n$/,
+      /\nInterrupted: reduced .* 4 nodes to [^]* 2\s+nodes\..* Rerun: \S+ run shrunk\/shrunk.yaml\n$/,
     );
     expect(a.here.list('shrunk')).toEqual(SHRUNK);
   });

@@ -1,11 +1,12 @@
 /** The `coverage` option of a search in a test. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type CodeCoverage, mergeCoverage } from '../../search/code-coverage';
 import { formatLcov, validateCoverage } from '../../search/lcov';
+import { COVERAGE_FORMAT } from '../../io/output-formats';
+import { requireMayOverwrite, writeOutput } from '../../io/overwrite-rule';
 
 /** The searches of a test file often share their options, so those that name one file add up. */
 const totals = new Map<string, CodeCoverage>();
@@ -18,6 +19,7 @@ export class CoverageFile {
     if (typeof path !== 'string' || path === '')
       throw new InputError('coverage', "must be the path of a file, such as 'lcov.info'");
     validateCoverage('coverage', path, scenario);
+    requireMayOverwrite('coverage', path, COVERAGE_FORMAT);
     this.path = resolve(path);
   }
 
@@ -27,11 +29,7 @@ export class CoverageFile {
 
   /** @throws InputError if the file cannot be written */
   write(): void {
-    try {
-      mkdirSync(dirname(this.path), { recursive: true });
-      writeFileSync(this.path, formatLcov(totals.get(this.path)?.code?.counts ?? []));
-    } catch (error) {
-      throw new InputError('coverage', `cannot be written: ${(error as Error).message}`);
-    }
+    const text = formatLcov(totals.get(this.path)?.code?.counts ?? []);
+    writeOutput('coverage', this.path, COVERAGE_FORMAT, text);
   }
 }

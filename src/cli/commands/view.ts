@@ -41,6 +41,7 @@ import { areRecordings, rejectOtherDirectories } from './recordings/arguments';
 import { MOMENT_FORMS } from './recordings/moments';
 import { loadRecordedWindow } from './recordings/view-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
+import { PAGE_FORMAT } from '../../io/output-formats';
 
 export const view = command({
   name: 'view',
@@ -193,7 +194,13 @@ interface Page {
 }
 
 function writePage({ path, inputs, title, text, shouldOpen, isRecorded = false }: Page): number {
-  const page = new SingleOutputFile('--out', path, inputs, isRecorded ? PRIVATE_FILE : undefined);
+  const page = new SingleOutputFile(
+    '--out',
+    path,
+    PAGE_FORMAT,
+    inputs,
+    isRecorded ? PRIVATE_FILE : undefined,
+  );
   printProse(escapeControlCharacters(title));
   page.write(text);
   const isOpened = shouldOpen && openInBrowser(path);

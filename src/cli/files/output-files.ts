@@ -22,8 +22,9 @@ import {
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { onExit } from '../../os/exit-hooks';
-import { describeSystemError, requireUtf8Name } from '../../common/system-error';
+import { requireUtf8Name, unwritable } from '../../common/system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
+import { mayOverwrite, type OutputFormat, requireMayOverwrite } from '../../io/overwrite-rule';
 
 /** Number of characters to buffer for each file before writing them to disk. */
 const CHUNK = 1 << 16;
@@ -35,8 +36,12 @@ function discardUnfinished(): void {
   for (const files of unfinished) files.discard();
 }
 
+/** The format of each file in a directory, by name. */
+export type Outputs = Readonly<Record<string, OutputFormat>>;
+
 interface OutputFile {
   readonly path: string;
+  readonly format: OutputFormat;
   readonly temporary: string;
   readonly descriptor: number;
   buffered: string;
@@ -44,42 +49,35 @@ interface OutputFile {
 
 export class OutputFiles {
   private readonly files = new Map<string, OutputFile>();
-  /** Paths of leftover output files from an earlier run. They are deleted on commit. */
-  private readonly stale: readonly string[];
 
   /**
    * Opens the named files in a directory, creating the directory if needed.
    * @param flag the flag that named the directory, for error messages
    * @param inputs input files, which must not be overwritten
-   * @param stale names of stale files to delete on commit
+   * @param stale files of an earlier run to delete on commit, if they could be overwritten
    * @param mode the mode of the files, before the umask is applied
    * @throws InputError if the files cannot be written
    */
   constructor(
-    directory: string,
-    names: readonly string[],
+    private readonly directory: string,
+    outputs: Outputs,
     private readonly flag = `--out ${directory}`,
     inputs: readonly string[] = [],
-    stale: readonly string[] = [],
+    private readonly stale: Outputs = {},
     mode?: number,
   ) {
-    this.stale = stale.map((name) => join(directory, name));
     onExit(discardUnfinished);
     unfinished.add(this);
     this.attempt(() => {
       makeDirectory(normalize(directory));
       // Check up front, so that a commit does not fail after replacing only some of the files.
-      for (const name of [...names, ...stale]) requireReplaceable(name, join(directory, name));
-      this.requireNoInput(
-        names.map((name) => join(directory, name)),
-        inputs,
-      );
-      removeLeftovers(directory, [...names, ...stale]);
-      for (const name of names) {
+      requireWritable(directory, outputs, flag, inputs);
+      removeLeftovers(directory, Object.keys({ ...outputs, ...stale }));
+      for (const [name, format] of Object.entries(outputs)) {
         const path = followLinks(join(directory, name));
         const temporary = temporaryPath(dirname(path), name);
         const descriptor = openSync(temporary, 'w', mode);
-        this.files.set(name, { path, temporary, descriptor, buffered: '' });
+        this.files.set(name, { path, format, temporary, descriptor, buffered: '' });
       }
     });
   }
@@ -91,19 +89,31 @@ export class OutputFiles {
     );
   }
 
+  isOpen(name: string): boolean {
+    return this.files.has(name);
+  }
+
   /** Appends to the named file. Does nothing if that file was not opened. */
   write(name: string, text: string): void {
     const file = this.files.get(name);
     if (file === undefined) return;
     file.buffered += text;
-    if (file.buffered.length >= CHUNK) this.flush(file);
+    // A seal covers the whole text.
+    if (file.buffered.length >= CHUNK && file.format.seal === undefined) this.flush(file);
   }
 
   /** Renames all temporary files into place. */
   commit(): void {
     this.attempt(() => {
-      for (const file of this.files.values()) this.close(file);
-      for (const path of this.stale) rmSync(path, { force: true });
+      for (const file of this.files.values()) {
+        // The user may have edited the file while the command ran.
+        requireMayOverwrite(this.flag, file.path, file.format);
+        this.close(file);
+      }
+      for (const [name, format] of Object.entries(this.stale)) {
+        const path = join(this.directory, name);
+        if (mayOverwrite(path, format) && isWritable(path)) rmSync(path);
+      }
       for (const { path, temporary } of this.files.values()) renameSync(temporary, path);
       unfinished.delete(this);
     });
@@ -128,17 +138,8 @@ export class OutputFiles {
     for (const { temporary } of this.files.values()) rmSync(temporary, { force: true });
   }
 
-  private requireNoInput(paths: readonly string[], inputs: readonly string[]): void {
-    const read = new Set(inputs.map(resolveRealPath));
-    const found = paths.find((path) => read.has(resolveRealPath(path)));
-    if (found === undefined) return;
-    throw new InputError(
-      this.flag,
-      `the output would overwrite the input file ${found}; choose a different path`,
-    );
-  }
-
   private close(file: OutputFile): void {
+    file.buffered = file.format.seal?.(file.buffered) ?? file.buffered;
     this.flush(file);
     closeSync(file.descriptor);
   }
@@ -156,9 +157,37 @@ export class OutputFiles {
       work();
     } catch (error) {
       this.discard();
-      if (error instanceof InputError) throw error;
-      throw new InputError(this.flag, `cannot be written: ${describeSystemError(error)}`);
+      throw unwritable(this.flag, error);
     }
+  }
+}
+
+/**
+ * Checks the files that already exist, without creating anything.
+ * @throws InputError if an output would destroy one of them, or could not replace it
+ */
+export function requireWritable(
+  directory: string,
+  outputs: Outputs,
+  flag: string,
+  inputs: readonly string[],
+): void {
+  const read = new Set(inputs.map(resolveRealPath));
+  const paths = Object.keys(outputs).map((name) => join(directory, name));
+  const input = paths.find((path) => read.has(resolveRealPath(path)));
+  if (input !== undefined) {
+    throw new InputError(
+      flag,
+      `the output would overwrite the input file ${input}; choose a different path`,
+    );
+  }
+  try {
+    for (const [name, format] of Object.entries(outputs)) {
+      requireReplaceable(name, join(directory, name));
+      requireMayOverwrite(flag, join(directory, name), format);
+    }
+  } catch (error) {
+    throw unwritable(flag, error);
   }
 }
 
@@ -214,7 +243,7 @@ function requireReplaceable(name: string, path: string): void {
   }
   if (stats.isDirectory()) throw new Error(`${name} is a directory`);
   if (!stats.isFile()) throw new Error(`${name} is not a regular file`);
-  if (!isWritable(path, stats.mode)) throw new Error(`${name} is read-only`);
+  if (!isWritable(path)) throw new Error(`${name} is read-only`);
 }
 
 const WRITE_BITS = 0o222;
@@ -222,10 +251,10 @@ const WRITE_BITS = 0o222;
 /**
  * Whether a file is writable. Also checks the mode bits, because `access` always succeeds for root.
  */
-function isWritable(path: string, mode: number): boolean {
+function isWritable(path: string): boolean {
   try {
     accessSync(path, constants.W_OK);
-    return (mode & WRITE_BITS) !== 0;
+    return (statSync(path).mode & WRITE_BITS) !== 0;
   } catch {
     return false;
   }

@@ -2,6 +2,7 @@
 
 import { basename, dirname } from 'node:path';
 import { OutputFiles } from './output-files';
+import type { OutputFormat } from '../../io/overwrite-rule';
 
 export class SingleOutputFile {
   private readonly name: string;
@@ -16,11 +17,13 @@ export class SingleOutputFile {
   constructor(
     flag: string,
     readonly path: string,
+    format: OutputFormat,
     inputs: readonly string[],
     mode?: number,
   ) {
     this.name = basename(path);
-    this.files = new OutputFiles(dirname(path), [this.name], `${flag} ${path}`, inputs, [], mode);
+    const outputs = { [this.name]: format };
+    this.files = new OutputFiles(dirname(path), outputs, `${flag} ${path}`, inputs, {}, mode);
   }
 
   /** Writes the entire content and commits the file. */

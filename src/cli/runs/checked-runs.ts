@@ -8,7 +8,7 @@ import type { RunEvaluation, UnmetExpectation } from '../../run/run-evaluator';
 import { yieldToEventLoop } from '../../os/event-loop';
 import { runAndCheck } from '../../run/run-and-check';
 import { simulated } from '../../run/sources/simulated';
-import { NO_LOGS } from '../files/run-directory';
+import { formatOutputFlag } from '../files/run-directory';
 import {
   explainCommand,
   replayCommand,
@@ -50,9 +50,9 @@ export async function* runAndCheckAll(
       for (const seed of seeds) {
         const scenario = scenarioFor(seed);
         const flags = formatPluginFlags(pluginPathsOf(scenario));
-        // This run writes no logs, so add `--no-logs` to its replay command to avoid overwriting
-        // existing logs.
-        const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
+        // This run writes no logs, so its replay must not either.
+        const replay =
+          replayCommand(file, seed, part) + flags + formatOutputFlag(undefined, scenario);
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
         const checked = await runAndCheckSeed(scenario, seed, survivesCrashes);

@@ -99,7 +99,12 @@ const UNSEEN = [
   // These affect only real time, or the browser.
   ...['jobs', 'workers', 'max-time', 'no-open'],
   // There is nothing to turn off.
-  ...['run seeds no-logs', 'explain recordings no-reruns'],
+  ...[
+    'run one no-logs',
+    'run several no-logs',
+    'run seeds no-logs',
+    'explain recordings no-reruns',
+  ],
   // The directory has no program. grade-program.integration.ts tests these.
   ...['grade program part', 'grade program runs', 'grade program json'],
 ];

@@ -40,6 +40,7 @@ import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { pluginPathsOf } from '../../../scenario/builder/plugins';
 import { textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
+import { PAGE_FORMAT, RUNS_FORMAT, SVG_FORMAT } from '../../../io/output-formats';
 
 export const compare = command({
   name: 'compare',
@@ -105,6 +106,7 @@ function compareFlags(flags: Argv) {
 type Flags = ReturnType<typeof compareFlags> extends Argv<infer F> ? F : never;
 
 const FILE_FLAGS = ['page', 'svg', 'runs-csv'] as const;
+const FORMATS = { page: PAGE_FORMAT, svg: SVG_FORMAT, 'runs-csv': RUNS_FORMAT };
 type Outputs = Partial<Record<(typeof FILE_FLAGS)[number], SingleOutputFile>>;
 
 async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
@@ -120,7 +122,7 @@ async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number>
           `--${flag}`,
           `this is also the file of --${same[0]}; choose a different path`,
         );
-      outputs[flag] = new SingleOutputFile(`--${flag}`, path, [file]);
+      outputs[flag] = new SingleOutputFile(`--${flag}`, path, FORMATS[flag], [file]);
     }
     return await runComparison(file, flags, outputs);
   } finally {

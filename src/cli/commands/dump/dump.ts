@@ -30,6 +30,7 @@ import { readTable } from '../../files/read-table';
 import { reportFailure } from './report';
 import { pluralize } from '../../../common/pluralize';
 import { textFlag } from '../../flags/flag-types';
+import { DUMP_FORMAT } from '../../../io/output-formats';
 
 export const dump = command({
   name: 'dump',
@@ -72,7 +73,7 @@ export const dump = command({
 });
 
 async function dumpCluster(cluster: ClusterConnection, out: string): Promise<number> {
-  const file = new SingleOutputFile('--out', out, [], PRIVATE_FILE);
+  const file = new SingleOutputFile('--out', out, DUMP_FORMAT, [], PRIVATE_FILE);
   printLine(`Dumping the cluster at ${cluster.address}`);
   return writeDump(file, 'cluster', async (write) => {
     const estimate = await cluster.estimateKeys();
@@ -93,7 +94,7 @@ async function dumpCluster(cluster: ClusterConnection, out: string): Promise<num
 function dumpNode(directory: string, identity: Identity | undefined, out: string): Promise<number> {
   const { id = 'an unknown node', peers = [] } = identity ?? {};
   const inputs = readdirSync(directory).map((name) => join(directory, name));
-  const file = new SingleOutputFile('--out', out, inputs, PRIVATE_FILE);
+  const file = new SingleOutputFile('--out', out, DUMP_FORMAT, inputs, PRIVATE_FILE);
   printLine(`Dumping ${id} from ${directory}`);
   if (peers.some(({ hasLeft }) => hasLeft !== true))
     printProse(

@@ -13,6 +13,7 @@ import { selectReply } from '../recordings/select-reply';
 import { printReport, type ReportStyle, writeDiagram } from './print-report';
 import { parseEventId, reportCheck, reportEvent } from './reports';
 import { type ExplainRequest, runPasses } from './request';
+import { SVG_FORMAT } from '../../../io/output-formats';
 
 type Selection = Readonly<Record<'event' | 'check' | 'key' | 'at', string | undefined>>;
 type Output = Pick<ReportStyle, 'isJson' | 'isFull'> & { readonly svg: string | undefined };
@@ -33,7 +34,9 @@ export async function explainRecordings(
   const tick = at === undefined ? undefined : parseMoment('--at', at, history);
   const inputs = opened.recordings.map(({ file }) => file.path);
   const picture =
-    svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs, PRIVATE_FILE);
+    svg === undefined
+      ? undefined
+      : new SingleOutputFile('--svg', svg, SVG_FORMAT, inputs, PRIVATE_FILE);
   const { scenario } = history;
   const request: ExplainRequest = {
     scenario: { ...scenario, expect: [{ check: 'linearizable' }] },

@@ -29,6 +29,7 @@ import { ONLY_STEPS_FLAG, withOnlySteps } from '../../runs/only-steps';
 import type { ExplainRequest } from './request';
 import { parseEventId, type Report, reportCheck, reportEvent, reportFirstProblem } from './reports';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { SVG_FORMAT } from '../../../io/output-formats';
 
 export const explain = command({
   name: 'explain',
@@ -148,7 +149,8 @@ export const explain = command({
     const whole = await failedRunOf(written, !isFull && !isJson);
     const { seeded, only } = await withOnlySteps(whole, onlySteps);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
-    const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
+    const picture =
+      svg === undefined ? undefined : new SingleOutputFile('--svg', svg, SVG_FORMAT, inputs);
     let passes = 0;
     const request: ExplainRequest = {
       scenario: seeded.scenario,

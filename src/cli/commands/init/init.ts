@@ -13,6 +13,9 @@ import { printLine } from '../../terminal/terminal';
 import { projectFiles, TEMPLATE_NAMES } from './project';
 import { SCENARIO, SCHEMA, starterFiles } from './starter-scenario';
 
+/** The files are the user's from the start. */
+const NEW_FILE = { name: 'a file', isOwn: () => false };
+
 export const init = command({
   name: 'init',
   words: '[directory]',
@@ -31,7 +34,8 @@ export const init = command({
       throw new InputError(join(directory, existing), 'already exists; nothing was written');
     }
     printLine(escapeControlCharacters(`Writing ${[...texts.keys()].join(', ')} in ${directory}`));
-    const files = new OutputFiles(directory, [...texts.keys()], directory);
+    const outputs = Object.fromEntries(texts.keys().map((name) => [name, NEW_FILE]));
+    const files = new OutputFiles(directory, outputs, directory);
     for (const [name, text] of texts) files.write(name, text);
     files.commit();
     const again = formatCommand('run', join(directory, SCENARIO));

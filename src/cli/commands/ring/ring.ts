@@ -31,6 +31,7 @@ import { readRingScenario } from '../../files/scenario-file';
 import { printLine } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { PAGE_FORMAT } from '../../../io/output-formats';
 
 const KEYS_MAX = 10_000_000;
 /** Maximum number of tokens that the HTML page can draw. */
@@ -53,7 +54,8 @@ export const ring = command({
     const counted = parseIntegerFlag('--keys', keys, 1, KEYS_MAX);
     if (json) requireListable(found);
     if (page !== undefined) requireDrawable(found);
-    const picture = page === undefined ? undefined : new SingleOutputFile('--page', page, [file!]);
+    const picture =
+      page === undefined ? undefined : new SingleOutputFile('--page', page, PAGE_FORMAT, [file!]);
     const load = ringLoad(of, tokens, replicas);
     const moves = changes.map((change) => ringMove(of, change, replicas, counted));
     if (json)

@@ -22,7 +22,12 @@ import { type AssessedRun, Assessment, type Evaluator } from '../../../run/asses
 import { simulated } from '../../../run/sources/simulated';
 import type { ProgressBar, Task } from '../../../run/task';
 import type { OutputFiles } from '../../files/output-files';
-import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
+import {
+  formatOutputFlag,
+  openRunDirectory,
+  requireRunDirectory,
+  type RunDirectory,
+} from '../../files/run-directory';
 import type { RunDocument } from './run-document';
 import { findViewerLimit } from '../../../viewer/viewer-limits';
 import type { SaveOptions, RunSaver } from './run-saver';
@@ -57,8 +62,9 @@ export interface ReportFlags {
   readonly files: readonly string[];
   readonly seed: string | undefined;
   readonly part: Part | undefined;
-  /** The directory for the logs and the saved run; undefined with `--no-logs`. */
+  /** The directory of `--out` or `--save`. */
   readonly out: string | undefined;
+  readonly noLogs?: boolean | undefined;
   readonly quiet: boolean;
   readonly json: boolean;
   /** Which generated faults to add; none by default. */
@@ -94,15 +100,18 @@ export async function runAndReport(
   flags: ReportFlags,
   runner: Runner,
 ): Promise<number> {
-  const { out, saveOptions } = flags;
-  const directories = out === undefined ? [] : outputDirectories(scenarios, out);
+  const { out, noLogs = false, saveOptions } = flags;
+  const directories = outputDirectories(scenarios, out ?? '.').map((path, index) => {
+    const named = scenarios[index]!;
+    const scenario = named.scenarioFor(flags.seed ?? named.seed);
+    if (noLogs || (out === undefined && scenario.rubric === undefined)) return undefined;
+    const directory = { path, isSaved: saveOptions?.save !== undefined };
+    requireRunDirectory(directory, scenario, flags.files);
+    return directory;
+  });
   const reports = [];
-  for (const [index, named] of scenarios.entries()) {
-    const path = directories[index];
-    const directory =
-      path === undefined ? undefined : { path, isSaved: saveOptions?.save !== undefined };
-    reports.push(await runOne(named, directory, flags, runner));
-  }
+  for (const [index, named] of scenarios.entries())
+    reports.push(await runOne(named, directories[index], flags, runner));
   if (flags.json)
     printLine(
       formatJson(scenarios.length === 1 ? reports[0]!.json : reports.map(({ json }) => json)),
@@ -173,7 +182,7 @@ async function runOne(
       file,
       drawn: named.drawnFor(seed),
       ...recorded,
-      replay: replayCommand(file, seed, part) + own + formatOutputFlag(directory),
+      replay: replayCommand(file, seed, part) + own + formatOutputFlag(directory, scenario),
       explain: check && explainCommand(file, seed, check.name, own),
     };
     files.commit();
@@ -197,7 +206,7 @@ async function record(
   seed: string,
   files: OutputFiles,
   saver: RunSaver | undefined,
-  { quiet, json, out }: ReportFlags,
+  { quiet, json }: ReportFlags,
 ): Promise<RunResults> {
   const isShown = !quiet && !json;
   // The `performance` global would take a millisecond to load.
@@ -210,7 +219,7 @@ async function record(
     if (isStatistic(entry)) statistics += dbgLogLine(entry);
     else written += dbgLogLine(entry);
   };
-  const evaluator = runner.createEvaluator(scenario, out === undefined ? undefined : onEntry);
+  const evaluator = runner.createEvaluator(scenario, files.isOpen('dbg.log') ? onEntry : undefined);
   const output = new CourseOutput(
     scenario,
     (line) =>

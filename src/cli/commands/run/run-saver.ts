@@ -14,6 +14,8 @@ import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
 import { OperationsCsv } from './operations-csv';
 import { VERSION } from '../../../common/bundle';
+import { EVENTS_FORMAT, OPERATIONS_FORMAT, PAGE_FORMAT } from '../../../io/output-formats';
+import type { OutputFormat } from '../../../io/overwrite-rule';
 
 export interface SaveOptions {
   /** The file given to `--events`. */
@@ -58,9 +60,9 @@ export class RunSaver {
     inputs: readonly string[],
   ) {
     const { events, page, save, level, maxLog, operationsCsv } = options;
-    const eventsFile = this.openFlagFile('--events', events, inputs);
-    this.pageFile = this.openFlagFile('--page', page, inputs);
-    const csvFile = this.openFlagFile('--operations-csv', operationsCsv, inputs);
+    const eventsFile = this.openFlagFile('--events', events, EVENTS_FORMAT, inputs);
+    this.pageFile = this.openFlagFile('--page', page, PAGE_FORMAT, inputs);
+    const csvFile = this.openFlagFile('--operations-csv', operationsCsv, OPERATIONS_FORMAT, inputs);
     this.csv =
       csvFile &&
       new OperationsCsv(seeded.scenario, (text) => {
@@ -142,6 +144,7 @@ export class RunSaver {
   private openFlagFile(
     flag: string,
     path: string | undefined,
+    format: OutputFormat,
     inputs: readonly string[],
   ): OutputFiles | undefined {
     if (path === undefined) return undefined;
@@ -152,7 +155,9 @@ export class RunSaver {
         'this path is also used for another output of this run; choose a different path',
       );
     }
-    this.flagFiles.push(new OutputFiles(dirname(path), [basename(path)], given, inputs));
+    this.flagFiles.push(
+      new OutputFiles(dirname(path), { [basename(path)]: format }, given, inputs),
+    );
     return this.flagFiles.at(-1);
   }
 }

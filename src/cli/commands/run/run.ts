@@ -1,4 +1,4 @@
-/** `run`: runs scenarios, writes the course's logs and prints a summary. */
+/** `run`: runs scenarios, writes the files that the flags request and prints a summary. */
 
 import type { Argv } from 'yargs';
 import { MAX_LOG } from '../../../history/event-log';
@@ -29,7 +29,7 @@ import { switchFlag, textFlag } from '../../flags/flag-types';
 export const run = command({
   name: 'run',
   words: '[files..]',
-  describe: 'Run scenarios and write their logs',
+  describe: 'Run scenarios and check their expectations',
   flags: runFlags,
   modes: {
     names: { one: 'a single run', several: 'several scenarios', seeds: '--seeds' },
@@ -65,7 +65,8 @@ export const run = command({
       seed: flags.seed === undefined ? undefined : parseSeed(flags.seed),
       seeds: flags.seeds === undefined ? undefined : parseSeeds(flags.seeds),
       part: flags.part,
-      out: flags.noLogs === true ? undefined : (flags.save ?? flags.out ?? '.'),
+      out: flags.save ?? flags.out,
+      noLogs: flags.noLogs,
       quiet: flags.quiet,
       json: flags.json,
       faults: parseFaultMode(flags, requireScenarioFiles(flags, 'run')),
@@ -84,7 +85,9 @@ function runFlags(flags: Argv) {
       seeds: textFlag(
         'Run every seed in a range, such as 1..200, and print totals; no logs are written',
       ),
-      out: textFlag('Directory for the log files (default: the current directory)'),
+      out: textFlag(
+        'Write the log files to this directory (default: the current directory for a .conf file, and no logs otherwise)',
+      ),
       save: textFlag(
         'Save the run in this directory, for use with replay, explain, diff, shrink and view',
         { conflicts: 'out' },
@@ -92,7 +95,7 @@ function runFlags(flags: Argv) {
       'no-logs': {
         type: 'boolean',
         conflicts: ['out', 'save'],
-        describe: 'Do not write log files',
+        describe: 'Do not write the log files of a .conf file',
       } as const,
       events: textFlag('Write the events to this file, one JSON object per line'),
       'operations-csv': textFlag('Write one row for each operation to this CSV file'),

@@ -5,7 +5,6 @@ import type { FailureGroup } from '../../../search/outcomes';
 import { NONDETERMINISM } from '../../../run/failure-identity';
 import { hasOtherGenerator, type Search, type SeedRange } from '../../../search/saved-search';
 import { formatFaultFlag } from '../../flags/fault-flags';
-import { NO_LOGS } from '../../files/run-directory';
 import {
   formatCommand,
   formatFlag,
@@ -61,8 +60,7 @@ export function replayOnly(group: FailureGroup, whole: Search): Commands {
   const search = searchOf(group, whole);
   if (hasOtherGenerator(search)) return {};
   return {
-    replay:
-      replayCommand(search.file, String(group.seed), undefined) + formatRunFlags(search) + NO_LOGS,
+    replay: replayCommand(search.file, String(group.seed), undefined) + formatRunFlags(search),
   };
 }
 
@@ -82,7 +80,7 @@ export function buildCommands(
   const subject = formatExplainFlag(failure, scenario, search);
   const isHang = failure.crash?.isHang === true;
   const saved = searched.directory === undefined ? undefined : reproducer?.file;
-  const shrink = saved === undefined ? commandFor('shrink') : formatCommand('run', saved) + NO_LOGS;
+  const shrink = saved === undefined ? commandFor('shrink') : formatCommand('run', saved);
   // The viewer would hang too. With generated faults, `view` ends the run before the handler.
   const view =
     isHang && faults === 'none' ? undefined : viewCommand(file, scenario, seed, undefined);

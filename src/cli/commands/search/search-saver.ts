@@ -4,6 +4,7 @@ import type { SearchResults } from '../../../search/outcomes';
 import { type SavedSearch, searchFile } from '../../../search/saved-search';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { formatJson } from '../../terminal/json';
+import { SEARCH_FORMAT } from '../../../io/output-formats';
 
 const INTERVAL_SECONDS_MIN = 1;
 /** The share of the time that periodic saves may take, however large the file or slow the disk. */
@@ -38,7 +39,7 @@ export class SearchSaver {
     const startedAt = this.now();
     const { search, part } = this.begun;
     const text = `${formatJson(searchFile({ search, part, found }))}\n`;
-    new SingleOutputFile(this.file.flag, this.file.path, [search.file]).write(text);
+    new SingleOutputFile(this.file.flag, this.file.path, SEARCH_FORMAT, [search.file]).write(text);
     const cost = this.now() - startedAt;
     this.dueAt = startedAt + Math.max(INTERVAL_SECONDS_MIN, cost / TIME_SHARE_MAX);
   }

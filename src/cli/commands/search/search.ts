@@ -20,6 +20,7 @@ import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
 import { mergeCommand, searchSeeds } from './run-search';
+import { COVERAGE_FORMAT } from '../../../io/output-formats';
 
 export const search = command({
   name: 'search',
@@ -119,7 +120,7 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
   const lcov =
     flags.coverage === undefined
       ? undefined
-      : new SingleOutputFile('--coverage', flags.coverage, inputs);
+      : new SingleOutputFile('--coverage', flags.coverage, COVERAGE_FORMAT, inputs);
   try {
     return await searchOrMerge(words, flags, lcov);
   } finally {
@@ -141,6 +142,10 @@ async function searchOrMerge(
   // Every failure is shrunk if the output is a directory.
   const directory = path?.endsWith('.json') === false ? path : undefined;
   const flag = resume === undefined ? '--out' : '--resume';
+  if (directory !== undefined && shrinks) {
+    const { requireShrinkDirectories } = await import('../shrink/shrink-directory.js');
+    requireShrinkDirectories(directory, flag, [begun.search.file]);
+  }
   return searchSeeds(begun, {
     jobs: parseJobs(flags.jobs),
     isJson: json,

@@ -2,7 +2,8 @@
  * Writes the output of `shrink`: the scenario, an explanation, a viewer page and a regression test.
  */
 
-import { join } from 'node:path';
+import { globSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { explainCheck } from '../../../explain/explain-failure';
 import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
@@ -13,15 +14,21 @@ import type { ExplainedFailure } from '../../../search/explain-shrunk';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';
-import { OutputFiles } from '../../files/output-files';
+import { OutputFiles, type Outputs, requireWritable } from '../../files/output-files';
 import { renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
-import { NO_LOGS } from '../../files/run-directory';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { warn } from '../../terminal/terminal';
 import { formatExplanation } from '../../../explain/render/format-explanation';
 import type { SeededScenario } from '../../../scenario/model/seeding';
+import {
+  EXPLANATION_FORMAT,
+  PAGE_FORMAT,
+  REPRODUCER_FORMAT,
+  SVG_FORMAT,
+  TEST_FORMAT,
+} from '../../../io/output-formats';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';
@@ -29,7 +36,22 @@ const PICTURE = 'shrunk.svg';
 const PAGE = 'shrunk.html';
 const TEST = 'shrunk.test.js';
 
-const ALL = [SCENARIO, EXPLANATION, PICTURE, PAGE, TEST];
+const ALL: Outputs = {
+  [SCENARIO]: REPRODUCER_FORMAT,
+  [EXPLANATION]: EXPLANATION_FORMAT,
+  [PICTURE]: SVG_FORMAT,
+  [PAGE]: PAGE_FORMAT,
+  [TEST]: TEST_FORMAT,
+};
+
+/**
+ * Checks the numbered subdirectories of a search, since it may shrink a failure into any of them.
+ * @throws InputError if one has a file that cannot be replaced
+ */
+export function requireShrinkDirectories(parent: string, flag: string, inputs: readonly string[]) {
+  for (const name of globSync('[1-9]*-*/shrunk.*', { cwd: parent }))
+    requireWritable(join(parent, dirname(name)), ALL, `${flag} ${parent}`, inputs);
+}
 
 type Advised = Pick<ExplainedFailure, 'advice'>;
 
@@ -43,7 +65,7 @@ export class ShrinkDirectory {
     readonly path: string,
     inputs: readonly string[],
   ) {
-    this.open(ALL, inputs).discard();
+    this.open(Object.keys(ALL), inputs).discard();
   }
 
   /**
@@ -63,12 +85,14 @@ export class ShrinkDirectory {
     for (const [name, content] of texts) files.write(name, content);
     files.commit();
     const file = join(this.path, SCENARIO);
-    return { file, again: formatCommand('run', file) + NO_LOGS };
+    return { file, again: formatCommand('run', file) };
   }
 
   private open(names: readonly string[], inputs: readonly string[] = []): OutputFiles {
-    const others = ALL.filter((name) => !names.includes(name));
-    return new OutputFiles(this.path, names, `--out ${this.path}`, inputs, others);
+    const outputs = Object.fromEntries(names.map((name) => [name, ALL[name]!]));
+    const others = Object.entries(ALL).filter(([name]) => !names.includes(name));
+    const flag = `--out ${this.path}`;
+    return new OutputFiles(this.path, outputs, flag, inputs, Object.fromEntries(others));
   }
 }
 

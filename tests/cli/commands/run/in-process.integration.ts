@@ -341,8 +341,7 @@ describe('--seeds', () => {
     here.write('u.yaml', UNDECIDED);
     const { lastLine, code } = await runCli(here, 'run', 'u.yaml', '--seeds', '2');
     expect(lastLine).toBe(
-      '2 of 2 runs are undecided. ' +
-        'Replay the first: ./Application run u.yaml --seed 1 --no-logs',
+      '2 of 2 runs are undecided. ' + 'Replay the first: ./Application run u.yaml --seed 1',
     );
     expect(code).toBe(3);
   });
@@ -363,12 +362,12 @@ describe('--seeds', () => {
   });
 });
 
-test('warns about a multi-gigabyte dbg.log, except with --no-logs', async () => {
+test('warns about a multi-gigabyte dbg.log, if it writes one', async () => {
   const { here } = a;
   here.write('i.yaml', 'duration: 2ms\ncluster: { nodes: 10000, membership: swim }\n');
-  const warning = 'warning: dbg.log may grow to about 5.6 GB; use --no-logs to skip writing it\n';
-  expect((await runCli(here, 'run', 'i.yaml', '--quiet')).stderr).toBe(warning);
-  expect((await runCli(here, 'run', 'i.yaml', '--quiet', '--no-logs')).stderr).toBe('');
+  const warning = 'warning: dbg.log may grow to about 5.6 GB\n';
+  expect((await runCli(here, 'run', 'i.yaml', '--quiet', '--out', '.')).stderr).toBe(warning);
+  expect((await runCli(here, 'run', 'i.yaml', '--quiet')).stderr).toBe('');
 });
 
 describe('--save and --events', () => {

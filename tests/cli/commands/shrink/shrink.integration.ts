@@ -1,4 +1,5 @@
 import { mkdirSync } from 'node:fs';
+import { SVG_FORMAT } from '../../../../src/io/output-formats';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 
@@ -17,12 +18,12 @@ test('shrink writes a minimal, runnable scenario and an explanation of its failu
   expect(here.list('least')).toEqual(FILES);
   const text = here.read('least/shrunk.yaml');
   expect(text).toMatch(/^name: .*\nseed: 7\n/);
-  expect(stdout).toContain(text);
+  expect(stdout).toContain(text.replace(/^# ringsim checksum .*\n/m, ''));
   expect(here.read('least/shrunk.txt')).toMatch(
     /acknowledgedWritesSurvive: failed as expected: a read of "cart"/,
   );
   const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
-  expect(again).toBe('./Application run least/shrunk.yaml --no-logs');
+  expect(again).toBe('./Application run least/shrunk.yaml');
   const rerun = await runCliCommand(here, again);
   expect(rerun.code).toBe(0);
   expect(here.read('least/shrunk.html')).toContain(
@@ -46,7 +47,7 @@ test('search, explain and shrink give the same advice, about the scenario as wri
 test('shrink removes a stale diagram if the new failure has none', async () => {
   const { here } = a;
   mkdirSync(here.at('shrunk'));
-  here.write('shrunk/shrunk.svg', 'from an earlier failure');
+  here.write('shrunk/shrunk.svg', SVG_FORMAT.seal!('<svg/>\n'));
   here.write(
     'x.yaml',
     'duration: 9s\ncluster: { nodes: 2 }\nexpect: [{ messageLoad: { atMost: 1/10s } }]\n',
