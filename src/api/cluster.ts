@@ -61,6 +61,7 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
   zones: true,
   expect: true,
   expectFailure: true,
+  skipChecks: true,
 };
 
 /** The extra fields of the steps in a run's `plan`, which may be passed back as options. */

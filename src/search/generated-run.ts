@@ -14,7 +14,7 @@ import type { EventSink, EventView } from '../host/base/events';
 import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { isConvergenceCheck, readsData } from '../scenario/model/check-traits';
-import { type Scenario, startingNodes } from '../scenario/model/scenario';
+import { type Scenario, startingNodes, withoutSkipped } from '../scenario/model/scenario';
 import { isAudited } from '../scenario/model/under-test';
 import type { OperationStep } from '../scenario/parts/workload';
 import { type Coverage, EventCoverage } from './coverage';
@@ -100,6 +100,8 @@ export class GeneratedRun {
       shape: this.shape,
       workTicks: this.workTicks = written.durationTicks,
     } = generated);
+    if (options?.checks === undefined)
+      this.scenario = { ...this.scenario, expect: withoutSkipped(this.scenario.expect, written) };
     this.evaluator = new RunEvaluator(this.scenario);
     this.events = new EventCoverage(written);
     const on = ({ data }: EventView<'invoked'>) => {

@@ -9,7 +9,6 @@ import { CodeRecorder } from './code-coverage';
 import { detectorChecksOf, detectorKindsOf } from './detector-checks';
 import { untestedSyncs } from './fault-tolerance';
 import {
-  checksOf,
   isDecidedUnderFaults,
   isExempt,
   isRequiredUnderFaults,
@@ -30,7 +29,6 @@ import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun } from './single-run';
 import { hasNothingToCheck, type Requirements } from '../run/result-rules';
 import type { Task } from '../run/task';
-import { hasPlugins } from '../scenario/model/under-test';
 
 export interface SeedOptions extends Pick<Seed, 'isHang' | 'observe'> {
   /** Runs a scenario, and evaluates the test's assertion on it. */
@@ -100,17 +98,10 @@ function withNamedSplits({ scenario, mode }: Seed): Scenario {
 }
 
 /** Varies the faults, settings, workload and order, with the checks that must hold despite them. */
-function* mainRun(seed: SearchSeed): OptionalRun {
-  const { scenario, mode, assert } = seed;
+function* mainRun(seed: SearchSeed): Task<SeedRun> {
+  const { scenario, mode } = seed;
   if (mode === 'none') return yield* runConfirmed(seed, () => plainDirector(scenario));
-  if (assert !== undefined && scenario.expect.length === 0) return undefined;
-  // A test with an assertion has never had to pass the checks that the search adds.
-  const requires: Requirements = ({ name }) =>
-    assert === undefined || scenario.expect.some(({ check }) => check === name)
-      ? 'pass'
-      : 'nothing';
-  const timed = yield* runWithFaults(seed, {}, requires);
-  const run = yield* searchOrders(seed, timed, requires);
+  const run = yield* searchOrders(seed, yield* runWithFaults(seed, {}));
   const untested = mode === 'survivable' ? untestedSyncs(scenario) : [];
   return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
 }
@@ -125,14 +116,13 @@ function* localRun(seed: SearchSeed): OptionalRun {
   if (mode === 'none' || !cluster.preset || apps || network.selfMessages) return undefined;
   if (Number(seed.seed) % LOCAL_SEEDS.every !== LOCAL_SEEDS.first) return undefined;
   const local: Scenario = { ...scenario, network: { ...network, selfMessages: 'local' } };
-  const run = yield* mainRun({ ...seed, scenario: local });
-  return run && withOnlyChecks(run);
+  return withOnlyChecks(yield* mainRun({ ...seed, scenario: local }));
 }
 
 /** Tests stabilization or quorums with faults and operations of its own, if the ring follows the views. */
 function* ringRun(seed: SearchSeed): OptionalRun {
-  const { scenario, mode, assert } = seed;
-  if (mode === 'none' || assert !== undefined || !hasRingRuns(scenario)) return undefined;
+  const { scenario, mode } = seed;
+  if (mode === 'none' || !hasRingRuns(scenario)) return undefined;
   const number = /^\d+$/.test(seed.seed) ? Number(seed.seed.slice(-9)) : seed.seed.length;
   const type = RING_RUNS[number % RING_RUNS.length]!;
   const options = faultOptionsOf(mode);
@@ -147,7 +137,7 @@ function* ringRun(seed: SearchSeed): OptionalRun {
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */
 function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun {
   if (seed.mode === 'none' || seed.checksAll !== true) return undefined;
-  const generated = main?.scenario ?? seed.scenario;
+  const generated = main!.scenario;
   // A check that passed without the written faults says nothing about them.
   const expect = omitsWrittenFaults(seed.scenario, generated) ? [] : generated.expect;
   const scenario = withOmittedChecks(seed.scenario, { ...generated, expect });
@@ -170,14 +160,13 @@ function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRu
 
 /** Adds only faults, and has the listed checks that a correct cluster can fail under them. */
 function* exemptRun(seed: SearchSeed): OptionalRun {
-  const { scenario, mode, assert } = seed;
+  const { scenario, mode } = seed;
   const { expect, expectFailure } = scenario;
   const ofDetector = detectorChecksOf(scenario, mode);
   const checks = expect.filter((each) => isExempt(each, scenario) && !ofDetector.includes(each));
   if (mode === 'none' || checks.length === 0) return undefined;
-  // Faults that the user named, with nothing else to test, can only be meant for these checks.
-  const areTargeted =
-    Array.isArray(mode) && !assert && checks.length === expect.length + expectFailure.length;
+  // Faults that the user named, with no other listed check, can only be meant for these checks.
+  const areTargeted = Array.isArray(mode) && checks.length === expect.length + expectFailure.length;
   const requires: Requirements = ({ index }) => {
     const isRequired = isRequiredUnderFaults(checks[index]!);
     if (isRequired === undefined && areTargeted) return 'noFailure';
@@ -212,12 +201,11 @@ function* assertedRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun
   const scenario = { ...run.scenario, expect };
   const asserted = assert(scenario);
   const checks = asserted.checks.filter((each) => !needsLongerRun(each, seed));
-  const isUntested = main === undefined && hasPlugins(written.cluster);
   const own: SeedResult = {
     ...seedResultOf({ unmet: checks.flatMap(({ unmet }) => unmet ?? []) }),
     failure: asserted.failure,
     decided: checks.flatMap(({ expectation, unmet }) => countDecided(expectation, +!unmet)),
-    caveats: caveatsOf('notAdded', isUntested ? checksOf(written).map(({ check }) => check) : []),
+    caveats: [],
   };
   return { ...run, scenario, asserted, result: combineResults([run.result, own]) };
 }

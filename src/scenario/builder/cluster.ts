@@ -40,12 +40,12 @@ import { requireZones } from '../validate/zones';
 import { resolveZones, ZONE_COUNT_MAX } from '../parts/zones';
 import { appMachines, clientMachines, workloadClientsOf } from '../model/machines';
 import { hasAsyncPlugin, hasPrograms } from '../model/under-test';
-import type { Scenario } from '../model/scenario';
+import { type Scenario, withoutSkipped } from '../model/scenario';
 import { isProgram } from '../parts/apps';
 import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
 import { requireStore } from '../validate/store';
 import type { CoordinatorRole } from '../parts/clients';
-import { expectations } from '../validate/saved-scenario';
+import { checkNames, expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
@@ -137,6 +137,8 @@ export interface ClusterOptions {
   readonly expect?: readonly Expectation[];
   /** Checks that must fail. Default: none. */
   readonly expectFailure?: readonly Expectation[];
+  /** Checks that ringsim must not add, to the scenario or in a search. Default: none. */
+  readonly skipChecks?: readonly Expectation['check'][];
 }
 
 const DURATION_TICKS = 700;
@@ -171,6 +173,9 @@ export function cluster(
   const exemptsRequests =
     options.network?.maxMessageBytes === undefined &&
     (hasPrograms(options) || hasAsyncPlugin({ membership, customStore }));
+  checkNames(options.skipChecks ?? [], 'skipChecks');
+  // A search never adds `eventually`, so the scenario only has to lack it.
+  const skipChecks = options.skipChecks?.filter((check) => check !== 'eventually') ?? [];
   const written: Scenario = {
     name,
     tickMicros: options.tickMicros,
@@ -209,10 +214,12 @@ export function cluster(
     ...(options.schedule && { schedule: options.schedule }),
     expect: options.expect ?? [],
     expectFailure: options.expectFailure ?? [],
+    ...(skipChecks.length > 0 && { skipChecks }),
     ...(options.knownFailures && { knownFailures: options.knownFailures }),
     rubric: undefined,
   };
-  const scenario = { ...written, expect: withImpliedChecks(written) };
+  const expect = withoutSkipped(withImpliedChecks(written), { ...options, expect: written.expect });
+  const scenario = { ...written, expect };
   expectations(scenario.expect, 'expect');
   expectations(scenario.expectFailure, 'expectFailure');
   requirePluginsUsed(scenario, plugins);

@@ -3,6 +3,7 @@
  * have the same keys as the schema.
  */
 
+import type { Expectation } from '../model/expectation';
 import type { Duration } from '../parts/value-input-types';
 import type {
   ActionSpec,
@@ -90,7 +91,9 @@ export interface ScenarioSpec extends ClusterSpec {
    * these texts is counted, and does not fail the run.
    */
   readonly knownFailures?: readonly string[];
-  /** Whether to add the check `eventually` if a plug-in has eventual properties. Default: true. */
+  /** Checks that ringsim must not add, to the scenario or in a search. Those in `expect` still count. */
+  readonly skipChecks?: readonly Expectation['check'][];
+  /** @deprecated Use `skipChecks: ['eventually']`. */
   readonly addEventually?: boolean;
 }
 

@@ -102,6 +102,8 @@ export interface Scenario {
   readonly expect: readonly Expectation[];
   /** Checks that must fail, for scenarios that demonstrate an anomaly. */
   readonly expectFailure: readonly Expectation[];
+  /** The checks that a search must not add. */
+  readonly skipChecks?: readonly Expectation['check'][];
   /** Failures of `apps` whose message or source line contains one of these texts do not fail a run. */
   readonly knownFailures?: readonly string[];
   /** The course's grading criteria, or undefined if this is not one of the course's scenarios. */
@@ -111,6 +113,16 @@ export interface Scenario {
 /** A scenario that can be graded by the course's rubric. */
 export interface CourseScenario extends Scenario {
   readonly rubric: Rubric;
+}
+
+/** Removes the checks that the scenario turns off, unless it also lists them. */
+export function withoutSkipped(
+  checks: readonly Expectation[],
+  { expect, skipChecks = [] }: Pick<Scenario, 'expect' | 'skipChecks'>,
+): Expectation[] {
+  return checks.filter(
+    ({ check }) => !skipChecks.includes(check) || expect.some((each) => each.check === check),
+  );
 }
 
 /** The tick at which a node starts. */

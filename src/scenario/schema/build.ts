@@ -113,15 +113,16 @@ export function buildScenario(
   };
   const compiled = apps.map((app, i) => compileApp(app, i, values, plugins));
   if (values.problems.length > 0) return undefined;
-  const known = omitUndefined({ knownFailures: document.knownFailures });
+  const { knownFailures, skipChecks = [], addEventually = true } = document;
+  const known = omitUndefined({
+    knownFailures,
+    skipChecks: addEventually ? skipChecks : [...skipChecks, 'eventually' as const],
+  });
   const scenario = cluster({ ...options, ...more, ...schedule, ...known, apps: compiled }, plugins);
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }
-  const listed = more.expect ?? [];
-  if (document.addEventually !== false || listed.some(({ check }) => check === 'eventually'))
-    return scenario;
-  return { ...scenario, expect: scenario.expect.filter(({ check }) => check !== 'eventually') };
+  return scenario;
 }
 
 function durationOf({ duration, apps = [] }: ScenarioDocument, values: ValueResolver): number {

@@ -5,7 +5,7 @@ import { PROTOCOLS, type Protocols } from '../../membership/protocols';
 import { apps } from './keys/apps';
 import { clusterWith } from './keys/cluster';
 import { disk } from './keys/disk';
-import { duration, flag, text, tickLength } from './core/scalar-kinds';
+import { duration, flag, text, tickLength, word } from './core/scalar-kinds';
 import { network } from './keys/network';
 import { schedule } from './keys/schedule';
 import { workload } from './keys/workload';
@@ -14,7 +14,10 @@ import { type JsonSchema, withKeyConditions, withSharedDefinitions } from './jso
 import { stepSchema } from './step-schema';
 import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
 import type { AdaptedStore } from '../../plugins/running/attached-store';
+import { CHECK_TRAITS } from '../model/check-traits';
 import type { Plugins } from '../builder/plugins';
+
+const CHECK_NAMES = Object.keys(CHECK_TRAITS) as (keyof typeof CHECK_TRAITS)[];
 
 /** @param hasPrograms whether `duration` and `cluster` are optional */
 function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasPrograms: boolean) {
@@ -52,6 +55,10 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
       list(expectationSchema),
       'Checks that must fail, for scenarios that demonstrate an anomaly.',
     ),
+    skipChecks: withDescription(
+      list(word('The name of a check.', CHECK_NAMES).schema),
+      'Checks that ringsim must not add, to the scenario or in a search. Those under `expect` still count.',
+    ),
     knownFailures: withDescription(
       list(
         text('Part of a message, a location such as `server.js:20`, or part of the code there.')
@@ -60,7 +67,7 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
       'Bugs of `apps` that are not fixed yet. A failure whose message or source line contains one of these texts is counted, and does not fail the run.',
     ),
     addEventually: flag(
-      'Whether to add the check `eventually` if a plug-in has eventual properties.',
+      '`false` means `skipChecks: [eventually]`. Saved reproducers may have it.',
       { implicitDefault: true },
     ).schema,
   };

@@ -119,6 +119,7 @@ const EXPECTATIONS: Readonly<Record<string, Validator>> = Object.fromEntries(
   Object.entries(checks).map(([check, fields]) => [check, object({ check: text, ...fields })]),
 );
 
+export const checkNames = list(oneOf(...(Object.keys(checks) as Expectation['check'][])));
 export const expectations = list<Expectation>(
   dynamic((value, place) => selectByTag(EXPECTATIONS, 'check', value, place)),
 );
@@ -190,6 +191,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     schedule: optional(object(schedule)),
     expect: expectations,
     expectFailure: expectations,
+    skipChecks: optional(checkNames),
     knownFailures: optional(list(text)),
     rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),
   });

@@ -10,7 +10,7 @@ import {
   isAvailabilityCheck,
   isConvergenceCheck,
 } from '../../scenario/model/check-traits';
-import type { Scenario } from '../../scenario/model/scenario';
+import { type Scenario, withoutSkipped } from '../../scenario/model/scenario';
 import { triggersOf } from './cluster/overload';
 import { promisesAvailability, type RunShape } from './cluster/run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
@@ -30,7 +30,9 @@ export function checksOf(scenario: Scenario): Expectation[] {
     store.push({ check: 'invariants' });
   const implied: Expectation[] =
     scenario.apps === undefined ? [...clusterChecks(scenario), ...store] : [{ check: 'appsPass' }];
-  const added = implied.filter((each) => !own.some(({ check }) => check === each.check));
+  const added = withoutSkipped(implied, scenario).filter(
+    (each) => !own.some(({ check }) => check === each.check),
+  );
   const checks = [...own, ...added].filter((each) => isGuarantee(each, scenario));
   return [...goals, ...checks.map((each) => withLongerDeadline(each, scenario))];
 }
@@ -99,7 +101,7 @@ export function isDecidedUnderFaults(
 }
 
 function storeChecks(scenario: Scenario): Expectation[] {
-  const guaranteed = isSafe(scenario) ? guaranteedChecks(scenario) : [];
+  const guaranteed = isSafe(scenario) ? withoutSkipped(guaranteedChecks(scenario), scenario) : [];
   const has = (name: string) => guaranteed.some(({ check }) => check === name);
   // `replicated` requires more than `stabilizes`, and neither holds while nodes cannot talk.
   const isStabilizationIdle = has('replicated') || lastingFaultsOf(scenario).separatesNodes;

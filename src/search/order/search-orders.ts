@@ -8,7 +8,6 @@ import { silenceConsole } from '../../simulation/leak-guard';
 import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../../run/failure-identity';
-import type { Requirements } from '../../run/result-rules';
 import { endingAt } from '../times';
 import { type Director, plainDirector, runOnce, type Seed, type SeedRun } from '../single-run';
 import type { BareCluster } from './bare-cluster';
@@ -41,7 +40,7 @@ const EXPLORED_CHECKS = ['invariants', 'linearizable', CRASH];
  * If a schedule and the timed run fail the same check, returns the schedule's run, which shrinks to
  * a short list of steps.
  */
-export function* searchOrders(seed: Seed, timed: SeedRun, requires?: Requirements): Task<SeedRun> {
+export function* searchOrders(seed: Seed, timed: SeedRun): Task<SeedRun> {
   const { result, events } = timed;
   const source = scheduleSourceOf(seed, seed.mode);
   if (source === undefined) {
@@ -51,7 +50,7 @@ export function* searchOrders(seed: Seed, timed: SeedRun, requires?: Requirement
   }
   if (events === undefined) return timed;
   const known = result.failure?.check;
-  const search = new OrderSearch(seed, source, known, requires);
+  const search = new OrderSearch(seed, source, known);
   const budget = events * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
   // With sockets or files, a schedule in the simulator is no cheaper to shrink than the timed run.
   const sampled = known !== undefined && makesSystemCalls(seed.scenario) ? 0 : budget;
@@ -81,7 +80,6 @@ class OrderSearch {
     private readonly seed: Seed,
     private readonly source: ScheduleSource,
     private readonly known: string | undefined,
-    private readonly requires: Requirements | undefined,
   ) {}
 
   /** Returns the simulator's run of the schedule that the explorer proposes, if that fails too. */
@@ -149,7 +147,7 @@ class OrderSearch {
   }
 
   private *run(director: Director): Task<SeedRun> {
-    const run = yield* runOnce(this.seed, director, this.requires);
+    const run = yield* runOnce(this.seed, director);
     this.bounds = mergeBounds(this.bounds, run.result.bounds);
     return run;
   }

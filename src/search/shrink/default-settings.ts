@@ -98,11 +98,12 @@ function isSetting(path: Path): boolean {
 function mayBeDefault(path: Path): boolean {
   const [part = '', key = ''] = path;
   if (part === 'schedule') return key === 'from';
+  if (part === 'skipChecks') return false;
   const item = part === 'faults' ? path.slice(2) : key === 'operations' ? path.slice(3) : undefined;
   if (item !== undefined && item.length > 0)
     return item.length === 1 && DEFAULTED_STEP_KEYS.includes(item[0]!);
   if (path.length > 1) return key !== 'nodes' && part !== 'expectFailure' && part !== 'expect';
-  return !['name', 'duration', 'cluster', 'addEventually'].includes(part);
+  return !['name', 'duration', 'cluster'].includes(part);
 }
 
 /** @param stated keys to keep even if they have their default values */

@@ -213,6 +213,40 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
   });
 });
 
+describe('a check that the search adds', () => {
+  const protocol = membershipProtocol({
+    name: 'deaf',
+    messages: { ping: {} },
+    noticeTicks: () => 1000,
+    create: () => ({ onMessage: () => undefined }),
+  });
+  const deaf = (more = {}) => cluster({ duration: '10s', nodes: 3, ...more }, { protocol });
+  const options = { seeds: 2, faults: true, shrink: false };
+
+  test('also fails a search with an assertion', () => {
+    expect(reportOf(deaf(), options, () => true)).toContain('viewsAgree: failed');
+  });
+
+  test('is turned off by `skipChecks`, unless it is listed', () => {
+    const skipChecks = ['viewsAgree', 'failedRemoved'];
+    expect(reportOf(deaf({ skipChecks }), options, () => true)).toMatch(/^passed/);
+    const listed = deaf({ skipChecks, expect: ['viewsAgree'] });
+    expect(reportOf(listed, options)).toContain('viewsAgree: failed');
+    expect(() => deaf({ skipChecks: ['viewAgree'] })).toThrow(/did you mean.*viewsAgree/);
+  });
+
+  test('can be turned off if only some runs have it', () => {
+    const skipChecks = ['healthyQuorumServes'] as const;
+    const scenario = cluster({ duration: '10s', nodes: 3, preset: 'production', skipChecks });
+    const checks = runScenario(scenario, { faults: true }).scenario.expect.map(
+      ({ check }) => check,
+    );
+    expect(checks.filter((check) => check.startsWith('healthy'))).toEqual([
+      'healthyQuorumStaysFast',
+    ]);
+  });
+});
+
 describe('a listed check', () => {
   test.each([
     'expect: [{ detectionTime: { all: 1ms } }]',

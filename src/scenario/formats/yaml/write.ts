@@ -39,7 +39,7 @@ export function toYaml(scenario: Scenario): string {
 /** Converts a scenario to a plain object with the keys of a scenario file, including defaults. */
 export function toFileObject(scenario: Scenario): object {
   const { name, tickMicros, durationTicks, cluster: built } = scenario;
-  const { network, disk, workload, faults } = scenario;
+  const { network, disk, workload, faults, skipChecks } = scenario;
   const inWords = (count: number) => formatDurationLiteral(count, tickMicros);
   const ticks = Object.assign(inWords, { nameOf: hostNamesOf(scenario) });
   const written = clusterKeys.write(built, ticks) as { readonly replication?: object };
@@ -69,8 +69,8 @@ export function toFileObject(scenario: Scenario): object {
     schedule: scenario.schedule && scheduleOf(scenario.schedule, ticks),
     expect: scenario.expect.map((each) => writeExpectation(each, ticks)),
     expectFailure: scenario.expectFailure.map((each) => writeExpectation(each, ticks)),
+    skipChecks: omitsEventually(scenario) ? [...(skipChecks ?? []), 'eventually'] : skipChecks,
     knownFailures: scenario.knownFailures,
-    addEventually: omitsEventually(scenario) ? false : undefined,
   });
 }
 
