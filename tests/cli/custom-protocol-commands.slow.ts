@@ -71,11 +71,11 @@ describe('a custom protocol', () => {
     );
   });
 
-  test.each(['validate', 'run'])('gets one warning from %s for an unknown key', async (name) => {
+  test.each(['validate', 'run'])('is refused by %s for an unknown key', async (name) => {
     const module = patchedProtocol('lossTolerance:', `${name}Typo: 1, lossTolerance:`);
     const { code, stderr } = await askWith(module, name, 'x.yaml');
-    expect(code).toBe(0);
-    expect(stderr).toMatch(/^\.\/mine\.js: warning: \w+Typo is an unknown key, .*\n$/);
+    expect(code).toBe(2);
+    expect(stderr).toContain(`${name}Typo is an unknown key`);
   });
 
   test('is told the line of an invalid field type', async () => {

@@ -97,7 +97,7 @@ test('the library gives each run a fresh instance, and warns about a module only
   installRingsim();
   writeProtocols(BOOT_TRACKER);
   write({
-    'my dir/typo.js': patchedProtocol("name: 'beats',", "name: 'beats', tolerate: [],"),
+    'my dir/typo.js': patchedProtocol('fields.address, 1000', 'fields.address, 1'),
     'typo.yaml': `protocol: my dir/typo.js\n${SCENARIO}`,
     'x.js': `const { loadScenario, runScenario } = require('ringsim');
       for (const name of ${JSON.stringify([...EXTENSIONS, 'typo'])}) {
@@ -107,7 +107,7 @@ test('the library gives each run a fresh instance, and warns about a module only
   });
   const { stdout, stderr } = a.here.shell('node x.js');
   expect(stdout).toBe('true\n'.repeat(5));
-  expect(stderr.match(/tolerate is an unknown key/g)).toHaveLength(1);
+  expect(stderr.match(/but its maximum is 1/g)).toHaveLength(1);
 });
 
 const ONCE = 'if (globalThis.isLoaded) throw new Error("twice"); globalThis.isLoaded = true;';

@@ -105,33 +105,32 @@ describe('mistakes in a plug-in', () => {
     return runScenario(cluster({ nodes: 2, store: true, durationTicks: 5 }, { store }));
   }
 
-  test('unknown keys of a store cause warnings', () => {
-    run({ tolerate: [], invariant: {}, events: { e: { fields: {}, level: 1 } } });
-    expect(warnings()).toEqual([
-      'tolerate is an unknown key, did you mean tolerates?',
-      'invariant is an unknown key, did you mean invariants?',
-      'events.e.level is an unknown key, expected one of fields',
-    ]);
+  test.each([
+    [{ invariant: {} }, 'store: invariant is an unknown key, did you mean invariants?'],
+    [{ events: { e: { fields: {}, level: 1 } } }, 'events.e: level is an unknown key'],
+    [{ sometimes: { reached: true } }, 'sometimes.reached: must be a function'],
+    [
+      { parameters: { waitTicks: { what: '', kind: 'time', min: 1, max: 2, default: '1s' } } },
+      'parameters.waitTicks: max is an unknown key',
+    ],
+  ])('a store cannot have %j', (members, problem) => {
+    expect(() => run(members)).toThrow(problem);
   });
 
-  test('unknown keys of a protocol cause warnings', () => {
-    const period = { what: 'Interval.', kind: 'time', min: 1, default: '1s', incourse: 1 } as const;
-    const definition = {
+  test.each([
+    [{ mergeTick: 1 }, 'mergeTick is an unknown key, did you mean mergeTicks?'],
+    [{ invariants: {} }, 'invariants is an unknown key'],
+    [{ messages: { m: { number: 224, fields: {}, size: 1 } } }, 'messages.m: size is an unknown'],
+  ])('a protocol with numbered messages cannot have %j', (members, problem) => {
+    const messages = { m: { number: 224, fields: {} } };
+    const valid = {
       name: 'test',
-      messages: {},
-      parameters: { periodTicks: period },
+      messages,
+      parameters: {},
       noticeTicks: () => 1,
-      lossStood: 0.1,
-      mergeTick: () => 1,
-      create: jest.fn().mockReturnValue({ start: jest.fn(), view: { size: 0, members: () => [] } }),
+      create: jest.fn(),
     };
-    runScenario(
-      cluster({ nodes: 1, durationTicks: 5 }, { protocol: membershipProtocol(definition) }),
-    );
-    expect(warnings()).toEqual([
-      'mergeTick is an unknown key, did you mean mergeTicks?',
-      'parameters.periodTicks.incourse is an unknown key, did you mean inCourse?',
-    ]);
+    expect(() => membershipProtocol({ ...valid, ...(members as object) })).toThrow(problem);
   });
 
   test('a misspelled optional handler causes one warning', () => {

@@ -26,8 +26,6 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { withTimeLimit } from '../../simulation/time-limit';
 import { formatThrown, UserCodeError } from '../../run/async/user-code-error';
 import { importModule } from './import-module';
-import { pluginBehind } from '../../scenario/model/cluster-plugins';
-import { printWarnings } from '../terminal/plugin-warnings';
 
 interface Loaded {
   readonly loader: Loader | undefined;
@@ -46,14 +44,7 @@ export async function loadPlugins(paths: PluginPaths, load = loadDefinition): Pr
     // An undefined definition would mean that no plug-in was asked for.
     definitions[kind] = definition ?? null;
   }
-  const plugins = createPlugins(definitions, paths, loaders);
-  const { protocols, protocol = '', store } = plugins;
-  printWarnings(
-    paths.protocol ?? '',
-    pluginBehind(protocols.get(protocol))?.messages.warnings.splice(0) ?? [],
-  );
-  printWarnings(paths.store ?? '', store?.messages.warnings.splice(0) ?? []);
-  return plugins;
+  return createPlugins(definitions, paths, loaders);
 }
 
 /** A run creates its own instance of a compiled module, but cannot wait for an import. */

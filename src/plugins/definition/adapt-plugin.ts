@@ -22,9 +22,8 @@ import {
   type Reject,
   rejecter,
   requireDeclarations,
+  requireKnownKeys,
   tableOf,
-  unknownKeys,
-  unknownKeysIn,
 } from './plugin-definition';
 
 const HANDLERS = {
@@ -32,7 +31,6 @@ const HANDLERS = {
   store: { required: ['onOperation', 'onMessage'], optional: ['onMembershipChange', 'onLeave'] },
 };
 const FUNCTIONS = ['create', 'problem', 'memory', 'ringPlace'];
-const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
 const KINDS_MAX = 32;
 
 /** The compiler adds these facts to the `create` of an async plug-in. */
@@ -54,7 +52,7 @@ type Create = AdaptedPlugin['create'] & {
 export function adaptPlugin(
   kind: AdaptedPlugin['kind'],
   given: unknown,
-  { members, times, usesPluginHost, warnings }: InternalDefinition,
+  { members, times, usesPluginHost }: InternalDefinition,
   path?: string,
   others: readonly Catalog[] = [],
 ): AdaptedPlugin {
@@ -120,10 +118,6 @@ export function adaptPlugin(
       return node;
     },
   };
-  plugin.messages.warnings.push(
-    ...warnings,
-    ...unknownKeysIn(members, 'parameters', PARAMETER_KEYS),
-  );
   return plugin;
 }
 
@@ -143,7 +137,7 @@ function functionsIn(member: string, table: unknown, reject: Reject): Map<string
 function requireLinks(given: unknown, reject: Reject): AdaptedPlugin['links'] {
   if (Object.values(Object(given) as object).some((each) => typeof each !== 'boolean'))
     reject('links', 'must be an object such as { fifo: true, reliable: true }');
-  for (const { message } of unknownKeys(given, ['fifo', 'reliable'])) reject('links', message);
+  requireKnownKeys(given, ['fifo', 'reliable'], 'links', reject);
   return tableOf(given, 'links', reject);
 }
 
@@ -176,7 +170,14 @@ function requireParameters(given: unknown, origin: string): ParameterDeclaration
   return given as ParameterDeclarations;
 }
 
-const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];
+const KEYS_BY_KIND = {
+  time: ['min', 'inCourse'],
+  count: ['min', 'max'],
+  number: ['min', 'max'],
+  flag: [],
+  word: ['words', 'countMax'],
+};
+const KINDS = Object.keys(KEYS_BY_KIND);
 
 /** Validates a parameter declaration, including its default. */
 function requireDeclared(place: string, declared: Parameter): void {
@@ -184,6 +185,8 @@ function requireDeclared(place: string, declared: Parameter): void {
   if (kind === undefined || !KINDS.includes(kind)) {
     throw new InputError(`${place}.kind`, `must be one of ${KINDS.join(', ')}`);
   }
+  const keys = ['kind', 'what', 'default', 'before', ...KEYS_BY_KIND[kind]];
+  requireKnownKeys(declared, keys, '', rejecter(place));
   if (typeof what !== 'string')
     throw new InputError(`${place}.what`, 'must be a string that describes the parameter');
   if (declared.kind === 'word' && !Array.isArray(declared.words)) {

@@ -6,7 +6,13 @@ import type { Transports } from '../../runtime/process-types';
 import { REPLY_SUFFIX } from '../running/async-api';
 import { fields } from '../running/field-types';
 import { DATAGRAM, SEGMENT } from '../running/socket-fields';
-import { type Members, type Reject, rejecter, tableOf, unknownKeys } from './plugin-definition';
+import {
+  type Members,
+  type Reject,
+  rejecter,
+  requireKnownKeys,
+  tableOf,
+} from './plugin-definition';
 
 export function isAsync(definition: unknown): definition is Members {
   return (definition as Members | null | undefined)?.['async'] === true;
@@ -32,7 +38,7 @@ export function withWireMessages(
       part,
       reject,
     );
-    for (const { message } of unknownKeys(given, ['fields', 'reply'])) reject(part, message);
+    requireKnownKeys(given, ['fields', 'reply'], part, reject);
     const declared = tableOf(own, `${part}.fields`, reject);
     if ('call' in declared) reject(`${part}.fields.call`, 'this name is reserved');
     if (typeof (reply as Members | null)?.['read'] !== 'function')
@@ -44,6 +50,7 @@ export function withWireMessages(
     const { kinds, kindOf } = tableOf(datagrams, 'datagrams', reject);
     if (!Array.isArray(kinds) || typeof kindOf !== 'function')
       reject('datagrams', 'needs a list of `kinds`, and a function `kindOf` that returns one');
+    requireKnownKeys(datagrams, ['kinds', 'kindOf'], 'datagrams', reject);
     for (const kind of kinds) declare('datagrams', String(kind), DATAGRAM);
   } else if (importsDgram) declare('messages', UNNAMED_DATAGRAM, DATAGRAM);
   // It comes last, so that an unused import changes the number of no other kind.

@@ -27,8 +27,7 @@ import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptPlugin } from './adapt-plugin';
 import {
   type InternalDefinition,
-  pick,
-  requireKnownKeys,
+  membersOf,
   SHARED_KEYS,
   ticksOf,
   TIME_NAMES,
@@ -240,10 +239,9 @@ function convertProtocol(given: Members, origin: string): InternalDefinition {
   const isPlain = IS_PLAIN in given;
   for (const [former, key] of isPlain ? Object.entries(TIME_NAMES) : [])
     if (former in given) reject(former, `is named ${key} in \`protocol\``);
-  const keys = isPlain ? PLAIN_KEYS : KEYS;
-  requireKnownKeys(given, keys, origin);
+  const members = membersOf(given, isPlain ? PLAIN_KEYS : KEYS, origin);
   const times = isPlain ? timesWithUnits(given, origin) : timesInTicks(given, given, origin);
-  return { ...withWireNumbers(pick(given, keys), FIRST_NUMBER, origin), times };
+  return { ...withWireNumbers(members, FIRST_NUMBER, origin), times };
 }
 
 function requireProtocol(given: unknown, reject: Reject): Members {

@@ -20,7 +20,6 @@ import {
   noteCallSite,
   rejecter,
   requireDefinition,
-  unknownKeys,
 } from './plugin-definition';
 import type {
   AsyncDefinition,
@@ -31,9 +30,7 @@ import type {
 import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptPlugin } from './adapt-plugin';
 import {
-  type InternalDefinition,
-  pick,
-  requireKnownKeys,
+  membersOf,
   SHARED_KEYS,
   TIME_NAMES,
   timesInTicks,
@@ -123,36 +120,6 @@ const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), 'atomic', 'transparent
 const FIRST_NUMBER = 96;
 const OPERATIONS = ['create', 'read', 'update', 'put', 'delete', ...ATOMIC_OPERATIONS];
 
-const isFunction = (value: unknown) => typeof value === 'function';
-const valuesOf = (table: unknown): unknown[] => Object.values(table ?? {});
-
-/**
- * Up to release 0.5, a store could keep its own helpers under these keys. Each test tells whether a
- * value is meant for ringsim instead.
- */
-const FORMERLY_FREE: Readonly<Record<string, (value: unknown) => boolean>> = {
-  memory: isFunction,
-  problem: isFunction,
-  settleTicks: isFunction,
-  assumptions: (value) => [value, ...valuesOf(value)].some(isFunction),
-  sometimes: (value) => valuesOf(value).some(isFunction),
-  parameters: (value) => valuesOf(value).some((each) => 'kind' in Object(each)),
-  links: (value) => ['fifo', 'reliable'].some((key) => key in Object(value)),
-  operations: (value) => Array.isArray(value) && typeof value[0] === 'string',
-};
-
-function helperKeysOf(members: Members): string[] {
-  if (members['ownsNode'] === true) return [];
-  // A store with either member is from after release 0.5, when only `sometimes` was still free.
-  const isLater = 'ownsNode' in members || 'eventually' in members;
-  return Object.keys(members).filter(
-    (key) =>
-      (isLater ? key === 'sometimes' : Object.hasOwn(FORMERLY_FREE, key)) &&
-      members[key] !== undefined &&
-      !FORMERLY_FREE[key]!(members[key]),
-  );
-}
-
 /**
  * Validates a custom store and infers its message types from their declarations. Pass the result to
  * `loadScenario` or `cluster` as `store`, or export it from a module for `--store`.
@@ -209,8 +176,10 @@ export function adaptStore(
   if (noticeTicks !== undefined && ownsNode !== true)
     reject('', 'is a membership protocol, not a store');
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
-  const definition = convertStore(given as Members, origin);
-  const { operations, transparent = false } = definition.members;
+  const members = membersOf(given as Members, KEYS, origin);
+  const times = timesInTicks(given as Members, members, origin);
+  const definition = { ...withWireNumbers(members, FIRST_NUMBER, origin), times };
+  const { operations, transparent = false } = members;
   if (typeof transparent !== 'boolean') reject('transparent', 'must be true or false');
   optional(list(oneOf(...OPERATIONS)))(operations, `${origin}: operations`);
   const own = {
@@ -219,16 +188,4 @@ export function adaptStore(
     operations: operations as AdaptedStore['operations'],
   };
   return { ...adaptPlugin('store', given, definition, path, protocols), ...own };
-}
-
-function convertStore(given: Members, origin: string): InternalDefinition {
-  if (given['ownsNode'] === true) requireKnownKeys(given, KEYS, origin);
-  const helpers = helperKeysOf(given);
-  const keys = KEYS.filter((key) => !helpers.includes(key));
-  const numbered = withWireNumbers(pick(given, keys), FIRST_NUMBER, origin);
-  const problem =
-    'is ignored, because it does not have the form given in docs/reference/plugins.md';
-  const ignored = helpers.map((key) => new TypeError(`${key} ${problem}`));
-  const warnings = [...unknownKeys(given, KEYS), ...ignored, ...numbered.warnings];
-  return { ...numbered, warnings, times: timesInTicks(given, numbered.members, origin) };
 }

@@ -8,14 +8,13 @@ import { ANY_FIELDS } from '../../host/base/message';
 import type { AdaptedPlugin } from '../running/adapted-plugin';
 import { describe, fields } from '../running/field-types';
 import { inTicks, TIME_EXPECTED } from '../running/plugin-time';
-import { type Members, rejecter, tableOf, unknownKeys, unknownKeysIn } from './plugin-definition';
+import { type Members, rejecter, requireKnownKeys, tableOf } from './plugin-definition';
 
 export interface InternalDefinition {
   /** The members that ringsim reads. Each declaration has its wire number. */
   readonly members: Members;
   readonly times: Pick<AdaptedPlugin, 'settleTicks' | 'noticeTicks' | 'bounds' | 'infersBounds'>;
   readonly usesPluginHost: boolean;
-  readonly warnings: readonly Error[];
 }
 
 const TABLES = ['messages', 'events', 'records'];
@@ -36,16 +35,16 @@ const NOTICE_TICKS = 1000;
 /** A day of milliseconds. Runs are lengthened by multiples of a bound, which must fit in a time. */
 const BOUND_TICKS_MAX = 86_400_000;
 
-/** Also finds the members that a definition inherits. */
-export function pick(given: Members, keys: readonly string[]): Members {
-  return Object.fromEntries(keys.map((key) => [key, given[key]]));
-}
-
-/** A misspelled key disables its checks. Only the forms that release 0.5 accepted may have one. */
-export function requireKnownKeys(given: Members, keys: readonly string[], origin: string): void {
+/**
+ * Returns the members of a definition, including those that it inherits.
+ * @throws InputError if it has a key that is not in `keys`
+ */
+export function membersOf(given: Members, keys: readonly string[], origin: string): Members {
+  const reject = rejecter(origin);
   for (const key of ['requests', 'datagrams'])
-    if (key in given) rejecter(origin)(key, 'needs `async: true` in the definition');
-  for (const { message } of unknownKeys(given, keys)) rejecter(origin)('', message);
+    if (key in given) reject(key, 'needs `async: true` in the definition');
+  requireKnownKeys(given, keys, '', reject);
+  return Object.fromEntries(keys.map((key) => [key, given[key]]));
 }
 
 /** @param first the first wire number of each table, on which fingerprints depend */
@@ -53,6 +52,9 @@ export function withWireNumbers(members: Members, first: number, origin: string)
   const numbered = { ...members };
   for (const key of TABLES.filter((each) => members[each] !== undefined)) {
     const declared = Object.entries(tableOf(members[key] ?? {}, key, rejecter(origin)));
+    for (const [kind, each] of declared)
+      if ('fields' in Object(each))
+        requireKnownKeys(each, ['fields'], `${key}.${kind}`, rejecter(origin));
     numbered[key] = Object.fromEntries(
       declared.map(([kind, each], i) => [
         kind,
@@ -60,8 +62,7 @@ export function withWireNumbers(members: Members, first: number, origin: string)
       ]),
     );
   }
-  const warnings = TABLES.flatMap((key) => unknownKeysIn(members, key, ['fields']));
-  return { members: numbered, warnings, usesPluginHost: true };
+  return { members: numbered, usesPluginHost: true };
 }
 
 function isEmptyObject(value: unknown): boolean {

@@ -16,10 +16,9 @@ import {
   type Members,
   type Reject,
   rejecter,
-  unknownKeys,
-  unknownKeysIn,
+  requireKnownKeys,
 } from './plugin-definition';
-import { type InternalDefinition, pick, timesInTicks } from './internal-definition';
+import { type InternalDefinition, membersOf, timesInTicks } from './internal-definition';
 
 /**
  * The options that a custom protocol receives: its parameters, with times in ticks, and the
@@ -95,12 +94,8 @@ export function convertLegacy(
   origin: string,
 ): InternalDefinition {
   requireNumbers(given['messages'] as Members, rejecter(origin));
-  const members = pick(given, KEYS);
-  const warnings = [
-    ...unknownKeys(given, [...KEYS, ...guarantees]),
-    ...unknownKeysIn(given, 'messages', ['number', 'fields']),
-  ];
-  return { members, times: timesInTicks(given, members, origin), usesPluginHost: false, warnings };
+  const members = membersOf(given, [...KEYS, ...guarantees], origin);
+  return { members, times: timesInTicks(given, members, origin), usesPluginHost: false };
 }
 
 export function legacyFactory(given: unknown, messages: PluginMessages): AnyProtocol['create'] {
@@ -150,5 +145,6 @@ function requireNumbers(messages: Readonly<Record<string, unknown>>, reject: Rej
       reject(`messages.${kind}.number`, `cannot be ${String(number)}: ${allowed}`);
     }
     numbers.add(number);
+    requireKnownKeys(declared, ['number', 'fields'], `messages.${kind}`, reject);
   }
 }

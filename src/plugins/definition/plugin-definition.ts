@@ -164,22 +164,15 @@ export function requireDefinition(
   return { ...rest, name, messages: tableOf(messages, 'messages', reject) };
 }
 
-/**
- * Returns a warning for each key that ringsim does not read. Such keys are not errors, because a
- * plug-in may keep its own helpers in its definition.
- * @param prefix the position of `given` in the definition, such as `messages.ping.`
- */
-export function unknownKeys(given: unknown, known: readonly string[], prefix = ''): Error[] {
-  return Object.keys(given as object)
-    .filter((key) => !known.includes(key))
-    .map((key) => new TypeError(`${prefix}${key} is an unknown key, ${suggestName(key, known)}`));
-}
-
-/** Applies `unknownKeys` to each declaration in a member of a valid definition. */
-export function unknownKeysIn(given: unknown, member: string, known: readonly string[]): Error[] {
-  return Object.entries((given as Members)[member] ?? {}).flatMap(([name, declared]) =>
-    unknownKeys(declared ?? {}, known, `${member}.${name}.`),
-  );
+/** A misspelled key would silently disable what it declares. */
+export function requireKnownKeys(
+  given: unknown,
+  known: readonly string[],
+  part: string,
+  reject: Reject,
+): void {
+  const key = Object.keys(Object(given) as object).find((each) => !known.includes(each));
+  if (key !== undefined) reject(part, `${key} is an unknown key, ${suggestName(key, known)}`);
 }
 
 /**
