@@ -82,7 +82,8 @@ function matchOperations(
   if (!hasResults && !isInSearch)
     return conclude('unknown', ['Undecided: the list has no completed operation to check.']);
   if (result.verdict === 'fail') return conclude('fail', formatConflict(model, result.conflict));
-  if (result.verdict === 'pass') return conclude('pass', ['The operations are linearizable.']);
+  if (result.verdict === 'pass' || !hasResults)
+    return conclude('pass', ['The operations are linearizable.']);
   return conclude('unknown', [`Undecided: the budget ran out after ${result.steps} steps.`]);
 }
 

@@ -88,6 +88,8 @@ test.each<[string, string, string[], HistoryOptions?]>([
   ['register', 'fail', [':f :write :value {:a 1}', `${READ}{:a 2}`]],
   ['register', 'pass', [':f :write :value [1 5]', ':f :read :value [2 nil] => [2 nil]']],
   ['cas-register', 'pass', [':f :write :value [1 5]', ':f :cas :value [1 [5 6]]']],
+  ['cas-register', 'pass', [':f :write :value [1 5]', ':f :cas :value [1 5 6]']],
+  ['cas-register', 'fail', [':f :write :value [1 5]', ':f :cas :value [2 5 6]']],
   ['cas-register', 'fail', [':f :cas :value [5 6]']],
   ['counter', 'pass', [':f :add :value 2', ':f :add :value 3', `${READ}5`]],
   ['kv', 'pass', [':f :append :key "a" :value "x"', ':f :get :key "b" :value nil => ""']],
@@ -121,6 +123,18 @@ test.each([
   [sequential(':f :add :value "1"'), 'h:1: the counter model requires an integer'],
   [sequential(':f :write :value 9007199254740993'), 'h:1: an integer is too large'],
   [sequential(':f :read :value [1 nil] => 3'), 'h:1: a read of key 1 must return [key value]'],
+  ...[':f :write :value 3', ':f :cas :value [5 6]', `${READ}[1 5]`].map((odd) => [
+    sequential(':f :write :value [1 5]', odd, ':f :write :value [2 6]'),
+    'h:3: this operation has no key in its value',
+  ]),
+  [
+    sequential(':f :write :value 1', ':f :read :value [1 nil]', ':f :write :value 2'),
+    'h:3: this operation has a key in its value, as in [key value], unlike the one at h:1',
+  ],
+  [
+    sequential(':f :write :key 1 :value 1', ':f :write :kye 1 :value 2'),
+    'h:3: this operation has no "key" field',
+  ],
   [sequential(':f :write :vaule 1'), 'h:1: the "value" field is missing'],
   [`${MAPS[7]}\n{:process 3 :type :ok :f :read}`, 'h:2: the "value" field is missing'],
 ])('rejects %j', (text, message) => {
@@ -213,18 +227,40 @@ describe('the order of entries', () => {
   });
 });
 
+const failedCas = (pair: string, end: string) =>
+  `0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas ${pair}\n0 :fail :cas ${end}`;
+
 test.each([
-  ['[1 2]', 'fail', 1],
-  ['[3 4]', 'pass', 1],
-  ['[1 2]\tconnection refused', 'pass', 0],
-  ['[1 2] :unavailable', 'pass', 0],
-  [':timed-out', 'pass', 0],
-])('a cas that fails with %j is a %s under the mismatch rule', (end, verdict, ignored) => {
-  const pair = end.startsWith('[3') ? '[3 4]' : '[1 2]';
-  const text = `0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas ${pair}\n0 :fail :cas ${end}`;
-  expect([verdictOf(text), readHistory('h', text).ignoredMismatches]).toEqual(['pass', ignored]);
-  expect(verdictOf(text, { failedCas: 'mismatch' })).toBe(verdict);
+  ['[1 2]', 'fail'],
+  ['[3 4]', 'pass'],
+  ['[1 2] "precondition-failed"', 'fail'],
+  ['[1 2] [:precondition-failed "expected 1, but had 3"]', 'fail'],
+  ['[1 2]\tCompare failed', 'fail'],
+  [':cas-mismatch', 'fail'],
+  ['[1 2] :key-does-not-exist', 'fail'],
+  ['[1 2]\tconnection refused', 'pass'],
+  ['[1 2] :unavailable', 'pass'],
+  [':timed-out', 'pass'],
+])('a cas that fails with %j is a %s under the mismatch rule', (end, verdict) => {
+  const text = failedCas(end.startsWith('[3') ? '[3 4]' : '[1 2]', end);
+  expect([verdictOf(text), verdictOf(text, { failedCas: 'mismatch' })]).toEqual(['pass', verdict]);
 });
+
+test('a missing key does not contradict a cas that expects the initial value', () => {
+  const text = '0 :invoke :cas [nil 2]\n0 :fail :cas [nil 2] :not-found';
+  expect(readHistory('h', text, { failedCas: 'mismatch' }).operations).toEqual([]);
+});
+
+test.each(['412', '"compare failed: timeout"'])(
+  'the mismatch rule rejects the error %s',
+  (error) => {
+    const text = failedCas('[1 2]', `[1 2] ${error}`);
+    expect(verdictOf(text)).toBe('pass');
+    expect(() => verdictOf(text, { failedCas: 'mismatch' })).toThrow(
+      `h:4: the error ${error} does`,
+    );
+  },
+);
 
 test('names the fields and results that it does not use', () => {
   const text = jsonLines(['0 invoke cas [1,2]', { kye: 'a', index: 0 }], ['0 ok cas false']);

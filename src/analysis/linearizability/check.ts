@@ -25,7 +25,7 @@ export type LinearizabilityResult<Operation = HistoryOperation> =
   | {
       readonly verdict: 'unknown';
       readonly steps: number;
-      /** The keys for which the budget ran out. All other keys are linearizable. */
+      /** The keys for which the budget ran out, or all keys if no operation has completed. */
       readonly keys: readonly (string | undefined)[];
     };
 
@@ -35,10 +35,12 @@ const FIRST_ROUND = { perOperation: 256, stalled: 50_000 };
 const ROUND_GROWTH = 4;
 /** The optional fields of an operation that affect the verdict. */
 const OPTIONAL_FIELDS = ['key', 'output', 'completedAt'];
+const MODEL_KEYS = ['initial', 'step', 'describe', 'isReadOnly', 'footprint', 'usefulStates'];
 
 /**
  * Checks whether the operations can be ordered so that the model accepts every output, and no
- * operation comes before one that completed before it was invoked.
+ * operation comes before one that completed before it was invoked. Without a completed operation,
+ * the verdict is `unknown`.
  * @throws InputError if the model, an option or a field of an operation is invalid
  */
 export function checkLinearizability<
@@ -52,9 +54,23 @@ export function checkLinearizability<
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult<Operation> {
   requireKnownOptions('checkLinearizability', options, ['budget']);
-  const { budget = BUDGET.base + BUDGET.perOperation * operations.length } = options;
-  validate(model, operations, budget);
+  validate(model, operations, options.budget);
   rejectMisnamedFields(operations);
+  if (operations.some(hasKnownOutcome)) return searchHistory(model, operations, options.budget);
+  return { verdict: 'unknown', steps: 0, keys: [...new Set(operations.map(({ key }) => key))] };
+}
+
+/** Like `checkLinearizability`, for a valid part of a history, which passes if it is empty. */
+export function searchHistory<
+  State,
+  Input,
+  Output,
+  Operation extends HistoryOperation<Input, Output>,
+>(
+  model: Model<State, Input, Output>,
+  operations: readonly Operation[],
+  budget = BUDGET.base + BUDGET.perOperation * operations.length,
+): LinearizabilityResult<Operation> {
   const meter: Meter = { steps: 0 };
   const undecided = new Map<string | undefined, Operation[]>();
   for (const operation of operations) append(undecided, operation.key, operation);
@@ -94,13 +110,14 @@ export function checkLinearizability<
 function validate(
   model: Partial<Model<unknown, unknown>>,
   operations: readonly HistoryOperation[],
-  budget: number,
+  budget = Infinity,
 ): void {
   if (model.initial === undefined || typeof model.step !== 'function')
     throw new InputError(
       'model',
       'needs an `initial` state other than undefined, and a `step` function',
     );
+  requireKnownOptions('model', model, MODEL_KEYS);
   if (!(budget >= 1)) throw new InputError('budget', `must be at least 1, but is ${budget}`);
   for (const [i, { invokedAt, completedAt = Infinity }] of operations.entries()) {
     if (!Number.isFinite(invokedAt))

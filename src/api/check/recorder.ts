@@ -60,12 +60,12 @@ export function createRecorder<Input extends object, Output>(
 
   function judge(): Judgment {
     const result = checkLinearizability(model, operations);
-    if (result.verdict === 'pass') {
-      const missing = missingCall(operations, given === undefined);
-      if (missing === undefined) return { verdict: 'pass', detail: '' };
+    const missing = missingCall(operations, given === undefined);
+    if (result.verdict !== 'fail' && missing !== undefined) {
       const cause = lastError === undefined ? '' : `; the last error was ${lastError}`;
       return { verdict: 'unknown', detail: `no recorded ${missing} completed${cause}` };
     }
+    if (result.verdict === 'pass') return { verdict: 'pass', detail: '' };
     if (result.verdict === 'unknown') return { verdict: 'unknown', detail: TOO_HARD };
     const formatTime = (index: number) => `${(times[index]! / 1000).toFixed(3)} s`;
     return { verdict: 'fail', detail: summarizeConflict(model, result.conflict, formatTime) };

@@ -161,14 +161,21 @@ async function checkFiles(
 
 function checkFile(file: string, options: HistoryOptions & LinearizabilityOptions): FileReport {
   const history = readHistory(file, readText(file), options);
-  const { modelName, model, operations, locate, ignoredMismatches } = history;
+  const { modelName, model, operations, locate, failedCas, hasSuccess } = history;
   const result = checkLinearizability(model, operations, { budget: options.budget });
-  const { verdict, steps } = result;
+  const { steps } = result;
+  const verdict = hasSuccess || result.verdict === 'fail' ? result.verdict : 'unknown';
   const notes = [...history.notes];
   // Checking more operations cannot remove a violation, so the rule matters only without one.
-  if (verdict !== 'fail' && ignoredMismatches > 0 && options.failedCas === undefined)
+  if (verdict !== 'fail' && failedCas > 0 && options.failedCas === undefined)
     notes.push(
-      `Ignored ${ignoredMismatches} failed cas, as Jepsen does. Porcupine's rule is --failed-cas mismatch.`,
+      `Ignored ${failedCas} failed cas, as Jepsen does. Porcupine's rule is --failed-cas mismatch.`,
+    );
+  if (verdict === 'unknown')
+    notes.push(
+      hasSuccess
+        ? `The search stopped after ${steps} steps. Increase --budget to search longer.`
+        : 'No operation succeeded, so there is nothing to check.',
     );
   const data = {
     file,
@@ -181,15 +188,7 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
   const size = pluralize(operations.length, 'operation');
   const title = `${file}: ${RESULTS[verdict].label} (${modelName}, ${size})`;
   const head = [title, ...notes].map(escapeControlCharacters);
-  if (result.verdict === 'pass') return { data, lines: head };
-  if (result.verdict === 'unknown')
-    return {
-      data,
-      lines: [
-        ...head,
-        `The search stopped after ${steps} steps. Increase --budget to search longer.`,
-      ],
-    };
+  if (result.verdict !== 'fail') return { data, lines: head };
   const { conflict } = result;
   const toData = ({ client, input, output, invokedAt, completedAt }: HistoryOperation) => ({
     client,

@@ -1,13 +1,14 @@
 /** Reads a history that another tool recorded, as input for the linearizability checker. */
 
 import type { HistoryOperation, Model } from '../../analysis/linearizability/model';
-import { formatValue } from '../../analysis/linearizability/models/values';
 import { valueKey } from '../../analysis/linearizability/value-key';
 import { formatChoices, InputError, quoteInput } from '../../common/input-error';
 import { type Call, pairEntries } from './calls';
-import { clientEntries, isRead } from './client-entries';
+import { clientEntries } from './client-entries';
 import { parseEntries } from './entries';
-import { FILE_MODELS, type FileModel, isPair, MODEL_NAMES, type ModelName } from './file-models';
+import { isFailedCas, isMismatch } from './failed-cas';
+import { FILE_MODELS, type FileModel, MODEL_NAMES, type ModelName } from './file-models';
+import { withKeys } from './keys';
 import { orderEntries } from './time-order';
 import { describeUnknownFields, describeUnusedResults } from './unused-input';
 
@@ -23,8 +24,9 @@ export interface HistoryFile {
   readonly locate: (time: number) => string;
   /** A sentence for each way in which the file was reordered or partly ignored. */
   readonly notes: readonly string[];
-  /** The number of failed cas operations that only the `mismatch` rule would check. */
-  readonly ignoredMismatches: number;
+  /** The number of failed cas operations that the `mismatch` rule might check. */
+  readonly failedCas: number;
+  readonly hasSuccess: boolean;
 }
 
 export interface HistoryOptions {
@@ -46,13 +48,15 @@ export function readHistory(file: string, text: string, options: HistoryOptions 
   const { timeline, wasSorted } = ordered;
   const paired = pairEntries(ordered);
   if (paired.length === 0) throw new InputError(file, 'the history has no client operations');
-  const calls = hasKeyedValues(paired) ? paired.map(splitKeyedValue) : paired;
+  const calls = withKeys(paired);
   const modelName = chooseModel(calls, options.model);
   const { create, operations: translations }: FileModel = FILE_MODELS[modelName];
-  const checksMismatches = options.failedCas === 'mismatch';
+  const model = create(options.initial);
+  const isChecked = (call: Call) =>
+    options.failedCas === 'mismatch' && isFailedCas(call) && isMismatch(call, model.initial);
   const times = new Map(timeline.map((entry, time) => [entry, time]));
   const operations = calls
-    .filter((call) => call.completion?.type !== 'fail' || (checksMismatches && isMismatch(call)))
+    .filter((call) => call.completion?.type !== 'fail' || isChecked(call))
     .map(({ invocation, completion, key, argument, result }) => ({
       key: key === undefined || typeof key === 'string' ? key : valueKey(key),
       client: `process ${invocation.process}`,
@@ -70,36 +74,9 @@ export function readHistory(file: string, text: string, options: HistoryOptions 
     ...describeUnknownFields(timeline),
     ...describeUnusedResults(paired),
   ];
-  const ignoredMismatches = checksMismatches ? 0 : calls.filter(isMismatch).length;
-  const model = create(options.initial);
-  return { modelName, model, operations, locate, notes, ignoredMismatches };
-}
-
-/** Whether the call is a failed cas that names no other cause, such as an error or `:timed-out`. */
-function isMismatch({ completion }: Call): boolean {
-  if (completion?.type !== 'fail' || completion.f !== 'cas') return false;
-  const { error = null, value } = completion.fields;
-  return error === null && typeof value !== 'string';
-}
-
-/** Whether every value has the form `[key value]`, as in Jepsen's tests of independent keys. */
-function hasKeyedValues(calls: readonly Call[]): boolean {
-  return calls.every(
-    ({ invocation: { f }, key, argument }) =>
-      key === undefined && isPair(argument) && (f !== 'cas' || isPair(argument[1])),
-  );
-}
-
-function splitKeyedValue(call: Call): Call {
-  const { invocation, completion, result } = call;
-  const [key, argument] = call.argument as readonly unknown[];
-  if (completion?.type !== 'ok' || !isRead(invocation.f)) return { ...call, key, argument };
-  if (isPair(result) && valueKey(result[0]) === valueKey(key))
-    return { ...call, key, argument, result: result[1] };
-  throw new InputError(
-    invocation.place,
-    `a read of key ${formatValue(key)} must return [key value], but returned ${formatValue(result)}`,
-  );
+  const failedCas = calls.filter(isFailedCas).length;
+  const hasSuccess = calls.some(({ completion }) => completion?.type === 'ok');
+  return { modelName, model, operations, locate, notes, failedCas, hasSuccess };
 }
 
 /** Returns the requested model, or else the first that has every operation of the history. */

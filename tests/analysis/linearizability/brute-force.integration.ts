@@ -1,6 +1,6 @@
 /** Compares the checker with a search that tries every order and prunes nothing. */
 
-import { checkLinearizability } from '../../../src/analysis/linearizability/check';
+import { searchHistory } from '../../../src/analysis/linearizability/check';
 import type { HistoryOperation, Model } from '../../../src/analysis/linearizability/model';
 import { RandomRoot } from '../../../src/simulation/random';
 import { canLinearize } from '../support/brute-force';
@@ -37,7 +37,7 @@ test.each(Object.entries(WORKLOADS))(
       const verdict = canLinearize(model, history, completed) ? 'pass' : 'fail';
       verdicts.add(verdict);
       for (const variant of [model, bare]) {
-        const result = checkLinearizability(variant, history);
+        const result = searchHistory(variant, history);
         if (result.verdict !== verdict)
           throw new Error(`not ${verdict}: ${JSON.stringify(history)}`);
         if (result.verdict !== 'fail') continue;

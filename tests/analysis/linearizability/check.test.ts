@@ -168,3 +168,14 @@ test('a late retry of a write does not keep the search from pruning', () => {
   const model: AnyModel = storeModel;
   expect(checkLinearizability(model, history, { budget: 100_000 }).verdict).toBe('pass');
 });
+
+test('a history without a completed operation is undecided', () => {
+  const open = { key: 'a', input: { type: 'write', value: 1 }, invokedAt: 0 } as const;
+  expect(checkLinearizability(registerModel(), []).verdict).toBe('unknown');
+  expect(checkLinearizability(registerModel(), [open])).toMatchObject({ keys: ['a'] });
+});
+
+test('a model cannot have an unknown key', () => {
+  const model = { ...registerModel(), isReadonly: () => true };
+  expect(() => checkLinearizability(model, [])).toThrow('did you mean isReadOnly?');
+});

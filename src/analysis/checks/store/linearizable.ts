@@ -11,7 +11,7 @@ import {
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { EventSink } from '../../../host/base/events';
-import { checkLinearizability, type LinearizabilityResult } from '../../linearizability/check';
+import { searchHistory, type LinearizabilityResult } from '../../linearizability/check';
 import type { Conflict } from '../../linearizability/conflict';
 import { type ConflictTimeline, layOutConflict } from '../../linearizability/format-conflict';
 import { expiringModel } from '../../linearizability/models/expiring';
@@ -160,16 +160,16 @@ export class LinearizableCheck {
     const exact = isAtomic ? expiring : rewrittenKeys(ofExpiringKeys);
     const ofPlainKeys = operations.filter(({ key }) => !isAtomic || !expiring.has(key));
     const history = mergeUnobservedWrites(plainHistory(ofPlainKeys, rules));
-    const plain = checkLinearizability(storeModel, history, { budget });
+    const plain = searchHistory(storeModel, history, budget);
     if (plain.verdict === 'fail') return plain;
-    const result = checkLinearizability(
+    const result = searchHistory(
       withWatches(expiringModel((key, before, after) => this.proposals.has(key, before, after))),
       expiringHistory(
         ofExpiringKeys.filter(({ key }) => exact.has(key)),
         rules,
         isAtomic,
       ),
-      { budget },
+      budget,
     );
     if (result.verdict !== 'fail') return result.verdict === 'pass' ? plain : result;
     const { conflict } = result;
