@@ -1,12 +1,15 @@
 /** A closed-loop load generator: each client sends its next request when the last one completes. */
 
+import { randomBytes } from 'node:crypto';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
-import { RandomRoot, type Stream } from '../../simulation/random';
-import type { Connector, LoadConnection, LoadOperation } from './load-connection';
+import type { Connector, LoadConnection, LoadOperation, LoadOutcome } from './load-connection';
+import { KeySet, keysToPreload, type LoadPlan, type LoadStep, stepsOf } from './load-plan';
 import { type ClientCredentials, ConnectionError } from './resp-client';
 import type { Contact } from '../../host/base/contact';
 
-export interface LoadOptions {
+export type LoadPhase = 'preload' | 'measure' | 'remove';
+
+export interface LoadOptions extends LoadPlan {
   /**
    * The servers to connect to. Clients are assigned round-robin, and a client that loses its
    * connection moves to the next server.
@@ -14,20 +17,11 @@ export interface LoadOptions {
   readonly servers: readonly Contact[];
   readonly connect: Connector;
   readonly credentials?: ClientCredentials | undefined;
-  readonly clients: number;
-  /** Total number of operations across all clients. */
-  readonly operations: number;
-  /** Fraction of operations that are reads, from 0 to 1. */
-  readonly readRatio: number;
-  /** Fraction of operations that are deletes. The remaining operations are writes. */
-  readonly deleteRatio: number;
-  /** Number of distinct keys; each operation picks one uniformly at random. */
-  readonly keys: number;
   readonly valueBytes: number;
-  /** Random seed. The same seed gives each client the same sequence of operations. */
-  readonly seed: string;
-  /** Called to report progress, with the number of operations completed so far. */
-  readonly onProgress: (operations: number) => void;
+  /** Ends the load early. The keys are still removed. */
+  readonly signal: AbortSignal;
+  /** Called after each request. */
+  readonly onProgress: (phase: LoadPhase, done: number, total: number) => void;
 }
 
 /** Latency percentiles of successful operations, in milliseconds; NaN if `count` is 0. */
@@ -48,37 +42,103 @@ export interface LoadResult {
   readonly missing: Readonly<Record<LoadOperation, number>>;
   /** Number of failed operations, by error message. */
   readonly failures: ReadonlyMap<string, number>;
-  /** Number of operations that were not sent because no server was reachable. */
+  /** Number of operations that were not sent, because the load was ended or no server was reachable. */
   readonly skipped: number;
+  /** The prefix of the run's keys, and how many of them could not be removed. */
+  readonly leftovers: { readonly prefix: string; readonly count: number };
 }
 
-/** The prefix of all benchmark keys, which keeps them separate from application keys. */
-const KEY_PREFIX = 'load:';
 const NANOSECONDS_PER_MILLISECOND = 1_000_000;
 
 /**
- * Runs the load test and returns its results. Rejects with ConnectionError if a client cannot make
- * its initial connection.
+ * Writes the keys that the load reads or deletes, measures the load, and removes its keys. Rejects
+ * with ConnectionError if a client cannot make its initial connection.
  */
 export async function generateLoad(options: LoadOptions): Promise<LoadResult> {
-  const { servers, operations, onProgress, connect, credentials } = options;
-  const tally = new LoadStats(onProgress);
-  const random = new RandomRoot(options.seed);
-  const value = 'x'.repeat(options.valueBytes);
+  const { servers, connect, credentials } = options;
   const clients: LoadClient[] = [];
   try {
     for (let i = 0; i < options.clients; i++) {
       const server = i % servers.length;
-      const connection = await connect(servers[server]!, credentials);
-      const stream = random.stream(`client ${i}`);
-      clients.push(new LoadClient(options, tally, stream, value, connection, server));
+      clients.push(new LoadClient(options, await connect(servers[server]!, credentials), server));
     }
-    const startedAt = performance.now();
-    const upTo = (client: number) => Math.floor((client * operations) / clients.length);
-    await Promise.all(clients.map((client, i) => client.run(upTo(i + 1) - upTo(i))));
-    return tally.result((performance.now() - startedAt) / 1000);
+    const run = new LoadRun(options, clients);
+    await run.preload();
+    const result = await run.measure();
+    return { ...result, leftovers: await run.removeKeys() };
   } finally {
     for (const client of clients) client.close();
+  }
+}
+
+class LoadRun {
+  /** Independent of the seed, so that no application and no other run has these keys. */
+  private readonly prefix = `load:${randomBytes(6).toString('hex')}:`;
+  private readonly value: string;
+  private readonly written: KeySet;
+  private readonly tally = new LoadStats();
+
+  constructor(
+    private readonly options: LoadOptions,
+    private readonly clients: readonly LoadClient[],
+  ) {
+    this.value = 'x'.repeat(options.valueBytes);
+    this.written = new KeySet(options.keys);
+  }
+
+  /** A write that fails here shows up as a missing key in the measurement. */
+  async preload(): Promise<void> {
+    await this.sendToAll('preload', 'write', keysToPreload(this.options), this.options.signal);
+  }
+
+  async measure(): Promise<Omit<LoadResult, 'leftovers'>> {
+    const { operations, signal, onProgress } = this.options;
+    const { tally } = this;
+    const startedAt = performance.now();
+    let done = 0;
+    const runClient = async (client: LoadClient, index: number) => {
+      for (const step of stepsOf(this.options, index)) {
+        if (signal.aborted || !(client.isConnected || (await client.reconnect()))) return;
+        const sentAt = performance.now();
+        tally.add(step.operation, await this.send(client, step), performance.now() - sentAt);
+        onProgress('measure', ++done, operations);
+      }
+    };
+    await Promise.all(this.clients.map(runClient));
+    return { ...tally.result((performance.now() - startedAt) / 1000), skipped: operations - done };
+  }
+
+  async removeKeys(): Promise<LoadResult['leftovers']> {
+    const removed = await this.sendToAll('remove', 'delete', this.written);
+    return { prefix: this.prefix, count: this.written.size - removed };
+  }
+
+  /** Divides the keys among the clients. Returns the number of requests that succeeded. */
+  private async sendToAll(
+    phase: LoadPhase,
+    operation: LoadOperation,
+    keys: KeySet,
+    signal?: AbortSignal,
+  ): Promise<number> {
+    const remaining = keys.values();
+    let done = 0;
+    let succeeded = 0;
+    const runClient = async (client: LoadClient) => {
+      while (signal?.aborted !== true && (client.isConnected || (await client.reconnect()))) {
+        const { value: key } = remaining.next();
+        if (key === undefined) return;
+        if (typeof (await this.send(client, { operation, key })) === 'string') succeeded++;
+        this.options.onProgress(phase, ++done, keys.size);
+      }
+    };
+    await Promise.all(this.clients.map(runClient));
+    return succeeded;
+  }
+
+  private send(client: LoadClient, { operation, key }: LoadStep): Promise<LoadOutcome> {
+    // A write that fails may still take effect.
+    if (operation === 'write') this.written.add(key);
+    return client.send(operation, `${this.prefix}${key}`, this.value);
   }
 }
 
@@ -89,25 +149,20 @@ class LoadStats {
     delete: createHistogram(),
   };
   private readonly failures = new Map<string, number>();
-  private completed = 0;
-  readonly missing = { read: 0, write: 0, delete: 0 };
-  skipped = 0;
+  private readonly missing = { read: 0, write: 0, delete: 0 };
 
-  constructor(private readonly onProgress: (operations: number) => void) {}
-
-  succeeded(operation: LoadOperation, milliseconds: number): void {
+  add(operation: LoadOperation, outcome: LoadOutcome, milliseconds: number): void {
+    if (typeof outcome === 'object') {
+      this.failures.set(outcome.error, (this.failures.get(outcome.error) ?? 0) + 1);
+      return;
+    }
     const nanoseconds = Math.max(1, Math.round(milliseconds * NANOSECONDS_PER_MILLISECOND));
     this.histograms[operation].record(nanoseconds);
-    this.onProgress(++this.completed);
+    if (outcome === 'missing') this.missing[operation]++;
   }
 
-  failed(reason: string): void {
-    this.failures.set(reason, (this.failures.get(reason) ?? 0) + 1);
-    this.onProgress(++this.completed);
-  }
-
-  result(seconds: number): LoadResult {
-    const { histograms, missing, failures, skipped } = this;
+  result(seconds: number): Omit<LoadResult, 'skipped' | 'leftovers'> {
+    const { histograms, missing, failures } = this;
     const all = createHistogram();
     for (const histogram of Object.values(histograms)) all.add(histogram);
     const latencies = {
@@ -116,7 +171,7 @@ class LoadStats {
       deletes: latenciesOf(histograms.delete),
       all: latenciesOf(all),
     };
-    return { seconds, ...latencies, missing, failures, skipped };
+    return { seconds, ...latencies, missing, failures };
   }
 }
 
@@ -130,9 +185,6 @@ function latenciesOf(histogram: RecordableHistogram): Latencies {
 class LoadClient {
   constructor(
     private readonly options: LoadOptions,
-    private readonly tally: LoadStats,
-    private readonly random: Stream,
-    private readonly value: string,
     private connection: LoadConnection,
     /** Index of the current server in `options.servers`. */
     private server: number,
@@ -142,36 +194,21 @@ class LoadClient {
     this.connection.close();
   }
 
-  async run(operations: number): Promise<void> {
-    for (let left = operations; left > 0; left--) {
-      if (!this.connection.isConnected && !(await this.reconnect())) {
-        this.tally.skipped += left;
-        return;
-      }
-      await this.runOperation();
-    }
+  get isConnected(): boolean {
+    return this.connection.isConnected;
   }
 
-  private async runOperation(): Promise<void> {
-    const { readRatio, deleteRatio, keys } = this.options;
-    const draw = this.random.next() / 0x1_0000_0000;
-    const operation =
-      draw < readRatio ? 'read' : draw < readRatio + deleteRatio ? 'delete' : 'write';
-    const key = `${KEY_PREFIX}${this.random.below(keys)}`;
-    const sentAt = performance.now();
+  async send(operation: LoadOperation, key: string, value: string): Promise<LoadOutcome> {
     try {
-      const outcome = await this.connection.send(operation, key, this.value);
-      if (typeof outcome === 'object') this.tally.failed(outcome.error);
-      else this.tally.succeeded(operation, performance.now() - sentAt);
-      if (outcome === 'missing') this.tally.missing[operation]++;
+      return await this.connection.send(operation, key, value);
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
-      this.tally.failed(error.message);
+      return { error: error.message };
     }
   }
 
   /** Tries each server once, starting with the next one. Returns false if none is reachable. */
-  private async reconnect(): Promise<boolean> {
+  async reconnect(): Promise<boolean> {
     const { servers, connect, credentials } = this.options;
     this.connection.close();
     for (let left = servers.length; left > 0; left--) {

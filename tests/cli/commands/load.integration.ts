@@ -3,6 +3,7 @@ import { tempDirectoryPerTest } from '../../support/cli-program';
 import { forbidConnections } from '../support/forbid-connections';
 import { freePort } from '../../support/free-port';
 import { InMemoryStore } from '../../support/in-memory-store';
+import { call } from '../../support/node-client';
 import { withServer } from '../../support/resp-servers';
 import { FailingStore } from '../../support/stub-stores';
 
@@ -13,7 +14,7 @@ afterEach(() => jest.restoreAllMocks());
 /** A store in which reads of one key fail. */
 class PartlyFailing extends FailingStore {
   override read(key: string, done: Parameters<InMemoryStore['read']>[1]): void {
-    super.read(key === 'load:1' ? 'failed' : key, done);
+    super.read(key.endsWith(':1') ? 'failed' : key, done);
   }
 }
 
@@ -42,6 +43,15 @@ test('reports counts and throughput for reads, writes and deletes', async () => 
     expect(lastLine).toMatch(
       /^All operations succeeded\. Throughput: [0-9]+ ops\/s over [0-9.]+ s\.$/,
     );
+  });
+});
+
+test('leaves the keys of the cluster as they were', async () => {
+  await withServer(new InMemoryStore(), async (port) => {
+    await call(port, 'SET', 'load:0', 'mine');
+    const flags = ['--port', String(port), '--host', '127.0.0.1', '--ops', '300', '--keys', '100'];
+    expect((await runCli(a.here, 'load', ...flags)).code).toBe(0);
+    expect([await call(port, 'GET', 'load:0'), await call(port, 'DBSIZE')]).toEqual(['mine', 1]);
   });
 });
 

@@ -3,6 +3,7 @@ import { generateLoad, type LoadOptions } from '../../../src/server/client/load-
 import { ConnectionError, RespClient } from '../../../src/server/client/resp-client';
 import { RespServer } from '../../../src/server/resp/resp-server';
 import { freePort } from '../../support/free-port';
+import { call } from '../../support/node-client';
 import { InMemoryStore } from '../../support/in-memory-store';
 import { withServer } from '../../support/resp-servers';
 import type { Command, Done } from '../../../src/hash-table/requests/command';
@@ -17,8 +18,11 @@ const OPTIONS: Omit<LoadOptions, 'servers'> = {
   keys: 50,
   valueBytes: 7,
   seed: '1',
+  signal: new AbortController().signal,
   onProgress: () => undefined,
 };
+
+const numberOf = (key: string) => key.split(':').at(-1);
 
 /** Records each request and calls a hook with the request count. */
 class RecordingStore extends InMemoryStore {
@@ -29,14 +33,14 @@ class RecordingStore extends InMemoryStore {
   }
 
   override read(key: string, done: Done): void {
-    this.onRequest(this.requests.push(`read ${key}`));
+    this.onRequest(this.requests.push(`read ${numberOf(key)}`));
     super.read(key, done);
   }
 
   override write(command: Command, done: Done): void {
     const { operation, key, change } = command;
     if (operation === 'put')
-      this.onRequest(this.requests.push(`put ${key} ${change.operand.length}`));
+      this.onRequest(this.requests.push(`put ${numberOf(key)} ${change.operand.length}`));
     super.write(command, done);
   }
 }
@@ -47,7 +51,9 @@ test('every operation is sent and counted once, and the seed determines the work
     const store = new RecordingStore();
     await withServer(store, async (port) => {
       let progress = 0;
-      const onProgress = (ended: number) => (progress = ended);
+      const onProgress: LoadOptions['onProgress'] = (phase, done) => {
+        if (phase === 'measure') progress = done;
+      };
       const result = await generateLoad({
         ...OPTIONS,
         servers: [{ host, port }],
@@ -72,20 +78,29 @@ test('every operation is sent and counted once, and the seed determines the work
   expect(runs[2]).not.toEqual(runs[0]);
   const keys = new Set(runs[0]!.map((each) => each.split(' ')[1]));
   expect(keys.size).toBe(50);
-  expect(runs[0]).toContain('put load:7 7');
+  expect(runs[0]).toContain('put 7 7');
 });
 
-test('reads and deletes that find no value succeed, and are counted', async () => {
+test('a key exists until it is deleted, and later deletes are counted', async () => {
   await withServer(new InMemoryStore(), async (port) => {
     const options = { ...OPTIONS, servers: [{ host, port }] };
-    const before = await generateLoad({ ...options, readRatio: 1 });
-    expect(before).toMatchObject({ reads: { count: 1000 }, missing: { read: 1000 } });
-    await generateLoad({ ...options, readRatio: 0 });
-    expect(await generateLoad({ ...options, readRatio: 1 })).toMatchObject({
-      missing: { read: 0 },
-    });
+    const read = await generateLoad({ ...options, readRatio: 1 });
+    expect(read).toMatchObject({ reads: { count: 1000 }, missing: { read: 0 } });
     const deleted = await generateLoad({ ...options, readRatio: 0, deleteRatio: 1 });
     expect(deleted).toMatchObject({ deletes: { count: 1000 }, missing: { delete: 950 } });
+  });
+});
+
+test('an interrupted load removes its keys', async () => {
+  const controller = new AbortController();
+  const store = new RecordingStore((count) => {
+    if (count === 100) controller.abort();
+  });
+  await withServer(store, async (port) => {
+    const { signal } = controller;
+    const result = await generateLoad({ ...OPTIONS, servers: [{ host, port }], signal });
+    expect(result.skipped).toBeGreaterThan(900);
+    expect([result.leftovers.count, await call(port, 'DBSIZE')]).toEqual([0, 0]);
   });
 });
 
@@ -115,9 +130,10 @@ test('clients fail over to the next server', async () => {
 
 test('when no server is left, the remaining operations are reported as skipped', async () => {
   const servers = [await serverThatCloses(100)];
-  const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
+  const { all, failures, skipped, leftovers } = await generateLoad({ ...OPTIONS, servers });
   expect(skipped).toBeGreaterThan(850);
   expect(all.count + sum(failures.values()) + skipped).toBe(1000);
+  expect(leftovers.count).toBe(50);
 });
 
 test('fails if a server is unreachable at the start', async () => {

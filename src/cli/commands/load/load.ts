@@ -6,10 +6,12 @@ import {
   type Latencies,
   generateLoad as generate,
   type LoadOptions,
+  type LoadPhase,
   type LoadResult,
 } from '../../../server/client/load-generator';
 import { type Connector, connectResp } from '../../../server/client/load-connection';
 import { PROTO_FILE } from '../../../io/bundled-proto';
+import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
 import { GRPC_PORT_OFFSET } from '../cluster/cluster-plan';
 import { command, requireNoPositionals } from '../../flags/command';
 import {
@@ -21,7 +23,7 @@ import {
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { type Column, formatTable } from '../../terminal/table';
-import { printLine, Progress } from '../../terminal/terminal';
+import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { textFlag } from '../../flags/flag-types';
 
@@ -64,33 +66,39 @@ export const load = command({
     printLine(
       `${clients} clients, ${operations} operations on ${keys} keys, ${valueBytes}-byte values`,
     );
-    return printReport(
-      await runWithProgress({
-        servers,
-        connect: await loadConnector(protocol),
-        credentials,
-        clients,
-        operations,
-        readRatio,
-        deleteRatio,
-        keys,
-        valueBytes,
-        seed,
-      }),
-    );
+    const connect = await loadConnector(protocol);
+    const plan = { clients, operations, readRatio, deleteRatio, keys, seed };
+    const signal = interceptNextSignal();
+    try {
+      const options = { ...plan, servers, connect, credentials, valueBytes, signal };
+      return printReport(await runWithProgress(options), signal);
+    } finally {
+      stopIntercepting();
+    }
   },
 });
 
+const UNITS: Readonly<Record<LoadPhase, string>> = {
+  preload: 'keys written',
+  measure: 'operations',
+  remove: 'keys removed',
+};
+
 async function runWithProgress(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadResult> {
-  const progress = new Progress(options.operations, 'operations', true);
+  let current: { phase: LoadPhase; progress: Progress } | undefined;
   let done = 0;
-  const onProgress = (ended: number) => (done = ended);
-  const clock = setInterval(() => void progress.update(done), PROGRESS_MS);
+  const onProgress = (phase: LoadPhase, ended: number, total: number) => {
+    done = ended;
+    if (current?.phase === phase) return;
+    current?.progress.stop();
+    current = { phase, progress: new Progress(total, UNITS[phase], true) };
+  };
+  const clock = setInterval(() => void current?.progress.update(done), PROGRESS_MS);
   try {
     return await withConnectionHint(generate({ ...options, onProgress }));
   } finally {
     clearInterval(clock);
-    progress.stop();
+    current?.progress.stop();
   }
 }
 
@@ -116,8 +124,8 @@ const COLUMNS: readonly Column[] = [
   { head: 'p99 (ms)', align: 'right' },
 ];
 
-function printReport(result: LoadResult): number {
-  const { reads, writes, deletes, all, seconds, missing, failures, skipped } = result;
+function printReport(result: LoadResult, signal: AbortSignal): number {
+  const { reads, writes, deletes, all, seconds, missing, failures, skipped, leftovers } = result;
   const rowOf = (name: string, { count, p50, p95, p99 }: Latencies) => {
     const latencies = [p50, p95, p99].map((each) => (count === 0 ? '-' : each.toFixed(2)));
     return [name, count, (count / seconds).toFixed(0), ...latencies];
@@ -129,21 +137,26 @@ function printReport(result: LoadResult): number {
     rowOf('all', all),
   ];
   printLine(formatTable(COLUMNS, rows));
-  const cause = deletes.count === 0 ? 'had not yet been written' : 'did not exist';
   if (missing.read > 0)
-    printLine(`${missing.read} reads returned no value because their keys ${cause}.`);
+    printLine(`${missing.read} reads returned no value because their keys did not exist.`);
   if (missing.delete > 0)
     printLine(`${missing.delete} deletes had no effect because their keys did not exist.`);
   for (const [reason, count] of failures)
     printLine(`${count} failed: ${escapeControlCharacters(reason)}`);
-  if (skipped > 0) printLine(`${skipped} operations were skipped because no node was reachable.`);
+  const cause = signal.aborted ? 'the command was interrupted' : 'no node was reachable';
+  if (skipped > 0) printLine(`${skipped} operations were skipped because ${cause}.`);
+  if (leftovers.count > 0)
+    printProse(
+      `${leftovers.count} keys could not be removed. Delete the keys that match ${leftovers.prefix}* yourself.`,
+    );
   const throughput = `${(all.count / seconds).toFixed(0)} ops/s over ${seconds.toFixed(1)} s`;
-  const isGood = failures.size === 0 && skipped === 0;
+  const isGood = failures.size === 0 && skipped === 0 && leftovers.count === 0;
   printLine(
     isGood
       ? `All operations succeeded. Throughput: ${throughput}.`
       : `Some operations did not succeed. Throughput: ${throughput}.`,
   );
+  if (signal.aborted) return signal.reason as number;
   return isGood ? 0 : 1;
 }
 

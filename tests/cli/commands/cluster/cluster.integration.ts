@@ -73,6 +73,9 @@ test('applies a config file, and serves load over gRPC and the client library', 
   const wrongPort = await load('grpc', port);
   expect(wrongPort.stderr).toContain("check that this is the node's --grpc-port");
 
+  const writer = await RespClient.connect({ host: 'localhost', port });
+  for (let i = 0; i < 20; i++) await writer.send('SET', `key:${i}`, 'v');
+  writer.close();
   let copies = 0;
   for (const each of [port, port + 1]) {
     const client = await RespClient.connect({ host: 'localhost', port: each });
