@@ -151,8 +151,14 @@ test('dumps and restarts keep siblings, and the mode cannot change', async () =>
   await conflict('kept', 'x', 'y');
   await runCli(here, 'dump', `--port=${port}`, '--out=live.jsonl');
   expect(readFileSync(here.at('live.jsonl'), 'utf8')).toContain(line);
+  const restore = (...flags: string[]) =>
+    runCli(here, 'restore', 'live.jsonl', `--port=${port}`, ...flags);
+  // An interrupted restore can leave only the oldest sibling.
+  await client.put('kept', 'x');
+  expect(await restore()).toMatchObject({ code: 0 });
   await client.put('kept', 'overwritten');
-  expect(await runCli(here, 'restore', 'live.jsonl', `--port=${port}`)).toMatchObject({ code: 0 });
+  expect(await restore()).toMatchObject({ code: 1 });
+  expect(await restore('--overwrite')).toMatchObject({ code: 0 });
   await stop();
   const dumps = [];
   for (const node of ['1', '2']) {

@@ -46,7 +46,7 @@ test('a dump is restored whole', async () => {
     expect((await runCli(a.here, 'restore', DUMP, ...at)).stdout).toContain('Restored 6 keys');
     expect(await call(nodes.ports[0]!, 'GET', 'clé')).toBe('naïve "text"');
     await runCli(a.here, 'dump', ...at, '--out', 'again.jsonl');
-    const entriesOf = (dump: string) => dump.split('\n').slice(1).sort();
+    const entriesOf = (dump: string) => dump.split('\n').slice(1, -2).sort();
     expect(entriesOf(a.here.read('again.jsonl'))).toEqual(entriesOf(readFileSync(DUMP, 'utf8')));
   } finally {
     await nodes.end();

@@ -6,10 +6,11 @@ import { NO_VERSION, siblingRecord } from '../../../hash-table/data/record';
 import type { RespReply } from '../../../server/client/reply-parser';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
 import { encodeContext } from '../../../node/redis/commands/context-token';
+import { withAdvice } from '../../../node/redis/commands/error-replies';
 import { toByteString } from '../../../node/redis/protocol/byte-string';
 import { withConnectionHint } from '../../flags/connection-flags';
 import { CLI_NAME } from '../../terminal/cli-name';
-import { type DumpEntry, type DumpValue, entryOf } from './dump-format';
+import { type DumpEntry, type DumpValue, entryOf, valuesOf } from './dump-format';
 import type { Contact } from '../../../host/base/contact';
 
 const PAGE_KEYS = '1000';
@@ -19,11 +20,15 @@ const BACKOFF_MS = 50;
 /** Retries end early if no request has succeeded for this long, because each may take seconds. */
 const OUTAGE_MS = 10_000;
 
+const LACKS_ATOMIC = ['not atomic', 'upgrade pending'].map(withAdvice);
+
 /** The cluster rejected a request, or stayed unavailable. */
 export class ClusterError extends InputError {}
 
 export class ClusterConnection {
   private succeededAt = performance.now();
+  /** True until the cluster rejects a conditional write. */
+  private isAtomic = true;
 
   private constructor(
     private readonly client: RespClient,
@@ -61,12 +66,7 @@ export class ClusterConnection {
    */
   async readAll(onEntry: (entry: DumpEntry) => void, onPage: () => Promise<void>): Promise<void> {
     const read = async (key: Buffer) => {
-      const { items = [] } = await this.request(['GETRECORD', key.toString('latin1')]);
-      const values: DumpValue[] = [];
-      for (let i = 0; i < items.length; i += 2) {
-        const time = Number(String(items[i + 1]!.bytes));
-        values.push({ value: items[i]!.bytes!, expiresAt: time < 0 ? undefined : time });
-      }
+      const values = await this.read(key.toString('latin1'));
       // There are no values if the key was deleted or has expired since it was listed.
       if (values.length > 0) onEntry(entryOf(String(key), values));
     };
@@ -79,22 +79,57 @@ export class ClusterConnection {
     } while (cursor !== '0');
   }
 
+  /** Whether the key has a value, or an expiry time, that writing the entry would destroy. */
+  async differsFrom(entry: DumpEntry): Promise<boolean> {
+    const restored = valuesOf(entry);
+    return (await this.read(toByteString(entry.key))).some(
+      ({ value, expiresAt }) =>
+        !restored.some((each) => each.expiresAt === expiresAt && each.value.equals(value)),
+    );
+  }
+
+  /** Writes one key, unless it differs from the entry. Returns false in that case. */
+  async create(entry: DumpEntry): Promise<boolean> {
+    if (this.isAtomic) {
+      try {
+        const { bytes } = await this.request([...setCommand(entry.key, entry), 'NX']);
+        return bytes !== undefined || !(await this.differsFrom(entry));
+      } catch (error) {
+        if (!LACKS_ATOMIC.some((cause) => String(error).includes(cause))) throw error;
+        this.isAtomic = false;
+      }
+    }
+    if (await this.differsFrom(entry)) return false;
+    await this.overwrite(entry);
+    return true;
+  }
+
   /** Writes one key. Retries can reorder concurrent writes, so those must have different keys. */
-  async write(entry: DumpEntry): Promise<void> {
-    const { key, siblings = [] } = entry;
-    const commands = [entry, ...siblings].reverse().map(({ value, expiresAt }, i) => [
-      'SET',
-      toByteString(key),
-      value.toString('latin1'),
-      ...(expiresAt === undefined ? [] : ['PXAT', String(expiresAt)]),
-      // The oldest value overwrites the key. The others have an empty context and become siblings.
-      ...(i === 0 ? [] : ['CONTEXT', encodeContext(key, siblingRecord(NO_VERSION, [], []))]),
-    ]);
+  async overwrite(entry: DumpEntry): Promise<void> {
+    const { key } = entry;
+    const commands = valuesOf(entry)
+      .reverse()
+      .map((value, i) => [
+        ...setCommand(key, value),
+        // The oldest value overwrites the key. The others have an empty context and become siblings.
+        ...(i === 0 ? [] : ['CONTEXT', encodeContext(key, siblingRecord(NO_VERSION, [], []))]),
+      ]);
     await this.request(...commands);
   }
 
   close(): void {
     this.client.close();
+  }
+
+  /** Returns the values of a key, newest first. The key has one character for each byte. */
+  private async read(key: string): Promise<DumpValue[]> {
+    const { items = [] } = await this.request(['GETRECORD', key]);
+    const values: DumpValue[] = [];
+    for (let i = 0; i < items.length; i += 2) {
+      const time = Number(String(items[i + 1]!.bytes));
+      values.push({ value: items[i]!.bytes!, expiresAt: time < 0 ? undefined : time });
+    }
+    return values;
   }
 
   /** Sends commands one at a time, and returns the last reply. A retry starts from the first. */
@@ -123,4 +158,9 @@ export class ClusterConnection {
       await setTimeout(BACKOFF_MS << retries);
     }
   }
+}
+
+function setCommand(key: string, { value, expiresAt }: DumpValue): string[] {
+  const expiry = expiresAt === undefined ? [] : ['PXAT', String(expiresAt)];
+  return ['SET', toByteString(key), value.toString('latin1'), ...expiry];
 }

@@ -1,12 +1,14 @@
 /**
  * The dump format: JSON Lines with a header, one line per key, and a trailer that holds the number
- * of keys. A file without the trailer is incomplete.
+ * of keys and the checksum of the other lines. A file without the trailer is incomplete.
  *
- * Unknown header fields are ignored, so they can be added without a new version. Unknown fields of
- * an entry are rejected, because ignoring them would lose data; adding one needs a new version.
+ * Unknown fields of the header and the trailer are ignored, so they can be added without a new
+ * version. Unknown fields of an entry are rejected, because ignoring them would lose data; adding
+ * one needs a new version.
  */
 
 import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
 import { quoteInput } from '../../../common/input-error';
 import {
   KEY_BYTES_MAX,
@@ -17,6 +19,7 @@ import {
 
 const FORMAT = 'ringsim-dump';
 const VERSION = 1;
+export const CHECKSUM = 'sha256';
 
 /** The longest line of a dump. JSON needs up to six bytes for each byte of a key or value. */
 export const LINE_BYTES_MAX = 6 * RECORD_BYTES_MAX;
@@ -38,18 +41,51 @@ export function entryOf(key: string, [newest, ...siblings]: readonly DumpValue[]
   return siblings.length === 0 ? { key, ...newest! } : { key, ...newest!, siblings };
 }
 
+/** Returns the values of an entry, newest first. */
+export function valuesOf({ value, expiresAt, siblings = [] }: DumpEntry): DumpValue[] {
+  return [{ value, expiresAt }, ...siblings];
+}
+
 /** Invalid content in a file. The reader adds the file name and the line number. */
 export class FormatError extends Error {}
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** @param source `cluster` for all keys, or `node` for the keys that one node stores */
-export function formatHeader(source: 'cluster' | 'node', startedAt: Date): string {
-  return toLine({ format: FORMAT, version: VERSION, source, startedAt });
+export interface Header {
+  /** The checksum is optional, so the header announces it. Otherwise, damage could remove it. */
+  readonly hasChecksum: boolean;
 }
 
-export function formatEntry(entry: DumpEntry): string {
-  return toLine({ key: entry.key, ...fieldsOf(entry), siblings: entry.siblings?.map(fieldsOf) });
+export interface Trailer {
+  readonly keys: number;
+  readonly checksum: unknown;
+}
+
+export class DumpWriter {
+  keys = 0;
+  private readonly hash = createHash(CHECKSUM);
+
+  constructor(private readonly append: (line: string) => void) {}
+
+  /** @param source `cluster` for all keys, or `node` for the keys that one node stores */
+  begin(source: 'cluster' | 'node', startedAt: Date): void {
+    this.writeLine({ format: FORMAT, version: VERSION, source, startedAt, checksum: CHECKSUM });
+  }
+
+  add(entry: DumpEntry): void {
+    this.writeLine({ key: entry.key, ...fieldsOf(entry), siblings: entry.siblings?.map(fieldsOf) });
+    this.keys++;
+  }
+
+  end(): void {
+    this.append(toLine({ end: true, keys: this.keys, [CHECKSUM]: this.hash.digest('hex') }));
+  }
+
+  private writeLine(fields: Fields): void {
+    const line = toLine(fields);
+    this.hash.update(line);
+    this.append(line);
+  }
 }
 
 function fieldsOf({ value, expiresAt }: DumpValue): Fields {
@@ -58,22 +94,18 @@ function fieldsOf({ value, expiresAt }: DumpValue): Fields {
     : { valueBase64: value.toString('base64'), expiresAt };
 }
 
-export function formatTrailer(keys: number): string {
-  return toLine({ end: true, keys });
-}
-
 function toLine(fields: Fields): string {
   return `${JSON.stringify(fields)}\n`;
 }
 
 /**
- * Whether a line is the header of a dump.
+ * Returns undefined if the line is not the header of a dump.
  * @throws FormatError if the dump has a version that this release cannot read
  */
-export function isHeader(line: string): boolean {
-  const { format, version } = parseObject(line) ?? {};
-  if (format !== FORMAT || typeof version !== 'number') return false;
-  if (version === VERSION) return true;
+export function parseHeader(line: string): Header | undefined {
+  const { format, version, checksum } = parseObject(line) ?? {};
+  if (format !== FORMAT || typeof version !== 'number') return undefined;
+  if (version === VERSION) return { hasChecksum: checksum !== undefined };
   throw new FormatError(
     `the dump has format version ${version}, but this release reads only version ${VERSION}; upgrade ringsim`,
   );
@@ -82,16 +114,18 @@ export function isHeader(line: string): boolean {
 /** Whether a line has exactly the fields of an entry or of the trailer. */
 export function isBodyLine(line: string): boolean {
   const names = Object.keys(parseObject(line) ?? {}).sort();
-  return /^(?:(?:expiresAt,)?key,(?:siblings,)?value(?:Base64)?|end,keys)$/.test(names.join());
+  return /^(?:(?:expiresAt,)?key,(?:siblings,)?value(?:Base64)?|end,keys(?:,sha256)?)$/.test(
+    names.join(),
+  );
 }
 
-/** Parses a line after the header. Returns an entry, or the number of keys in the trailer. */
-export function parseLine(line: string): DumpEntry | number {
+/** Parses a line after the header. */
+export function parseLine(line: string): DumpEntry | Trailer {
   const fields = parseObject(line);
   if (fields === undefined)
     throw new FormatError('the line is not a JSON object; the file is truncated or damaged');
-  const { end, keys } = fields;
-  return end === true && typeof keys === 'number' ? keys : parseEntry(fields);
+  const { end, keys, [CHECKSUM]: checksum } = fields;
+  return end === true && typeof keys === 'number' ? { keys, checksum } : parseEntry(fields);
 }
 
 /** Validates the fields of an entry against the limits of the store. */

@@ -25,7 +25,7 @@ import { CLI_NAME } from '../../terminal/cli-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { command, requireNoPositionals } from '../../flags/command';
 import { ClusterConnection } from './cluster-connection';
-import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } from './dump-format';
+import { type DumpEntry, DumpWriter, entryOf } from './dump-format';
 import { readTable } from '../../files/read-table';
 import { reportFailure } from './report';
 import { pluralize } from '../../../common/pluralize';
@@ -133,19 +133,20 @@ async function writeDump(
   source: 'cluster' | 'node',
   produce: (write: (entry: DumpEntry) => void) => Promise<void>,
 ): Promise<number> {
-  let keys = 0;
+  const writer = new DumpWriter((line) => {
+    file.append(line);
+  });
   try {
-    file.append(formatHeader(source, new Date()));
+    writer.begin(source, new Date());
     await produce((entry) => {
-      file.append(formatEntry(entry));
-      keys++;
+      writer.add(entry);
     });
-    file.append(formatTrailer(keys));
+    writer.end();
   } catch (error) {
     file.discard();
     return reportFailure(error, `The dump failed, so ${file.path} was not written.`);
   }
   file.commitDurably();
-  printLine(`Dumped ${pluralize(keys, 'key')} to ${file.path}`);
+  printLine(`Dumped ${pluralize(writer.keys, 'key')} to ${file.path}`);
   return 0;
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { KeyPage } from '../../../../src/node/redis/key-value-store';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
@@ -30,7 +31,8 @@ const ENTRIES = [
 
 const at = (port: number) => ['--host', LOOPBACK, '--port', String(port)];
 const dump = (port: number) => runCli(a.here, 'dump', ...at(port), '--out', 'out.jsonl');
-const restore = (port: number) => runCli(a.here, 'restore', 'in.json', ...at(port));
+const restore = (port: number, ...flags: string[]) =>
+  runCli(a.here, 'restore', 'in.json', ...at(port), ...flags);
 
 function writeDump(entries: readonly object[]): void {
   const lines = [
@@ -46,7 +48,10 @@ function dumped(source: string): unknown[] {
   const lines = readFileSync(a.here.at('out.jsonl'), 'utf8').trimEnd().split('\n');
   const entries = lines.slice(1, -1).sort();
   expect(JSON.parse(lines[0]!)).toMatchObject({ format: 'ringsim-dump', version: 1, source });
-  expect(JSON.parse(lines.at(-1)!)).toEqual({ end: true, keys: entries.length });
+  const sha256 = createHash('sha256')
+    .update(`${lines.slice(0, -1).join('\n')}\n`)
+    .digest('hex');
+  expect(JSON.parse(lines.at(-1)!)).toEqual({ end: true, keys: entries.length, sha256 });
   return entries.map((line) => JSON.parse(line) as unknown);
 }
 
@@ -63,6 +68,7 @@ test('text, binary values and TTLs survive a restore and both kinds of dump', as
     ]);
     expect((await restore(port)).stdout).toContain('Restored 4 keys; skipped 1 key whose TTL');
     expect(await call(port, 'GET', 'clé')).toBe('naïve\n"text"');
+    expect((await restore(port)).code).toBe(0);
     await call(port, 'DEL', 'deleted');
     expect((await dump(port)).stdout).toContain('Dumped 3 keys to out.jsonl');
     expect(dumped('cluster')).toEqual(ENTRIES);
@@ -114,6 +120,66 @@ test('transient errors are retried, and the last value of a repeated key wins', 
   });
   expect(dumped('cluster')).toEqual(keys.map((key) => ({ key, value: 'v' })));
 });
+
+test.each([
+  ['value', { key: 'a', value: '100' }],
+  ['TTL', { key: 'a', value: '250', expiresAt: LATER }],
+])('a restore over a different %s writes nothing without --overwrite', (_, entry) =>
+  withServer(new InMemoryStore(), async (port) => {
+    await call(port, 'SET', 'a', '250');
+    writeDump([{ key: 'b', value: 'new' }, entry]);
+    const { code, stderr } = await restore(port);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/1 key \("a"\).*--overwrite/s)]);
+    await dump(port);
+    expect(dumped('cluster')).toEqual([{ key: 'a', value: '250' }]);
+
+    expect((await restore(port, '--overwrite')).code).toBe(0);
+    await dump(port);
+    expect(dumped('cluster')).toEqual([entry, { key: 'b', value: 'new' }]);
+  }),
+);
+
+test('a restore keeps what a client writes after the comparison', async () => {
+  class RacedStore extends InMemoryStore {
+    override write(command: Command, done: Done): void {
+      if (command.key === 'a') super.write(putCommand('a', 'raced'), () => undefined);
+      super.write(command, done);
+    }
+  }
+  a.here.write('in.json', '{"a":"old","b":"old"}');
+  await withServer(new RacedStore(), async (port) => {
+    const { code, stderr } = await restore(port);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('Skipped 1 key ("a")')]);
+    expect([await call(port, 'GET', 'a'), await call(port, 'GET', 'b')]).toEqual(['raced', 'old']);
+  });
+});
+
+test('a restore that repeats a key can be repeated, even without atomic operations', async () => {
+  class PlainStore extends InMemoryStore {
+    override write(command: Command, done: Done): void {
+      if (command.operation === 'put') super.write(command, done);
+      else setImmediate(done, failure('fail', 'not atomic'));
+    }
+  }
+  a.here.write('in.json', '{"a":"first","b":"v","a":"last"}');
+  await withServer(new PlainStore(), async (port) => {
+    expect([(await restore(port)).code, (await restore(port)).code]).toEqual([0, 0]);
+    expect(await call(port, 'GET', 'a')).toBe('last');
+  });
+});
+
+test('an edited dump is restored only with --skip-checksum', () =>
+  withServer(new InMemoryStore(), async (port) => {
+    await call(port, 'SET', 'a', '100');
+    await dump(port);
+    await call(port, 'DEL', 'a');
+    a.here.write('in.json', a.here.read('out.jsonl').replace('"100"', '"900"'));
+    const { code, stderr } = await restore(port);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('--skip-checksum')]);
+    expect(await call(port, 'EXISTS', 'a')).toBe(0);
+    await restore(port, '--skip-checksum');
+    expect(await call(port, 'GET', 'a')).toBe('900');
+  }));
 
 describe('a dump that cannot be complete fails and keeps the previous file', () => {
   async function expectFailure(port: number, problem: string): Promise<void> {

@@ -1,27 +1,32 @@
 import * as fc from 'fast-check';
-import {
-  type DumpEntry,
-  formatEntry,
-  formatHeader,
-  formatTrailer,
-} from '../../../../src/cli/commands/dump/dump-format';
+import { type DumpEntry, DumpWriter } from '../../../../src/cli/commands/dump/dump-format';
 import { readEntries } from '../../../../src/cli/commands/dump/read-entries';
 import type { InputError } from '../../../../src/common/input-error';
 import { scaledTrials } from '../../../support/trials';
 import { anyCharacter } from '../../../support/any-character';
 
-const HEADER = formatHeader('cluster', new Date(0));
+/** The header of a dump without a checksum. */
+const HEADER = '{"format":"ringsim-dump","version":1}\n';
+
+function dumpOf(entries: DumpEntry[]): string {
+  let text = '';
+  const writer = new DumpWriter((line) => (text += line));
+  writer.begin('cluster', new Date(0));
+  for (const entry of entries) writer.add(entry);
+  writer.end();
+  return text;
+}
 
 /** @param chunk the most bytes that one read returns */
 function read(content: string | Buffer, chunk = Infinity): DumpEntry[] {
   const bytes = Buffer.from(content);
   const readAt = (into: Buffer, at: number) => bytes.subarray(at, at + chunk).copy(into);
-  return [...readEntries('f', readAt)];
+  return [...readEntries('f', readAt, true)];
 }
 
 const pairs = (entries: DumpEntry[]) => entries.map(({ key, value }) => [key, String(value)]);
-const dumpOf = (entries: DumpEntry[]) =>
-  HEADER + entries.map(formatEntry).join('') + formatTrailer(entries.length);
+const formatEntry = (entry: DumpEntry) => `${dumpOf([entry]).split('\n')[1]}\n`;
+const formatTrailer = (keys: number) => `{"end":true,"keys":${keys}}\n`;
 const withLine = (line: string) => `${HEADER}${line}\n${formatTrailer(1)}`;
 
 const text = fc.oneof(
@@ -99,6 +104,22 @@ test.each([
   }
 });
 
+test('rejects a dump with any one flipped bit', () => {
+  const bytes = Buffer.from(
+    dumpOf([{ key: 'a', value: Buffer.from('100'), expiresAt: 5 }]).trimEnd(),
+  );
+  for (let bit = 0; bit < 8 * bytes.length; bit++) {
+    const damaged = Buffer.from(bytes);
+    damaged[bit >> 3]! ^= 1 << (bit & 7);
+    expect(() => read(damaged)).toThrow(/^f:\d: /);
+  }
+});
+
+test('the checksum holds if an editor adds a byte order mark and CRLF', () => {
+  const content = dumpOf([{ key: 'a', value: Buffer.from('1') }]).replaceAll('\n', '\r\n');
+  expect(pairs(read(`\ufeff${content}\r\n`))).toEqual([['a', '1']]);
+});
+
 test('accepts a byte order mark, CRLF, blank lines and new header fields', () => {
   const content = withLine('\n{"key":"a","value":"1"}').replace('{', '{"note":1,');
   expect(pairs(read(`\ufeff${content.replaceAll('\n', '\r\n')}\n`))).toEqual([['a', '1']]);
@@ -116,7 +137,8 @@ test.each([
   formatEntry({ key: 'a', value: Buffer.from('1') }),
   formatEntry({ key: 'a', value: Buffer.alloc(100_000, 0xff), expiresAt: 5 }),
   formatTrailer(0),
-  dumpOf([{ key: 'a', value: Buffer.from('1') }]).slice(HEADER.length),
+  dumpOf([]).replace(/.*\n/, ''),
+  dumpOf([{ key: 'a', value: Buffer.from('1') }]).replace(/.*\n/, ''),
 ])('rejects the lines of a dump without its header (%#)', (content) => {
   expect(() => read(content)).toThrow(/^f:1: .* the header line of the dump is missing/);
 });
