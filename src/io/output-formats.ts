@@ -20,7 +20,11 @@ export const SEARCH_FORMAT = dataFormat(
   /^\{\s*"format":\s*"ringsim search"/,
   /\}\s*$/,
 );
-export const DUMP_FORMAT = dataFormat('a dump', /^/, /$/);
+export const DUMP_FORMAT = dataFormat(
+  'a dump',
+  /^\{"format":"ringsim-dump"/,
+  /\n\{"end":true,.*\n$/,
+);
 export const OPERATIONS_FORMAT = dataFormat(
   'a table of operations',
   /^id,client,operation,key,.*,latency \(\w+\)\r\n/,

@@ -183,12 +183,13 @@ test('an edited dump is restored only with --skip-checksum', () =>
 
 describe('a dump that cannot be complete fails and keeps the previous file', () => {
   async function expectFailure(port: number, problem: string): Promise<void> {
-    a.here.write('out.jsonl', 'previous');
+    const previous = '{"format":"ringsim-dump","version":1}\n{"end":true,"keys":0}\n';
+    a.here.write('out.jsonl', previous);
     const { code, stderr } = await dump(port);
     expect([code, stderr]).toEqual([1, expect.stringContaining(problem)]);
     expect(stderr).toContain('out.jsonl was not written');
     expect(a.here.list()).toEqual(['out.jsonl']);
-    expect(readFileSync(a.here.at('out.jsonl'), 'utf8')).toBe('previous');
+    expect(readFileSync(a.here.at('out.jsonl'), 'utf8')).toBe(previous);
   }
 
   test('if a listed key cannot be read', async () => {
@@ -207,6 +208,12 @@ describe('a dump that cannot be complete fails and keeps the previous file', () 
     withStubServer([...firstPage, ...replies], (port) => expectFailure(port, problem)),
   );
 });
+
+test('a dump replaces no file that is not a dump', () =>
+  withServer(new InMemoryStore(), async (port) => {
+    a.here.write('out.jsonl', '{"mine":1}\n');
+    expect([(await dump(port)).code, a.here.read('out.jsonl')]).toEqual([2, '{"mine":1}\n']);
+  }));
 
 test('a restore that the cluster cannot complete says so', async () => {
   a.here.write('in.json', '{"a":"1","failed":"2"}');
