@@ -20,7 +20,7 @@ const send = (name: string, ...args: string[]) => call(nodes.ports.at(-1)!, name
 
 test('values, TTLs and deletes survive a restart', async () => {
   await nodes.start(1);
-  expect(await send('MSET', 'k', 'v', 'deleted', 'v')).toBe('OK');
+  for (const key of ['k', 'deleted']) expect(await send('SET', key, 'v')).toBe('OK');
   expect(await send('SET', 'short', 'v', 'PX', '60000')).toBe('OK');
   expect(await send('DEL', 'deleted')).toBe(1);
   await nodes.stop();

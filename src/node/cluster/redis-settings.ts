@@ -2,6 +2,6 @@
 export interface RedisSettings {
   /** Whether clients may run Lua scripts. Default: true. */
   readonly scripting?: boolean | undefined;
-  /** Whether a transaction may have several keys, with atomicity per key only. Default: false. */
+  /** Whether MSET and transactions may have several keys, with atomicity per key. Default: false. */
   readonly multiKeyTransactions?: boolean | undefined;
 }

@@ -13,7 +13,11 @@ import {
 import { COMMANDS } from './command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './protocol/reply';
-import { execReply, queueInTransaction } from './procedures/transactions';
+import {
+  execReply,
+  queueInTransaction,
+  rejectImplicitTransaction,
+} from './procedures/transactions';
 
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
@@ -39,6 +43,7 @@ export function dispatchRequest(call: CommandCall, rejection: string | undefined
     return;
   }
   try {
+    rejectImplicitTransaction(call);
     command.run(call);
   } catch (problem) {
     respond(errorReplyOf(problem));

@@ -98,7 +98,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
   /** Waits whenever the connection has too many unfinished operations. */
   forEach<T>(
     keys: readonly string[],
-    operate: (key: string, done: Done<T>, index: number) => void,
+    operate: (key: string, done: Done<T>) => void,
     ended: Done<readonly T[]>,
   ): void {
     const results = new Array<T>(keys.length);
@@ -112,7 +112,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
           results[index] = result;
           if (++finished === keys.length) ended(results);
         };
-        operate(keys[index]!, done, index);
+        operate(keys[index]!, done);
       }
     };
     this.resume();

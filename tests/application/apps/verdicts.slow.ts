@@ -23,7 +23,7 @@ test.each([
   ['redis.incr("app:k")', 'redis.keys("k*")', /^unknown: .* never written/],
   ['redis.incr("app:k")', 'redis.scan(0, "match", "app:*")', /^pass/],
   [
-    'redis.mset("a", 1, "k", 1)',
+    'redis.mset("k", 1)',
     'redis.mget("b", "k").then(() => assert(true, "a"))',
     /^pass: app.mjs \(c1\): 1 call, 0 assertions; app.mjs \(c2\): 1 call, 1 assertion$/,
   ],
@@ -60,6 +60,7 @@ test.each([
   ['redis.set("k", "v".repeat(1048577))', 'limit of 1048576'],
   ['redis.setrange("k", 2e6, "v")', 'maximum allowed size'],
   ['redis.set("k", 1, "PX", Number.MAX_SAFE_INTEGER)', 'invalid expire time'],
+  ['redis.mset("a", 1, "b", 1)', 'multiKeyTransactions'],
   ['redis.client("KILL", "ID", 1)', 'KILL'],
 ])('%s stops the run', (code, reason) => {
   expect(() => runApps([program(code)], SHORT)).toThrow(
@@ -73,8 +74,8 @@ describe('a failure', () => {
     verdictOf(runApps([{ ...program(code + FAIL), copies }], more)).replace(/^fail: .*?:6\)/, '');
 
   test.each([
-    ['redis.mset("a", 1, "b", 1)', 2, /with Redis: MSET \(app.mjs:6\) is atomic only per key/],
-    ['redis.mset("a", 1, "b", 1)', 1, /^$/],
+    ['redis.del("a", "b")', 2, /with Redis: DEL \(app.mjs:6\) is atomic only per key/],
+    ['redis.del("a", "b")', 1, /^$/],
     ['redis.mget("a", "b")', 2, /^$/],
     ['redis.multi().incr("a").expire("a", 1).exec()', 2, /^$/],
     ['redis.pipeline().incr("a").incr("b").exec()', 2, /can reorder the pipeline of INCR/],

@@ -169,6 +169,21 @@ test.each(['not atomic', 'upgrade pending'] as const)(
   },
 );
 
+describe('MSET', () => {
+  test('of several keys writes nothing, unless transactions may have several keys', async () => {
+    const lines = ['mSet a 1 b 2', 'MGET a b'];
+    expect(await replies(lines)).toMatch(/^-ERR .*multiKeyTransactions.* \*2 \$-1 \$-1$/);
+    expect(await replies(lines, PER_KEY)).toBe('+OK *2 $1 1 $1 2');
+  });
+
+  test('of a repeated key writes only the last value', async () => {
+    const store = new FailingStore();
+    const write = jest.spyOn(store, 'write');
+    expect(await replies(['MSET a 1 a 2', 'GET a'], {}, store)).toBe('+OK $1 2');
+    expect(write).toHaveBeenCalledTimes(1);
+  });
+});
+
 describe('scripts', () => {
   const digest = sha1Hex('return 7');
 

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ActiveNode } from '../../../src/node/cluster/active-node';
 import { PROTO_FILE } from '../../../src/io/bundled-proto';
-import { readSettings } from '../../../src/server/config/settings';
+import { defaultSettings, readSettings } from '../../../src/server/config/settings';
 import { Lane } from '../../../src/node/cluster/client-service/admission-control';
 import type { RunningNode, ServeOptions } from '../../../src/server/running-node';
 import { CA, NODE_TLS } from '../../support/certificates';
@@ -267,7 +267,8 @@ describe('a single node', () => {
   afterEach(() => nodes.end());
 
   test('SyncKeys returns newer values and deletions, in pages', async () => {
-    const node = await GrpcNode.start(nodes, 1, { secret: SECRET });
+    const settings = { ...defaultSettings(), redis: { multiKeyTransactions: true } };
+    const node = await GrpcNode.start(nodes, 1, { secret: SECRET, settings });
     const sync = (request: object) =>
       node.call('NodeInternal/SyncKeys', request, ...TOKEN) as Promise<Record<string, object>>;
     const keys = Array.from({ length: 1500 }, (_, i) => `key ${i}`).concat('__proto__');

@@ -38,7 +38,9 @@ test('a node without scripting rejects scripts, also from a proxy that allows th
   await expect(redis.eval('return 1', 1, 'a')).rejects.toThrow('scripting is disabled');
 });
 
-test("transactions on several keys need the proxy's own setting", async () => {
+test("MSET and transactions on several keys need the proxy's own setting", async () => {
+  expect(await call(nodes.ports[0]!, 'MSET', 'x', '1', 'y', '2')).toBe('OK');
+  await expect(redis.mset('x', 1, 'y', 2)).rejects.toThrow('--multi-key-transactions');
   await expect(redis.multi().del('a', 'b').exec()).rejects.toThrow('--multi-key-transactions');
 });
 

@@ -38,7 +38,7 @@ afterAll(async () => {
 
 test('serves Redis commands in pipeline order, with TLS on both sides', async () => {
   const expiresAt = Date.now() + 100_000;
-  const commands = redis.pipeline().mset('a', '1', 'b', '2').set('a', '3', 'PXAT', expiresAt);
+  const commands = redis.pipeline().mset('b', '2').set('a', '3', 'PXAT', expiresAt);
   commands.mget('a', 'b', 'c').pexpiretime('a').ttl('b').del('b', 'c').scan(0).dbsize();
   const replies = (await commands.exec())!.map(([error, reply]) => error ?? reply);
   expect(replies).toEqual(['OK', 'OK', ['3', '2', null], expiresAt, -1, 1, ['0', ['a']], 1]);

@@ -32,7 +32,7 @@ describe('ioredis', () => {
       expect(await client.get('b')).toBeNull();
       expect(await client.client('GETNAME')).toBe('test');
       const bytes = Buffer.from([0, 10, 13, 255]);
-      await client.mset('b', bytes, 'c', '');
+      await Promise.all([client.mset('b', bytes), client.set('c', '')]);
       expect(await client.getBuffer('b')).toEqual(bytes);
       const found: string[] = [];
       for await (const keys of client.scanStream({ count: 1 })) found.push(...(keys as string[]));
@@ -88,7 +88,7 @@ describe.each([2, 3] as const)('node-redis with protocol %i', (RESP) => {
             100,
             null,
           ]);
-          await client.mSet({ b: '1', c: '2' });
+          await Promise.all([client.mSet({ b: '1' }), client.set('c', '2')]);
           expect(await client.mGet(['b', 'x', 'c'])).toEqual(['1', null, '2']);
           expect(await client.clientInfo()).toMatchObject({ name: 'test', resp: RESP });
           expect(await client.configGet('databases')).toEqual({ databases: '1' });

@@ -13,6 +13,8 @@ const MIB = 1_048_576;
 const LARGE = 'x'.repeat(MIB);
 const sockets: Duplex[] = [];
 
+const PER_KEY = { multiKeyTransactions: true };
+
 /** A server on in-memory sockets, where progress depends only on turns of the event loop. */
 function serve(store: InMemoryStore, options?: RespOptions) {
   const server = new RespServer(store, options);
@@ -64,7 +66,7 @@ describe('ordering', () => {
 
   test('no command overtakes the last key of a long MSET', async () => {
     const lines = `MSET ${keys('k', 500).join(' v ')} v\r\nGET k499\r\nDBSIZE\r\n`;
-    expect(await serve(new InMemoryStore()).ask(lines)).toBe('+OK\r\n$1\r\nv\r\n:500\r\n');
+    expect(await serve(new InMemoryStore(), PER_KEY).ask(lines)).toBe('+OK\r\n$1\r\nv\r\n:500\r\n');
   });
 });
 
@@ -139,7 +141,7 @@ describe('client memory', () => {
   test('eviction drops the queued writes of the largest connection', async () => {
     const store = new BlockingStore();
     const { connect } = serve(store, { clientBytesMax: 3 * MIB });
-    const largest = connect(request('MSET', 'a', LARGE, 'a', LARGE));
+    const largest = connect(request('SET', 'a', LARGE), request('SET', 'a', LARGE));
     const latest = connect(request('SET', 'b', LARGE));
     await settle();
     store.release('a');
@@ -151,7 +153,7 @@ describe('client memory', () => {
   test('the queued writes of a disconnected client are dropped, and then its memory is free', async () => {
     const store = new BlockingStore();
     const { connect, ask } = serve(store);
-    const { served } = connect('MSET a 1 a 2\r\nGET');
+    const { served } = connect('SET a 1\r\nSET a 2\r\nGET');
     await store.arrived(1);
     served.destroy();
     await settle();

@@ -126,7 +126,7 @@ async function expectSameReplies(seed: number, commands: string[][]): Promise<vo
 
 test('KEYS and FLUSHDB cover many pages', async () => {
   const keys = Array.from({ length: 2_500 }, (_, i) => `key:${i}`);
-  await call(nodes.ports[0]!, 'MSET', ...keys.flatMap((key) => [key, 'v']));
+  await call(proxyPort, 'MSET', ...keys.flatMap((key) => [key, 'v']));
   const found = (await call(proxyPort, 'KEYS', 'key:*')) as string[];
   expect(found.sort()).toEqual(keys.sort());
   expect(await exchange(nodes.ports[1]!, 'FLUSHDB\r\nSET key:7 v\r\nKEYS *\r\n')).toBe(

@@ -38,7 +38,7 @@ export abstract class KeyAccess {
    */
   abstract forEach<T>(
     keys: readonly string[],
-    operate: (key: string, done: Done<T>, index: number) => void,
+    operate: (key: string, done: Done<T>) => void,
     ended: Done<readonly T[]>,
   ): void;
 

@@ -170,11 +170,14 @@ function setWith(option: ExpiryOption): DataCommand['run'] {
 
 function mset({ args, store, respond }: DataCall): void {
   if (args.length % 2 === 0) throw new CommandError(arityError('mset'));
-  const keys = args.filter((_, i) => i % 2 === 1).map(parseKey);
+  // Only the last value of a repeated key is written, so that no client sees an earlier one.
+  const values = new Map<string, string>();
+  for (let i = 1; i < args.length; i += 2) values.set(parseKey(args[i]!), args[i + 1]!);
+  const keys = [...values.keys()];
   store.forEach<Result>(
     keys,
-    (key, done, index) => {
-      store.submit(putCommand(key, args[2 * index + 2]!), done);
+    (key, done) => {
+      store.submit(putCommand(key, values.get(key)!), done);
     },
     (written) => {
       respond(multiWriteError(keys, written) ?? OK);
@@ -245,7 +248,7 @@ export const STRING_COMMANDS: readonly DataCommand[] = [
   {
     name: 'mset',
     arity: -3,
-    summary: 'Sets the values of several keys; not atomic.',
+    summary: 'Sets the values of keys; more than one needs multiKeyTransactions.',
     group: 'string',
     isWrite: true,
     keys: [1, -1, 2],

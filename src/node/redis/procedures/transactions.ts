@@ -25,9 +25,10 @@ import { procedureCommand, procedureReply, requireSmallProcedure } from './submi
 const QUEUE_BYTES_MAX = 16_777_216;
 const NEVER_QUEUED = ['multi', 'exec', 'discard', 'watch', 'quit', 'reset'];
 const DISCARDED = 'EXECABORT Transaction discarded because of';
-const SEVERAL_KEYS =
-  `${DISCARDED} several keys: a transaction is atomic on only one key. To allow atomicity per key, ` +
-  'set cluster.redis.multiKeyTransactions, or start the proxy with --multi-key-transactions';
+const ALLOW_SEVERAL_KEYS =
+  'To allow atomicity per key, set cluster.redis.multiKeyTransactions, or start the proxy with --multi-key-transactions';
+const SEVERAL_KEYS = `${DISCARDED} several keys: a transaction is atomic on only one key. ${ALLOW_SEVERAL_KEYS}`;
+const MSET_OF_SEVERAL_KEYS = `ERR MSET of several keys is not supported: it is atomic on only one key. ${ALLOW_SEVERAL_KEYS}`;
 const ONE_WATCHED_KEY =
   'ERR WATCH supports only one key at a time, because different keys are stored on different replicas';
 
@@ -50,6 +51,16 @@ export function queueInTransaction({ name, args, session, server, respond }: Com
   transaction.commands.push(args);
   respond(simple('QUEUED'));
   return true;
+}
+
+/** Clients use MSET as a transaction of SETs, so it needs the same setting. */
+export function rejectImplicitTransaction({ name, args, server }: CommandCall): void {
+  if (
+    name === 'mset' &&
+    !server.multiKeyTransactions &&
+    new Set(keysOf(args).map(parseKey)).size > 1
+  )
+    throw new CommandError(MSET_OF_SEVERAL_KEYS);
 }
 
 function multi({ session, respond }: CommandCall): void {

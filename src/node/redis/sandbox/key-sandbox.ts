@@ -93,12 +93,11 @@ export class KeySandbox extends KeyAccess {
 
   forEach<T>(
     keys: readonly string[],
-    operate: (key: string, done: Done<T>, index: number) => void,
+    operate: (key: string, done: Done<T>) => void,
     ended: Done<readonly T[]>,
   ): void {
     const results: T[] = [];
-    for (const [index, key] of keys.entries())
-      operate(key, (result) => results.push(result), index);
+    for (const key of keys) operate(key, (result) => results.push(result));
     if (this.abort === undefined) ended(results);
   }
 }

@@ -16,7 +16,9 @@ import { LOOPBACK, RealNodes } from '../../../support/real-nodes';
 const a = tempDirectoryPerTest();
 const settings = readSettings(
   'quick',
-  Buffer.from('cluster: { replication: { timeout: 1s, offerRetry: 500ms } }'),
+  Buffer.from(
+    'cluster: { replication: { timeout: 1s, offerRetry: 500ms }, redis: { multiKeyTransactions: true } }',
+  ),
 );
 const KEYS = range(1, 30).map((i) => `key${i}`);
 const HEALTHY = 'All ring members are up, and no ring change is in progress.';

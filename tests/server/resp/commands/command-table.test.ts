@@ -7,9 +7,10 @@ import { FailingStore } from '../../../support/stub-stores';
 /** Sends inline commands on one connection and returns the replies. */
 async function answers(lines: readonly string[], store = new InMemoryStore()): Promise<string> {
   let text = '';
-  await withServer(store, async (port) => {
+  const ask = async (port: number) => {
     text = await exchange(port, lines.map((line) => `${line}\r\n`).join(''));
-  });
+  };
+  await withServer(store, ask, { multiKeyTransactions: true });
   return text;
 }
 

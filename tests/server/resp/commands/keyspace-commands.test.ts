@@ -34,8 +34,8 @@ async function replies(store: InMemoryStore, ...lines: string[]): Promise<string
 
 test('FLUSHDB scans each page once, and blocks later commands until it ends', async () => {
   const store = new PagedStore([['a'], [], ['b']]);
-  const lines = ['MSET a 1 b 1', 'FLUSHDB', 'SET b 2', 'MGET a b'];
-  expect(await replies(store, ...lines)).toEqual(['+OK', '+OK', '+OK', '*2', '$-1', '$1', '2']);
+  const lines = ['SET a 1', 'SET b 1', 'FLUSHDB', 'SET b 2', 'MGET a b'];
+  expect(await replies(store, ...lines)).toEqual('+OK +OK +OK +OK *2 $-1 $1 2'.split(' '));
   expect(await replies(store, 'GET b')).toEqual(['$1', '2']);
   expect(store.cursors).toEqual([0, 1, 2]);
 });
