@@ -250,7 +250,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
     case 'keysBlocked':
       return [
         `Commands for some keys keep failing on these nodes, although a quorum is connected: ${ids}.`,
-        `Find the keys and the reasons in the logs of ${ids}.`,
+        `Find the keys' digests and the reasons in the logs of ${ids}.`,
       ];
     case 'diskFull':
       return [`The ring state cannot be written to disk on ${ids}.`, `Free disk space on ${ids}.`];

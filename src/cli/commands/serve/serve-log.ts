@@ -1,5 +1,6 @@
 /** The log of `serve`: one line of text or JSON per event. */
 
+import { hash } from 'node:crypto';
 import { TABLE_FORMAT_VERSION } from '../../../hash-table/storage/file-header';
 import type { StartupEvent } from '../../../node/cluster/cluster-events';
 import type { RecordedEvent } from '../../../host/base/message';
@@ -67,7 +68,7 @@ export class ServeLog {
     const formatter = FORMATTERS.get(kind);
     // Most events concern a single operation and are not logged.
     if (formatter === undefined) return;
-    const fields = withIds(clusterNodeEvents.plain(event));
+    const fields = withKeyDigest(withIds(clusterNodeEvents.plain(event)));
     const status = ring();
     const text = formatter(fields, status && withIds(status));
     if (text !== undefined) this.write(kind, text, fields);
@@ -138,17 +139,24 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     diskStalled: () =>
       `the disk has not completed an operation in ${STALL_TICKS / 1000} s; check the disk, and keep the other nodes running`,
     diskResumed: () => 'the disk is completing operations again',
-    keyBlocked: ({ key, reason }) =>
-      `commands for the key ${JSON.stringify(key)} keep failing, although a quorum is connected: ${String(reason)}`,
+    keyBlocked: ({ keyDigest, reason }) =>
+      `commands for the key with the digest ${String(keyDigest)} keep failing, although a quorum is connected: ${String(reason)}`,
     ringChangeStalled: ({ from }) => {
       const sources = (from as readonly string[]).join(' ');
       const cause = sources === '' ? '' : `, and no data is arriving from ${sources}`;
       return `the ring change has stalled${cause}; run the owners command for the cause and the fix`;
     },
-    keyUnblocked: ({ key }) => `commands for the key ${JSON.stringify(key)} succeed again`,
+    keyUnblocked: ({ keyDigest }) =>
+      `commands for the key with the digest ${String(keyDigest)} succeed again`,
     diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
   }),
 );
+
+/** A key can be a credential, such as a session ID, and logs have more readers than the data. */
+function withKeyDigest({ key, ...fields }: Fields): Fields {
+  if (typeof key !== 'string') return fields;
+  return { ...fields, keyDigest: hash('sha256', key).slice(0, 16) };
+}
 
 function formatDiskError({ operation, file, code }: Fields): string {
   return [operation, file, typeof code === 'string' ? `(${code})` : '']

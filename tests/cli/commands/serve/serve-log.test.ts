@@ -47,3 +47,16 @@ test('the first line that can be written again says how many were lost', () => {
   for (const text of ['a', 'fails', 'fails', 'b', 'c']) log.write('test', text);
   expect(written).toBe('a\nlog lines lost: 2\nb\nc\n');
 });
+
+test.each(['keyBlocked', 'keyUnblocked'])('%s is logged with a digest of its key', (kind) => {
+  const write = jest.fn((text: string) => text);
+  const event = { kind, key: 'abc', reason: 'no quorum' };
+  new ServeLog('node1', 'json', write).writeEvent(
+    event,
+    (value) => value as never,
+    () => undefined,
+  );
+  const line = String(write.mock.lastCall?.[0]);
+  expect(line).toContain('the key with the digest ba7816bf8f01cfea');
+  expect(line).not.toContain('abc');
+});
