@@ -19,6 +19,8 @@ x-node: &node # Each service gets its own tag, because parallel builds of one ta
     - --data-dir=/data
     - --password-file=/run/secrets/password
     - --secret-file=/run/secrets/secret
+    # Traffic stays on this machine: the network is private, and the ports are published on loopback.
+    - --allow-plaintext
     - --bootstrap-expect=3
     - --join=node1:7000,node2:7000,node3:7000
     - --metrics-addr=9000

@@ -69,6 +69,8 @@ spec:
             - --data-dir=/data/node
             - --password-file=/secrets/password
             - --secret-file=/secrets/secret
+            # Unless the pod network is encrypted or trusted, replace this flag with those for TLS.
+            - --allow-plaintext
             - --bootstrap-expect=3
             # Naming the first pod prevents a second cluster when DNS hides some of the pods.
             - --join=ringsim-peers:7000,ringsim-0.ringsim-peers:7000

@@ -35,6 +35,7 @@ export interface NodeServerCallbacks {
 }
 
 export class NodeServer {
+  private readonly authentication: PasswordKeys | ClusterSecret | undefined;
   private readonly host: MachineHost;
   private readonly node: NodeBoundary;
   private readonly recording: RecordingWriter | undefined;
@@ -58,13 +59,13 @@ export class NodeServer {
   ) {
     const { id, join, bootstrapExpect, isSpare = false, settings, secret, certificates } = options;
     this.collector = options.createMetrics?.();
+    const hasPassword = options.password !== undefined;
+    this.authentication =
+      secret === undefined ? passwordKeys : new ClusterSecret(secret, hasPassword);
     this.host = new MachineHost({
       guard,
-      credentials: {
-        authentication: secret === undefined ? passwordKeys : new ClusterSecret(secret),
-        certificates,
-      },
-      onIdentity: (identity) => passwordKeys?.observe(identity),
+      credentials: { authentication: this.authentication, certificates },
+      onIdentity: (identity) => this.authentication?.observe(identity),
       lookup: options.lookup,
       scripting: settings.redis?.scripting,
       onLuaFailure: (reason) => {
@@ -97,7 +98,7 @@ export class NodeServer {
     this.node = this.recording?.node ?? new ClusterNode(this.host, nodeOptions);
     this.tcpListener = new NodeListener({
       certificates,
-      hasPassword: options.password !== undefined,
+      hasPassword,
       pendingMax: maxClientConnections(),
       onPeer: (socket, onAccepted) => {
         this.host.peers.accept(socket, onAccepted);
@@ -113,6 +114,7 @@ export class NodeServer {
    * @throws InputError if the port is unavailable
    */
   async open(stored: StoredIdentity | undefined): Promise<void> {
+    this.authentication?.observe(stored);
     await this.tcpListener.open(this.options);
     try {
       await this.openGrpc();

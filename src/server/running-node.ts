@@ -12,6 +12,7 @@ import { InputError } from '../common/input-error';
 import { DirectoryGuard, DURABLE_FILES } from './host/directory-guard';
 import { type DirectoryLock, lockDirectory } from './host/directory-lock';
 import { isCausedByFullDisk } from './host/file-disk';
+import { breakHardLinks } from './host/hard-links';
 import {
   readStoredIdentity,
   rejectNestedCopy,
@@ -104,6 +105,7 @@ export class RunningNode {
     if (lock === undefined) return;
     const guard = new DirectoryGuard(lock);
     try {
+      await breakHardLinks(lock.directory);
       await guard.start();
       let exit = await this.runSession(guard, ready);
       while (exit?.kind === 'restart') {
@@ -150,10 +152,7 @@ export class RunningNode {
     const ended = new Promise<SessionExit | undefined>((resolve) => {
       this.endSession = resolve;
     });
-    const passwordKeys =
-      this.options.secret === undefined
-        ? await loadPasswordKeys(this.options, stored, guard)
-        : undefined;
+    const passwordKeys = await loadPasswordKeys(this.options, stored, guard);
     const table = this.rocksDb && new RocksTable(this.rocksDb, guard.lock.path);
     guard.table = table;
     if (table !== undefined)

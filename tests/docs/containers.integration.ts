@@ -48,6 +48,10 @@ test('as process 1, the program exits on SIGTERM unless a command handles the si
   expect(exit).toHaveBeenCalledWith(143);
 });
 
+test.each(['compose.yaml', 'kubernetes.yaml'])('%s waives TLS for its wildcard host', (file) => {
+  expect(readFileSync(join(ROOT, file), 'utf8')).toMatch(/^ +- --allow-plaintext$/m);
+});
+
 test('the nodes of compose.yaml form a cluster, become healthy and stop cleanly', async () => {
   const { services } = parse(readFileSync(join(ROOT, 'compose.yaml'), 'utf8'), {
     merge: true,

@@ -4,7 +4,7 @@
  */
 
 import { InputError } from '../../common/input-error';
-import type { Certificates } from '../../server/net/tls';
+import type { Certificates, Contact } from '../../server/net/tls';
 import { readLimited } from '../../io/load-scenario';
 import { TlsFiles, type TlsFlags } from '../../server/net/tls-files';
 
@@ -22,6 +22,7 @@ export interface CredentialFlags extends TlsFlags {
   readonly host: string;
   readonly passwordFile?: string | undefined;
   readonly secretFile?: string | undefined;
+  readonly allowPlaintext: boolean;
 }
 
 export interface ServerCredentials {
@@ -33,7 +34,7 @@ export interface ServerCredentials {
 
 /**
  * Reads the client password, the cluster secret and the TLS certificates.
- * @throws InputError if a file is unreadable, or a non-loopback host lacks a password or secret
+ * @throws InputError if a file is unreadable, or a non-loopback host lacks a password, a secret or TLS
  */
 export function readServerCredentials(flags: CredentialFlags): ServerCredentials {
   const { host, passwordFile, secretFile } = flags;
@@ -51,21 +52,51 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
       'a non-loopback address requires --password-file (for clients) and --secret-file (for nodes)',
     );
   }
-  const tlsFiles = new TlsFiles(flags, 'node', readPem);
+  const tlsFiles = readTlsFiles(flags, 'node');
   return { password, secret, certificates: tlsFiles.certificates, tlsFiles };
 }
 
 /**
  * Reads the client password and the TLS certificates of a proxy.
- * @throws InputError if a file is unreadable, or a non-loopback host lacks a password
+ * @param nodes the entries of `--join`, to which the proxy sends the password
+ * @throws InputError if a file is unreadable, or a non-loopback host lacks a password or TLS
  */
-export function readProxyCredentials(flags: CredentialFlags): Omit<ServerCredentials, 'secret'> {
+export function readProxyCredentials(
+  flags: CredentialFlags,
+  nodes: readonly Pick<Contact, 'host'>[],
+): Omit<ServerCredentials, 'secret'> {
   const { host, passwordFile } = flags;
   const password = readPassword(passwordFile);
   if (!LOOPBACK.includes(host) && password === undefined)
     throw new InputError(`--host ${host}`, 'a non-loopback address requires --password-file');
-  const tlsFiles = new TlsFiles(flags, 'proxy', readPem);
+  const tlsFiles = readTlsFiles(flags, 'proxy');
+  if (password !== undefined && flags.tlsCa === undefined && !flags.allowPlaintext)
+    for (const node of nodes) rejectPlaintext('--join', node.host, '--tls-ca');
   return { password, certificates: tlsFiles.certificates, tlsFiles };
+}
+
+function readTlsFiles(flags: CredentialFlags, role: 'node' | 'proxy'): TlsFiles {
+  const tlsFiles = new TlsFiles(flags, role, readPem);
+  if (tlsFiles.certificates === undefined && !flags.allowPlaintext)
+    rejectPlaintext('--host', flags.host, '--tls-cert and --tls-key');
+  return tlsFiles;
+}
+
+function rejectPlaintext(flag: string, host: string, tlsFlags: string): void {
+  if (LOOPBACK.includes(host)) return;
+  throw new InputError(
+    `${flag} ${host}`,
+    `without TLS, the password and all values would cross the network unencrypted; add ${tlsFlags}, or --allow-plaintext if you trust the network`,
+  );
+}
+
+/** A `--remove-password` that stayed in a service's flags would hide the loss of a later password. */
+export function rejectPasswordWithRemoval(password: string | undefined, isRemoved: boolean): void {
+  if (password === undefined || !isRemoved) return;
+  throw new InputError(
+    '--remove-password',
+    'this flag cannot be combined with --password-file or RINGSIM_PASSWORD',
+  );
 }
 
 /** Reads the password that clients send with AUTH. */
@@ -86,6 +117,8 @@ function readSingleLine(
       ? process.env[variable]
       : Buffer.from(readLimited(file, LINE_BYTES_MAX, 'a file')).toString('utf8');
   if (text === undefined) return undefined;
+  // Node.js's diagnostic reports list the environment, and get attached to bug reports.
+  if (file === undefined) process.report.excludeEnv = true;
   const source = file === undefined ? variable : `${flag} ${file}`;
   const value = text.replace(/\r?\n$/, '');
   if (value === '') throw new InputError(source, 'is empty');

@@ -39,6 +39,8 @@ export interface ServeOptions {
   readonly settings: ClusterSettings;
   /** Client password. Without a secret, it also authenticates peers. */
   readonly password?: string | undefined;
+  /** Whether the node may start without a password although it had one. */
+  readonly removePassword?: boolean;
   /** Shared cluster secret. */
   readonly secret?: string | undefined;
   readonly certificates?: Certificates | undefined;

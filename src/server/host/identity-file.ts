@@ -1,7 +1,7 @@
 /** Reads and writes `node.json`, the file in the data directory that stores the node's identity. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { copyFile, mkdir, open, rename } from 'node:fs/promises';
+import { copyFile, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Candidate, Identity, StoredIdentity } from '../../node/cluster/identity';
 import { usesZones } from '../../node/cluster/zone-support';
@@ -108,12 +108,16 @@ function formatOf(identity: StoredIdentity): number {
 }
 
 /** Atomic. On failure, rejects with an InputError and leaves the old file in place. */
-export async function replaceFile(directory: string, name: string, text: string): Promise<void> {
+export async function replaceFile(
+  directory: string,
+  name: string,
+  content: string | AsyncIterable<Buffer>,
+): Promise<void> {
   const path = join(directory, name);
   try {
     const file = await open(`${path}.new`, 'w', PRIVATE_FILE);
     try {
-      await file.writeFile(text);
+      await writeFile(file, content);
       await file.sync();
     } finally {
       await file.close();

@@ -32,6 +32,7 @@ async function start(number: number, password: string | undefined): Promise<void
   const port = previous?.port ?? (await freePort());
   const node = await nodes.start(number, {
     password,
+    removePassword: password === undefined,
     port,
     directory: a.here.at(String(number)),
     join: number === 1 ? [] : [{ host: LOOPBACK, port: running.get(1)!.port }],
@@ -85,7 +86,7 @@ test.each([
   await untilHealthy();
   expect(notices).not.toContain('1 passwordChanged');
   expect(notices.filter((notice) => notice.endsWith('passwordDiffers'))).toEqual(
-    before === undefined ? [] : ['1 passwordDiffers'],
+    before === undefined || after === undefined ? [] : ['1 passwordDiffers'],
   );
   if (after !== undefined) await expect(start(3, before)).rejects.toThrow('password');
   await start(2, after);

@@ -34,7 +34,8 @@ export const cluster = command({
     const first = parseIntegerFlag('--port', port, proxy ? 2 : 1, portMax + 1 - count);
     const settings = await loadSettings(config);
     const record = parseRecordFlags(flags);
-    const plan = await planNodes(dataDir, count, first, { grpc, config, record });
+    const { removePassword } = flags;
+    const plan = await planNodes(dataDir, count, first, { grpc, removePassword, config, record });
     for (const each of plan.flatMap((node) => [node.port, node.grpcPort ?? []].flat()))
       await requireFreePort(each);
     const plannedProxy = proxy ? { port: first - 1, redis: settings.redis } : undefined;
@@ -108,6 +109,7 @@ function clusterFlags(flags: Argv) {
         `Enable gRPC; each node's gRPC port is its Redis port plus ${GRPC_PORT_OFFSET}`,
       ),
       proxy: switchFlag("Also run a proxy for Redis clients, on the first node's port minus 1"),
+      'remove-password': switchFlag('Start without RINGSIM_PASSWORD, although the nodes had one'),
       config: textFlag(
         'YAML file whose "cluster" section overrides the default settings of every node',
       ),

@@ -33,9 +33,10 @@ export const proxy = command({
     const port = parsePort('--port', flags.port);
     const cache = parseCacheFlags(flags);
     const metricsAddress = mapDefined(flags.metricsAddr, parseMetricsAddress);
+    const targets = parseJoinList(join);
     // Names are left unresolved, because each connection looks up its name and tries every address.
-    const seeds = parseJoinList(join).flatMap((target) => seedsOf(target, []));
-    const access = readProxyCredentials(flags);
+    const seeds = targets.flatMap((target) => seedsOf(target, []));
+    const access = readProxyCredentials(flags, targets);
     const tls = flags.tlsCa === undefined ? undefined : access.tlsFiles.pems;
     const log = new ServeLog('proxy', 'text');
     access.tlsFiles.watch(log.write.bind(log));
@@ -94,7 +95,7 @@ function proxyFlags(flags: Argv) {
       { array: true, demandOption: true },
     ),
     port: textFlag('TCP port for Redis clients', { default: '7000' }),
-    host: textFlag('Address to listen on; a non-loopback address requires a password', {
+    host: textFlag('Address to listen on; a non-loopback address requires a password and TLS', {
       default: 'localhost',
     }),
     'password-file': textFlag(
@@ -107,9 +108,10 @@ function proxyFlags(flags: Argv) {
       "PEM file containing the proxy's certificate; makes TLS mandatory for its clients",
     ),
     'tls-key': textFlag('PEM file containing the private key for --tls-cert'),
+    'allow-plaintext': switchFlag('Allow a non-loopback --host or --join without TLS'),
     'no-scripting': switchFlag('Reject EVAL, EVALSHA and SCRIPT'),
     'multi-key-transactions': switchFlag(
-      'Allow transactions on several keys, which are atomic only for each key',
+      'Allow MSET and transactions on several keys, which are atomic only for each key',
     ),
     'metrics-addr': textFlag(
       'HTTP address for /healthz and /metrics, as host:port or a port on localhost; disabled by default',

@@ -55,7 +55,7 @@ export function serveFlags(flags: Argv) {
 function withNetworkFlags<Flags>(flags: Argv<Flags>) {
   return flags.options({
     host: textFlag(
-      'Address to listen on; a non-loopback address requires a password and a secret',
+      'Address to listen on; a non-loopback address requires a password, a secret and TLS',
       { default: 'localhost' },
     ),
     advertise: textFlag(
@@ -64,6 +64,7 @@ function withNetworkFlags<Flags>(flags: Argv<Flags>) {
     'password-file': textFlag(
       'File containing the password that clients send with AUTH; by default, the password is read from RINGSIM_PASSWORD',
     ),
+    'remove-password': switchFlag('Start without a password, although the node had one'),
     'secret-file': textFlag(
       'File containing the shared cluster secret (at least 16 characters); by default, the secret is read from RINGSIM_SECRET',
     ),
@@ -74,5 +75,6 @@ function withNetworkFlags<Flags>(flags: Argv<Flags>) {
     'tls-ca': textFlag(
       'PEM file containing the CA certificate used to verify other nodes; by default, their certificates are not verified',
     ),
+    'allow-plaintext': switchFlag('Allow a non-loopback --host without TLS'),
   });
 }

@@ -18,7 +18,7 @@ import { VERSION } from '../../../common/bundle';
 import { onStopSignal } from '../../../os/stop-signals';
 import { isolatedLookup } from '../../../server/process/isolated-lookup';
 import { killIfStuck } from '../../../server/process/watchdog';
-import { readServerCredentials } from '../../flags/credentials';
+import { readServerCredentials, rejectPasswordWithRemoval } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
 import { redisCliCommand, ServeLog } from './serve-log';
 import { PROTO_FILE } from '../../../io/bundled-proto';
@@ -51,6 +51,7 @@ export const serve = command({
     }
     const advertise = parseAdvertiseAddress(host, flags.advertise);
     const access = readServerCredentials({ host, ...flags });
+    rejectPasswordWithRemoval(access.password, flags.removePassword);
     requireNodeId(nodeId);
     const { zone } = flags;
     if (zone !== undefined && !ZONE_NAME.test(zone)) throw new InputError('--zone', ZONE_NAME_RULE);
@@ -85,6 +86,7 @@ export const serve = command({
         isSpare: flags.spare,
         zone,
         ...access,
+        removePassword: flags.removePassword,
         version: VERSION,
         createMetrics,
         record: record && {

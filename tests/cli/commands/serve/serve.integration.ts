@@ -1,12 +1,15 @@
+import { readPassword } from '../../../../src/cli/flags/credentials';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { NODE_TLS, UNTRUSTED_TLS } from '../../../support/certificates';
 
-// Every case must fail validation. With the node mocked, a case that passes cannot open a socket.
+// Every case must fail validation. With the servers mocked, a case that passes cannot open a socket.
 jest.mock('../../../../src/server/running-node', () => ({}));
+jest.mock('../../../../src/server/proxy/proxy-server', () => ({}));
 
 const a = tempDirectoryPerTest();
 const NODE = ['serve', '--node-id', 'node1', '--port', '7001', '--data-dir', 'data'];
+const PUBLIC = '--host 0.0.0.0 --advertise a:1 --password-file password --secret-file secret';
 
 beforeEach(() => {
   const { here } = a;
@@ -16,6 +19,7 @@ beforeEach(() => {
   here.write('secret', 'a secret of enough characters\n');
   here.write('cert.pem', NODE_TLS.cert.toString());
   here.write('key.pem', UNTRUSTED_TLS.key.toString());
+  here.write('right.pem', NODE_TLS.key.toString());
   here.write('nodes.yaml', 'cluster: { nodes: 3 }');
 });
 
@@ -25,6 +29,11 @@ test.each([
     '--host 10.0.0.1 --password-file password',
     'requires --password-file (for clients) and --secret-file (for nodes)',
   ],
+  [`${PUBLIC} --grpc-port 7101`, 'add --tls-cert and --tls-key, or --allow-plaintext'],
+  [`${PUBLIC} --allow-plaintext --zone /`, '--zone: '],
+  [`${PUBLIC} --tls-cert cert.pem --tls-key right.pem --zone /`, '--zone: '],
+  ['--host 0.0.0.0 --advertise a:1 --allow-plaintext', 'requires --password-file'],
+  ['--password-file password --remove-password', 'cannot be combined with --password-file'],
   ['--host 0.0.0.0', 'is a wildcard address; add --advertise host:port'],
   ['--grpc-port 0', '--grpc-port: must be an integer from 1 to 65535, got "0"'],
   ['--advertise node1', '--advertise: must be host:port, got "node1"'],
@@ -61,6 +70,17 @@ test.each([
   expect(a.here.list()).not.toContain('data');
 });
 
+test.each([
+  ['--host 0.0.0.0 --join localhost:1', /^--host 0.0.0.0: .*--tls-cert.*--allow-plaintext/],
+  ['--host 0.0.0.0 --join localhost:1 --tls-ca cert.pem', /^--host 0.0.0.0: .*--tls-cert/],
+  ['--join localhost:1,kv.example:1', /^--join kv.example: .*--tls-ca.*--allow-plaintext/],
+])('the proxy rejects %s, which would send the password unencrypted', async (flags, problem) => {
+  const words = ['proxy', '--password-file', 'password', ...flags.split(' ')];
+  const { code, stderr } = await runCli(a.here, ...words);
+  expect(stderr).toMatch(problem);
+  expect(code).toBe(2);
+});
+
 test('rejects an id with a space before it creates the directory', async () => {
   const { code, stdout, stderr } = await runCli(a.here, ...NODE.with(2, 'far west'));
   expect(stderr).toBe(
@@ -68,4 +88,11 @@ test('rejects an id with a space before it creates the directory', async () => {
   );
   expect([code, stdout]).toEqual([2, '']);
   expect(a.here.list()).not.toContain('data');
+});
+
+test('a crash report omits a password from the environment', () => {
+  const env = jest.replaceProperty(process, 'env', { RINGSIM_PASSWORD: 'sesame' });
+  expect(readPassword(undefined)).toBe('sesame');
+  env.restore();
+  expect(process.report.getReport()).not.toHaveProperty('environmentVariables');
 });
