@@ -96,7 +96,7 @@ function isHelpRequested(args: readonly string[]): boolean {
 function withBooleanValues(args: readonly string[], declared: Declarations): string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.map((word, i) => {
-    const [, name = '', value = ''] = /^--([^=]+)=(.+)$/s.exec(word) ?? [];
+    const [, name = '', value = ''] = /^--([^=]+)=(.*)$/s.exec(word) ?? [];
     if (i > end || findFlag(declared, name)?.takesValue !== false) return word;
     if (/^(true|yes|on|1)$/i.test(value)) return `--${name}=true`;
     if (/^(false|no|off|0)$/i.test(value)) return word;

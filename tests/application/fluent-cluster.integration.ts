@@ -463,7 +463,11 @@ test.each<[string, () => unknown, string[]]>([
     () => five()['at']!('1s')['crash']!('n9'),
     ['faults[0].crash: there is no n9'],
   ],
-  ['no node', () => five()['at']!('1s')['crash']!(), ['faults[0].crash: has no value']],
+  [
+    'no node',
+    () => five()['at']!('1s')['crash']!(),
+    ['faults[0].crash: has no value: give it one, or remove the key'],
+  ],
   [
     'a step after the end of the run',
     () => five()['at']!('70s')['crash']!('n1'),

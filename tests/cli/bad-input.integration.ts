@@ -176,6 +176,7 @@ const WRONG_FLAGS: [string, string[], string][] = [
     '--part: invalid value "both": expected one of membership, store',
   ],
   ['a flag without its value', ['--seed'], '--seed: needs a value'],
+  ['an empty switch', ['--faults='], '--faults: invalid value "": expected true or false'],
   ['an empty seed', ['--seed', ''], '--seed: needs a value'],
   ['an empty directory name', ['--out', ''], '--out: needs a value'],
   [

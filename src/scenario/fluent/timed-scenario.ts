@@ -76,8 +76,10 @@ export function timedScenario(
     else problems.push({ path: [key], text: unknownOption(key) });
   }
   if (Object.keys(cluster).length > 0 || !listsPrograms(document)) document['cluster'] = cluster;
-  if (!('apps' in options && Array.isArray(options.apps) && hasClient(options as Scenario)))
-    document['duration'] ??= treeOf(DURATION, ['duration']);
+  const endsItself =
+    'apps' in options && Array.isArray(options.apps) && hasClient(options as Scenario);
+  if (!endsItself && !('duration' in document))
+    document['duration'] = treeOf(DURATION, ['duration']);
   return fluent(
     { document, seed: seed ?? '1', plugins, warn, isSeedGiven: seed !== undefined },
     problems,

@@ -18,13 +18,9 @@ type Fields = Readonly<Record<string, unknown>>;
  */
 export function buildAction(step: object, path: Path, setting: BuildContext): Action {
   const name = FAULT_NAMES.find((key) => key in step)!;
-  const found = (step as Fields)[name] as object | undefined;
+  const found = (step as Fields)[name] as object;
   const place = [...path, name];
   const { values } = setting;
-  if (found === undefined) {
-    values.report(place, 'has no value');
-    return { heal: '' };
-  }
   const { subject, subjectKey, options, changes, at }: FaultSyntax = FAULTS[name];
   const fields = isShorthand(found) ? {} : (found as Fields);
   if (at !== undefined && !('at' in step)) values.report(place, `needs \`at\`, ${at}`);

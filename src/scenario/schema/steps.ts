@@ -78,8 +78,7 @@ function defaultStepId(document: StepDocument): string {
 function formatTrigger({ at, every, when }: StepDocument): string {
   if (at !== undefined) return `at ${at.text}`;
   if (every !== undefined) return `every ${every.text}`;
-  if (when === undefined) return '';
-  return `when ${'event' in when ? when.event.value : when.value}`;
+  return `when ${'event' in when! ? when.event.value : when!.value}`;
 }
 
 function buildTrigger(document: StepDocument, path: Path, setting: BuildContext): Trigger {
@@ -100,15 +99,11 @@ function buildTrigger(document: StepDocument, path: Path, setting: BuildContext)
       );
     return { every: ticks, ...window };
   }
-  if (when === undefined) {
-    values.report(path, 'the trigger has no value');
-    return { at: 0 };
-  }
   if ((from ?? 0) > (to ?? last)) values.report([...path, 'to'], '`from` is after `to`');
   return {
     ...(from === undefined ? {} : { first: from }),
     ...(to === undefined ? {} : { last: to }),
-    when: buildEventPattern(when, setting),
+    when: buildEventPattern(when!, setting),
     after: mapDefined(after, (found) => values.ticks(found)) ?? 1,
     times: mapDefined(times, (found) => values.count(found)) ?? 1,
   };

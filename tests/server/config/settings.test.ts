@@ -11,7 +11,7 @@ test('a config file overrides only the settings that it names', () => {
     store: { ...store, replicas: 5, readQuorum: 3, writeQuorum: 3 },
     storage: { ...storage, fsync: 'batch', batchTicks: 10 },
   });
-  expect(read('cluster:')).toEqual(defaultSettings());
+  expect(read('cluster: {}')).toEqual(defaultSettings());
 });
 
 test.each([
@@ -36,6 +36,11 @@ test.each([
   ['cluster: { membership: { protocol: heartbeat, incarnations: clock } }', 'their boot count'],
   ['cluster: { replication: { dedupe: FALSE } }', 'this value can lose acknowledged writes'],
   ['cluster: { replication: { forgetUnheard: True } }', 'this value can lose acknowledged writes'],
+  ['cluster:\n  storage:\n    kind:', 'c.yaml:3:10: cluster.storage.kind: is missing'],
+  ['cluster: { replication: ~ }', 'cluster.replication: has no value'],
+  ['cluster: { membership: null }', 'cluster.membership: has no value'],
+  ['cluster:', 'cluster: is missing'],
+  ['null', 'c.yaml:1:1: '],
   ['- cluster', 'c.yaml:1:1: '],
 ])('rejects %j with its location', (text, problem) => {
   expect(() => read(text)).toThrow(problem);

@@ -37,6 +37,9 @@ const UNCOUNTED_TOKENS: readonly (string | null)[] = ['space', 'newline', 'comme
 /** Maximum number of path segments shown in an alias error. */
 const PATH_SEGMENTS_SHOWN = 8;
 
+/** YAML's other spellings of an empty value. */
+export const NULL = /^(~|null|Null|NULL)$/;
+
 type Fields = Record<string, Tree>;
 
 interface Offsets {
@@ -246,7 +249,9 @@ function withoutStackTraces<T>(work: () => T): T {
 
 function leafOf(node: Scalar.Parsed, path: Path): Leaf | undefined {
   const text = textOf(node);
-  return text === '' && node.type === 'PLAIN' ? undefined : Object.assign(() => text, { path });
+  // A file that is only `null` must not pass for an empty config file.
+  const isEmpty = text === '' || (path.length > 0 && NULL.test(text));
+  return isEmpty && node.type === 'PLAIN' ? undefined : Object.assign(() => text, { path });
 }
 
 function textOf({ value }: Scalar.Parsed): string {

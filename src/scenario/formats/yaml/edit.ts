@@ -10,6 +10,7 @@ import {
   type YAMLSeq,
 } from 'yaml';
 import { InputError } from '../../../common/input-error';
+import { NULL } from './document';
 
 const INDENT = '  ';
 
@@ -47,7 +48,7 @@ export function setValue(text: string, path: readonly string[], value: string): 
 
 /** Writes any string as a scalar that fits on one line and has no invisible characters. */
 export function quoteScalar(text: string): string {
-  if (/^\w[\w-]*$/.test(text)) return text;
+  if (/^\w[\w-]*$/.test(text) && !NULL.test(text)) return text;
   return JSON.stringify(text).replace(/(?! )[\p{C}\p{Z}]/gu, (character) => {
     const code = character.codePointAt(0)!.toString(16);
     return code.length > 4 ? `\\U${code.padStart(8, '0')}` : `\\u${code.padStart(4, '0')}`;

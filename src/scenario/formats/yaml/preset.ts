@@ -62,11 +62,13 @@ export function withPresetNamed(problem: Problem, written: Tree, implied?: strin
 
 /**
  * Merges `overrides` into `defaults`. Maps are merged recursively; scalars and lists replace the
- * default.
+ * default. So does a key without a value, for the schema to reject.
  */
 export function merged(defaults: Tree, overrides: Tree): Tree {
   if (overrides === undefined) return defaults;
   if (!isMap(defaults) || !isMap(overrides)) return overrides;
-  const keys = Object.keys({ ...defaults, ...overrides });
-  return Object.fromEntries(keys.map((key) => [key, merged(defaults[key], overrides[key])]));
+  const fields = Object.entries(overrides).map(
+    ([key, value]) => [key, value && merged(defaults[key], value)] as const,
+  );
+  return { ...defaults, ...Object.fromEntries(fields) };
 }

@@ -132,7 +132,7 @@ function withOccurrenceRanges(step: FaultStep, least: FaultStep, most: FaultStep
 
 /** Drops "is missing" problems that are explained by another problem, such as a misspelled key. */
 function dropExplainedProblems(problems: readonly Problem[]): readonly Problem[] {
-  const isMissing = ({ text }: Problem) => text.startsWith('is missing');
+  const isMissing = ({ text }: Problem) => /^(is missing|has no value)/.test(text);
   const causes = problems.filter((problem) => !isMissing(problem));
   return problems.filter((problem) => {
     const key = String(problem.path.at(-1));

@@ -22,6 +22,8 @@ export interface ExclusiveKeys {
 }
 
 const UNKNOWN = 'unrecognized_keys';
+/** An empty value is usually a mistake in indentation or an unset variable of a template. */
+const NO_VALUE = 'has no value: give it one, or remove the key';
 
 type Fields = Readonly<Record<string, z.ZodType>>;
 type Optional<F extends Fields> = { [K in keyof F]: z.ZodOptional<F[K]> };
@@ -60,11 +62,15 @@ export function map<R extends Fields, O extends Fields>(
       return issue.keys.map((key) => unknown(key, given, known)).join('\n');
     },
   });
-  // Check the groups of mutually exclusive keys. This runs even if other checks have failed, so
-  // that all errors are reported at once.
-  const check = checkThat<object | undefined>(
+  // Check for empty values, and the groups of mutually exclusive keys. This runs even if other
+  // checks have failed, so that all errors are reported at once.
+  const check = checkThat<Readonly<Record<string, unknown>> | undefined>(
     ({ value, issues }) => {
       if (value === undefined || issues.some(isNotMapIssue)) return;
+      for (const key of Object.keys(value)) {
+        if (value[key] === undefined && Object.hasOwn(optional, key))
+          issues.push({ code: 'custom', input: value, path: [key], message: NO_VALUE });
+      }
       const hasUnknown = issues.some(
         ({ code, path }) => code === UNKNOWN && (path ?? []).length === 0,
       );

@@ -23,21 +23,23 @@ function problems(text: string): string[] {
 }
 
 test('scalars keep their source text', () => {
-  const text = 'a: 007\nb: [1e3, yes, ~, 0x10, .5, 2001-01-01]\nc: "x\\ty"\nd: >-\n  one\n  two\n';
+  const text = 'a: 007\nb: [1e3, yes, 0x10, .5, 2001-01-01]\nc: "x\\ty"\nd: >-\n  one\n  two\n';
   expect(plain(new YamlDocument(text).tree)).toEqual({
     a: '007',
-    b: ['1e3', 'yes', '~', '0x10', '.5', '2001-01-01'],
+    b: ['1e3', 'yes', '0x10', '.5', '2001-01-01'],
     c: 'x\ty',
     d: 'one two',
   });
 });
 
-test('a missing value is undefined, but an empty string is not', () => {
-  expect(plain(new YamlDocument("a:\nb: ''\nc: []\nd: {}").tree)).toEqual({
+test('a missing value is undefined, but a quoted string is not', () => {
+  expect(plain(new YamlDocument("a:\nb: ''\nc: []\nd: {}\ne: ~\nf: 'null'").tree)).toEqual({
     a: undefined,
     b: '',
     c: [],
     d: {},
+    e: undefined,
+    f: 'null',
   });
 });
 

@@ -202,7 +202,7 @@ workload: { operations: [{ id: o, at: 1s, operation: read, key: k }] }
 expect:
   - viewsAgree
   - failedRemoved: { within: 30s, after: lastFault }
-  - noFalseRemovals:
+  - noFalseRemovals
   - replicated: { copies: 2 }
   - deletesStayDeleted: {}
   - readsWereWritten
@@ -559,7 +559,11 @@ const WRONG: readonly (readonly [string, string])[] = [
   ],
   ['faults: [{ at: 5s, crash: ^{ introducers: false } }]', 'faults[0].crash: selects no nodes'],
   ['faults: [{ at: 5s, crash: ^}]', 'faults[0].crash: has no value'],
-  ['faults: [^{ at:, crash: n1 }]', 'faults[0]: the trigger has no value'],
+  ['faults: [{ at:^, crash: n1 }]', 'faults[0].at: has no value'],
+  ['faults:^', 'faults: has no value'],
+  ['network: { loss:^, latency: 1ms }', 'network.loss: has no value'],
+  ['network: { loss: ^~ }', 'network.loss: has no value'],
+  ['seed: ^null', 'seed: has no value'],
   ['faults: [{ at: 5s, crash: { nodes: n1, ^for: 5s } }]', 'unknown key "for"'],
   ['faults: [{ at: ^60s, crash: n1 }]', 'faults[0].at: cannot be "60s": must be at most 59999ms'],
   [
