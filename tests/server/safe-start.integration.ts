@@ -1,7 +1,8 @@
 /** Starts that would expose the data, or change a backup. */
 
-import { linkSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
 import { planNodes, serveArgs } from '../../src/cli/commands/cluster/cluster-plan';
+import { NO_KEY } from '../../src/server/net/password-keys';
 import type { ServeOptions } from '../../src/server/running-node';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { call } from '../support/node-client';
@@ -53,13 +54,25 @@ test('with a secret, only a node that is already a member may lack the password'
   expect(await call(nodes.ports.at(-1)!, 'SET', 'k', 'v')).toBe('OK');
 });
 
-test('a copy that is made of hard links does not change', async () => {
+test('a node that loses its secret still demands a proof from its peers', async () => {
+  await restart({ password, secret });
+  await nodes.start(2, { password, secret });
+  await restart({ password });
+  const { keys } = JSON.parse(a.here.read('data', '1', 'peer-keys.json')) as { keys: string[] };
+  expect(keys).toHaveLength(2);
+  expect(keys).not.toContain(NO_KEY);
+});
+
+test('a backup that is made of hard links does not change', async () => {
   await restart();
   await call(nodes.ports.at(-1)!, 'SET', 'k', 'old');
   await nodes.stop();
-  linkSync(a.here.at('data', '1', 'log'), a.here.at('backup'));
-  const before = readFileSync(a.here.at('backup'));
+  execFileSync('cp', ['-al', 'data/1', 'backup'], { cwd: a.here.path });
   await restart();
   expect(await call(nodes.ports.at(-1)!, 'GETSET', 'k', 'new')).toBe('old');
-  expect(readFileSync(a.here.at('backup'))).toEqual(before);
+  // A start updates the watermark, which a running node does only after a second.
+  await restart();
+  expect(await call(nodes.ports.at(-1)!, 'SET', 'k', 'newer')).toBe('OK');
+  await restart({ directory: a.here.at('backup') });
+  expect(await call(nodes.ports.at(-1)!, 'GET', 'k')).toBe('old');
 });

@@ -2,16 +2,16 @@
 
 import { createReadStream, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { STORAGE_FILES } from '../../hash-table/storage/file-names';
+import { WATERMARK } from '../../hash-table/storage/file-names';
 import { replaceFile } from './identity-file';
 
 /**
- * Gives the directory its own copy of each linked data file. A node appends to these files and
- * truncates them, which would change the other directory too.
+ * Gives the directory its own copies of the files that a node changes in place. Otherwise the other
+ * directory's watermark would pass the end of its WAL, and it would count as damaged.
  * @throws InputError if a copy cannot be written
  */
 export async function breakHardLinks(directory: string): Promise<void> {
-  for (const name of STORAGE_FILES) {
+  for (const name of ['log', WATERMARK]) {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isFile() === true && stats.nlink > 1)
