@@ -9,7 +9,7 @@ export const redis = map(
   {
     scripting: flag('Whether nodes run Lua scripts.', { implicitDefault: true }),
     multiKeyTransactions: flag(
-      'Allow transactions on several keys, which are atomic only per key.',
+      'Allow MSET and transactions on several keys, which are atomic only per key.',
     ),
   },
 );
