@@ -5,6 +5,7 @@
  * prefix of it.
  */
 
+import { groupsOf } from '../common/group-by';
 import { FileContent } from './file-content';
 
 /** A source of uniform integers in [0, bound). */
@@ -37,10 +38,12 @@ export class Directory {
 /** Gives a name in a directory to an entry, or removes the name. */
 type Naming = readonly [directory: Directory, name: string, entry?: Entry | undefined];
 
-/** A file with more unsynced bytes than this is flushed automatically, as by the OS. */
-export const UNSYNCED_BYTES_MAX = 4_194_304;
-/** If more directory changes than this are unsynced, the oldest is flushed automatically. */
-const UNSYNCED_NAMES_MAX = 63;
+/**
+ * Beyond these bounds, unsynced changes are merged, so that obsolete versions take no memory. A power
+ * failure still loses all of them, but can no longer stop at one of those versions.
+ */
+const OBSOLETE_BYTES_MAX = 4_194_304;
+const JOURNAL_MAX = 128;
 
 const EXT4_HINT =
   '; POSIX allows this, but ext4 keeps the name of a synced file, which `disk: { fileSystem: ext4 }` assumes';
@@ -131,7 +134,8 @@ export class Files {
   changeNames(...change: Naming[]): void {
     applyNames(change, 'names');
     this.journal.push(change);
-    if (this.journal.length > UNSYNCED_NAMES_MAX) applyNames(this.journal.shift()!, 'durable');
+    if (this.journal.length > JOURNAL_MAX)
+      this.journal.unshift(mergeChanges(this.journal.splice(0, JOURNAL_MAX / 2)));
   }
 
   /**
@@ -208,8 +212,16 @@ export class Files {
   }
 }
 
-function describeChange([first, second]: readonly Naming[]): string {
+/** Keeps the last change of each name. */
+function mergeChanges(changes: readonly (readonly Naming[])[]): Naming[] {
+  return groupsOf(changes.flat(), ([directory]) => directory).flatMap((all) => [
+    ...new Map(all.map((naming) => [naming[1], naming])).values(),
+  ]);
+}
+
+function describeChange([first, second, third]: readonly Naming[]): string {
   const [, name, entry] = first!;
+  if (third ?? (second && entry)) return `the changes to ${name} and other names`;
   if (second !== undefined) return `the rename of ${name} to ${second[1]}`;
   return `the ${entry === undefined ? 'removal' : 'creation'} of ${name}`;
 }
@@ -297,6 +309,7 @@ export class SimulatedFile {
     const kept = unsynced === 'torn' ? draws.below(weight + 1) : 0;
     const isTorn = unsynced === 'torn' && this.persistPrefix(changes, kept, draws);
     this.visibleSize = this.durable.size;
+    this.failed.clear();
     return isTorn ? 'torn' : kept < weight ? 'lost' : undefined;
   }
 
@@ -338,7 +351,16 @@ export class SimulatedFile {
     this.changes.push(change);
     this.visibleSize = sizeAfter(this.visibleSize, change);
     this.weight += weightOf(change);
-    if (this.weight > UNSYNCED_BYTES_MAX) this.sync();
+    if (this.weight > 2 * this.visibleSize + OBSOLETE_BYTES_MAX && this.failed.size === 0)
+      this.merge();
+  }
+
+  /** Replaces the changes with one write of the current content, as a page cache would. */
+  private merge(): void {
+    const bytes = this.read();
+    const truncations = this.takeChanges().filter((change) => typeof change === 'number');
+    this.truncate(truncations.reduce((a, b) => Math.min(a, b), bytes.length));
+    this.write(0, bytes);
   }
 
   private takeChanges(): readonly Change[] {

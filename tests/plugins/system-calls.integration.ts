@@ -322,10 +322,6 @@ describe('a search', () => {
       'mine.js:6 overwrites a file',
     ],
     [
-      `if (host.self === 1) fs.writeFileSync('a', Buffer.alloc(4.2e6));`,
-      'mine.js:6 leaves more than 4 MiB unsynced',
-    ],
-    [
       `fs.writeFileSync('a', '', { mode: 0o400 }); fs.openSync('a', 'w');`,
       'mine.js:6 opens a file whose mode',
     ],

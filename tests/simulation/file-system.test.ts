@@ -1,4 +1,4 @@
-import { type RandomSource, Files } from '../../src/simulation/file-system';
+import { type RandomSource, Files, type SimulatedFile } from '../../src/simulation/file-system';
 
 const bytes = (...of: number[]) => Uint8Array.from(of);
 const drawing = (...drawn: number[]): RandomSource => ({ below: () => drawn.shift()! });
@@ -165,24 +165,43 @@ describe('bit rot', () => {
   });
 });
 
-test('unsynced data is flushed once it exceeds a limit', () => {
-  const files = new Files();
-  const many = new Uint8Array(1_048_576).fill(1);
-  files.append('f', many);
-  files.syncDirectory();
-  for (let i = 0; i < 3; i++) files.append('f', many);
+const MEBIBYTE = new Uint8Array(1_048_576).fill(1);
+
+test('a power failure loses unsynced data of any size', () => {
+  const files = synced(7);
+  for (let i = 0; i < 9; i++) files.append('f', MEBIBYTE);
   files.losePower('lost', NO_DRAWS);
-  expect(held(files)).toEqual([]);
-  for (let i = 0; i < 5; i++) files.append('f', many);
-  files.losePower('lost', NO_DRAWS);
-  expect(files.read('f')).toHaveLength(5 * many.length);
+  expect(files.sizeOf('f')).toBe(1);
 });
 
-test('unsynced directory changes are flushed once they exceed a limit', () => {
-  const files = new Files();
-  for (let i = 1; i <= 64; i++) files.append(`f${i}`, bytes(i));
+test.each([
+  [false, [7, 8, 9]],
+  [true, [1, 2]],
+])('a file that is rewritten keeps few obsolete versions (synced: %s)', (isSynced, left) => {
+  const files = synced(7, 8, 9);
+  for (let i = 0; i < 20; i++) files.write('f', MEBIBYTE);
+  expect((files.root.names.get('f') as SimulatedFile).unsyncedBytes).toBeLessThan(7e6);
+  files.truncate('f', 1);
+  files.append('f', bytes(2));
+  if (isSynced) files.sync('f');
   files.losePower('lost', NO_DRAWS);
-  expect([held(files, 'f1'), held(files, 'f2')]).toEqual([[], undefined]);
+  expect(held(files)).toEqual(left);
+});
+
+test.each([
+  [false, ['f'], [7]],
+  [true, ['f', 'first'], [200]],
+])('any number of directory changes need a sync (synced: %s)', (isSynced, names, left) => {
+  const files = synced(7);
+  files.append('first', bytes(0));
+  for (let i = 1; i <= 200; i++) {
+    files.write('new', bytes(i));
+    files.sync('new');
+    files.rename('new', 'f');
+  }
+  if (isSynced) files.syncDirectory();
+  files.losePower('lost', NO_DRAWS);
+  expect([[...files.root.names.keys()], held(files)]).toEqual([names, left]);
 });
 
 test('a power failure lists what it discarded', () => {

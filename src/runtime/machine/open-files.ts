@@ -1,12 +1,7 @@
 /** The file calls of one process, and its descriptors. */
 
 import { type DiskError, FAILED, FULL, type StorageResult } from '../../simulation/disk';
-import {
-  Directory,
-  type Entry,
-  SimulatedFile,
-  UNSYNCED_BYTES_MAX,
-} from '../../simulation/file-system';
+import { Directory, type Entry, SimulatedFile } from '../../simulation/file-system';
 import { attributesOf, fail, FileTree, isDirectory, type Place } from './file-tree';
 import type { Calls } from './calls';
 import type { DiskFaults, ProgramDisk } from './hardware';
@@ -105,7 +100,7 @@ export class OpenFiles implements FileCalls {
     if (bytes.length === 0) return { count: 0, needsSync: false };
     const at = flags & O.APPEND ? entry.visibleSize : (position ?? file.position);
     this.requireSize(at + bytes.length, path);
-    this.noteUnsyncedOrder(entry, at, bytes.length);
+    this.noteUnsyncedOrder(entry, at);
     if (file.wasCut) {
       file.wasCut = false;
       this.requireDisk('write', path, FULL);
@@ -272,13 +267,11 @@ export class OpenFiles implements FileCalls {
   }
 
   /** Names the writes for which a simulated power failure is kinder than a real one. */
-  private noteUnsyncedOrder(file: SimulatedFile, at: number, length: number): void {
+  private noteUnsyncedOrder(file: SimulatedFile, at: number): void {
     if (file.unsyncedBytes > 0 && at < file.visibleSize)
       this.noteDifference(
         'overwrites a file with unsynced writes, which can reach the disk in any order',
       );
-    if (file.unsyncedBytes + length > UNSYNCED_BYTES_MAX)
-      this.noteDifference('leaves more than 4 MiB unsynced, all of which a power failure can lose');
   }
 
   private noteDifference(difference: string): void {
