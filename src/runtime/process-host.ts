@@ -40,6 +40,9 @@ export interface ProcessHost {
   onRequest?: (host: string, label: string, site?: SourceSite) => EndCall | undefined;
   /** Reports that the user's own code has called `assert`. Only servers and clients have it. */
   onAssert?: ((site: SourceSite | undefined) => void) | undefined;
+  /** Reports a failed assertion, and returns a function that excuses it. Only clients have it. */
+  readonly onAssertionFailed?:
+    ((message: string, site: SourceSite | undefined) => () => void) | undefined;
   /** Whether a socket is connecting, closing or waiting for a reply. */
   expectsInput(): boolean;
   /** Receives console output, usually one line with its line feed. */
@@ -83,6 +86,12 @@ export interface ProcessLink<Services = unknown> {
   asTurn<Args extends unknown[]>(callback: (...args: Args) => void): (...args: Args) => void;
   /** Keeps the process alive, as an open socket does, until the result is called. */
   keepAlive(): () => void;
+  /** Evaluates an assertion, whose failure in a client counts even if the error is caught. */
+  asserting<T>(evaluate: () => T): T;
+  /** Runs code whose failed assertions do not count. */
+  expectingFailures<T>(work: () => T): T;
+  /** Makes the failed assertion that threw this error not count. */
+  readonly excuse: (error: unknown) => void;
   /** Stops the run. The program cannot catch this. */
   unsupported(message: string): never;
   /** From now on, an API that is not simulated throws an error with the code `NOT_SIMULATED`. */

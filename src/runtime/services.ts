@@ -6,7 +6,8 @@ import type { SourceSite } from './process-types';
 export type Assertion = { readonly name: string } & (
   | { readonly assertion: 'always' | 'sometimes'; readonly holds: boolean }
   | { readonly assertion: 'increasing'; readonly value: number | bigint }
-  | { readonly assertion: 'exclusively' | 'release' | 'assert' }
+  | { readonly assertion: 'exclusively' | 'release' }
+  | { readonly assertion: 'assert'; readonly failure?: string }
   | { readonly assertion: 'linearizable'; readonly holds: boolean; readonly detail: string }
 );
 

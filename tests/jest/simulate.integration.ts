@@ -50,6 +50,15 @@ describe('with a check afterward', () => {
   test.simulate('leaves a wrong state', plain, async () => seen.push(await next()));
   test.simulate('leaves no state', plain, counts);
 });
+test.simulate('catches', plain, async () => {
+  try { expect(await next()).toBe('7'); } catch {}
+});
+test.simulate('catches a promise', plain, () => expect(next()).resolves.toBe('7').catch(() => {}));
+test.simulate('expects failures', plain, async () => {
+  await eventually(async () => expect(await next()).toBe('3'));
+  expect(() => expect(1).toBe(2)).toThrow();
+  await expect((async () => expect(1).toBe(2))()).rejects.toThrow();
+});
 test.simulate('fails', crash, counts);
 test.skip.simulate('skipped', crash, counts);
 FAILING.simulate('is found by a search', { apps, faults: ['restart'], shrink: false }, counts);
@@ -83,7 +92,7 @@ const RUNNERS = {
     command: 'jest/bin/jest.js -i --json',
     source: `require('ringsim/jest');
 const { cluster } = require('ringsim');
-const { inject, withFaults } = require('ringsim/check');
+const { eventually, inject, withFaults } = require('ringsim/check');
 ${SHARED.replaceAll('FAILING', 'test.failing').replaceAll('MOCKS', 'jest')}`,
   },
   vitest: {
@@ -92,7 +101,7 @@ ${SHARED.replaceAll('FAILING', 'test.failing').replaceAll('MOCKS', 'jest')}`,
     source: `import { afterEach, beforeEach, describe, expect, vi } from 'vitest';
 import { test } from 'ringsim/vitest';
 import { cluster } from 'ringsim';
-import { inject, withFaults } from 'ringsim/check';
+import { eventually, inject, withFaults } from 'ringsim/check';
 const unused: number = await Promise.resolve(1);
 ${SHARED.replaceAll('FAILING', 'test.fails').replaceAll('MOCKS', 'vi')}`,
   },
@@ -132,6 +141,7 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     'leaves no state',
     'is found by a search',
     'injects',
+    'expects failures',
     'upgrades',
   ])('"%s" passes', (name) => {
     expect(resultOf(name)).toMatchObject({ status: 'passed' });
@@ -145,6 +155,8 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
   test.each([
     ['is not awaited', /not\.toBe|not to be '4'/],
     ['leaves a wrong state', /not\.toContain|to not include '1'/],
+    ['catches', /caught the error of a failed assertion \(test\/.*7/],
+    ['catches a promise', /caught the error of a failed assertion/],
     ['never settles', /can never finish/],
     ['uses a mock', /(jest|vi)\.fn does not work in test.simulate/],
     ['uses a snapshot', /toMatchSnapshot does not work in test.simulate/],

@@ -103,6 +103,8 @@ export class AppsPass implements EventSink {
   private readonly sources = new Map<string, boolean>();
   /** The lines of the assertions that ran, and of those before which a client got stuck. */
   private readonly lines = { asserted: new Set<string>(), skipped: new Set<string>() };
+  /** Whether each client has called `node:assert` or `expect`. */
+  private readonly clients = new Map<Address, boolean>();
   private readonly unfinished = new Map<Address, Unfinished>();
   /** Whether each `sometimes` assertion has held. */
   private readonly reached = new Map<string, boolean>();
@@ -114,9 +116,11 @@ export class AppsPass implements EventSink {
     this.system = hasPrograms(scenario) ? new SystemActivity(scenario) : undefined;
     this.nameOf = hostNamesOf(scenario);
     this.known = new KnownFailures(scenario);
-    for (const { address, app, name } of appMachines(scenario))
+    for (const { address, app, name } of appMachines(scenario)) {
+      if (app.client === true) this.clients.set(address, false);
       if (mustFinish(app))
         this.unfinished.set(address, { name, run: app.run, event: 0, calls: [] });
+    }
     const tests = (scenario.apps ?? []).flatMap(({ test }) => test ?? []);
     for (const { site, test } of programsOf(scenario).flatMap(({ assertions }) => assertions))
       if (test === undefined || tests.length === 0 || tests.includes(test))
@@ -160,6 +164,8 @@ export class AppsPass implements EventSink {
         this.lastErrors.set(node, { time, site: locate(event), text: this.errorOutput! });
       }
       const bug = loggedBug(event);
+      // Such a client reports its failed assertions itself, and knows which of them it expected.
+      if (bug?.startsWith('AssertionError') && this.clients.get(node)) return;
       if (bug === undefined || this.known.match([bug], event.source) !== undefined) return;
       const what = `${this.nameOf(node)} logged ${JSON.stringify(bug)} at ${formatTime(time, this.scenario.tickMicros)}`;
       this.fail(id, 'logged', locate(event), what + inParentheses(event.source), excusable);
@@ -173,7 +179,7 @@ export class AppsPass implements EventSink {
       const why = `ioredis reconnected at ${formatTime(time, this.scenario.tickMicros)} without resending or rejecting it; set its commandTimeout`;
       if (this.isStoppedByKnown(what, event.source)) return;
       this.fail(id, 'dropped', locate(event), `${this.nameOf(node)} ${what}: ${why}`);
-    } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
+    } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node, excusable);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source, lastSentAt } = event;
       if (lastSentAt !== undefined) this.halfOpen.onExited(node, lastSentAt);
@@ -309,8 +315,15 @@ export class AppsPass implements EventSink {
     return error === undefined ? '' : `; the last error was ${JSON.stringify(error)}`;
   }
 
-  private onAsserted(event: AppAsserted, id: number, time: number, node: Address): void {
+  private onAsserted(
+    event: AppAsserted,
+    id: number,
+    time: number,
+    node: Address,
+    excusable?: ClientFailure,
+  ): void {
     const { assertion, name, holds, detail, source } = event;
+    if (assertion === 'assert' && this.clients.has(node)) this.clients.set(node, true);
     if (assertion === 'exclusively' || assertion === 'release') {
       const section = this.sections.get(name) ?? { source, open: 0, ticks: 0 };
       const change = assertion === 'release' ? -1 : 1;
@@ -333,6 +346,12 @@ export class AppsPass implements EventSink {
       // `linearizable` judges a whole history at once, so its first conflict hides all others.
       if (assertion === 'linearizable') this.known.stoppedBy ??= entry;
       if (entry !== undefined) return;
+      if (assertion === 'assert') {
+        const what = `${this.nameOf(node)} caught the error of a failed assertion${inParentheses(source)}`;
+        const fix = 'move the assertion out of the try block, or retry it with eventually';
+        this.fail(id, 'caughtAssertion', locate(event), `${what}: ${detail}; ${fix}`, excusable);
+        return;
+      }
       const what = `${this.nameOf(node)} ${message} at ${formatTime(time, this.scenario.tickMicros)}`;
       const description = `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`;
       // The other assertions name a resource, such as the lock of one key, which varies by seed.

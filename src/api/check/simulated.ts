@@ -12,7 +12,13 @@ export const eventually: typeof Check.eventually = (check, time) => {
   link.callHost(() => {
     if (limitMs !== undefined) link.services.waits(limitMs);
   });
-  return repeat(check, time);
+  const attempt = () => {
+    const result = check();
+    // An assertion can fail in the listener of a socket that was opened earlier.
+    if (result instanceof Promise) result.catch(link.excuse);
+    return result;
+  };
+  return link.expectingFailures(() => repeat(typeof check === 'function' ? attempt : check, time));
 };
 
 export const always: typeof Check.always = (condition: unknown, name) => {

@@ -86,6 +86,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   ending: 'finished' | 'failed' | undefined;
   /** The lines whose calls of `assert` or `expect` have been recorded. */
   private readonly assertLines = new Set<string>();
+  /** The failed assertions that nothing has excused. Their errors may yet end the process. */
+  private readonly failures = new Set<{ failure: string; site: SourceSite | undefined }>();
   private readonly diskSteps = new Map<DiskToken, () => void>();
   private readonly sites = new WeakMap<Call, SourceSite | undefined>();
   readonly libraryCalls = new Map<number, Call>();
@@ -336,6 +338,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       onAssert: context.hasPrograms
         ? this.assert.bind(this, { assertion: 'assert', name: '' })
         : undefined,
+      onAssertionFailed: app.client === true ? this.onAssertionFailed.bind(this) : undefined,
       expectsInput: () =>
         this.machine.hasSockets || [...this.sockets].some((socket) => socket.expectsInput()),
       print: (stream, text, site) => {
@@ -383,10 +386,24 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     });
   }
 
+  private onAssertionFailed(failure: string, site: SourceSite | undefined): () => void {
+    const entry = { failure, site };
+    this.failures.add(entry);
+    this.context.assertions.unjudged.set(this.failures, this.recordFailures.bind(this));
+    return () => this.failures.delete(entry);
+  }
+
+  /** Records the first failure at each line. */
+  private recordFailures(): void {
+    for (const [first] of Map.groupBy(this.failures, ({ site }) => formatSite(site)).values())
+      this.assert({ assertion: 'assert', name: '', failure: first!.failure }, first!.site);
+    this.failures.clear();
+  }
+
   private assert(asserted: Assertion, site: SourceSite | undefined): void {
     const { kernel, assertions } = this.context;
     const { assertion, name } = asserted;
-    if (assertion === 'assert') {
+    if (asserted.assertion === 'assert' && asserted.failure === undefined) {
       if (this.assertLines.has(formatSite(site))) return;
       this.assertLines.add(formatSite(site));
     }
@@ -455,6 +472,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       const what = error === '' ? `exited with code ${code}` : `threw "${error.split('\n')[0]!}"`;
       if (isFailure)
         this.context.firstFailure ??= `${this.name} ${what} (${formatSite(end.site) || this.app.run})`;
+      // The error of a failed assertion may be what ended the process.
+      if (isFailure) this.failures.clear();
+      this.recordFailures();
       this.machine.exit();
       this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;
       this.record({

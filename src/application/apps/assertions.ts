@@ -18,7 +18,7 @@ const SHARED_KEYS_HINT =
   '; a recorder sees only its own calls, so if the clients share keys, run them in one process';
 
 export class Assertions {
-  /** Records that a history was never judged, for each process that has one. */
+  /** Each records what a process that does not exit leaves open: a history, or a failed assertion. */
   readonly unjudged = new Map<object, () => void>();
   private readonly highest = new Map<string, Earlier & { readonly value: number | bigint }>();
   /** The calls of `exclusively` that are in progress. */
@@ -37,7 +37,7 @@ export class Assertions {
       case 'sometimes':
         return { ...HOLDS, holds: asserted.holds };
       case 'assert':
-        return HOLDS;
+        return { ...HOLDS, holds: asserted.failure === undefined, detail: asserted.failure ?? '' };
       case 'linearizable': {
         const hint = asserted.holds || this.clients < 2 ? '' : SHARED_KEYS_HINT;
         return { holds: asserted.holds, detail: asserted.detail + hint, conflict: 0 };

@@ -97,7 +97,7 @@ export class StoryRecorder implements EventSink {
       case 'appDisconnected':
         return event.reason !== 'closed';
       case 'appAsserted':
-        if (event.assertion === 'assert') return false;
+        if (event.assertion === 'assert' && event.holds) return false;
         return event.assertion !== 'sometimes' && !(event.assertion === 'always' && event.holds);
       default:
         return true;

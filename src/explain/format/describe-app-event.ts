@@ -89,6 +89,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
     case 'appAsserted': {
       const { assertion, holds, detail } = event;
       if (assertion === 'release') return `left exclusively(${event.name})`;
+      if (assertion === 'assert' && !holds) return `had caught a failed assertion: ${detail}`;
       const verb = holds ? (assertion === 'exclusively' ? 'entered' : 'passed') : 'violated';
       const what = `${formatAssertion(event)}${detail === '' ? '' : `: ${detail}`}`;
       return `${assertion === 'sometimes' || assertion === 'assert' ? 'evaluated' : verb} ${what}`;

@@ -21,7 +21,7 @@ let real: Expect | undefined;
 
 /** Only Vitest has `assert`. */
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the compiler resolves this name
-export const library = () => require('ringsim-expect') as { expect: Expect; assert?: unknown };
+export const library = () => require('ringsim-expect') as { expect: Expect; assert?: object };
 
 function load(): Expect {
   if (real !== undefined) return real;
@@ -34,20 +34,37 @@ function load(): Expect {
 /** The assertions with `resolves` or `rejects` that have no result yet. */
 export const pendingAssertions = new Set<Promise<unknown>>();
 
-/** Follows an assertion such as `resolves.not.toBe(1)` to its promise, which nothing may await. */
-function watched(assertion: object, isAsync: boolean): object {
-  return new Proxy(assertion, {
+/**
+ * Follows an assertion such as `resolves.not.toBe(1)` to its result. With Chai, a getter can fail too.
+ * @param path the members that led from `expect(subject)` to `target`
+ */
+export function watched(
+  target: object,
+  subject?: unknown,
+  path: readonly PropertyKey[] = [],
+  owner?: object,
+): object {
+  // A matcher decides about the assertions that it runs, unless it demands that they succeed.
+  const demandsSuccess =
+    typeof subject === 'function' &&
+    !path.includes('rejects') &&
+    (path.includes('not') || path.includes('resolves'));
+  const evaluate = (work: () => unknown) =>
+    link.asserting(demandsSuccess ? work : () => link.expectingFailures(work));
+  return new Proxy(target, {
     get(_, key) {
-      const member: unknown = Reflect.get(assertion, key);
-      if (typeof member === 'object' && member !== null)
-        return watched(member, isAsync || key === 'resolves' || key === 'rejects');
-      if (typeof member !== 'function' || !isAsync) return member;
-      return (...args: unknown[]) => {
-        const result = Promise.resolve(Reflect.apply(member, assertion, args));
-        pendingAssertions.add(result);
-        // If the test ignores this promise, a false assertion is an unhandled rejection.
-        return result.finally(() => pendingAssertions.delete(result));
-      };
+      if (key === 'rejects' && subject instanceof Promise) subject.catch(link.excuse);
+      const member = evaluate(() => Reflect.get(target, key));
+      if (Object(member) !== member) return member;
+      return watched(member as object, subject, [...path, key], target);
+    },
+    apply(_, __, args: unknown[]) {
+      const result = evaluate(() => Reflect.apply(target as Expect, owner, args));
+      if (!(result instanceof Promise))
+        return Object(result) === result ? watched(result as object, subject, path) : result;
+      pendingAssertions.add(result);
+      // If the test ignores this promise, a false assertion is an unhandled rejection.
+      return result.finally(() => pendingAssertions.delete(result));
     },
   });
 }
@@ -60,9 +77,7 @@ export const expect: unknown = new Proxy(() => undefined, {
     link.callHost(() => {
       link.services.assert({ assertion: 'assert', name: '' }, site);
     });
-    const assertion = load()(...args) as object;
-    const mayBeAsync = typeof args[0] === 'function' || 'then' in Object(args[0]);
-    return mayBeAsync ? watched(assertion, false) : assertion;
+    return watched(load()(...args) as object, args[0]);
   },
   get(_, key) {
     if (key === 'getState' && chosenTest.phase === 'ended') unavailable('expect.getState');

@@ -6,7 +6,7 @@
 import { formatSite } from '../../runtime/process-types';
 import { link } from '../../runtime/modules/link';
 import { type Hook, runHook, vitestArguments } from './after-hooks';
-import { expect, library, pendingAssertions } from './expect';
+import { expect, library, pendingAssertions, watched } from './expect';
 import { chosenTest, inert, memberOf, reject } from './inert';
 
 type Body = Hook['body'];
@@ -187,8 +187,9 @@ Object.assign(globalThis, globals);
 Object.defineProperty(globalThis, 'crypto', { value: globalThis.crypto, writable: true });
 
 // The bundler keeps the prototype of a CommonJS module's exports, so every import finds something.
+const chaiAssert = ({ assert } = library()) => assert && watched(assert);
 const others = new Proxy(
   {},
-  { get: (_, key) => (key === 'assert' ? library().assert : memberOf('', key)) },
+  { get: (_, key) => (key === 'assert' ? chaiAssert() : memberOf('', key)) },
 );
 module.exports = Object.setPrototypeOf({ ...globals, runChosenTest }, others) as unknown;

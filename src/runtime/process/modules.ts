@@ -15,6 +15,7 @@ import { dnsPromises, lookup } from './net/dns';
 import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
 import { callHost, currentSite, siteWithCallers, execution, unsupported } from './execution';
+import { asserting, excuse, expectingFailures } from './failed-assertions';
 import { virtualPath, virtualProcess } from './process';
 import { markAsUncloneable } from './utilities/structured-clone';
 import { timerPromises } from './utilities/timer-promises';
@@ -28,6 +29,9 @@ const link: ProcessLink = {
   services: host.services,
   site: siteWithCallers,
   callHost,
+  asserting,
+  expectingFailures,
+  excuse,
   unsupported: (message) => unsupported(message, false),
   throwIfUnsupported: () => void (execution.throwsIfUnsupported = true),
   asTurn(callback) {
@@ -46,12 +50,16 @@ const link: ProcessLink = {
 };
 
 /** Many libraries import `assert` and never call it, and it is slow to evaluate. */
-function lazyAssert(load: () => AnyFunction): unknown {
+function lazyAssert(load: () => AnyFunction, expectsError = false): unknown {
   const members = new Map<unknown, unknown>();
   const view: AnyFunction = new Proxy(() => undefined, {
     apply(_, __, args: unknown[]) {
-      if (latest.package === '') callHost(() => host.onAssert?.(currentSite()));
-      return load()(...args);
+      const isOwn = latest.package === '';
+      if (isOwn) callHost(() => host.onAssert?.(currentSite()));
+      const call = () => load()(...args);
+      if (expectsError && args[0] instanceof Promise) args[0].catch(excuse);
+      const evaluate = expectsError ? () => expectingFailures(call) : call;
+      return isOwn ? asserting(evaluate) : evaluate();
     },
     has: (_, key) => key in load(),
     ownKeys: () => Reflect.ownKeys(load()),
@@ -69,7 +77,10 @@ function lazyAssert(load: () => AnyFunction): unknown {
       const isAssertion = Object.hasOwn(load(), key) && /^[a-z]/.test(String(key));
       if (!host.onAssert || typeof optional(member) !== 'function' || !isAssertion) return member;
       if (!members.has(member)) {
-        const observed = lazyAssert(() => member as AnyFunction);
+        const observed = lazyAssert(
+          () => member as AnyFunction,
+          key === 'throws' || key === 'rejects',
+        );
         members.set(member, observed).set(observed, observed);
       }
       return members.get(member);

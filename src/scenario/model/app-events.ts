@@ -190,18 +190,22 @@ export interface AppLogged extends CallerFields {
   readonly source: string;
 }
 
+/** How engines report a misused value. Any other `TypeError` is how an API rejects its input. */
+const MISUSE =
+  /^Cannot (read|set|destructure|use 'in'|convert undefined|mix BigInt|assign to read only)|^Assignment to constant| is not (a function|a constructor|(async )?iterable)\b|^can't access property| is not an object \(evaluating/;
+
 /** Returns the logged error that shows a bug in the program, even though it was caught, if any. */
 export function loggedBug({ text }: AppLogged): string | undefined {
   const [, name, message] =
     /\b((?:Type|Reference|Assertion)Error)(?: \[\w+\])?: (.*?)(?:\] .*|\])?$/m.exec(text) ?? [];
-  // `fetch` reports the failures of the network as TypeErrors.
-  if (name === 'TypeError' && /^(fetch failed|terminated)\b/.test(message!)) return undefined;
+  if (name === 'TypeError' && !MISUSE.test(message!)) return undefined;
   return name && `${name}: ${message!}`;
 }
 
 /**
  * A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`.
- * `assert` marks the first call of `assert` or `expect` on a line, which throws if it fails.
+ * `assert` marks the first call of `assert` or `expect` on a line. If a client catches the error of
+ * such a call, another event reports that when the client ends.
  */
 export interface AppAsserted extends CallerFields {
   readonly kind: 'appAsserted';

@@ -185,3 +185,38 @@ test('`during` and withFaults need a client, and calls of withFaults cannot over
   expect(() => runPrograms([nested])).toThrow('withFaults is already running');
   expect(() => runPrograms([{ run: nested.run, name: 'a' }])).toThrow('withFaults needs an app');
 });
+
+describe('an error that a program catches', () => {
+  const CASES: readonly (readonly [string, RegExp])[] = [
+    [`try { assert.equal(1, 2); } catch {}`, /^fail: client caught .* \(.*:\d+\): 1 == 2; move/],
+    [`await Promise.allSettled([assert.rejects(sleep(1))]);`, /^fail: .*Missing expected rej/],
+    [`await eventually(() => sleep(1)); try { assert(0); } catch {}`, /^fail: client caught/],
+    [`assert.doesNotThrow(() => { try { assert(0); } catch {} });`, /^fail: client caught/],
+    [`await withFaults(async () => assert.equal(1, 2));`, /^fail: client threw [^;]*$/],
+    [`assert.throws(() => assert(0)); await assert.rejects(async () => assert(0));`, /^pass/],
+    [
+      `const failed = (async () => assert(0))().catch((cause) => { throw new Error('', { cause }); });
+await assert.rejects(failed);`,
+      /^pass/,
+    ],
+    [
+      `let n = 0;
+await eventually(async () => { await sleep(1); try { assert(++n > 2); } catch (e) { console.log(e); throw 1; } });`,
+      /^pass/,
+    ],
+    [
+      `let n = 0, next; setInterval(() => next?.(), 100).unref();
+await eventually(() => new Promise((resolve, reject) => { next = () => { try { resolve(assert(++n > 2)); } catch (e) { reject(e); } }; }));`,
+      /^pass/,
+    ],
+    [`assert(1); try { new URL('x'); } catch (e) { console.error(e); }`, /^pass/],
+    [`assert(1); console.error(new TypeError('age must be a number'));`, /^pass/],
+    [`assert(1); try { ({}).a.b; } catch (e) { console.error(e); }`, /^fail: .*logged/],
+  ];
+  const source = CASES.map(([code], i) => `if (process.argv[2] === '${i}') { ${code} }`).join('\n');
+
+  test.each(CASES.map((each, i) => [...each, i] as const))('%s', (_, verdict, i) => {
+    const app = client(`await call('store');\n${source}`, { args: [String(i)] });
+    expect(verdictOf(runPrograms([server(), app]))).toMatch(verdict);
+  });
+});

@@ -33,7 +33,12 @@ test.each([
   ['throws', `throw new RangeError(${MESSAGE})`, 'RangeError', ''],
   ['asserts after an await', `await 0; assert.fail(${MESSAGE})`, 'AssertionError', ''],
   ['exits', 'process.exit(2)', 'exit 2', ''],
-  ['throws to a handler that logs', `throw new TypeError(${MESSAGE})`, 'logged', 'console.log'],
+  [
+    'throws to a handler that logs',
+    `throw new ReferenceError(${MESSAGE})`,
+    'logged',
+    'console.log',
+  ],
   [
     'throws to a handler that exits',
     `throw new Error(${MESSAGE})`,

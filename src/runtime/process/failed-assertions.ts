@@ -1,0 +1,53 @@
+/** Tells the simulator of a client's failed assertions, which a `catch` could otherwise hide. */
+
+import { active, runInContext } from './context';
+import { host } from './current-realm';
+import { callHost, isObject, siteWithCallers } from './execution';
+
+/** Marks the context of code whose assertions may fail. */
+const EXPECTING = { isEnabled: true };
+const MESSAGE_MAX = 300;
+
+/** The function that withdraws the report of each error. */
+const reported = new WeakMap<object, () => void>();
+
+/** Runs code whose assertions may fail, even in the callbacks and promises that it creates. */
+export function expectingFailures<T>(work: () => T): T {
+  if (host.onAssertionFailed === undefined) return work();
+  return runInContext(new Map(active.context).set(EXPECTING, true), work);
+}
+
+/** Excuses an error and its causes. A promise can fail before the assertion that expects it begins. */
+export function excuse(error: unknown): void {
+  const seen = new Set([error]);
+  for (const each of seen) {
+    if (!isObject(each)) continue;
+    const withdraw = reported.get(each);
+    if (withdraw !== undefined) callHost(withdraw);
+    reported.delete(each);
+    const { cause, errors } = each as Partial<AggregateError>;
+    for (const inner of [cause, errors].flat()) seen.add(inner);
+  }
+}
+
+/** Evaluates an assertion, which fails if it throws or returns a promise that is rejected. */
+export function asserting<T>(evaluate: () => T): T {
+  const { onAssertionFailed } = host;
+  if (onAssertionFailed === undefined || active.context?.has(EXPECTING)) return evaluate();
+  const site = siteWithCallers();
+  const fail = (error: unknown): never => {
+    // An assertion such as `doesNotThrow` may pass on the error of another.
+    if (reported.has(error as object)) throw error;
+    const text = String(Reflect.get(Object(error), 'message') ?? error);
+    const message = text.replace(/\s+/g, ' ').trim().slice(0, MESSAGE_MAX);
+    const withdraw = callHost(() => onAssertionFailed(message, site));
+    if (isObject(error)) reported.set(error, withdraw);
+    throw error;
+  };
+  try {
+    const result = evaluate();
+    return result instanceof Promise ? (result.catch(fail) as T) : result;
+  } catch (error) {
+    return fail(error);
+  }
+}
