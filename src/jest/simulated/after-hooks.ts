@@ -87,6 +87,7 @@ export async function runHook(hook: Hook, args: unknown[] | undefined): Promise<
     const mayBeUnset = usesRunnerState(String(hook.body)) || hook.name === 'afterAll';
     const isMissing = name === 'ReferenceError' || (name === 'TypeError' && mayBeUnset);
     if (!isOfEnv && !isMissing && code !== 'ENOENT' && code !== NOT_SIMULATED) throw error;
+    link.excuse(error);
     // The compiler sets this mark: see `HookCleanup`.
     if (!Object.hasOwn(hook.body, 'onlyCleansUp'))
       reject(
