@@ -1,14 +1,22 @@
 /**
- * While the simulation runs, nondeterministic globals throw an error that names their caller: the
- * real clock, randomness, timers, promises, locale functions and engine-dependent math. The linter
- * forbids these too, but cannot see users' protocols and their libraries.
+ * While the simulation runs, nondeterministic APIs throw an error that names their caller: the real
+ * clock, randomness, timers, promises and locale functions. Portable versions replace the functions of
+ * `Math` that engines approximate. The linter covers only our own code.
  *
- * Not covered: `await`, promises and functions that a module saved before the guard was installed,
- * `process.env`, `process.pid`, and the locale methods of arrays and big integers.
+ * No list is complete, so a search also repeats its first runs. See `repeated-run.ts`.
  */
 
+import { portableMath } from '../common/portable-math';
+import { portableTrigonometry } from '../common/portable-trigonometry';
 import { mapStack } from '../common/source-maps';
 import { ASYNC_ADVICE } from '../host/host';
+import {
+  type ForbiddenApis,
+  IN_EVERY_RUN,
+  IN_PLUGINS,
+  INACCESSIBLE,
+  REPLACEMENTS,
+} from './forbidden-apis';
 import { CONSOLE_METHODS, labeled, type Print, printAsCaller } from './labeled-console';
 
 /**
@@ -19,62 +27,6 @@ export class LeakError extends Error {
   override readonly name = 'LeakError';
 }
 
-const APPROXIMATED = [
-  'acos',
-  'acosh',
-  'asin',
-  'asinh',
-  'atan',
-  'atan2',
-  'atanh',
-  'cbrt',
-  'cos',
-  'cosh',
-  'exp',
-  'expm1',
-  'hypot',
-  'log',
-  'log10',
-  'log1p',
-  'log2',
-  'pow',
-  'sin',
-  'sinh',
-  'tan',
-  'tanh',
-];
-
-/** Nondeterministic global objects. Any access to them throws during a simulation. */
-const OBJECTS = ['crypto', 'Intl', 'performance'];
-const CALLS = [
-  'Date',
-  'Promise',
-  'WeakRef',
-  'FinalizationRegistry',
-  'fetch',
-  'setTimeout',
-  'setInterval',
-  'setImmediate',
-  'queueMicrotask',
-];
-/** `exit` would end the simulator, with a code that can look like a pass. */
-const MACHINE = ['exit', 'nextTick', 'hrtime', 'uptime', 'cwd', 'memoryUsage', 'cpuUsage'];
-const LOCALE = ['localeCompare', 'toLocaleLowerCase', 'toLocaleUpperCase'];
-
-/** What synchronous code uses instead of a global. For the others, only an async plug-in helps. */
-const REPLACEMENTS: Readonly<Record<string, string>> = {
-  'Math.random': 'host.random',
-  crypto: 'host.random',
-  Date: 'host.wallNow()',
-  'Date.now': 'host.wallNow(), or host.monotonicNow() for a duration',
-  performance: 'host.monotonicNow()',
-  'process.hrtime': 'host.monotonicNow()',
-  'process.uptime': 'host.monotonicNow()',
-  setTimeout: 'host.setTimer',
-  setInterval: 'host.setTimer',
-  setImmediate: 'host.setTimer',
-};
-
 /** In Jest's sandbox, every use of a global is slow. */
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor } = Reflect;
 
@@ -83,24 +35,21 @@ type Properties = Record<string, unknown>;
 /** Replaces one property. It first adds to `restorers`, because a time limit can abort it. */
 type Patch = () => unknown;
 
-/** Printing reinstalls the guard, and a new stub would look like a program's change to `Date`. */
-const DATE_NOW = throwingStub('Date.now');
+const PATCHES: Patch[] = [];
+/** Those patches that replace a method, to which a module may save a reference while it loads. */
+const METHOD_PATCHES: Patch[] = [];
 
-const PATCHES: Patch[] = [
-  // Patch the real `Date` first, for code that already holds a reference to it. Fake timers replace it.
-  () => replace(Date, 'now', DATE_NOW),
-  ...forbid(globalThis, '', [...CALLS, ...OBJECTS]),
-  ...forbid(Math, 'Math.', ['random', ...APPROXIMATED]),
-  // Browsers have no `process`.
-  ...('process' in globalThis ? forbid(process, 'process.', MACHINE) : []),
-  ...forbid(String.prototype, 'String.prototype.', LOCALE),
-  ...forbid(Number.prototype, 'Number.prototype.', ['toLocaleString']),
-  ...CONSOLE_METHODS.map(allowOutput),
-];
+for (const [name, portable] of Object.entries({ ...portableMath, ...portableTrigonometry }))
+  METHOD_PATCHES.push(() => replace(Math, name, portable));
+PATCHES.push(...METHOD_PATCHES, ...CONSOLE_METHODS.map(allowOutput));
+forbidAll(IN_EVERY_RUN);
 
-/** Adds the methods of an object that only Node.js has. */
-export function forbidInRuns(owner: object, prefix: string, names: readonly string[]): void {
-  PATCHES.push(...forbid(owner, prefix, names));
+let guardsPlugins = false;
+
+/** Makes all later runs forbid the APIs that only a synchronous plug-in could reach. */
+export function guardPlugins(): void {
+  if (!guardsPlugins) forbidAll(IN_PLUGINS);
+  guardsPlugins = true;
 }
 
 /** Restores what a turn of a virtual process has replaced, if a time limit interrupts the turn. */
@@ -112,10 +61,11 @@ export const finalChecks = new Set<() => void>();
 /** Each of these runs whenever the guard has ended. */
 export const cleanUps = new Set<() => void>();
 
-export const isGuarded = (): boolean => restorers.length > 0;
+export const isGuarded = (): boolean => restorers.length > 0 && !isLoading;
 
 /** Empty unless the guard is active. */
 const restorers: (() => void)[] = [];
+let isLoading = false;
 let currentLabel: (() => string) | undefined;
 
 /**
@@ -139,6 +89,32 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
       if (lacksHook) deleteProperty(Error, 'prepareStackTrace');
     }
   }
+}
+
+/**
+ * Evaluates a plug-in's module. The stubs are in place, but forward their calls outside a run. So a
+ * reference that the module saves, as in `const { now } = Date`, is guarded too.
+ */
+export function withDormantGuard<T>(load: () => T): T {
+  guardPlugins();
+  if (restorers.length > 0) return load();
+  try {
+    isLoading = true;
+    for (const patch of METHOD_PATCHES) patch();
+    return load();
+  } finally {
+    liftLeakGuard();
+  }
+}
+
+/** Evaluates a further instance of a plug-in's module, and discards its output. */
+export function loadDuringRun<T>(load: () => T): T {
+  return withoutLeakGuard(() =>
+    withDormantGuard(() => {
+      silenceConsole();
+      return load();
+    }),
+  );
 }
 
 function endGuard(): void {
@@ -180,9 +156,11 @@ function install(): void {
 export function liftLeakGuard(): void {
   // A time limit can abort this loop, so each function stays listed until it has returned.
   for (; restorers.length > 0; restorers.pop()) restorers.at(-1)!();
+  isLoading = false;
 }
 
 export function withoutLeakGuard<T>(work: () => T): T {
+  if (isLoading) return work();
   const wasGuarding = isGuarded();
   const wasSilent = console.log === discard;
   liftLeakGuard();
@@ -213,18 +191,41 @@ function allowOutput(name: string): Patch {
   };
 }
 
-function forbid(owner: object, prefix: string, names: readonly string[]): Patch[] {
-  return names.map((name) => {
-    const stub = throwingStub(prefix + name);
-    if (OBJECTS.includes(name))
-      return () => redefine(owner, name, { get: stub, configurable: true });
-    // In Jest's sandbox, an assignment makes a built-in enumerable unless it has been defined there.
-    const own = getOwnPropertyDescriptor(owner, name);
-    if (own?.enumerable === false) defineProperty(owner, name, own);
-    const original: unknown = Reflect.get(owner, name);
-    if (typeof original === 'function') forbidStatics(stub, original, prefix + name);
-    return () => replace(owner, name, stub);
-  });
+function forbidAll(apis: ForbiddenApis): void {
+  for (const [path, names] of Object.entries(apis)) {
+    const owner = resolve(path);
+    const prefix = path === 'globalThis' ? '' : `${path.replace('node:', '')}.`;
+    if (owner !== undefined) for (const name of names.split(/\s+/)) forbid(owner, prefix, name);
+  }
+}
+
+/** Returns undefined for what a browser lacks, such as `process`. */
+function resolve(path: string): object | undefined {
+  const [first = '', ...keys] = path.split('.');
+  const root: unknown = first.startsWith('node:')
+    ? (resolve('process') as NodeJS.Process | undefined)?.getBuiltinModule(first)
+    : Reflect.get(globalThis, first);
+  return keys.reduce((owner, key) => (owner as Properties | undefined)?.[key], root) as object;
+}
+
+function forbid(owner: object, prefix: string, name: string): void {
+  const shown = prefix + name;
+  const isGlobal = prefix === '';
+  // Reading a global can load its implementation.
+  const original: unknown = INACCESSIBLE.includes(shown) ? undefined : Reflect.get(owner, name);
+  const stub = throwingStub(shown, original);
+  if (typeof original !== 'function') {
+    PATCHES.push(() => redefine(owner, name, { get: stub, configurable: true }));
+    return;
+  }
+  // In Jest's sandbox, an assignment makes a built-in enumerable unless it has been defined there.
+  const own = getOwnPropertyDescriptor(owner, name);
+  if (own?.enumerable === false) defineProperty(owner, name, own);
+  forbidStatics(stub, original, shown);
+  // Fake timers replace `Date`. Each patch reuses its stub, or programs would seem to have changed it.
+  const patch = () => replace(prefix === 'Date.' ? Date : owner, name, stub);
+  PATCHES.push(patch);
+  if (!isGlobal) METHOD_PATCHES.push(patch);
 }
 
 /** A run that is stepped installs the guard in every tick, and assignment is the fastest way. */
@@ -245,18 +246,23 @@ function redefine(owner: object, name: string, instead: PropertyDescriptor): boo
 /**
  * Makes the static methods of a forbidden global throw too, such as `Date.now` and `Promise.all`.
  */
-function forbidStatics(stub: () => never, original: object, shown: string): void {
+function forbidStatics(stub: object, original: object, shown: string): void {
   for (const key of Object.getOwnPropertyNames(original)) {
-    if (typeof Reflect.get(original, key) !== 'function') continue;
-    const value = throwingStub(`${shown}.${key}`);
+    const member: unknown = getOwnPropertyDescriptor(original, key)!.value;
+    if (typeof member !== 'function' || key === 'prototype') continue;
+    const value = throwingStub(`${shown}.${key}`, member);
     Object.defineProperty(stub, key, { value, writable: true, configurable: true });
   }
 }
 
-function throwingStub(shown: string): () => never {
+function throwingStub(shown: string, original: unknown): () => unknown {
   // Not an arrow function, so that it also works with `new`.
-  const stub = function (): never {
-    const replacement = REPLACEMENTS[shown];
+  const stub = function (this: unknown, ...args: unknown[]): unknown {
+    if (!isGuarded() && typeof original === 'function')
+      return (new.target as unknown)
+        ? Reflect.construct(original, args)
+        : Reflect.apply(original, this, args);
+    const [, replacement] = REPLACEMENTS.find(([pattern]) => pattern.test(shown)) ?? [];
     const advice = replacement === undefined ? ASYNC_ADVICE : `use ${replacement}`;
     throw new LeakError(`${shown} was used inside the simulation${caller(stub)}; ${advice}`);
   };
@@ -264,9 +270,13 @@ function throwingStub(shown: string): () => never {
 }
 
 /** Describes the code that used a forbidden global, as ` by FUNCTION (FILE:LINE:COLUMN)`. */
-function caller(guard: () => never): string {
+function caller(guard: () => unknown): string {
   const place = { stack: '' };
   Error.captureStackTrace(place, guard);
-  const line = mapStack(place.stack).split('\n')[1]?.trim();
+  const line = mapStack(place.stack)
+    .split('\n')
+    .slice(1)
+    .find((frame) => !/[ (]node:/.test(frame))
+    ?.trim();
   return line === undefined ? '' : ` by ${line.replace(/^at /, '')}`;
 }

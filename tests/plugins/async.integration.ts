@@ -277,7 +277,7 @@ describe('without `async: true`', () => {
       create: () => socket.bind(0, '127.0.0.1'),
     };
     expect(() => runScenario(cluster({ nodes: 1 }, { protocol }))).toThrow(
-      'dgram.Socket.bind was used',
+      'dgram.Socket.prototype.bind was used',
     );
     socket.close();
   });

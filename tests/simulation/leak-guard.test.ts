@@ -1,4 +1,25 @@
-import { LeakError, withLeakGuard } from '../../src/simulation/leak-guard';
+import { execFileSync } from 'node:child_process';
+import nodeCrypto from 'node:crypto';
+import { Socket } from 'node:net';
+import os from 'node:os';
+import { performance as savedPerformance } from 'node:perf_hooks';
+import { portableMath } from '../../src/common/portable-math';
+import { portableTrigonometry } from '../../src/common/portable-trigonometry';
+import { IN_EVERY_RUN, IN_PLUGINS } from '../../src/simulation/forbidden-apis';
+import {
+  guardPlugins,
+  LeakError,
+  withDormantGuard,
+  withLeakGuard,
+} from '../../src/simulation/leak-guard';
+import { REVIEWED } from './node-apis-reviewed';
+
+guardPlugins();
+const PORTABLE = { ...portableMath, ...portableTrigonometry };
+
+interface WithTemporal {
+  Temporal: { Now: { instant(): unknown } };
+}
 
 /** Each source of nondeterminism, with the name that the guard must report. */
 const LEAKS: readonly (readonly [string, () => unknown])[] = [
@@ -38,34 +59,13 @@ const LEAKS: readonly (readonly [string, () => unknown])[] = [
   ['String.prototype.toLocaleLowerCase', () => 'A'.toLocaleLowerCase()],
   ['String.prototype.toLocaleUpperCase', () => 'a'.toLocaleUpperCase()],
   ['Number.prototype.toLocaleString', () => (1).toLocaleString()],
-];
-const APPROXIMATED = [
-  'acos',
-  'acosh',
-  'asin',
-  'asinh',
-  'atan',
-  'atanh',
-  'cbrt',
-  'cos',
-  'cosh',
-  'exp',
-  'expm1',
-  'log',
-  'log10',
-  'log1p',
-  'log2',
-  'sin',
-  'sinh',
-  'tan',
-  'tanh',
-  'atan2',
-  'hypot',
-  'pow',
-] as const;
-const all = [
-  ...LEAKS,
-  ...APPROXIMATED.map((name) => [`Math.${name}`, () => Math[name](1, 1)] as const),
+  ['Temporal.Now.instant', () => (globalThis as unknown as WithTemporal).Temporal.Now.instant()],
+  ['crypto.randomBytes', () => nodeCrypto.randomBytes(1)],
+  ['crypto.webcrypto.getRandomValues', () => nodeCrypto.getRandomValues(new Uint8Array(1))],
+  ['os.freemem', () => os.freemem()],
+  ['perf_hooks.performance.now', () => savedPerformance.now()],
+  ['net.Socket.prototype.connect', () => new Socket().connect(`${__dirname}/no-socket`)],
+  ['navigator', () => navigator.language],
 ];
 
 /** Takes a snapshot of the property descriptors of every object that the guard patches. */
@@ -76,6 +76,7 @@ function properties(): Map<string, unknown> {
     Date,
     Math,
     process,
+    os,
     String: String.prototype,
     Number: Number.prototype,
   };
@@ -113,7 +114,7 @@ test.each([
   expect(leakOf(use).message).toContain(`; ${advice}`);
 });
 
-test.each(all)('%s throws an error that names it and its caller', (name, use) => {
+test.each(LEAKS)('%s throws an error that names it and its caller', (name, use) => {
   const { message } = leakOf(function theCaller() {
     return use();
   });
@@ -160,7 +161,7 @@ describe('the guard restores all globals', () => {
     expect(changedSince(before)).toEqual([]);
   });
 
-  test.each(all)('when it throws on %s', (_name, use) => {
+  test.each(LEAKS)('when it throws on %s', (_name, use) => {
     const before = properties();
     leakOf(use);
     expect(changedSince(before)).toEqual([]);
@@ -227,4 +228,36 @@ test('the console runs without the guard, which then resumes', () => {
   expect(message).toContain('Math.random');
   expect(log.mock.calls).toEqual([['line']]);
   log.mockRestore();
+});
+
+test('every global and module of this Node.js is forbidden, portable or reviewed', () => {
+  // Jest's sandbox has other globals, and `node -e` adds some.
+  const script = `const names = (path) => path === 'modules' ? process.getBuiltinModule('module').builtinModules
+    : Object.getOwnPropertyNames(path.startsWith('node:') ? process.getBuiltinModule(path) : eval(path));
+  console.log(JSON.stringify(${JSON.stringify(Object.keys(REVIEWED))}.map((path) => [path, names(path)])));`;
+  const found = execFileSync(process.execPath, ['--input-type=module'], { input: script });
+  const tables = [IN_EVERY_RUN, IN_PLUGINS, REVIEWED, { Math: Object.keys(PORTABLE).join(' ') }];
+  const unknown = (JSON.parse(String(found)) as [string, string[]][]).flatMap(([path, names]) => {
+    const known = tables.flatMap((table) => String(Reflect.get(table, path)).split(/\s+/));
+    return names.flatMap((name) =>
+      name.startsWith('_') || known.includes(name) ? [] : `${path}.${name}`,
+    );
+  });
+  expect(unknown).toEqual([]);
+});
+
+test('the functions that engines approximate are portable during a run', () => {
+  const used = withLeakGuard(() =>
+    Object.keys(PORTABLE).map((name) => Reflect.get(Math, name) as unknown),
+  );
+  expect(used).toEqual(Object.values(PORTABLE));
+  expect(withLeakGuard(() => Math.log2(1024))).toBe(10);
+});
+
+test('a reference that a module saves while it loads throws only during a run', () => {
+  const saved = withDormantGuard(() => [Date.now, Math.random, nodeCrypto.randomUUID]);
+  for (const each of saved) {
+    expect(each()).toBeDefined();
+    expect(leakOf(each).message).toContain('was used inside the simulation');
+  }
 });

@@ -2,12 +2,12 @@
 
 import { writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { formatHeadline } from '../../explain/format/describe-event';
 import { hasStory } from '../../explain/story/story';
 import { WIDTH, wrapLine } from '../../analysis/wrap-line';
 import { siteOf, siteOfStack } from '../../common/failure-site';
+import { callerOf } from '../../io/imported-plugins';
 import { InputError } from '../../common/input-error';
 import { runToEnd } from '../../run/run-to-end';
 import type { Run } from '../../application/run';
@@ -151,13 +151,6 @@ function withModules(scenario: Scenario, seed: string, testPath: string | undefi
     if (error instanceof InputError) return scenario;
     throw error;
   }
-}
-
-/** Returns the file that called `keyValueStore` or `membershipProtocol`: the third stack frame. */
-function callerOf(definedAt: Error | undefined): string | undefined {
-  const frame = definedAt?.stack?.split('\n')[3] ?? '';
-  const [, file] = /at .*? \((.+):\d+:\d+\)$/.exec(frame) ?? /at (.+):\d+:\d+$/.exec(frame) ?? [];
-  return file?.startsWith('file:') === true ? fileURLToPath(file) : file;
 }
 
 function outcomeOf(scenario: Scenario, seed: string): string {

@@ -1,6 +1,5 @@
 /** Compiles a plug-in's module once, into a function that creates a fresh instance for each run. */
 
-import { Socket } from 'node:dgram';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
@@ -13,7 +12,7 @@ import { evaluateModule, type ModuleFactory, type ModuleObject } from './compile
 import { isAsync } from '../definition/async-definition';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../definition/plugin-module';
 import { TYPESCRIPT } from '../../runtime/compiler/external-imports';
-import { forbidInRuns } from '../../simulation/leak-guard';
+import { guardPlugins, withDormantGuard } from '../../simulation/leak-guard';
 import { withTimeLimit } from '../../simulation/time-limit';
 import { compileAsyncPlugin } from './async-plugin';
 import { chooseLoader } from './choose-loader';
@@ -21,9 +20,6 @@ import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from '../../common/system-error';
 
 export { loadImported } from './async-plugin';
-
-// A plug-in that lacks `async: true` has the real module. A socket binds before it sends.
-forbidInRuns(Socket.prototype, 'dgram.Socket.', ['bind']);
 
 /**
  * Prepares a module for the loader that its syntax calls for. Node.js executes none of it yet.
@@ -35,12 +31,15 @@ export function openModule(path: string): PluginModule {
   // The async definition may be a variant that the module does not export as its default.
   const compiled = definesAsync && loadAsyncModule(path);
   if (compiled) return compiled;
+  guardPlugins();
   const factory = () => (loader === 'commonjs' ? commonJsFactory(file) : bundleFactory(path, file));
   // The bundle of an imported module only serves a caller that cannot wait, and may not compile.
   let instantiate = loader === 'import' ? undefined : factory();
   const definition = () => {
     const exports = (instantiate ??= factory());
-    return loading(path, () => withTimeLimit(() => definitionIn(exports())));
+    return loading(path, () =>
+      withDormantGuard(() => withTimeLimit(() => definitionIn(exports()))),
+    );
   };
   return { path, loader, definition };
 }

@@ -17,7 +17,7 @@ import { VirtualDate } from './language/date';
 import { DateTimeFormat } from './language/date-format';
 import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
-import { portableMath } from './language/math';
+import { portableMath } from '../../common/portable-math';
 import { coreJs, Iterator, reserveNewerBuiltIns } from './language/newer-built-ins';
 import { getBuiltinModule, requireModule } from './modules';
 import { loadEnvFile } from './utilities/env-file';

@@ -4,10 +4,11 @@
  * handle zeros, infinities and invalid arguments, for which it fixes the results too.
  */
 
+// eslint-disable-next-line no-restricted-properties -- only for results that the language fixes
 const { exp: nativeExp, log: nativeLog, pow: nativePow } = Math;
 
 /** The sum of two numbers, which has enough precision that only the final result is rounded. */
-type Wide = readonly [high: number, low: number];
+export type Wide = readonly [high: number, low: number];
 
 const ONE: Wide = [1, 0];
 const LN2: Wide = [Math.LN2, 2.3190468138462996e-17];
@@ -19,14 +20,14 @@ const TERMS = 18;
 /** Beyond this, `exp` is zero or infinite. */
 const EXPONENT_MAX = 746;
 
-function add(a: Wide, b: Wide): Wide {
+export function add(a: Wide, b: Wide): Wide {
   const sum = a[0] + b[0];
   const part = sum - a[0];
   const error = a[0] - (sum - part) + (b[0] - part) + a[1] + b[1];
   return [sum + error, error - (sum + error - sum)];
 }
 
-function multiply(a: Wide, b: Wide): Wide {
+export function multiply(a: Wide, b: Wide): Wide {
   const upperHalf = (x: number) => x * SPLITTER - (x * SPLITTER - x);
   const product = a[0] * b[0];
   const a1 = upperHalf(a[0]);
@@ -37,7 +38,7 @@ function multiply(a: Wide, b: Wide): Wide {
   return add([product, 0], [error + a[0] * b[1] + a[1] * b[0], 0]);
 }
 
-function divide(a: Wide, b: Wide): Wide {
+export function divide(a: Wide, b: Wide): Wide {
   const quotient = a[0] / b[0];
   return add([quotient, 0], [add(a, multiply(b, [-quotient, 0]))[0] / b[0], 0]);
 }
