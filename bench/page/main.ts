@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { loadScenario } from '../../src/io/load-scenario';
-import { renderViewerHtml } from '../../src/io/viewer-html';
+import { renderViewer } from '../../src/io/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
 import { formatNumber, printHeader, printRow, ROUNDS, withRanges } from '../report';
 
@@ -119,7 +119,7 @@ async function main(): Promise<void> {
       const path = join(folder, 'page.html');
       writeFileSync(
         path,
-        renderViewerHtml({ scenario: loadScenario(file, { seed: SEED }), seed: SEED }),
+        renderViewer([{ scenario: loadScenario(file, { seed: SEED }), seed: SEED }]).html,
       );
       const measured: Measured[] = [];
       for (let round = 0; round < ROUNDS; round++) measured.push(await measure(browser, path));

@@ -9,10 +9,13 @@ import { withPathsFrom } from '../io/app-programs';
 import { Failures } from './simulation/failures';
 import { EVENTS_FORMAT, SAVED_RUN_FORMAT } from '../io/output-formats';
 import { requireMayOverwrite, writeOutput } from '../io/overwrite-rule';
+import { outputMode, secretsUsedBy, testIncludesSecrets } from '../io/secrets/run-secrets';
+import { withholdRun } from '../io/secrets/withheld';
 
 /**
  * Saves a finished run as `run --save` does, with the operations and faults that the test added. The
- * commands `replay`, `view` and `explain` accept the directory.
+ * commands `replay`, `view` and `explain` accept the directory. If the run may use secrets, its
+ * events and reasons are saved only with `RINGSIM_INCLUDE_SECRETS=yes`.
  * @throws InputError if the run has not finished, or the files cannot be written
  */
 export function saveRun(run: Run, directory: string): void {
@@ -34,12 +37,17 @@ function write(run: Run, directory: string): void {
   run.events.replayInto(log).finish();
   const events = { level: header.level, kept: log.kept, leftOut: run.events.leftOut };
   const record = { ...run.record(), scenario: withPathsFrom(directory, replayScenario(run)) };
-  const saved = createSavedRun(record, { verdicts, expected, events }, VERSION);
+  const results = { verdicts, expected, events };
+  const hasSecrets = secretsUsedBy(scenario).length > 0;
+  const withheld = hasSecrets && !testIncludesSecrets() ? withholdRun(results, run) : undefined;
+  const saved = createSavedRun(record, withheld?.results ?? results, VERSION);
   const text = `${JSON.stringify(saved, null, 2)}\n`;
   if (Buffer.byteLength(text) > RUN_BYTES_MAX)
     throw new InputError('saveRun', `the run has too many steps for ${RUN_FILE}; use fewer`);
   const file = join(directory, RUN_FILE);
   requireMayOverwrite(directory, file, SAVED_RUN_FORMAT);
-  writeOutput(directory, join(directory, EVENTS_FILE), EVENTS_FORMAT, lines.join(''));
-  writeOutput(directory, file, SAVED_RUN_FORMAT, text);
+  const mode = outputMode(hasSecrets);
+  const ndjson = withheld?.log ?? lines.join('');
+  writeOutput(directory, join(directory, EVENTS_FILE), EVENTS_FORMAT, ndjson, mode);
+  writeOutput(directory, file, SAVED_RUN_FORMAT, text, mode);
 }

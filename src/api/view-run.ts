@@ -2,7 +2,7 @@
 
 import type { Observation } from '../application/run';
 import { replayUntil } from '../history/replay-scenario';
-import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
+import { expecting, recordedViewerRun, renderViewer, whyNotShown } from '../io/viewer-html';
 import { drive } from '../run/drive';
 import type { RecordedRun } from '../run/recorded-run';
 import { simulated } from '../run/sources/simulated';
@@ -15,6 +15,7 @@ import { callingTest, seedVariable } from './search/seeds';
 import { type RunningTest, testCommand, testRunner } from './search/test-command';
 import { PAGE_FORMAT } from '../io/output-formats';
 import { writeOutput } from '../io/overwrite-rule';
+import { outputMode, SECRETS_VARIABLE, testIncludesSecrets } from '../io/secrets/run-secrets';
 
 /**
  * The environment variable that requests an explanation. Its value is `yes`, an event id, or the
@@ -68,10 +69,13 @@ function writePage(file: string, run: ViewedRun, failed: Expectation | undefined
   const scenario = isNew ? { ...replayed, expect: [failed, ...expect] } : replayed;
   try {
     const real = asRecorded(run);
-    const html = real
-      ? renderViewerHtml(recordedViewerRun(real.window(), real.gaps))
-      : renderRerun({ scenario, seed: run.seed });
-    writeOutput(EXPLAIN_VARIABLE, file, PAGE_FORMAT, html, real && 0o600);
+    const shown = real
+      ? recordedViewerRun(real.window(), real.gaps)
+      : rerun({ scenario, seed: run.seed });
+    const includesSecrets = testIncludesSecrets();
+    const { html } = renderViewer([shown], includesSecrets, `${SECRETS_VARIABLE}=yes`);
+    const mode = outputMode(includesSecrets || real !== undefined);
+    writeOutput(EXPLAIN_VARIABLE, file, PAGE_FORMAT, html, mode);
   } catch (error) {
     // Do not throw, which would hide the test's own failure.
     return `Cannot write ${file}: ${(error as Error).message}`;
@@ -80,7 +84,7 @@ function writePage(file: string, run: ViewedRun, failed: Expectation | undefined
 }
 
 /** The page runs a scenario that has the test's steps and ends now, so that gives the fingerprint. */
-function renderRerun(seeded: SeededScenario): string {
+function rerun(seeded: SeededScenario) {
   const source = simulated(seeded, { survives: (error) => error instanceof ReactorError });
-  return renderViewerHtml(expecting(seeded, drive(source(wholeRun())).run));
+  return expecting(seeded, drive(source(wholeRun())).run);
 }

@@ -4,7 +4,9 @@
  */
 
 import {
+  chmodSync,
   closeSync,
+  existsSync,
   mkdirSync,
   openSync,
   readFileSync,
@@ -88,6 +90,8 @@ export function writeOutput(
   requireMayOverwrite(place, path, format);
   try {
     mkdirSync(dirname(path), { recursive: true });
+    // A write sets the mode only of a new file.
+    if (mode !== undefined && existsSync(path)) chmodSync(path, mode);
     writeFileSync(path, format.seal?.(text) ?? text, { mode });
   } catch (error) {
     throw unwritable(place, error);

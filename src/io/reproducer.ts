@@ -16,6 +16,7 @@ import { describeSystemError } from '../common/system-error';
 import { withAnchors } from '../scenario/builder/step-lines';
 import type { ExplainedFailure } from '../search/explain-shrunk';
 import { mayOverwrite } from './overwrite-rule';
+import { outputMode, secretsUsedBy } from './secrets/run-secrets';
 
 const DIRECTORY = 'shrunk';
 /** Stands for an unknown module. Without any path, the file would silently run built-in code. */
@@ -99,7 +100,7 @@ function save(shrunk: SeededScenario, check: string): SavedScenario {
   try {
     for (let copy = 2; !mayOverwrite(file, format); copy++) file = `${stem}-${copy}.yaml`;
     mkdirSync(DIRECTORY, { recursive: true });
-    writeFileSync(file, text);
+    writeFileSync(file, text, { mode: outputMode(secretsUsedBy(shrunk.scenario).length > 0) });
     return { text, file };
   } catch (error) {
     // A read-only directory must not hide the failure.

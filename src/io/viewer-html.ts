@@ -4,22 +4,16 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runToEnd } from '../run/run-to-end';
 import type { ViewerRun } from '../viewer/worker/protocol';
-import { InputError } from '../common/input-error';
+import { InputError, InputErrors } from '../common/input-error';
 import { readBundledScenarios } from './bundled-scenarios';
 import { PACKAGE_ROOT } from '../common/bundle';
-import type { RunRecord } from '../history/run';
-import { endingAt } from '../search/times';
-import { pluginsIn } from '../scenario/model/cluster-plugins';
-import { hasClient, hasPrograms } from '../scenario/model/under-test';
+import { hasClient } from '../scenario/model/under-test';
 import { workloadClientsOf } from '../scenario/model/machines';
-import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../run/history-window';
 import { readLuaBinary } from '../lua/binary';
-import { compileAsyncPlugin } from '../plugins/loading/async-plugin';
-import { compileModule, PACKAGE_FILE } from '../plugins/loading/compile-module';
-import { resolveModule } from '../plugins/loading/load-plugin';
+import { embedRun } from './embedded-run';
+import { describeSecrets } from './secrets/run-secrets';
 
 export { findViewerLimit as whyNotShown } from '../viewer/viewer-limits';
 
@@ -35,15 +29,26 @@ export function readViewerAsset(name: string): string {
 }
 
 /**
- * Returns the viewer's HTML for one run, or for two runs side by side.
+ * Returns the viewer's HTML for one run, or for two runs side by side, and its data files.
+ * @param permission what the user can add to set `includesSecrets`
+ * @throws InputErrors if the page would hold secrets that it may not include
  * @throws InputError if the viewer has not been built, or a plug-in cannot be compiled for it
  */
-export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
-  const data = embedText('run', scriptSafeJson(runs.map(withModules).map(withPrograms)));
+export function renderViewer(
+  runs: readonly ViewerRun[],
+  includesSecrets = false,
+  permission?: string,
+): { readonly html: string; readonly dataFiles: readonly string[] } {
+  const embedded = runs.map(embedRun);
+  const secrets = [...new Set(embedded.flatMap((each) => each.secrets))];
+  if (secrets.length > 0 && !includesSecrets)
+    throw new InputErrors(describeSecrets('The page was not written', secrets, permission));
+  const data = embedText('run', scriptSafeJson(embedded.map(({ run }) => run)));
   const worker = runs.some(({ scenario }) => hasClient(scenario))
     ? 'client-simulator'
     : 'simulator';
-  return renderPage('page', data, '', runs.some(mayRunScripts), worker);
+  const html = renderPage('page', data, '', runs.some(mayRunScripts), worker);
+  return { html, dataFiles: [...new Set(embedded.flatMap((each) => each.dataFiles))].sort() };
 }
 
 /** Makes the page warn if its run has another fingerprint than the run in Node.js. */
@@ -65,51 +70,6 @@ export function recordedViewerRun(window: HistoryWindow, notes: readonly string[
 function mayRunScripts({ scenario }: ViewerRun): boolean {
   const { script = 0, transaction = 0 } = workloadClientsOf(scenario)?.mix ?? {};
   return script + transaction > 0 || scenario.apps !== undefined;
-}
-
-function withModules(run: ViewerRun): ViewerRun {
-  const compiled = pluginsIn(run.scenario.cluster).map(
-    ({ kind, path, isAsync }) =>
-      [
-        kind,
-        isAsync ? compileAsyncPlugin(resolveModule(path!)) : compileModule(path!, 'browser'),
-      ] as const,
-  );
-  if (compiled.some(([, each]) => 'plugin' in each && each.plugin.fileUse !== 'none'))
-    readProjectFiles(run);
-  if (compiled.length === 0) return run;
-  // The last source is the plug-in itself, which may be in a package.
-  const files = compiled.flatMap(([, each]) =>
-    'runtime' in each
-      ? []
-      : each.sources.filter((file) => file === each.sources.at(-1) || !PACKAGE_FILE.test(file)),
-  );
-  const texts = files.filter(existsSync).map((file) => [file, readFileSync(file, 'utf8')] as const);
-  return { ...run, modules: Object.fromEntries(compiled), sources: Object.fromEntries(texts) };
-}
-
-/** A page holds only those of a project's files that have been read, which takes a run. */
-function readProjectFiles({ scenario, seed }: ViewerRun): RunRecord | undefined {
-  try {
-    return runToEnd(scenario, seed);
-  } catch {
-    // The page's own run reports the error.
-    return undefined;
-  }
-}
-
-function withPrograms(run: ViewerRun): ViewerRun {
-  const { scenario } = run;
-  if (scenario.apps === undefined) return run;
-  const ticks = hasPrograms(scenario) ? readProjectFiles(run)?.counts.ticks : undefined;
-  // The timeline should end with the clients, not with their time limit.
-  const shown = ticks === undefined ? scenario : endingAt(scenario, ticks);
-  return {
-    ...run,
-    scenario: shown,
-    limitTicks: scenario.durationTicks,
-    programs: programsOf(scenario),
-  };
 }
 
 /**

@@ -135,6 +135,8 @@ export interface CompiledProgram {
 /**
  * The real files that are on a program's disk from the start, by their paths there. A file's content
  * is in Base64. That of a directory is its names, separated by NUL. A directory's name ends in `/`.
+ * Two more kinds of key have a nonempty content if their subject exists: `DIRECTORY/.`, which says
+ * that the program has listed the directory, and the bare name of a package.
  */
 export interface ProjectFiles {
   /** The program's working directory on that disk. Default: `WORKING_DIRECTORY`. */
@@ -145,6 +147,10 @@ export interface ProjectFiles {
   readonly read: ((path: string) => string) | undefined;
   /** Returns the text of one of `StackMap.files`, for a report. Undefined in the viewer. */
   readonly readPackage?: (file: string) => string | undefined;
+  /** Returns the real files that the program was compiled from, the entry file first. */
+  readonly sourceFiles?: () => readonly string[];
+  /** Returns the real file of a key of `known`, or the real directories of a listing. */
+  readonly realPaths?: (path: string) => string[];
 }
 
 /** Why a process ended. `site` is the last position that it reached in the user's files. */

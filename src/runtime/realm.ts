@@ -152,8 +152,9 @@ export interface Probes {
   readonly AsyncLoop: new () => object;
   readonly delegate: (iterable: unknown) => object;
   readonly asyncHelpers: object;
-  /** The program sets the names of unresolved imports and installed packages. */
-  readonly externals: Record<'missing' | 'installed', readonly string[]> & {
+  /** The program sets the names of unresolved imports. */
+  readonly externals: {
+    missing: readonly string[];
     /** The file for each literal name of a package that a file passes to `import.meta.resolve`. */
     resolved?: ModuleTable['names'];
     table?: () => ModuleTable;

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runCli } from '../support/run-cli';
@@ -47,6 +47,21 @@ describeInBrowser('the viewer with user code', () => {
       true,
       false,
     ]);
+  });
+
+  test('repeats a run that lists a directory, reads inodes and looks for a package', async () => {
+    a.here.write('s.yaml', 'apps: [{ run: ./main.js, client: true }]');
+    for (const name of ['a', 'listed/a', 'node_modules/a'])
+      mkdirSync(a.here.at(name), { recursive: true });
+    a.here.write(
+      'main.js',
+      `const fs = require('fs');
+      console.log(fs.readdirSync('listed'), fs.statSync('s.yaml').ino);
+      console.log(require.resolve(fs.readdirSync('listed')[0]));`,
+    );
+    await open('s.yaml');
+    const { fingerprint } = await runCli(a.here, 'run', 's.yaml');
+    expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
   });
 
   test('runs Lua scripts as the CLI does', async () => {

@@ -8,10 +8,9 @@ import { EVENTS_FILE, detectEdits } from '../../history/saved-run';
 import type { ViewerRun } from '../../viewer/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, collectPositionals } from '../flags/command';
-import { PRIVATE_FILE } from '../../server/host/file-modes';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
-import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
+import { renderViewer, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
 import { CLI_NAME } from '../terminal/cli-name';
 import {
   explainDivergence,
@@ -41,6 +40,8 @@ import { areRecordings, rejectOtherDirectories } from './recordings/arguments';
 import { MOMENT_FORMS } from './recordings/moments';
 import { loadRecordedWindow } from './recordings/view-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
+import { INCLUDE_SECRETS_FLAG } from '../flags/secrets-flag';
+import { outputMode } from '../../io/secrets/run-secrets';
 import { PAGE_FORMAT } from '../../io/output-formats';
 
 export const view = command({
@@ -72,6 +73,7 @@ export const view = command({
       protocol: ['scenario', 'saved'],
       store: ['scenario', 'saved'],
       'only-steps': ['scenario', 'saved'],
+      'include-secrets': ['scenario', 'saved'],
       from: ['recordings'],
       to: ['recordings'],
     },
@@ -82,7 +84,7 @@ export const view = command({
     if (mode === 'recordings') {
       const { run, notes, files } = await loadRecordedWindow(given, { from, to });
       const path = out ?? `${basename(resolve(given[0]!))}.run.html`;
-      const text = renderViewerHtml(run);
+      const text = renderViewer([run]).html;
       const title = notes.join(' ');
       return writePage({ path, inputs: files, title, text, shouldOpen: !noOpen, isRecorded: true });
     }
@@ -92,7 +94,8 @@ export const view = command({
     const faults = parseFaultMode(paths, given);
     if (onlySteps !== undefined && given.length !== 1)
       throw new InputError('--only-steps', 'this flag needs exactly one run');
-    const options = { seed, faults, onlySteps, plugins: await loadPlugins(paths) };
+    const { includeSecrets } = paths;
+    const options = { seed, faults, onlySteps, includeSecrets, plugins: await loadPlugins(paths) };
     return viewCommand(given, options, out, !noOpen);
   },
 });
@@ -115,6 +118,7 @@ function viewFlags(flags: Argv) {
       out: textFlag(
         'HTML file to write (default: NAME.run.html, or playground.html for the editor)',
       ),
+      'include-secrets': INCLUDE_SECRETS_FLAG,
       'no-open': switchFlag('Write the HTML file without opening a browser'),
     })
     .example('$0 view testcases/minority.yaml', 'Open a run of a scenario in the viewer')
@@ -140,6 +144,7 @@ interface RunOptions {
   readonly seed: string | undefined;
   readonly faults: FaultMode;
   readonly onlySteps: string | undefined;
+  readonly includeSecrets: boolean;
   readonly plugins: Plugins;
 }
 
@@ -166,7 +171,9 @@ async function viewCommand(
   const path = out ?? `${found.map(({ name }) => name).join('-')}.run.html`;
   const title = runs.map((run) => `${formatTitle(run.scenario)}, seed ${run.seed}`).join(' vs. ');
   const inputs = found.flatMap(({ files }) => files);
-  return writePage({ path, inputs, title, text: renderViewerHtml(...runs), shouldOpen });
+  const { includeSecrets } = options;
+  const { html, dataFiles } = renderViewer(runs, includeSecrets);
+  return writePage({ path, inputs, title, text: html, shouldOpen, dataFiles, includeSecrets });
 }
 
 function rejectUnshown(given: string, scenario: ViewerRun['scenario']): void {
@@ -191,18 +198,18 @@ interface Page {
   readonly shouldOpen: boolean;
   /** Whether the page holds a real cluster's data, which only its owner may read. */
   readonly isRecorded?: boolean;
+  readonly includeSecrets?: boolean;
+  readonly dataFiles?: readonly string[];
 }
 
-function writePage({ path, inputs, title, text, shouldOpen, isRecorded = false }: Page): number {
-  const page = new SingleOutputFile(
-    '--out',
-    path,
-    PAGE_FORMAT,
-    inputs,
-    isRecorded ? PRIVATE_FILE : undefined,
-  );
+function writePage({ path, inputs, title, text, shouldOpen, ...contents }: Page): number {
+  const { isRecorded = false, includeSecrets = false, dataFiles = [] } = contents;
+  const mode = outputMode(isRecorded || includeSecrets, inputs);
+  const page = new SingleOutputFile('--out', path, PAGE_FORMAT, inputs, mode);
   printProse(escapeControlCharacters(title));
   page.write(text);
+  if (dataFiles.length > 0)
+    printProse(escapeControlCharacters(`Data files in the page: ${dataFiles.join(', ')}`));
   const isOpened = shouldOpen && openInBrowser(path);
   const next = isOpened
     ? 'Opening the file in your browser.'

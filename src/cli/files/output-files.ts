@@ -7,6 +7,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  fchmodSync,
   fstatSync,
   fsyncSync,
   lstatSync,
@@ -100,6 +101,23 @@ export class OutputFiles {
     file.buffered += text;
     // A seal covers the whole text.
     if (file.buffered.length >= CHUNK && file.format.seal === undefined) this.flush(file);
+  }
+
+  /** Like `write`, but first drops what has been written to the file. */
+  replace(name: string, text: string): void {
+    const file = this.files.get(name)!;
+    this.attempt(() => {
+      closeSync(file.descriptor);
+      this.files.set(name, { ...file, descriptor: openSync(file.temporary, 'w'), buffered: text });
+    });
+  }
+
+  /** Changes the mode of the files, unless it is undefined. */
+  setMode(mode: number | undefined): void {
+    if (mode === undefined) return;
+    this.attempt(() => {
+      for (const { descriptor } of this.files.values()) fchmodSync(descriptor, mode);
+    });
   }
 
   /** Renames all temporary files into place. */

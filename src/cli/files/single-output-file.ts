@@ -26,8 +26,9 @@ export class SingleOutputFile {
     this.files = new OutputFiles(dirname(path), outputs, `${flag} ${path}`, inputs, {}, mode);
   }
 
-  /** Writes the entire content and commits the file. */
-  write(text: string): void {
+  /** Writes the entire content and commits the file. The content may call for another mode. */
+  write(text: string, mode?: number): void {
+    this.files.setMode(mode);
     this.files.write(this.name, text);
     this.files.commit();
   }

@@ -36,6 +36,7 @@ const KINDS_MAX = 32;
 /** The compiler adds these facts to the `create` of an async plug-in. */
 type Create = AdaptedPlugin['create'] & {
   readonly sources?: AdaptedPlugin['sources'];
+  readonly project?: AdaptedPlugin['project'];
   readonly sourceBytes?: number;
   readonly libraryBytes?: number;
   readonly fileUse?: AdaptedPlugin['fileUse'];
@@ -83,6 +84,7 @@ export function adaptPlugin(
     usesPluginHost,
     ...times,
     sources: code.create.sources ?? {},
+    project: code.create.project,
     bootBytes: code.create.sourceBytes ?? 0,
     libraryBytes: code.create.libraryBytes ?? 0,
     isAsync: isAsync(members),

@@ -85,6 +85,7 @@ export function asyncDefinition(
   if (typeof result['create'] === 'function')
     result['create'] = Object.assign(create.bind(undefined, declared), program.plugin, {
       sources: program.sources,
+      project: program.project,
     });
   return result;
 }

@@ -7,21 +7,25 @@ import { pathToFileURL } from 'node:url';
 import type { Format, Metafile } from 'esbuild';
 import type { CompiledModule } from './compiled-module';
 import { loadEsbuild, compilerErrors } from '../../runtime/compiler/esbuild';
+import { bundledPaths } from '../../runtime/compiler/project-files';
 import { NODE_RESOLUTION } from '../../runtime/compiler/resolution';
 
 export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
 
 /**
- * Compiles a module without checking its types.
+ * Compiles a module without checking its types. `inputs` lists the files that the code holds.
  * @throws InputErrors with one `file:line:column: problem` line for each error
  */
-export function compileModule(path: string, platform: 'node' | 'browser'): CompiledModule {
+export function compileModule(
+  path: string,
+  platform: 'node' | 'browser',
+): CompiledModule & { readonly inputs: readonly string[] } {
   const file = resolve(path);
   const { TraceMap, decodedMappings } =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
     require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
   try {
-    const { outputFiles } = loadEsbuild().buildSync({
+    const { outputFiles, metafile } = loadEsbuild().buildSync({
       entryPoints: [file],
       absWorkingDir: process.cwd(),
       // Nothing is written. The source map's paths are relative to this file.
@@ -39,6 +43,7 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Compi
       // Debuggers read the inline copy.
       sourcemap: platform === 'node' ? 'both' : 'external',
       sourcesContent: false,
+      metafile: true,
       logLevel: 'silent',
     });
     const map = new TraceMap(outputFiles[0]!.text);
@@ -47,6 +52,7 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Compi
       code: outputFiles[1]!.text,
       sources: map.sources.map((source) => resolve(dirname(file), unescape(source!))),
       mappings: decodedMappings(map),
+      inputs: [file, ...bundledPaths(metafile.inputs)],
     };
   } catch (error) {
     const purpose = platform === 'browser' ? ' for the viewer, which runs in a browser' : '';

@@ -1,5 +1,6 @@
 /** The validated form of a custom protocol or store. */
 
+import type { ProjectFiles } from '../../runtime/process-types';
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { ParameterProblem } from '../../membership/core/membership-protocol';
 import type { Parameter } from '../../membership/core/parameters';
@@ -36,6 +37,8 @@ export interface AdaptedPlugin {
   readonly bootBytes: number;
   /** The text of an async plug-in's own files, by their paths. */
   readonly sources: Readonly<Record<string, string>>;
+  /** The real files of an async plug-in. */
+  readonly project: ProjectFiles | undefined;
   /** The size of an async plug-in's libraries, which the explorer's boots reuse. */
   readonly libraryBytes: number;
   /** Whether it has records, or may write files. */

@@ -9,21 +9,27 @@ const MAP_COMMENT = /\/\/# sourceMappingURL=(\S+)\s*$/;
 
 /**
  * Returns the absent sources that the maps embed. A file without any readable source is its own
- * source, so `unmapped` has its text without the comment that names the map.
+ * source, so `unmapped` has its text without the comment that names the map. `maps` has the files
+ * that the embedded sources come from.
  */
 export function absentSources(files: readonly string[], base: string) {
   const embedded: Record<string, string> = {};
   const unmapped: Record<string, string> = {};
+  const maps = new Set<string>();
   for (const file of files) {
     const text = readFileSync(file, 'utf8');
     const [, url] = MAP_COMMENT.exec(text) ?? [];
     const sources = url === undefined ? [] : sourcesOf(url, file, base);
     const absent = sources.filter(({ path }) => !existsSync(path));
-    for (const { path, content } of absent) if (content) embedded[path] = content;
+    for (const { path, content, map } of absent) {
+      if (!content) continue;
+      embedded[path] = content;
+      maps.add(map);
+    }
     if (absent.length > 0 && absent.filter(({ content }) => !content).length === sources.length)
       unmapped[file] = text.replace(MAP_COMMENT, '');
   }
-  return { embedded, unmapped };
+  return { embedded, unmapped, maps };
 }
 
 function sourcesOf(link: string, file: string, base: string) {
@@ -37,6 +43,7 @@ function sourcesOf(link: string, file: string, base: string) {
         ? fileURLToPath(source)
         : resolve(base, decodeURIComponent(source)),
       content: map.sourcesContent?.[i],
+      map: fileURLToPath(url),
     }));
   } catch {
     // The bundler also ignores a map that is missing or invalid.

@@ -4,9 +4,9 @@
  * If one file cannot resolve a package, other files may fail to load it too.
  */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, join, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { basename, dirname, resolve } from 'node:path';
 import type { Program } from 'acorn';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
 import { replaceAdvice } from '../process-types';
@@ -135,18 +135,6 @@ function withBothSpellings(replacements: Record<string, string>): Record<string,
     if (isBuiltin(name)) modules[name] = modules[`node:${name}`] = target;
   }
   return modules;
-}
-
-/** Returns the names of the packages that any of the files could import. */
-export function installedPackages(files: readonly string[]): string[] {
-  const directories = new Set(
-    files.flatMap((file) => createRequire(file).resolve.paths('_') ?? []),
-  );
-  const namesIn = (directory: string): string[] =>
-    (existsSync(directory) ? readdirSync(directory) : []).flatMap((name) =>
-      name.startsWith('@') ? namesIn(join(directory, name)).map((each) => `${name}/${each}`) : name,
-    );
-  return [...directories].flatMap(namesIn);
 }
 
 function parseCommonJs(source: string): Program | undefined {

@@ -21,14 +21,14 @@ import { isInspected } from './inspector';
 import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { absentSources } from './absent-sources';
-import { bundleProgram, installedPackages } from './bundle-program';
+import { bundleProgram } from './bundle-program';
 import { computedNames } from './computed-names';
 import { breakOnStart, debuggerComments, RUNTIME_COMMENT } from './debugger';
 import { cached, sha256 } from './disk-cache';
 import { TYPESCRIPT } from './external-imports';
 import { instrument, type Origin } from './instrument';
 import { accepted, COMPUTED_LOAD, namedIn } from './named-files';
-import { projectFiles } from './project-files';
+import { bundledPaths, projectFiles } from './project-files';
 import { PRELUDE, resolvedIn } from './resolution';
 import { LOWERED, runtimeCode } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
@@ -198,7 +198,7 @@ function completed(
   if (added.join() !== tried) built = bundle(texts);
   const own = filesOf(built.metafile).filter(isUsers);
   const typed = own.filter((file) => TYPESCRIPT.test(file));
-  const { embedded, unmapped } = absentSources(own, base);
+  const { embedded, unmapped, maps: mapFiles } = absentSources(own, base);
   const emitted = { ...unmapped, ...withDecoratorMetadata(typed, built.outputFiles[1]!.text) };
   if (Object.keys(emitted).length > 0) built = bundle({ ...texts, ...emitted });
   const settings = ['tsconfig.json', 'package.json'].flatMap((name) => nearest(name, entry) ?? []);
@@ -211,7 +211,8 @@ function completed(
     loaders.length > 0
       ? `$sim.externals.table = () => ({ files: { ${modules.join()} }, names: ${shown} });`
       : '';
-  return { built, table, embedded, inputs: [...filesOf(built.metafile), ...named, ...settings] };
+  const inputs = [...filesOf(built.metafile), ...named, ...settings];
+  return { built, table, embedded, mapFiles, inputs };
 }
 
 /** Returns the name of the function that loads each CommonJS file of a bundle. */
@@ -230,7 +231,7 @@ function rejectSimulator(metafile: Metafile, base: string): void {
 }
 
 function compile(
-  { built: { outputFiles, metafile }, table, embedded }: ReturnType<typeof completed>,
+  { built: { outputFiles, metafile }, table, embedded, mapFiles }: ReturnType<typeof completed>,
   entry: string,
   base: string,
   replacements: Replacements,
@@ -301,7 +302,6 @@ function compile(
   const importsTcp =
     imported.some((name) => /^(node:)?(net|http)$/.test(name)) || GLOBAL_FETCH.test(bundle);
   const missing = imported.filter((name) => !isBuiltin(name));
-  const installed = installedPackages(files.filter((file) => !isOwn(file)));
   const resolved = owners.flatMap((owner = entry, i) =>
     resolvedIn(lines[i]!, owner).map(([name, file]) => [
       displayPath(base, owner),
@@ -309,7 +309,7 @@ function compile(
       displayPath(base, file),
     ]),
   );
-  const externals = JSON.stringify({ missing, installed, resolved });
+  const externals = JSON.stringify({ missing, resolved });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
   const sourceBytes = files
     .filter((file) => libraryBytes === 0 || !libraries.includes(file))
@@ -321,6 +321,11 @@ function compile(
   const readPackage = (file: string) => {
     const path = paths.find((each) => inStack(each) === file);
     return path !== undefined && existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  };
+  const sourceFiles = () => {
+    const mapped = paths.filter((_, i) => sources[i] !== undefined);
+    const all = [...bundledPaths(metafile.inputs), ...mapped, ...mapFiles];
+    return [entry, ...all.filter((file) => !isOwn(file))];
   };
   return {
     file: displayPath(base, entry),
@@ -347,7 +352,7 @@ return $main; ${comments}`,
       awaiters: Object.fromEntries(awaiters),
     },
     runtime: runtimeCode() + (debugging ? RUNTIME_COMMENT : ''),
-    project: { ...project, readPackage },
+    project: { ...project, readPackage, sourceFiles },
     ...(isPlugin && {
       plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse },
     }),

@@ -26,11 +26,12 @@ export function fail(code: FileFailure['code'], stored?: number): never {
 
 /** These are not part of the model of durability, so a power failure leaves them as they are. */
 interface Attributes extends FileAttributes {
-  readonly ino: number;
+  /** Zero until a file of the project is copied, so that unused files affect nothing. */
+  ino: number;
   readonly birthtimeMs: number;
   ctimeMs: number;
-  /** The path among the project's files, until the content has been copied from there. */
-  source: string | undefined;
+  /** The path among the project's files, if it comes from there. */
+  readonly source: string | undefined;
 }
 
 export interface Place {
@@ -124,24 +125,37 @@ export class FileTree {
 
   /** Gives a new entry its attributes. */
   register<T extends Entry>(entry: T, mode: number, source?: string): T {
-    const { root } = this.files;
-    const ino = (lastInodes.get(root) ?? 0) + 1;
+    const ino = source === undefined ? this.nextInode() : 0;
     const now = source === undefined ? Math.floor(this.hardware.wallMs()) : 0;
-    lastInodes.set(root, ino);
     const times = { atimeMs: now, mtimeMs: now, ctimeMs: now, birthtimeMs: now };
     attributes.set(entry, { ino, mode: mode & ~UMASK, ...times, source });
     return entry;
   }
 
+  /** Returns the entries of a directory, all of whose names the run then depends on. */
+  list(directory: Directory): ReadonlyMap<string, Entry> {
+    const { source } = attributesOf(directory);
+    const { known, read } = this.hardware.project;
+    if (source !== undefined && read !== undefined) known[`${source}.`] ??= read(`${source}.`);
+    return directory.names;
+  }
+
+  private nextInode(): number {
+    const { root } = this.files;
+    const ino = (lastInodes.get(root) ?? 0) + 1;
+    lastInodes.set(root, ino);
+    return ino;
+  }
+
   /** Copies a file or a directory of the project to the disk, durably, when it is first used. */
   private filled(entry: Entry | undefined): Entry | undefined {
     const source = entry && attributesOf(entry).source;
-    if (entry === undefined || source === undefined) return entry;
+    if (entry === undefined || source === undefined || attributesOf(entry).ino > 0) return entry;
     const { known, read } = this.hardware.project;
     if (read === undefined && !(source in known))
       throw new Error(`this page has no copy of ${source}`);
     const content = (known[source] ??= read!(source));
-    attributesOf(entry).source = undefined;
+    attributesOf(entry).ino = this.nextInode();
     if (!isDirectory(entry)) {
       entry.append(bytesOf(atob(content)));
       entry.sync();

@@ -148,7 +148,7 @@ export class OpenFiles implements FileCalls {
     if (from.ancestors.includes(to.entry as Directory)) fail('ENOTEMPTY');
     if (to.entry && isDirectory(to.entry) !== isDirectory(from.entry))
       fail(isDirectory(to.entry) ? 'EISDIR' : 'ENOTDIR');
-    if (isDirectory(to.entry) && to.entry.names.size > 0) fail('ENOTEMPTY');
+    if (isDirectory(to.entry) && this.tree.list(to.entry).size > 0) fail('ENOTEMPTY');
     this.changeNames(source, [from], [to, from.entry]);
   }
 
@@ -184,7 +184,8 @@ export class OpenFiles implements FileCalls {
   scandir(path: string): [string, boolean][] {
     const { entry } = this.tree.find(path);
     if (!isDirectory(entry)) fail('ENOTDIR');
-    return [...entry.names.keys()].sort().map((name) => [name, isDirectory(entry.names.get(name))]);
+    const names = this.tree.list(entry);
+    return [...names.keys()].sort().map((name) => [name, isDirectory(names.get(name))]);
   }
 
   stat(file: string | number): FileStatus {

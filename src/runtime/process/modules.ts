@@ -185,7 +185,7 @@ export const getBuiltinModule = (name: string) =>
   isNodeModule(name) ? requireBuiltIn(name.replace(/^node:/, '')) : undefined;
 
 /** The imports that the compiler left out of the bundle. */
-export const externals: Probes['externals'] = { missing: [], installed: [] };
+export const externals: Probes['externals'] = { missing: [] };
 
 function isBuiltIn(name: string): boolean {
   // Only a plug-in is given this module.
@@ -254,10 +254,17 @@ export function requireFrom(parent: unknown): typeof requireModule {
   return Object.defineProperties(Object.assign(load, requireModule), CACHE_PROPERTY);
 }
 
+function isInstalled(module: string): boolean {
+  const [name = ''] = /^(@[^/]+\/)?[^/]+/.exec(module) ?? [];
+  const { known, read } = program.project;
+  if (!Object.hasOwn(known, name)) known[name] = (name && read?.(name)) ?? '';
+  return known[name] !== '';
+}
+
 function resolveModule(name: string, code = 'MODULE_NOT_FOUND'): string {
   if (isBuiltIn(name)) return name;
   const isPath = /^([./#]|file:)/.test(name);
-  const mayExist = isPath || externals.installed.some((each) => `${name}/`.startsWith(`${each}/`));
+  const mayExist = isPath || isInstalled(name);
   if (mayExist && !externals.missing.includes(name))
     return isPath ? name : virtualPath(`node_modules/${name}`);
   return throwNotFound(name, code);

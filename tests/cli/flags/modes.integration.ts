@@ -98,6 +98,8 @@ const UNSEEN = [
   ...['help', 'version'],
   // These affect only real time, or the browser.
   ...['jobs', 'workers', 'max-time', 'no-open'],
+  // These scenarios have no secrets. secrets.integration.ts tests this.
+  'include-secrets',
   // There is nothing to turn off.
   ...[
     'run one no-logs',

@@ -1,5 +1,6 @@
 /** Prints a report of `explain` as text or as JSON, and writes its diagram. */
 
+import { outputMode, secretsUsedBy } from '../../../io/secrets/run-secrets';
 import { wrapLine } from '../../../analysis/wrap-line';
 import { cutSentence, formatBrief, SCREEN_LINES } from '../../../explain/render/brief';
 import { formatExplanation, sectionsAsData } from '../../../explain/render/format-explanation';
@@ -108,6 +109,6 @@ export async function writeDiagram(
   const { verdict, result } = parts.at(-1)!;
   if (svg === undefined)
     throw new InputError('--svg', `no diagram is available for ${verdict ? result : what}`);
-  file.write(svg);
+  file.write(svg, outputMode(secretsUsedBy(request.scenario).length > 0));
   return file.path;
 }

@@ -15,6 +15,8 @@ import { withPathsFrom } from '../../../io/app-programs';
 import { OperationsCsv } from './operations-csv';
 import { VERSION } from '../../../common/bundle';
 import { EVENTS_FORMAT, OPERATIONS_FORMAT, PAGE_FORMAT } from '../../../io/output-formats';
+import { withholdRun } from '../../../io/secrets/withheld';
+import { warn } from '../../terminal/terminal';
 import type { OutputFormat } from '../../../io/overwrite-rule';
 
 export interface SaveOptions {
@@ -29,6 +31,7 @@ export interface SaveOptions {
   readonly level: EventLevel;
   /** Maximum number of events to write; further events are only counted. */
   readonly maxLog: number;
+  readonly includeSecrets: boolean;
 }
 
 /** Identifies an output file by its name and the `OutputFiles` set that it belongs to. */
@@ -47,6 +50,8 @@ export class RunSaver {
   private readonly targets: readonly Target[];
   /** Lines are kept apart, because those with large values can exceed the limit on a string. */
   private readonly buffered: string[] = [];
+  /** False if the only event log was withheld. */
+  private hasEvents = true;
 
   /**
    * Opens the output files that the flags request.
@@ -57,7 +62,7 @@ export class RunSaver {
     private readonly seeded: SeededScenario,
     private readonly options: SaveOptions,
     private readonly directory: OutputFiles,
-    inputs: readonly string[],
+    private readonly inputs: readonly string[],
   ) {
     const { events, page, save, level, maxLog, operationsCsv } = options;
     const eventsFile = this.openFlagFile('--events', events, EVENTS_FORMAT, inputs);
@@ -90,22 +95,34 @@ export class RunSaver {
 
   /** Writes the HTML viewer and run.json, if requested, once the run has finished. */
   async finish(run: RunRecord): Promise<void> {
-    const { lines, checks } = this;
+    const { lines, checks, seeded } = this;
+    const { page, level, includeSecrets } = this.options;
     if (this.pageFile !== undefined) {
-      const { expecting, renderViewerHtml } = await import('../../../io/viewer-html.js');
-      this.pageFile.write(
-        basename(this.options.page!),
-        renderViewerHtml(expecting(this.seeded, run)),
-      );
+      const { expecting, renderViewer } = await import('../../../io/viewer-html.js');
+      const { html } = renderViewer([expecting(seeded, run)], includeSecrets);
+      this.pageFile.write(basename(page!), html);
     }
     this.csv?.flush(run);
     lines?.finish();
     this.flush();
+    if (lines === undefined && this.flagFiles.length === 0) return;
+    const { describeSecrets, outputMode, secretsUsedBy } =
+      await import('../../../io/secrets/run-secrets.js');
+    const secrets = secretsUsedBy(seeded.scenario);
+    const mode = outputMode(includeSecrets || secrets.length > 0, this.inputs);
+    for (const files of [this.directory, ...this.flagFiles]) files.setMode(mode);
     if (lines === undefined || checks === undefined) return;
-    const { level } = this.options;
     const events = { level, kept: lines.kept, leftOut: lines.leftOut };
+    const results = { ...checks.finish(run), events };
+    const withheld =
+      secrets.length > 0 && !includeSecrets ? withholdRun(results, seeded) : undefined;
+    if (withheld !== undefined) {
+      this.directory.replace(EVENTS_FILE, withheld.log);
+      this.hasEvents = this.options.events !== undefined;
+      describeSecrets('warning: events and reasons were not saved', secrets).forEach(warn);
+    }
     const stored = { ...run, scenario: withPathsFrom(this.options.save!, run.scenario) };
-    const saved = createSavedRun(stored, { ...checks.finish(run), events }, VERSION);
+    const saved = createSavedRun(stored, withheld?.results ?? results, VERSION);
     const { pluginDigestOf } = await import('../../files/plugin-sources.js');
     const pluginDigest = pluginDigestOf(this.seeded.scenario);
     const text = `${formatJson({ ...saved, ...(pluginDigest && { pluginDigest }) })}\n`;
@@ -122,7 +139,7 @@ export class RunSaver {
     const line = (name: string, text: string) =>
       escapeControlCharacters(`${name.padEnd(13)} ${text}`);
     const pages = page === undefined ? [] : [line('page', `${page}: open it in a browser`)];
-    if (this.lines === undefined) return pages;
+    if (this.lines === undefined || !this.hasEvents) return pages;
     const { kept, leftOut } = this.lines;
     const out = leftOut === 0 ? '' : `, ${leftOut} omitted (--max-log)`;
     return [line('written', `${kept} events at level ${level}${out}`), ...pages];

@@ -25,6 +25,7 @@ import { warn } from '../../terminal/terminal';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
 import type { FaultMode } from '../../../search/saved-search';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { INCLUDE_SECRETS_FLAG } from '../../flags/secrets-flag';
 
 export const run = command({
   name: 'run',
@@ -55,6 +56,7 @@ export const run = command({
       beyond: ['one', 'several'],
       out: ['one', 'several'],
       save: ['one', 'several'],
+      'include-secrets': ['one', 'several'],
       level: ['one', 'several'],
       'max-log': ['one', 'several'],
     },
@@ -109,6 +111,7 @@ function runFlags(flags: Argv) {
         { alias: 'max-events' },
       ),
       page: textFlag('Write an interactive viewer of the run to this HTML file', { alias: 'html' }),
+      'include-secrets': INCLUDE_SECRETS_FLAG,
       quiet: switchFlag('Print only the verdict'),
     })
     .example('$0 testcases/create.conf', 'Run a scenario')
@@ -124,10 +127,16 @@ interface SaveFlags {
   readonly operationsCsv?: string | undefined;
   readonly level?: EventLevel | undefined;
   readonly maxLog?: string | undefined;
+  readonly includeSecrets: boolean;
 }
 
 function parseSaveOptions(flags: SaveFlags): SaveOptions {
-  const { events, save, page, operationsCsv, level, maxLog } = flags;
+  const { events, save, page, operationsCsv, level, maxLog, includeSecrets } = flags;
+  if (includeSecrets && (page ?? save) === undefined)
+    throw new InputError(
+      '--include-secrets',
+      'this flag can be used only with --page FILE or --save DIR',
+    );
   if (events === undefined && save === undefined && (level ?? maxLog) !== undefined) {
     throw new InputError(
       '--level and --max-log',
@@ -136,7 +145,15 @@ function parseSaveOptions(flags: SaveFlags): SaveOptions {
   }
   const limit =
     maxLog === undefined ? MAX_LOG : parseIntegerFlag('--max-log', maxLog, 0, 999_999_999);
-  return { events, save, page, operationsCsv, level: level ?? 'outcomes', maxLog: limit };
+  return {
+    events,
+    save,
+    page,
+    operationsCsv,
+    level: level ?? 'outcomes',
+    maxLog: limit,
+    includeSecrets,
+  };
 }
 
 export interface RunFlags extends ReportFlags {

@@ -23,6 +23,7 @@ interface ReproduceOptions {
   readonly jobs: number | undefined;
   /** A directory for all the files of `shrink`, which also lifts the limit on the effort. */
   readonly out: string | undefined;
+  readonly includeSecrets?: boolean | undefined;
   /** The lines of the report that other failures need. */
   readonly linesTaken: number;
 }
@@ -30,7 +31,7 @@ interface ReproduceOptions {
 /** Returns undefined if the failure cannot be shrunk. */
 export async function reproduceFailure(
   failed: FailedRun,
-  { signal, jobs, out, linesTaken }: ReproduceOptions,
+  { signal, jobs, out, includeSecrets, linesTaken }: ReproduceOptions,
 ): Promise<SearchReproducer | undefined> {
   try {
     const failure =
@@ -45,7 +46,11 @@ export async function reproduceFailure(
     const changes = changeLines(failed.written, failed.scenario, shrunk.scenario);
     if (out === undefined) return { ...createReproducer(shrunk, formatCommand), changes };
     const text = reproducerYaml(shrunk, out);
-    const { file } = await new ShrinkDirectory(out, []).write(shrunk, failure, text);
+    const { file } = await new ShrinkDirectory(out, [], includeSecrets).write(
+      shrunk,
+      failure,
+      text,
+    );
     return { ...createReproducer(shrunk, formatCommand, { file, text }), changes };
   } catch (error) {
     if (!(error instanceof InputError) || out !== undefined) throw error;

@@ -84,8 +84,9 @@ export async function searchSeeds(
     );
   const triesFirst = failFast && left > 0 && hasPlugins(scenario.cluster) && !isSlow && !timeout;
   const signals = timeout ? [signal, timeout] : [signal];
-  const answers = runTasks(searchJob, searched, left, threads, signals, triesFirst);
-  const resultOf = () => wait(() => nextResult(answers, searched, scenarioFor));
+  const job = { ...searched, findsSecrets: saver !== undefined };
+  const answers = runTasks(searchJob, job, left, threads, signals, triesFirst);
+  const resultOf = () => wait(() => nextResult(answers, searched, scenarioFor, saver));
   const plan = { firstSeed, count: left, before: begun.found, failsFast: failFast, resultOf };
   const seeds = runSeeds({ ...plan, onProgress: keepUp.bind(undefined, search, saver) });
   const findings = await driveCommand(seeds).finally(() => answers.return(undefined));
@@ -107,7 +108,8 @@ export async function searchSeeds(
     unfinishedSeed,
     seedsLeft,
   };
-  return shrinkAndPrint(context, findings, { isJson, shrinks, signal, jobs, next });
+  const includeSecrets = kept?.includeSecrets;
+  return shrinkAndPrint(context, findings, { isJson, shrinks, signal, jobs, next, includeSecrets });
 }
 
 /** Saves at once, so that a bad path is reported before any seed runs. */
@@ -135,6 +137,7 @@ async function nextResult(
   answers: AsyncIterator<[task: number, SeedResponse], unknown>,
   searched: Search & SearchJobData,
   scenarioFor: Searched['scenarioFor'],
+  saver: SearchSaver | undefined,
 ): Promise<FinishedSeed | undefined> {
   const next = await answers.next();
   if (next.done === true) return undefined;
@@ -144,6 +147,7 @@ async function nextResult(
     const where = result.faults ? describeStop(searched, seed, result.faults) : [];
     throw new InputErrors([...result.problem.split('\n'), ...where]);
   }
+  saver?.noteSecrets(result.secrets);
   const withCode = (sent: SentScenario) => {
     const { cluster, apps } = scenarioFor(String(seed));
     return { ...sent, cluster, ...(apps && { apps }) };

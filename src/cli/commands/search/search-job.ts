@@ -13,6 +13,7 @@ import type { RunRecord } from '../../../history/run';
 import { toFileObject } from '../../../scenario/formats/yaml/write';
 import { runSeed } from '../../../search/seed-run';
 import { parseYamlFile } from '../../../io/load-scenario';
+import { projectsOf, secretsUsedBy } from '../../../io/secrets/run-secrets';
 import { isHang } from '../../../run/async/guarded-advance';
 import { muted } from '../../../run/task';
 import type { WorkerJob } from '../../runs/worker-pool';
@@ -28,6 +29,8 @@ export interface SearchJobData extends PluginPaths {
   readonly faults: FaultMode;
   readonly firstSeed: number;
   readonly measuresCode?: boolean;
+  /** Whether each result lists the secrets that its thread's runs have used. */
+  readonly findsSecrets?: boolean;
 }
 
 /** A failed run. It omits the written cluster and apps, whose code cannot be sent between threads. */
@@ -35,7 +38,7 @@ export type SentScenario = Omit<Scenario, 'cluster' | 'apps'>;
 
 /** A worker's result: the outcome of a seed, or the input error that prevented or stopped its run. */
 export type SeedResponse =
-  | (SeedResult & { readonly failedRun?: SentScenario })
+  | (SeedResult & { readonly failedRun?: SentScenario; readonly secrets: readonly string[] })
   | { readonly problem: string; readonly faults?: string[] | undefined };
 
 export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
@@ -44,6 +47,7 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   begin: async (searched) => {
     const { scenarioFor } = await parseSearchedFile(searched);
     const options = { checksAll: true, measuresCode: searched.measuresCode, isHang };
+    const secretsOf = searched.findsSecrets === true ? secretsFinder() : () => [];
     return async (piece) => {
       const seed = String(searched.firstSeed + piece);
       try {
@@ -58,7 +62,8 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
           result.failure.isAsWritten !== true &&
           makesSystemCalls(scenario) &&
           digestOf([cluster, apps]) === digestOf([seeded.scenario.cluster, seeded.scenario.apps]);
-        return isOrderRun || isCostly ? { ...result, failedRun } : result;
+        const response = { ...result, secrets: secretsOf(seeded.scenario) };
+        return isOrderRun || isCostly ? { ...response, failedRun } : response;
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
         const run = stoppedRuns.get(error);
@@ -67,6 +72,17 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
     };
   },
 };
+
+/** Looks again only after a run has used another file, because asking git is slower than a run. */
+function secretsFinder(): (scenario: Scenario) => readonly string[] {
+  const found = new Map<string, string[]>();
+  return (scenario) => {
+    const counts = projectsOf(scenario).map(({ known }) => Object.keys(known).length);
+    const key = counts.join();
+    if (!found.has(key)) found.set(key, secretsUsedBy(scenario));
+    return found.get(key)!;
+  };
+}
 
 /** Lists the fault steps that a run has begun, with the keys of a scenario file. */
 function faultLines({ scenario, plan }: RunRecord): string[] {

@@ -5,6 +5,9 @@ import { type SavedSearch, searchFile } from '../../../search/saved-search';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { formatJson } from '../../terminal/json';
 import { SEARCH_FORMAT } from '../../../io/output-formats';
+import { describeSecrets, outputMode } from '../../../io/secrets/run-secrets';
+import { withholdSearch } from '../../../io/secrets/withheld';
+import { warn } from '../../terminal/terminal';
 
 const INTERVAL_SECONDS_MIN = 1;
 /** The share of the time that periodic saves may take, however large the file or slow the disk. */
@@ -14,10 +17,12 @@ export interface ResultFile {
   /** The flag that names the file, for error messages. */
   readonly flag: string;
   readonly path: string;
+  readonly includeSecrets?: boolean;
 }
 
 export class SearchSaver {
   private dueAt = 0;
+  private hasSecrets = false;
 
   /** @param now returns the real time in seconds */
   constructor(
@@ -31,15 +36,26 @@ export class SearchSaver {
     return this.now() >= this.dueAt;
   }
 
+  /** Makes all later saves withhold what could quote the secrets that a run has used. */
+  noteSecrets(secrets: readonly string[]): void {
+    if (secrets.length === 0 || this.hasSecrets || this.file.includeSecrets === true) return;
+    this.hasSecrets = true;
+    describeSecrets('warning: reasons will not be saved', secrets).forEach(warn);
+  }
+
   /**
    * Replaces the file atomically.
    * @throws InputError if the file cannot be written
    */
-  save(found: SearchResults): void {
+  save(results: SearchResults): void {
     const startedAt = this.now();
     const { search, part } = this.begun;
+    const { flag, path, includeSecrets = false } = this.file;
+    const found = this.hasSecrets ? withholdSearch(results) : results;
+    // A resumed search may have saved secrets before.
+    const mode = outputMode(includeSecrets || this.hasSecrets, [path]);
     const text = `${formatJson(searchFile({ search, part, found }))}\n`;
-    new SingleOutputFile(this.file.flag, this.file.path, SEARCH_FORMAT, [search.file]).write(text);
+    new SingleOutputFile(flag, path, SEARCH_FORMAT, [search.file], mode).write(text);
     const cost = this.now() - startedAt;
     this.dueAt = startedAt + Math.max(INTERVAL_SECONDS_MIN, cost / TIME_SHARE_MAX);
   }

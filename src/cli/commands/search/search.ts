@@ -18,6 +18,7 @@ import { parseSeeds } from '../../flags/seeds';
 import { JOBS_FLAG, parseJobs } from '../../flags/jobs-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { INCLUDE_SECRETS_FLAG } from '../../flags/secrets-flag';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
 import { mergeCommand, searchSeeds } from './run-search';
 import { COVERAGE_FORMAT } from '../../../io/output-formats';
@@ -47,6 +48,7 @@ export const search = command({
       jobs: ['start', 'resume'],
       'fail-fast': ['start', 'resume'],
       'max-time': ['start', 'resume'],
+      'include-secrets': ['start', 'resume'],
       resume: ['resume'],
       merge: ['merge'],
     },
@@ -94,6 +96,7 @@ function searchFlags(flags: Argv) {
       out: textFlag(
         'Output .json file or directory for the results; a directory also receives a minimal scenario for each failure',
       ),
+      'include-secrets': INCLUDE_SECRETS_FLAG,
       resume: textFlag('Resume an interrupted search from the file or directory written by --out'),
       merge: {
         type: 'boolean',
@@ -133,12 +136,14 @@ async function searchOrMerge(
   flags: ArgumentsCamelCase<Flags>,
   lcov: SingleOutputFile | undefined,
 ): Promise<number> {
-  const { resume, out, json, failFast = false } = flags;
+  const { resume, out, json, includeSecrets, failFast = false } = flags;
   const shrinks = flags.noShrink !== true;
   const maxMs = parseMaxTime('--max-time', flags.maxTime);
   if (flags.merge === true) return mergeCommand(words, json, shrinks, lcov);
   const begun = resume === undefined ? createSearch(words, flags) : resumeSearch(words, resume);
   const path = resume ?? out;
+  if (includeSecrets && path === undefined)
+    throw new InputError('--include-secrets', 'this flag can be used only with --out or --resume');
   // Every failure is shrunk if the output is a directory.
   const directory = path?.endsWith('.json') === false ? path : undefined;
   const flag = resume === undefined ? '--out' : '--resume';
@@ -149,7 +154,7 @@ async function searchOrMerge(
   return searchSeeds(begun, {
     jobs: parseJobs(flags.jobs),
     isJson: json,
-    kept: path === undefined ? undefined : { flag, path: resolveSearchFile(path) },
+    kept: path === undefined ? undefined : { flag, path: resolveSearchFile(path), includeSecrets },
     lcov,
     directory,
     shrinks,

@@ -30,13 +30,14 @@ interface OutputOptions {
   readonly jobs?: number;
   /** The next step to suggest after the verdict. By default, it is to run the search again. */
   readonly next?: string | undefined;
+  readonly includeSecrets?: boolean | undefined;
 }
 
 /** Returns the exit code. */
 export async function shrinkAndPrint(
   context: SearchContext,
   findings: Findings,
-  { isJson, shrinks, signal, jobs, next }: OutputOptions,
+  { isJson, shrinks, signal, jobs, next, includeSecrets }: OutputOptions,
 ): Promise<number> {
   const { search, scenarioFor, directory } = context;
   const { found } = findings;
@@ -58,6 +59,7 @@ export async function shrinkAndPrint(
           signal,
           jobs,
           out,
+          includeSecrets,
           linesTaken: linesOfOtherGroups(found),
         });
       }),

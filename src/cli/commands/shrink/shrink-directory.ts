@@ -15,7 +15,8 @@ import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';
 import { OutputFiles, type Outputs, requireWritable } from '../../files/output-files';
-import { renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
+import { renderViewer, whyNotShown } from '../../../io/viewer-html';
+import { describeSecrets, outputMode, secretsUsedBy } from '../../../io/secrets/run-secrets';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
@@ -63,7 +64,8 @@ export class ShrinkDirectory {
    */
   constructor(
     readonly path: string,
-    inputs: readonly string[],
+    private readonly inputs: readonly string[],
+    private readonly includeSecrets = false,
   ) {
     this.open(Object.keys(ALL), inputs).discard();
   }
@@ -75,13 +77,22 @@ export class ShrinkDirectory {
    * @returns the path of the scenario file, and the command that runs it
    */
   async write(seeded: ShrunkFailure & Advised, failure: FailureIdentity, text: string) {
+    const explanation = seeded.isUrgent === true ? [] : await explainFailure(seeded, failure);
+    // An explanation quotes what the program read, sent and logged.
+    const secrets = secretsUsedBy(seeded.scenario);
+    const isWithheld = secrets.length > 0 && !this.includeSecrets;
+    if (isWithheld)
+      describeSecrets('warning: no page or explanation was written', secrets).forEach(warn);
     const texts = new Map([
       [SCENARIO, text],
       [TEST, generateTest(seeded)],
-      ...(seeded.isUrgent === true ? [] : await explainFailure(seeded, failure)),
-      ...(seeded.isUrgent === true ? [] : await renderPage(seeded)),
+      ...(isWithheld ? [] : explanation),
+      ...(isWithheld || seeded.isUrgent === true
+        ? []
+        : await renderPage(seeded, this.includeSecrets)),
     ]);
     const files = this.open([...texts.keys()]);
+    files.setMode(outputMode(this.includeSecrets || isWithheld, this.inputs));
     for (const [name, content] of texts) files.write(name, content);
     files.commit();
     const file = join(this.path, SCENARIO);
@@ -99,10 +110,11 @@ export class ShrinkDirectory {
 /** Returns the viewer page, unless the scenario or one of its plug-ins cannot run in a browser. */
 async function renderPage(
   seeded: SeededScenario,
+  includeSecrets: boolean,
 ): Promise<(readonly [name: string, content: string])[]> {
   if (whyNotShown(seeded.scenario) !== undefined) return [];
   try {
-    return [[PAGE, renderViewerHtml(await withFingerprint(seeded))]];
+    return [[PAGE, renderViewer([await withFingerprint(seeded)], includeSecrets).html]];
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     for (const line of `warning: ${PAGE} was not written: ${error.message}`.split('\n')) warn(line);

@@ -40,6 +40,7 @@ import type { SeededScenario } from '../../../scenario/model/seeding';
 import { hasUserCode } from '../../../scenario/model/under-test';
 import { countsOf } from '../../../search/shrink/size';
 import { textFlag } from '../../flags/flag-types';
+import { INCLUDE_SECRETS_FLAG } from '../../flags/secrets-flag';
 
 const DEFAULT_OUT = 'shrunk';
 
@@ -58,6 +59,7 @@ export const shrink = command({
           `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
         ),
         jobs: JOBS_FLAG,
+        'include-secrets': INCLUDE_SECRETS_FLAG,
         out: textFlag(
           'Output directory for the minimal scenario, its explanation and a regression test',
           { default: DEFAULT_OUT },
@@ -77,6 +79,7 @@ export const shrink = command({
       store: 'all',
       out: 'all',
       jobs: 'all',
+      'include-secrets': 'all',
       seed: ['scenario'],
       faults: ['scenario'],
       'fault-kinds': ['scenario'],
@@ -94,7 +97,7 @@ export const shrink = command({
       mode === 'saved'
         ? loadSavedInput(file!, plugins)
         : loadScenarioInput(file!, seed, plugins, faults);
-    const directory = new ShrinkDirectory(out, inputs);
+    const directory = new ShrinkDirectory(out, inputs, paths.includeSecrets);
     const generated = await failedRunOf(search);
     const work = () => shrinkAndReport(generated, search, { file: file!, directory, threads });
     // The user sees none of the runs, including those that write the files.

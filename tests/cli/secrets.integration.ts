@@ -1,0 +1,146 @@
+/** No output holds a secret of the run unless the user asks for it. */
+
+import { chmodSync, globSync, mkdirSync, statSync } from 'node:fs';
+import { saveRun } from '../../src/api/save-run';
+import { runScenario } from '../../src/api/run-scenario';
+import { viewLines } from '../../src/api/view-run';
+import { loadScenario } from '../../src/io/load-scenario';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const KEY = 'made-up-key-0123456789';
+const a = tempDirectoryPerTest();
+
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+const cli = (command: string) => runCli(a.here, ...command.split(' '));
+const view = (flags = '') => cli(`view s.yaml --no-open --out page.html${flags}`);
+const modeOf = (name: string) => statSync(a.here.at(name)).mode & 0o777;
+
+function program(code: string, keys = ''): void {
+  a.here.write('s.yaml', `apps: [{ run: ./main.js, client: true${keys} }]`);
+  a.here.write('main.js', `const fs = require('fs');\n${code}`);
+}
+
+/** Writes a program that logs its key, and fails with it. */
+function leakyProgram(): void {
+  a.here.write('.env', KEY);
+  program(`const key = fs.readFileSync('.env', 'utf8'); console.log(key); throw new Error(key);`);
+}
+
+function leaksIn(directory: string): string[] {
+  const files = globSync(`${directory}/**/*.*`, { cwd: a.here.path });
+  expect(files).not.toEqual([]);
+  return files.filter((file) => [KEY, btoa(KEY)].some((text) => a.here.read(file).includes(text)));
+}
+
+test('a page lists its data files, and names no file or package that the run did not use', async () => {
+  for (const name of ['node_modules/unused-package', 'listed'])
+    mkdirSync(a.here.at(name), { recursive: true });
+  for (const name of ['.env', 'used.txt', 'unused.txt', 'listed/sibling.txt'])
+    a.here.write(name, 'text');
+  program(`fs.readFileSync(process.argv[2]); fs.readdirSync('listed');`, ', args: [unused.txt]');
+  await view();
+  a.here.write('s.yaml', a.here.read('s.yaml').replace('unused', 'used'));
+  expect((await view()).stdout).toContain('Data files in the page: listed, used.txt\n');
+  const [data] = /<script id="run".*/.exec(a.here.read('page.html'))!;
+  expect(data.match(/unused[.-]\w+|\/app\/\.env|u0000\.env|sibling\.txt/g)).toEqual([
+    'sibling.txt',
+  ]);
+});
+
+test('a page with a secret needs the flag, and is private even if it replaces another', async () => {
+  program('');
+  await view();
+  const before = a.here.read('page.html');
+  leakyProgram();
+  for (const refused of [await view(), await cli('run s.yaml --page page.html')]) {
+    expect(refused.code).toBe(2);
+    expect(refused.stderr).toMatch(/\n {2}\.env \(hidden\)\n.* --include-secrets\./);
+  }
+  expect(a.here.read('page.html')).toBe(before);
+  await view(' --include-secrets');
+  expect(a.here.read('page.html')).toContain(btoa(KEY));
+  await cli('run s.yaml --page other.html --include-secrets');
+  expect(['page.html', 'other.html'].map(modeOf)).toEqual([0o600, 0o600]);
+});
+
+test('imports, source maps, listings and variables count', async () => {
+  const map = { version: 3, sources: ['.lib.ts'], names: [], mappings: 'AAAA' };
+  a.here.write('lib.js', `exports.a = 1;\n//# sourceMappingURL=lib.map`);
+  a.here.write('lib.map', JSON.stringify(map));
+  a.here.write('.lib.ts', `export const a = 1; // ${KEY}`);
+  a.here.write('keys.json', '{}');
+  chmodSync(a.here.at('keys.json'), 0o600);
+  mkdirSync(a.here.at('.keys'));
+  jest.replaceProperty(process, 'env', { ...process.env, API_TOKEN: KEY });
+  program(
+    `require('./keys.json'); require('./lib'); fs.readdirSync('.keys');`,
+    `, env: { A: ${KEY} }`,
+  );
+  expect((await view()).stderr.match(/(?<=^ {2})\S+/gm)).toEqual([
+    '.keys',
+    'keys.json',
+    '.lib.ts',
+    '$API_TOKEN',
+  ]);
+});
+
+test.each([
+  ['a synchronous', `require('./.key.json');`, ''],
+  ['an async', `require('fs').readFileSync('.key.json');`, 'async: true,'],
+])('the files of %s plug-in count', async (_, start, members) => {
+  a.here.write('.key.json', '{}');
+  a.here.write('s.yaml', 'protocol: ./p.js\nduration: 1s\ncluster: { nodes: 1 }');
+  a.here.write(
+    'p.js',
+    `${start} module.exports = { name: 'p', ${members} ownsNode: true, messages: {},
+      create: () => ({ onMessage() {} }) };`,
+  );
+  for (const { stderr } of [await view(), await cli('run s.yaml --save saved')])
+    expect(stderr).toContain('.key.json (hidden)');
+});
+
+test.each([
+  ['shrink s.yaml --out', ['out/shrunk.html', 'out/shrunk.svg', 'out/shrunk.txt']],
+  ['run s.yaml --save', ['out/events.ndjson', 'out/run.json']],
+  ['search s.yaml --seeds 1 --no-shrink --out', ['out/search.json']],
+])('%s writes secrets only with the flag', async (command, holders) => {
+  leakyProgram();
+  expect((await cli(`${command} out`)).stderr).toContain('.env (hidden)');
+  expect(leaksIn('out')).toEqual([]);
+  await cli(`${command} out --include-secrets`);
+  expect(leaksIn('out').sort()).toEqual(holders);
+  expect(holders.map(modeOf)).toEqual(holders.map(() => 0o600));
+});
+
+test('a saved run and a saved search still work without their secrets', async () => {
+  leakyProgram();
+  await cli('run s.yaml --save saved');
+  expect((await cli('replay saved')).stdout).toMatch(/identical/i);
+  expect((await cli('explain saved')).stdout).toContain(KEY);
+  await cli('search s.yaml --seeds 1 --out out');
+  expect(leaksIn('out')).toEqual([]);
+  expect((await cli('search --merge out/search.json')).code).toBe(1);
+  expect(leaksIn('shrunk')).toEqual([]);
+});
+
+test('a test writes secrets only with the variable', () => {
+  leakyProgram();
+  const page = a.here.write('page.html', '');
+  const env = jest.replaceProperty(process, 'env', {
+    ...process.env,
+    RINGSIM_EXPLAIN: a.here.at(page),
+  });
+  a.here.write('main.js', a.here.read('main.js').replace(`'.env'`, `__dirname + '/.env'`));
+  a.here.write('s.yaml', `${a.here.read('s.yaml')}\nexpectFailure: [appsPass]`);
+  const run = runScenario(loadScenario(a.here.at('s.yaml')));
+  expect(viewLines(run).join()).toContain('RINGSIM_INCLUDE_SECRETS=yes');
+  saveRun(run, a.here.at('saved'));
+  expect([a.here.read(page), leaksIn('saved')]).toEqual(['', []]);
+  env.replaceValue({ ...process.env, RINGSIM_INCLUDE_SECRETS: 'yes' });
+  viewLines(run);
+  expect([a.here.read(page).includes(btoa(KEY)), modeOf(page)]).toEqual([true, 0o600]);
+});
