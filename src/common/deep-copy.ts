@@ -30,9 +30,8 @@ export function deepCopy<T>(value: T, copies = new Map<unknown, unknown>()): T {
   const prototype = Reflect.getPrototypeOf(value);
   if (prototype !== null && Reflect.getPrototypeOf(prototype) !== null) return value;
   // Spreading, unlike assignment, also copies a key named `__proto__`.
-  const copy = remember<Record<string, unknown>>(
-    Object.setPrototypeOf({ ...value }, prototype) as never,
-  );
+  // It gives the copy this realm's `Object.prototype`, which strict comparisons require.
+  const copy = remember({ ...value } as Record<string, unknown>);
   const fields: Record<string, unknown> = copy;
   for (const key of Object.keys(fields)) fields[key] = copyOf(fields[key]);
   return copy;

@@ -131,8 +131,7 @@ export class ReplicatedStore {
   inspect(): unknown {
     const { replica, repairs } = this;
     return {
-      // A key such as `constructor` must not find an inherited property.
-      records: Object.setPrototypeOf(replica.inspect(), null) as unknown,
+      records: replica.inspect(),
       operations: this.calls.inspect(),
       unacknowledged: repairs.offers.inspect(),
       hints: repairs.hints?.inspect(),

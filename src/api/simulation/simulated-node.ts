@@ -163,11 +163,7 @@ export class SimulatedNode {
     if (this.faults.isPlanting(this.address))
       throw this.notYet('stored', 'has yet to store the planted record');
     if (key !== undefined) return deepCopy(records.get(key));
-    const all = records.entries();
-    // A key such as `constructor` must not find an inherited property.
-    return deepCopy(
-      Object.setPrototypeOf(Object.fromEntries(all), null) as Record<string, StoredRecord>,
-    );
+    return deepCopy(Object.fromEntries(records.entries()));
   }
 
   /**
