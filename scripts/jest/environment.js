@@ -27,6 +27,8 @@ module.exports = class extends TestEnvironment {
     }
     // A failed test's commands repeat the runner's flags, which differ between the Makefile's targets.
     this.global.process.argv = [process.execPath, 'jest'];
+    // The simulator's own suites break runs on purpose, so their scope (test-end.ts) never ends.
+    this.global[Symbol.for('ringsim.scopes')] = { file: { failures: new Set() } };
   }
 
   async teardown() {

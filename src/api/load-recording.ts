@@ -14,7 +14,7 @@ import { namingWorkingDirectory } from '../io/working-directory';
 
 /** Options for {@link loadRecording}. */
 export interface RecordingOptions {
-  /** Which events the run keeps. Default: `outcomes`. */
+  /** Which events the run keeps. Default: all, unless they are too many. */
   readonly events?: EventLevel;
   /**
    * Accepts node code that no longer behaves as recorded, such as after a fix. Each recording then
@@ -41,7 +41,7 @@ export function loadRecording(
   options: RecordingOptions = {},
 ): RecordedRun {
   requireKnownOptions('loadRecording', options, ['events', 'allowDifferences']);
-  const { events = 'outcomes', allowDifferences = false } = options;
+  const { events, allowDifferences = false } = options;
   const given = [paths].flat();
   const { recordings, unreadable } = namingWorkingDirectory(given, () => openRecordings(given));
   const differences: string[] = [];

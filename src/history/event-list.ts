@@ -1,8 +1,10 @@
 /** Presents a packed history as a read-only array. Test frameworks accept nothing less as a list. */
 
+import { InputError } from '../common/input-error';
+import type { CompleteHistory } from './complete-history';
 import type { EventKind, EventOf, SimulationEvent } from './event';
 import { containsPattern } from './event-pattern';
-import { EVENT_LEVELS, type EventFilter, type History, type PluginEventFilter } from './history';
+import type { EventFilter, History, PluginEventFilter } from './history';
 
 /** Has one member for each kind, without which TypeScript cannot infer a type guard. */
 type SingleKindEvent = { [K in EventKind]: EventOf<K> }[EventKind];
@@ -22,8 +24,8 @@ interface Selector<Count extends 'all' | 'one'> {
 }
 
 /**
- * The recorded events of a run, oldest first, as a read-only array. By default, **messages, timers
- * and commands are not recorded**. Select events with `where`, which rejects an unrecorded kind.
+ * The recorded events of a run, oldest first, as a read-only array. If the run is too large to keep
+ * them all, reading the array throws, but `where` can still select kinds of the level `outcomes`.
  */
 export interface EventList extends ReadonlyArray<SimulationEvent> {
   /** The number of events discarded because the list had reached its limit of 10 million. */
@@ -46,6 +48,8 @@ export interface EventList extends ReadonlyArray<SimulationEvent> {
   readonly kinds: History['kinds'];
   /** @internal */
   readonly replayInto: History['replayInto'];
+  /** @internal Returns copies of the events of some kinds, which is no query of the test. */
+  readonly ofKinds: (kinds: readonly EventKind[]) => SimulationEvent[];
   /** @internal `isAbsent` says that the caller expects to find no such event. */
   readonly resolveKinds: (
     kinds: readonly unknown[],
@@ -56,20 +60,37 @@ export interface EventList extends ReadonlyArray<SimulationEvent> {
 }
 
 /** The longest list or selection whose events stay unpacked once they have been read. */
-export const RETAINED_MAX = 20_000;
+export const RETAINED_MAX = 100_000;
 
-/** The array methods that select events, or that take a predicate. */
+/** The array methods that take a predicate. */
 const QUERIES = [
-  ...(['at', 'slice', 'filter', 'find', 'findLast'] as const),
-  ...(['findIndex', 'findLastIndex', 'some', 'every'] as const),
-];
+  'filter',
+  'find',
+  'findLast',
+  'findIndex',
+  'findLastIndex',
+  'some',
+  'every',
+] as const;
+/** Other methods that the condition of a wait may call in every tick, for which a proxy is too slow. */
+const TRAVERSALS = [
+  'map',
+  'flatMap',
+  'forEach',
+  'reduce',
+  'indexOf',
+  'includes',
+  Symbol.iterator,
+] as const;
+
+type Predicate = (event: SimulationEvent, ...rest: Rest) => unknown;
 
 /**
  * Returns an array that unpacks events as they are read, and grows with the history.
  * @param onQuery receives the kinds of event that each query names, and those that it finds
  */
 export function eventListOf(
-  history: History,
+  source: History | CompleteHistory,
   onQuery?: (named: readonly unknown[], found: readonly unknown[]) => void,
 ): EventList {
   // `indexOf` and `toContain` compare by identity, so a second read must return the same object.
@@ -84,44 +105,72 @@ export function eventListOf(
   const internAll = (events: SimulationEvent[]) =>
     events.map((event) => intern(event, events.length));
 
-  const query =
-    (name: (typeof QUERIES)[number]) =>
-    (...args: unknown[]): unknown => {
-      // eslint-disable-next-line @typescript-eslint/unbound-method -- applied to `list`
-      const found: unknown = Reflect.apply(Array.prototype[name], list, args);
-      const named = kindsIn(args[0], name);
-      const isEmpty = Array.isArray(found)
-        ? found.length === 0
-        : found === undefined || found === -1 || found === (name === 'every');
-      onQuery?.(named, isEmpty ? [] : named);
-      if (isEmpty) history.resolveKinds(named);
-      if (Array.isArray(found) && found.length > 0) return internAll(found as SimulationEvent[]);
-      if (!Array.isArray(found) && typeof found === 'object')
-        return intern(found as SimulationEvent, 1);
-      return found;
+  const having = (kinds?: readonly unknown[]) =>
+    'having' in source ? source.having(kinds) : source;
+  const whole = (): History => {
+    const history = having();
+    if (history.leftOut === 0) return history;
+    const fix = 'record fewer kinds or shorten the run';
+    throw new InputError('events', `the log is missing ${history.leftOut} events; ${fix}`);
+  };
+  const unpacked: SimulationEvent[] = [];
+  const call = (name: keyof SimulationEvent[], args: unknown[]): unknown => {
+    const history = whole();
+    const isShort = history.length <= RETAINED_MAX;
+    while (isShort && unpacked.length < history.length)
+      unpacked.push(intern(history.at(unpacked.length)!, history.length));
+    return Reflect.apply(Array.prototype[name] as () => unknown, isShort ? unpacked : list, args);
+  };
+  const retain = (found: unknown): unknown => {
+    if (Array.isArray(found)) return internAll(found as SimulationEvent[]);
+    return typeof found === 'object' ? intern(found as SimulationEvent, 1) : found;
+  };
+  const query = (name: (typeof QUERIES)[number]) => (predicate: Predicate, self?: unknown) => {
+    const selected = new Set<string>();
+    const noting: Predicate = (event, index) => {
+      const answer = Boolean(predicate.call(self, event, index, list));
+      if (answer !== (name === 'every')) selected.add(event.kind);
+      return answer;
     };
+    const found = retain(call(name, [noting]));
+    // A selection of several kinds, such as all events of a node, is about none of them.
+    const kinds = selected.size === 1 ? [...selected] : [];
+    onQuery?.(kinds, kinds);
+    return found;
+  };
 
   const members = {
     ...Object.fromEntries(QUERIES.map((name) => [name, query(name)])),
+    ...Object.fromEntries(
+      TRAVERSALS.map((name) => [name, (...args: unknown[]) => call(name, args)]),
+    ),
+    at: (index: number) => retain(Array.prototype.at.call(list, index)),
+    slice: (from?: number, to?: number) => retain(Array.prototype.slice.call(list, from, to)),
     where: (filter: EventFilter) => {
-      const found = internAll(history.where(filter));
-      const named = [filter.kind].flat();
+      const { kind, event } = Object(filter) as EventFilter & { event?: unknown };
+      const named = [event === undefined ? kind : 'storeEvent'].flat();
+      const found = internAll((named[0] === undefined ? whole() : having(named)).where(filter));
       onQuery?.(
         named,
-        named.filter((kind) => found.some((event) => event.kind === kind)),
+        named.filter((each) => found.some((one) => one.kind === each)),
       );
       return found;
     },
-    kinds: history.kinds,
-    replayInto: history.replayInto.bind(history),
+    ofKinds: (kind: readonly EventKind[]) => having(kind).where({ kind }),
+    replayInto: ((sink) => having(sink.kinds).replayInto(sink)) satisfies History['replayInto'],
     resolveKinds: (kinds: readonly unknown[], isAbsent = false) => {
       onQuery?.(kinds, isAbsent ? [] : kinds);
-      return history.resolveKinds(kinds);
+      return having(kinds).resolveKinds(kinds);
     },
-    resolvePattern: history.resolvePattern.bind(history),
+    resolvePattern: ((pattern, kinds) =>
+      having(kinds).resolvePattern(pattern, kinds)) satisfies History['resolvePattern'],
     // Node.js bypasses a proxy's traps when it prints. It only counts the events beyond its limit.
-    [Symbol.for('nodejs.util.inspect.custom')]: (_: number, shown: { maxArrayLength?: number }) =>
-      Object.assign(list.slice(0, shown.maxArrayLength ?? Infinity), { length: history.length }),
+    [Symbol.for('nodejs.util.inspect.custom')]: (_: number, shown: { maxArrayLength?: number }) => {
+      const history = having(source.kinds);
+      const length = Math.min(history.length, shown.maxArrayLength ?? Infinity);
+      const first = Array.from({ length }, (_, i) => history.at(i));
+      return Object.assign(first, { length: history.length });
+    },
   };
   // `node:assert` and `console.dir` print the bare target, which would look like an empty list.
   const target = Object.assign([], { packed: 'use [...events] to print the events' });
@@ -129,16 +178,17 @@ export function eventListOf(
     Object.defineProperty(target, key, { value: Reflect.get(members, key), configurable: true });
 
   const isIndex = (key: string | symbol) =>
-    typeof key === 'string' && /^(0|[1-9]\d*)$/.test(key) && Number(key) < history.length;
+    typeof key === 'string' && /^(0|[1-9]\d*)$/.test(key) && Number(key) < whole().length;
   const get = (_: unknown, key: string | symbol): unknown => {
-    if (key === 'length' || key === 'leftOut') return history[key];
+    if (key === 'length') return whole().length;
+    if (key === 'kinds' || key === 'leftOut') return source[key];
     if (!isIndex(key)) return Reflect.get(target, key);
-    return intern(history.at(Number(key))!, history.length);
+    return intern(whole().at(Number(key))!, whole().length);
   };
   const list = new Proxy(target, {
     get,
     has: (_, key) => isIndex(key) || key === 'leftOut' || key in target,
-    ownKeys: () => [...Array.from({ length: history.length }, (_, i) => String(i)), 'length'],
+    ownKeys: () => [...Array.from({ length: whole().length }, (_, i) => String(i)), 'length'],
     getOwnPropertyDescriptor: (_, key) => {
       const isEvent = isIndex(key);
       if (!isEvent && key !== 'length') return undefined;
@@ -150,26 +200,6 @@ export function eventListOf(
     preventExtensions: rejectChange,
   }) as unknown as EventList;
   return list;
-}
-
-/**
- * Returns the kinds that a predicate visibly looks for. Finding none of them proves nothing if they
- * were not recorded. Calling the predicate with made-up events could have side effects.
- */
-function kindsIn(predicate: unknown, method: string): string[] {
-  const source = String(predicate);
-  const operator = method === 'every' ? '!==?' : '===?';
-  const comparedWith = (operand: string) => {
-    const comparison = new RegExp(String.raw`${operand}\s*${operator}\s*['"](\w+)`, 'g');
-    return Array.from(source.matchAll(comparison), ([, kind]) => kind!);
-  };
-  const named = comparedWith(String.raw`\bkind`);
-  const known = EVENT_LEVELS.messages.filter((kind) => named.includes(kind));
-  if (known.length > 0) return known;
-  // Other objects have kinds too, so a name is misspelled only if it is compared with the event's.
-  if (/^\(\{[\w\s,]*\bkind\s*[,}]/.test(source)) return comparedWith(String.raw`(?<![\w.])kind`);
-  const event = /^\(?(\w+)/.exec(source)?.[1];
-  return event === undefined ? [] : comparedWith(String.raw`(?<![\w.])${event}\.kind`);
 }
 
 function rejectChange(): never {

@@ -217,9 +217,7 @@ export class History implements EventSink {
         `unknown kind ${JSON.stringify(missing)}, did you mean ${nearest}?`,
       );
     const fix =
-      nearest === missing
-        ? "create the simulation with events: 'messages'"
-        : `use one of ${this.kinds.join(', ')}`;
+      nearest === missing ? 'remove the option `events`' : `use one of ${this.kinds.join(', ')}`;
     throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }
 

@@ -1,8 +1,13 @@
 /** The bundle that `ringsim`, `ringsim/jest` and `ringsim/vitest` share. The package hides it. */
 
 import { type RunningTest, testRunner } from '../api/search/test-command';
+import { hookIntoFile, hookIntoJest } from '../api/simulation/test-end';
 
 export * as library from '../index';
+export { hookIntoFile, hookIntoJest };
+
+// A test need not import `ringsim/jest`.
+hookIntoJest(globalThis as object);
 
 /* eslint-disable @typescript-eslint/no-require-imports -- import() is asynchronous */
 

@@ -3,8 +3,8 @@
  * and add `test.seeds`, `test.search` and `test.simulate`.
  */
 
-import { expect, test as jestTest } from '@jest/globals';
-import { loadTesting } from './core.js';
+import { afterAll, afterEach, beforeEach, expect, test as jestTest } from '@jest/globals';
+import { hookIntoJest, loadTesting } from './core.js';
 import type { SearchingTest } from './test-search';
 import type { AddTest, SeededTest } from './test-seeds';
 import type { SimulatingTest } from './simulate';
@@ -53,6 +53,7 @@ const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest 
   () => expect.getState(),
 );
 expect.extend(matchers);
+hookIntoJest({ beforeEach, afterEach, afterAll });
 
 // Jest has no public way to call a built-in matcher from its replacement.
 const registry = Reflect.get(globalThis, Symbol.for('$$jest-matchers-object')) as

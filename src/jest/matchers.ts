@@ -83,7 +83,10 @@ function asRegistered(name: string, matcher: Matcher, most: number) {
       const limit = ['no arguments', 'one argument'][most] ?? `${most} arguments`;
       throw new TypeError(`${name} takes ${limit}, but got ${args.length}`);
     }
-    Failures.of(Object(received) as object)?.lookAt([CHECKS[name] ?? name]);
+    // With other options, a matcher can pass where the scenario's check fails.
+    const hasPassed =
+      result.judgment?.verdict !== 'unknown' && result.pass !== (name === 'toHaveFalseRemovals');
+    Failures.of(Object(received) as object)?.lookAt(hasPassed ? [] : [CHECKS[name] ?? name]);
     requireNoPendingCall(received, name, args[0], this.isNot === true);
     return result;
   };

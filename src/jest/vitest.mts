@@ -3,8 +3,8 @@
  * exports vitest's `test`, extended with `seeds`, `search` and `simulate`.
  */
 
-import { chai, expect, test as vitestTest, type TestContext } from 'vitest';
-import { loadTesting } from './core.js';
+import { afterAll, chai, expect, test as vitestTest, type TestContext } from 'vitest';
+import { hookIntoFile, loadTesting } from './core.js';
 import type { SearchingTest } from './test-search.js';
 import type { AddTest, SeededTest } from './test-seeds.js';
 import type { SimulatingTest } from './simulate.js';
@@ -41,6 +41,7 @@ const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest 
   () => expect.getState(),
 );
 expect.extend(matchers);
+hookIntoFile(afterAll);
 chai.Assertion.overwriteMethod(
   'toContainEqual',
   (builtIn: (expected: unknown) => unknown) =>

@@ -3,7 +3,8 @@
 import { currentReplicas } from '../analysis/state/current-replicas';
 import type { NodeName } from '../host/base/address';
 import { type EventList, eventListOf } from '../history/event-list';
-import { type EventLevel, History } from '../history/history';
+import type { EventLevel } from '../history/history';
+import { historyFor } from '../history/complete-history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import type { RunRecord } from '../history/run';
 import type { ClusterHistory } from '../recording/merge/cluster-history';
@@ -39,11 +40,11 @@ export class RecordedRun implements Observation {
   constructor(
     /** @internal */
     readonly history: ClusterHistory,
-    level: EventLevel,
+    level: EventLevel | undefined,
     /** The first difference in each recording that the current code does not reproduce. */
     readonly differences: readonly string[],
   ) {
-    const packed = new History(level, undefined, history.scenario);
+    const packed = historyFor(level, history.scenario);
     this.events = eventListOf(packed);
     this.plain = drive(recorded(history)(wholeRun([packed]))).run;
     this.scenario = this.plain.scenario;

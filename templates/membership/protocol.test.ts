@@ -5,7 +5,7 @@ import protocol from './protocol';
 test('a single node joins its own group', () => {
   // Time is virtual, so a long `duration` costs nothing. `settle` waits until the views agree.
   const scenario = cluster({ nodes: 1, duration: '10min' }, { protocol });
-  const sim = simulation(scenario, { strict: true }).settle();
+  const sim = simulation(scenario).settle();
   expect(sim).toHaveJoined();
 });
 

@@ -8,7 +8,7 @@ function start(nodes: number) {
     { nodes, duration: '10min', replication: { offerRetry: '1s' } },
     { store },
   );
-  return simulation(scenario, { strict: true }).settle();
+  return simulation(scenario).settle();
 }
 
 test('a node reads a key that it created', () => {

@@ -150,7 +150,7 @@ describe('runUntil', () => {
 });
 
 describe('API calls take effect in the current tick', () => {
-  const sim = simulation(STORE).runUntil(50);
+  const sim = simulation(STORE, { events: 'outcomes' }).runUntil(50);
   const create = sim.node('n3').create('k', 'v');
   sim.crash('n4');
   const before = sim.events.length;

@@ -1,5 +1,6 @@
 import '../../src/jest';
 import { inspect } from 'node:util';
+import { CompleteHistory } from '../../src/history/complete-history';
 import { eventListOf, RETAINED_MAX } from '../../src/history/event-list';
 import { History } from '../../src/history/history';
 import { cluster, type MemberEvent, runScenario, type SimulationEvent } from '../../src/index';
@@ -13,8 +14,8 @@ const SCENARIO = cluster({
   faults: [{ id: 'f', at: 40, crash: { nodes: [3] } }],
 });
 const run = runScenario(SCENARIO);
-const { events } = run;
-const plain = runScenario(SCENARIO).events.where({});
+const { events } = runScenario(SCENARIO, { events: 'outcomes' });
+const plain = runScenario(SCENARIO, { events: 'outcomes' }).events.where({});
 
 test('equals an array of the same events, and no other', () => {
   expect(events).toStrictEqual(plain);
@@ -60,14 +61,33 @@ test('predicates narrow the type', () => {
   expect(events.includes(removed[0] as SimulationEvent)).toBe(true);
 });
 
-test('a predicate cannot show the absence of a kind that is not recorded', () => {
-  const isLost = (event: SimulationEvent) => event.kind === 'lost';
-  for (const method of ['filter', 'find', 'findLast', 'findIndex', 'some'] as const)
-    expect(() => events[method](isLost)).toThrow('"lost" events are not recorded');
-  expect(() => events.every(({ kind }) => kind !== 'lost')).toThrow('not recorded');
-  expect(events.filter(({ kind }) => kind === 'lost' || kind === 'crashed')).toHaveLength(1);
-  expect(events.some(({ kind }) => kind === 'paused')).toBe(false);
-  expect(runScenario(SCENARIO, { events: 'messages' }).events.some(isLost)).toBe(true);
+test('has every event of the run', () => {
+  expect(run.events).toHaveLength(run.counts.events);
+  expect(run.events.map(({ kind }) => kind)).toContain('lost');
+});
+
+test('a log that outgrows its memory can only be queried for outcomes', () => {
+  const history = new CompleteHistory(SCENARIO, 10_000);
+  const large = eventListOf(history);
+  run.events.replayInto(history);
+  for (const read of [
+    () => large.length,
+    () => large[0],
+    () => [...large],
+    () => large.some(() => false),
+    () => large.where({ node: 'n1' }),
+    () => large.where({ kind: ['crashed', 'lost'] }),
+  ])
+    expect(read).toThrow('too large');
+  expect(large.where({ kind: 'removed' })).toEqual(events.where({ kind: 'removed' }));
+  const observed = { scenario: SCENARIO, seed: run.seed, now: run.now, idleSteps: [] };
+  expect({ ...observed, events: large }).toHaveEventsInOrder([{ kind: 'crashed' }]);
+  expect(inspect(large)).toContain('started');
+});
+
+test('a truncated log cannot be read as a whole', () => {
+  const truncated = eventListOf(events.replayInto(new History('outcomes', 2)));
+  expect(() => [...truncated]).toThrow('is missing');
 });
 
 test.each([
@@ -92,15 +112,6 @@ test.each([
 test('an integer seed means its digits', () => {
   const { seed, fingerprint } = runScenario(SCENARIO, { seed: '42' });
   expect(runScenario(SCENARIO, { seed: 42 })).toMatchObject({ seed, fingerprint });
-});
-
-test('a predicate cannot show the absence of a misspelled kind', () => {
-  const untyped: readonly { kind: string; message?: unknown }[] = events;
-  const other = { kind: 'get' };
-  expect(() => untyped.some((event) => event.kind === 'crashd')).toThrow('did you mean crashed');
-  expect(() => untyped.every(({ kind }) => kind !== 'crashd')).toThrow('did you mean crashed');
-  expect(untyped.some((event) => event.message === other && other.kind === 'put')).toBe(false);
-  expect(untyped.some(({ kind }) => kind === 'paused' || kind === 'frozen')).toBe(false);
 });
 
 test.each<[unknown, string]>([

@@ -67,15 +67,15 @@ describe('the event level', () => {
     expect(kindsOf('outcomes')).not.toContain('timer');
   });
 
-  test('defaults to outcomes', () => {
-    expect(runScenario(SCENARIO).events.kinds).toEqual(runs.get('outcomes')!.events.kinds);
+  test('defaults to messages', () => {
+    expect(runScenario(SCENARIO).events.kinds).toEqual(runs.get('messages')!.events.kinds);
   });
 
   test('does not expose recorded events to mutation', () => {
-    const { events } = runs.get('outcomes')!;
+    const { events } = runScenario(SCENARIO);
     const [first] = events;
     (first as { kind: string }).kind = 'changed';
-    expect([...events][0]!.kind).toBe('note');
+    expect(events.where({})[0]!.kind).toBe('note');
   });
 });
 
@@ -102,9 +102,7 @@ describe('where', () => {
       expect(() => events.where({ kind })).toThrow(InputError);
       expect(() => events.where({ kind })).toThrow('events are not recorded; ');
     }
-    expect(() => events.where({ kind: 'lost' })).toThrow(
-      "create the simulation with events: 'messages'",
-    );
+    expect(() => events.where({ kind: 'lost' })).toThrow('remove the option `events`');
   });
 
   test('filters by node; scenario notes have no node', () => {

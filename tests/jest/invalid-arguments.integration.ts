@@ -148,7 +148,7 @@ describe('matchers', () => {
     const kind = expect.stringMatching(/^sent$/) as unknown;
     expect(run).toHaveEventsInOrder([{ kind }]);
     expect(() => {
-      expect(simulation(STORE)).not.toHaveEventsInOrder([{ kind }]);
+      expect(simulation(STORE, { events: 'outcomes' })).not.toHaveEventsInOrder([{ kind }]);
     }).toThrow('"sent" events are not recorded');
   });
 

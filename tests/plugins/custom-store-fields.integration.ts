@@ -164,8 +164,7 @@ describe('mistakes in a plug-in', () => {
     expect(() => run({}).events.where({ kind: 'remove' as never })).toThrow(
       'did you mean removed?',
     );
-    for (const kind of ['lost', 'vanished'] as never[])
-      expect(() => run({}).events.where({ kind })).toThrow('are not recorded');
+    expect(() => run({}).events.where({ kind: 'vanished' as never })).toThrow('are not recorded');
   });
 });
 

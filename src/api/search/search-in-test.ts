@@ -34,7 +34,7 @@ export interface TestPlan {
   readonly first: Scenario;
   readonly scenarioFor: (seed: string) => Scenario;
   readonly mode: FaultMode;
-  readonly events: EventLevel;
+  readonly events: EventLevel | undefined;
   readonly watched: ReturnType<typeof watchAssertion> | undefined;
   readonly shrinks: boolean;
   readonly maxMs: number;

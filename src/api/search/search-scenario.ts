@@ -38,7 +38,7 @@ export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'ev
 /**
  * Runs the search of `test.search` at once, for `node:test` and other test runners.
  * @param scenario the scenario, or a function that builds one for each seed
- * @param assertion checks a run of each seed, to which the search adds nothing but faults
+ * @param assertion checks a further run of each seed, to which the search adds nothing but faults
  * @throws Error with the report, if the search fails or is undecided
  */
 export function searchScenario(
@@ -72,7 +72,7 @@ export function prepareSearch(
     'knownFailures',
     'coverage',
   ]);
-  const { shrink = true, events = 'outcomes', knownFailures } = options;
+  const { shrink = true, events, knownFailures } = options;
   if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
   // `test` takes a timeout here, which a search does not need.
   const assertion = typeof third === 'number' ? undefined : third;

@@ -4,14 +4,18 @@ import type { Invariants } from '../../analysis/checks/invariants';
 import type { ExpectationResult } from '../../history/verdict';
 import { describeResult } from '../../run/run-evaluator';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
-import type { Scenario } from '../../scenario/model/scenario';
+import { type Scenario, withoutSkipped } from '../../scenario/model/scenario';
 import type { Failure, FailureSources } from './failures';
 
 /** Besides the safety checks, those that no later event can make pass again. */
 const IRREVERSIBLE = ['noFalseRemovals', 'falseSuspicions', 'outcome'];
 
+/** A test does not ask for these, so it need not run long enough to decide them. */
+const IMPLIED = ['invariants', 'eventually', 'appsPass'];
+
 export function violatedInvariants(invariants: Invariants, scenario: Scenario): Failure[] {
-  if (scenario.expectFailure.some(({ check }) => check === 'invariants')) return [];
+  const isExpected = scenario.expectFailure.some(({ check }) => check === 'invariants');
+  if (isExpected || withoutSkipped([{ check: 'invariants' }], scenario).length === 0) return [];
   return invariants.problems.map(({ site, description }) => ({
     subject: `invariant ${site!}`,
     shownBy: ['invariants', 'invariantViolated'],
@@ -25,11 +29,6 @@ export function failedChecks(results: readonly ExpectationResult[]): Failure[] {
   return results.filter(isUnreported).map(failureOf);
 }
 
-/** Returns the checks that a finished run has given nothing to decide on. */
-export function undecidedChecks(results: readonly ExpectationResult[]): Failure[] {
-  return results.filter(({ result }) => result === 'unknown').map(failureOf);
-}
-
 /** Like `failedChecks`, for an unfinished run, in which an expected failure may be yet to come. */
 export function failingChecks(
   results: readonly ExpectationResult[],
@@ -37,22 +36,25 @@ export function failingChecks(
   return results.filter(isUnreported).flatMap((result) => {
     const { check, evidence } = result.verdict;
     const isOperationPending = check === 'outcome' && evidence.length === 0;
-    if (result.isToFail || isOperationPending) return [];
+    const isUndecided = result.result === 'unknown';
+    if (result.isToFail || isOperationPending || (isUndecided && IMPLIED.includes(check)))
+      return [];
     const isFinal = traitsOfCheck(check)?.property === 'safety' || IRREVERSIBLE.includes(check);
-    return { ...failureOf(result), isFinal };
+    return { ...failureOf(result), isFinal: isFinal && !isUndecided };
   });
 }
 
 function isUnreported({ result, isToFail, verdict }: ExpectationResult): boolean {
-  return result === 'fail' && (isToFail || verdict.check !== 'invariants');
+  return result === 'fail' ? isToFail || verdict.check !== 'invariants' : result === 'unknown';
 }
 
 function failureOf(result: ExpectationResult): Failure {
   const { expectation, isToFail } = result;
   return {
-    subject: JSON.stringify(expectation),
+    subject: `${result.result} ${JSON.stringify(expectation)}`,
     shownBy: [expectation.check],
     description: `The scenario's \`${isToFail ? 'expectFailure' : 'expect'}\` is not met: ${describeResult(result)}`,
-    assertion: `the matcher ${expectation.check}`,
+    // An undecided check fails its matcher even with `.not`.
+    assertion: result.result === 'fail' ? `the matcher ${expectation.check}` : undefined,
   };
 }

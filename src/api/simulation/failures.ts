@@ -1,8 +1,9 @@
-/** Brings the failures of a run to the author of its test: as warnings, or with `strict` as errors. */
+/** Tracks which failures of a run its test has examined. The others fail the test. */
 
 import type { Run } from '../../application/run';
+import { siteOfTrace } from '../../common/failure-site';
 import { viewLines, type ViewedRun } from '../view-run';
-import { formatLines, judgeLater, warnLater } from './deferred-warnings';
+import { currentScope, formatLines, type Scope, SHOWN_MAX } from './test-end';
 
 export interface Failure {
   /** Identifies the failure within a run, and across seeds. */
@@ -39,15 +40,17 @@ export class Failures {
   /** Called whenever the test waits for the run, queries its events or passes it to a matcher. */
   onUse: (() => void) | undefined;
   private readonly subjects = new Set<string>();
-  /** The failures that the test has not looked at, each with the way to withdraw its warning. */
+  /** The failures that the test has not looked at, each with the way to withdraw it from its scope. */
   private readonly unseen = new Map<Failure, () => void>();
-  /** The stack of the last wait, until the checks have been evaluated. */
-  private unjudged: Error | undefined;
+  /** What the checks of the unfinished run said last. They may pass once it has advanced. */
+  private provisional: readonly Failure[] = [];
+  /** The stack and scope of the last wait, until the checks have been evaluated. */
+  private unjudged: { readonly trace: Error; readonly scope: Scope } | undefined;
   private isIgnoringLooks = false;
   private run!: ViewedRun;
   private sources = sourcesOfFinished([]);
 
-  constructor(readonly isStrict: boolean) {}
+  constructor(private readonly strict: boolean | undefined) {}
 
   /** Returns the failures of a `Simulation`, or of the `Run` that it has returned. */
   static of(run: object): Failures | undefined {
@@ -68,12 +71,19 @@ export class Failures {
   afterWait(): void {
     const { run, sources } = this;
     this.onUse?.();
+    if (this.strict === false) return;
+    this.retract();
     this.add(sources.recorded());
     if (run.scenario.expect.length > 0) {
+      const scope = currentScope();
       // A check may read the whole history, which would make a test with many waits quadratic.
-      if (this.isStrict) this.add(sources.checks().filter(({ isFinal }) => isFinal));
-      this.unjudged = new Error();
-      judgeLater(this.judge);
+      if (this.throwsAtOnce()) this.add(sources.checks().filter(({ isFinal }) => isFinal));
+      if (scope !== undefined) {
+        // A scope keeps only one run in memory for this.
+        if (scope.judge !== this.judge) scope.judge?.();
+        scope.judge = this.judge;
+        this.unjudged = { trace: new Error(), scope };
+      }
     }
     this.throwIfStrict();
   }
@@ -84,6 +94,7 @@ export class Failures {
     // Generated faults may ask for a ring change that must be refused.
     const isOwn = ({ shownBy }: Failure) =>
       run.generated.length === 0 || shownBy.includes('invariants');
+    this.retract();
     this.add([...this.sources.recorded().filter(isOwn), ...checks]);
     this.throwIfStrict();
     if (this.unseen.size === 0) return;
@@ -121,22 +132,43 @@ export class Failures {
   }
 
   private readonly judge = (): void => {
-    if (this.unjudged !== undefined) this.add(this.sources.checks(), this.unjudged);
-    this.unjudged = undefined;
+    if (this.unjudged === undefined) return;
+    const { trace, scope } = this.unjudged;
+    this.retract();
+    this.provisional = this.sources.checks();
+    this.add(this.provisional, trace, scope);
   };
 
-  private add(failures: readonly Failure[], wait?: Error): void {
+  /** Forgets what the checks said of an earlier tick. */
+  private retract(): void {
+    if (this.unjudged?.scope.judge === this.judge) this.unjudged.scope.judge = undefined;
+    this.unjudged = undefined;
+    for (const failure of this.provisional.filter((each) => this.unseen.has(each))) {
+      this.withdraw(failure);
+      this.subjects.delete(failure.subject);
+    }
+  }
+
+  private add(failures: readonly Failure[], wait?: Error, given?: Scope): void {
+    if (this.strict === false) return;
     for (const failure of failures) {
       const { subject, description, assertion, trace = wait ?? new Error() } = failure;
       if (this.subjects.has(subject)) continue;
       this.subjects.add(subject);
-      const lines = [
+      const site = siteOfTrace(trace);
+      const text = formatLines([
         description,
         this.describeRun(),
-        ...(this.isStrict ? [] : ['To fail the test, pass { strict: true } with the scenario.']),
+        ...(site === '' ? [] : [`At: ${site}`]),
         ...(assertion === undefined ? [] : [`If you expect this, assert it with ${assertion}.`]),
-      ];
-      this.unseen.set(failure, warnLater(subject, lines, trace));
+        'To ignore such failures, pass { strict: false } with the scenario.',
+      ]);
+      const all = (given ?? currentScope())?.failures ?? new Set();
+      // A loop over many failing runs must not keep them all in memory.
+      const describe = describerOf(text, all.size < SHOWN_MAX ? this.run : undefined);
+      const unexamined = { key: `${site} ${subject}`, trace, describe };
+      all.add(unexamined);
+      this.unseen.set(failure, () => all.delete(unexamined));
     }
   }
 
@@ -145,8 +177,12 @@ export class Failures {
     this.unseen.delete(failure);
   }
 
+  private throwsAtOnce(): boolean {
+    return this.strict ?? currentScope() === undefined;
+  }
+
   private throwIfStrict(): void {
-    if (!this.isStrict || this.unseen.size === 0) return;
+    if (this.unseen.size === 0 || !this.throwsAtOnce()) return;
     const failures = [...this.unseen.keys()];
     for (const failure of failures) this.withdraw(failure);
     const lines = [...failures.map(({ description }) => description), this.describeRun()];
@@ -166,6 +202,10 @@ export class Failures {
     };
     Object.defineProperty(object, field, { get, enumerable: true });
   }
+}
+
+function describerOf(text: string, run: ViewedRun | undefined): () => string {
+  return () => [text, ...(run ? viewLines(run) : [])].join('\n');
 }
 
 function sourcesOfFinished(recorded: Failure[]): FailureSources {

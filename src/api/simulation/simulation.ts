@@ -9,7 +9,8 @@ import { deepCopy } from '../../common/deep-copy';
 import { InputError } from '../../common/input-error';
 import { rejectExtraArgument, requireKnownOptions } from '../../common/options';
 import { type EventList, eventListOf } from '../../history/event-list';
-import { type EventLevel, History } from '../../history/history';
+import { historyFor } from '../../history/complete-history';
+import type { EventLevel } from '../../history/history';
 import { type ClientOperation, operationsOf } from '../../history/operation';
 import type { RunRecord } from '../../history/run';
 import { nodeName, type NodeName } from '../../host/base/address';
@@ -26,7 +27,7 @@ import type { TargetSpec } from '../../scenario/parts/value-input-types';
 import type { OperationStep } from '../../scenario/parts/workload';
 import { stepValueOf, withFileKeys } from './call-arguments';
 import { describeCondition } from './conditions';
-import { failedChecks, failingChecks, undecidedChecks, violatedInvariants } from './failed-checks';
+import { failedChecks, failingChecks, violatedInvariants } from './failed-checks';
 import { Failures } from './failures';
 import { InjectedFaults } from './injected-faults';
 import { LastingFaults } from './lasting-faults';
@@ -49,12 +50,12 @@ export interface SimulationOptions {
    * scenario's ranges, unless the scenario was built with a seed. Default: that seed, or else `'1'`.
    */
   readonly seed?: string | number;
-  /** Which events to record. This does not affect the run. Default: `outcomes`. */
-  readonly events?: EventLevel;
+  /** Which events to record. This does not affect the run. Default: all, unless they are too many. */
+  readonly events?: EventLevel | undefined;
   /**
-   * Makes a wait or `finish` throw if an invariant is violated, a check under `expect` fails or a step
-   * is refused, and a test of `test.seeds` throw if it ignores its seed. By default, each only prints
-   * a warning, unless the test looks at the failure.
+   * By default, a test fails when it ends if an invariant is violated, a check under `expect` is not
+   * met, a step is refused or the seed of `test.seeds` is ignored, unless it has examined that failure.
+   * `false` ignores these failures, and `true` throws them from the next wait or `finish`.
    */
   readonly strict?: boolean;
 }
@@ -138,12 +139,13 @@ export class Simulation implements Observation {
   /** @internal Use `simulation`. */
   constructor(built: Scenario, options: SimulationOptions) {
     requireKnownOptions('simulation', options, ['seed', 'events', 'strict']);
-    const { events = 'outcomes', strict = false } = options;
-    if (typeof strict !== 'boolean') throw new InputError('strict', 'must be true or false');
+    const { events, strict } = options;
+    if (strict !== undefined && typeof strict !== 'boolean')
+      throw new InputError('strict', 'must be true or false');
     const { scenario, seed = '1' } = resolveSeed(requireScenario(built), options.seed);
     this.scenario = scenario;
     this.seed = seed;
-    const history = new History(events, undefined, scenario);
+    const history = historyFor(events, scenario);
     this.failures = new Failures(strict);
     this.events = eventListOf(history, this.failures.lookAtEvents.bind(this.failures));
     this.defaultChecks = new DefaultChecks(scenario);
@@ -351,6 +353,39 @@ export class Simulation implements Observation {
   }
 
   /**
+   * Stops nodes gracefully in the current tick. They notify their peers, and are no longer members.
+   * @throws InputError if an argument is invalid, none of the nodes is running, or the run has ended
+   */
+  leave(
+    target: FaultTarget | Exclude<ActionSpec['leave'], string>,
+    options?: Pick<CrashOptions, 'restartAfter'>,
+  ): FaultHandle {
+    return this.shorthand('leave', stepValueOf('leave', target, options, ['restartAfter']));
+  }
+
+  /**
+   * Begins to stop nodes as SIGTERM stops `serve`. They remain members. Needs `preset: production`.
+   * @throws InputError if an argument is invalid, the nodes are all down, or the run has ended
+   */
+  stop(
+    target: FaultTarget | Exclude<ActionSpec['stop'], string>,
+    options?: Pick<CrashOptions, 'restartAfter'>,
+  ): FaultHandle {
+    return this.shorthand('stop', stepValueOf('stop', target, options, ['restartAfter']));
+  }
+
+  /**
+   * Starts nodes that are down, in the current tick. They keep their disks, unless `wipe` is set.
+   * @throws InputError if an argument is invalid, the nodes are all running, or the run has ended
+   */
+  start(
+    target: FaultTarget | Exclude<ActionSpec['start'], string>,
+    options?: { readonly wipe?: boolean },
+  ): void {
+    this.shorthand('start', stepValueOf('start', target, options, ['wipe']));
+  }
+
+  /**
    * Starts nodes in the current tick, after crashing those that are running. They keep their disks,
    * unless `wipe` is set.
    * @throws InputError if an argument is invalid, or the run has ended
@@ -420,8 +455,7 @@ export class Simulation implements Observation {
   finish(): Run {
     const run = this.finishSilently();
     noteUntriggeredSteps(this.scenario, run);
-    const undecided = this.failures.isStrict ? undecidedChecks(run.expected) : [];
-    this.failures.afterFinish(run, [...failedChecks(run.expected), ...undecided]);
+    this.failures.afterFinish(run, failedChecks(run.expected));
     return run;
   }
 

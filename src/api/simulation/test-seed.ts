@@ -4,16 +4,15 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { isSeeded } from '../../scenario/model/seeding';
-import { warnLater } from './deferred-warnings';
+import { callInScope } from './test-end';
 
 type Body = (context: { readonly seed: string }) => unknown;
 
 interface SeededTest {
   /** The seeds that its runs were given. */
   readonly seeds: Set<string>;
+  /** Whether it has used a run without `strict: false`. */
   isStrict: boolean;
-  /** The stack of the first use of a run. */
-  trace?: Error;
 }
 
 const PROBLEM =
@@ -25,16 +24,17 @@ const firstTests = new WeakMap<Body, { seed: string; seeds: string; isVaried: bo
 
 /**
  * Calls the body of a test with its seed. `judge` is for when the body has ended, because a baseline may
- * come before the run with the seed. With `strict`, it throws if no run has used the seed.
+ * come before the run with the seed. It throws the unexamined failures of the runs, or if
+ * none has used the seed.
  */
 export function callWithSeed(body: Body, seed: string): { done: unknown; judge: () => void } {
   const test: SeededTest = { seeds: new Set(), isStrict: false };
+  const { done, end } = callInScope(() => running.run(test, body, { seed }));
   const judge = () => {
-    if (test.trace === undefined || usesSeed(body, seed, test)) return;
-    if (test.isStrict) throw new InputError('test.seeds', PROBLEM);
-    warnLater('seed', [`test.seeds: ${PROBLEM}`], test.trace);
+    end();
+    if (test.isStrict && !usesSeed(body, seed, test)) throw new InputError('test.seeds', PROBLEM);
   };
-  return { done: running.run(test, body, { seed }), judge };
+  return { done, judge };
 }
 
 function usesSeed(body: Body, seed: string, test: SeededTest): boolean {
@@ -56,7 +56,7 @@ export function noteSeedOfRun(
   options: { readonly seed?: unknown; readonly strict?: boolean },
 ): () => void {
   const given = options.seed !== undefined || isSeeded(scenario) ? run.seed : undefined;
-  const note = noterOf(given, options.strict === true);
+  const note = noterOf(given, options.strict !== false);
   note();
   return note;
 }
@@ -68,6 +68,5 @@ function noterOf(seed: string | undefined, isStrict: boolean): () => void {
     if (test === undefined) return;
     if (seed !== undefined) test.seeds.add(seed);
     test.isStrict ||= isStrict;
-    test.trace ??= new Error();
   };
 }

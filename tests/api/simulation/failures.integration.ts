@@ -12,17 +12,19 @@ import {
   type Simulation,
   simulation,
 } from '../../../src/index';
+import { callInScope } from '../../../src/api/simulation/test-end';
 import '../../../src/jest/index';
 import { seededTest } from '../../../src/jest/test-seeds';
 
-/** Returns what is printed once `body` has returned. */
-async function warningsOf(body: () => unknown): Promise<string[]> {
-  const warn = jest.spyOn(console, 'warn').mockImplementation(() => undefined);
-  await body();
-  await Promise.resolve();
-  const printed = warn.mock.calls.map(([text]) => String(text).replace(/\n +/g, ' '));
-  warn.mockRestore();
-  return printed;
+/** Returns the failures with which a test would end. */
+function failuresOf(body: () => unknown): string[] {
+  const { end } = callInScope(body);
+  try {
+    end();
+    return [];
+  } catch (error) {
+    return (error as Error).message.replace(/\n +/g, ' ').split('\n\n');
+  }
 }
 
 const SITE = /\nAt: failures\.integration\.ts:\d+/;
@@ -119,52 +121,56 @@ const CASES: Case[] = [
 ];
 
 describe.each(CASES)('%s', (_, scenario, provoke, message, look) => {
-  test('prints nothing if the test looks at it', async () => {
-    expect(await warningsOf(() => look(provoke(simulation(scenario))))).toEqual([]);
+  test('does not fail a test that looks at it', () => {
+    expect(failuresOf(() => look(provoke(simulation(scenario))))).toEqual([]);
   });
 
-  test('makes the wait throw with `strict`, and then prints nothing', async () => {
+  test('is ignored with `strict: false`', () => {
+    expect(failuresOf(() => provoke(simulation(scenario, { strict: false })))).toEqual([]);
+  });
+
+  test('makes the wait throw with `strict`, and is then not reported again', () => {
     const run = () => provoke(simulation(scenario, { strict: true }));
     expect(
-      await warningsOf(() => {
+      failuresOf(() => {
         expect(run).toThrow(/\nRun: cluster, seed 1/);
       }),
     ).toEqual([]);
   });
 
-  test('warns once for all seeds, with the line of the test', async () => {
-    const printed = await warningsOf(() =>
+  test('fails the test once for all seeds, with the line of the test', () => {
+    const failures = failuresOf(() =>
       [1, 2].map((seed) => provoke(simulation(scenario, { seed }))),
     );
-    expect(printed).toEqual([expect.stringMatching(message)]);
-    expect(printed[0]).toMatch(SITE);
+    expect(failures).toEqual([expect.stringMatching(message)]);
+    expect(failures[0]).toMatch(SITE);
   });
 });
 
-test('a look at something else, or before the failure, does not count', async () => {
-  const printed = await warningsOf(() => {
+test('a look at something else, or before the failure, does not count', () => {
+  const failures = failuresOf(() => {
     const sim = simulation(HASTY).settle();
     expect(sim).not.toHaveFalseRemovals();
     expect(isolate(sim)).toHaveJoined();
   });
-  expect(printed).toHaveLength(1);
+  expect(failures).toHaveLength(1);
 });
 
-test('saving a run is no look at its failures', async () => {
+test('saving a run is no look at its failures', () => {
   const directory = mkdtempSync(join(tmpdir(), 'ringsim-failures-'));
-  const printed = await warningsOf(() => {
+  const failures = failuresOf(() => {
     saveRun(isolate(simulation(HASTY)).finish(), directory);
     saveRun(simulation(BROKEN).finish(), directory);
   });
   rmSync(directory, { recursive: true });
-  expect(printed).toEqual([
+  expect(failures).toEqual([
     expect.stringContaining('noFalseRemovals'),
     expect.stringContaining('neverTrue'),
   ]);
 });
 
-test('a query that misses a violation is no look at it', async () => {
-  const printed = await warningsOf(() => {
+test('a query that misses a violation is no look at it', () => {
+  const failures = failuresOf(() => {
     const sim = simulation(BROKEN).settle();
     const missed = { kind: 'invariantViolated', time: 59_000 } as const;
     expect(sim.events.where({ ...missed, time: { from: missed.time } })).toEqual([]);
@@ -174,20 +180,21 @@ test('a query that misses a violation is no look at it', async () => {
     expect(sim.events.some((e) => e.kind === 'invariantViolated' && e.time < 0)).toBe(false);
     expect(sim.events).not.toContainEqual(expect.objectContaining(missed));
     expect(sim).not.toHaveEventsInOrder([missed]);
+    expect(sim.events.filter(({ node }) => node !== undefined)).not.toEqual([]);
   });
-  expect(printed).toEqual([expect.stringContaining('neverTrue')]);
+  expect(failures).toEqual([expect.stringContaining('neverTrue')]);
 });
 
-test("the end of a run reports a scenario's step that found no node", async () => {
+test("the end of a run reports a scenario's step that found no node", () => {
   const scenario = cluster({ duration: '10s', nodes: 3 }).at('4s').crash('n2').at('5s').crash('n2');
-  expect(await warningsOf(() => runScenario(scenario).idleSteps)).toEqual([]);
-  expect(await warningsOf(() => runScenario(scenario))).toEqual([
+  expect(failuresOf(() => runScenario(scenario).idleSteps)).toEqual([]);
+  expect(failuresOf(() => runScenario(scenario))).toEqual([
     expect.stringMatching(/^The scenario's crash step .* had no effect/),
   ]);
   expect(() => runScenario(scenario, { strict: true })).toThrow('had no effect');
 });
 
-test('a check that stays undecided fails a strict run', () => {
+test('a check that stays undecided fails the test, whether or not the run has finished', () => {
   const scenario = cluster({
     duration: '10s',
     nodes: 3,
@@ -195,6 +202,39 @@ test('a check that stays undecided fails a strict run', () => {
     expect: ['linearizable'],
   });
   expect(() => runScenario(scenario, { strict: true })).toThrow('linearizable: undecided');
+  const undecided = [expect.stringContaining('linearizable: undecided')];
+  expect(failuresOf(() => runScenario(scenario))).toEqual(undecided);
+  expect(failuresOf(() => simulation(scenario).settle())).toEqual(undecided);
+});
+
+test('a matcher that passes with weaker options is no look at a failed check', () => {
+  const scenario = cluster({
+    duration: '2s',
+    nodes: 3,
+    expect: [{ messageLoad: { atMost: '1/min' } }],
+  });
+  const weaker = () => {
+    expect(runScenario(scenario)).messageLoad({ atMost: '1000/s' });
+  };
+  expect(failuresOf(weaker)).toEqual([expect.stringContaining('messageLoad: failed')]);
+});
+
+test('a check that passes in the end is no failure, even if another run came between', () => {
+  const scenario = cluster({ duration: '3min', nodes: 3, expect: ['viewsAgree'] });
+  const interleaved = () => {
+    const sim = isolate(simulation(scenario)).runFor('1min');
+    runScenario(scenario);
+    simulation(HASTY).settle();
+    sim.heal();
+    sim.finish();
+  };
+  expect(failuresOf(interleaved)).toEqual([]);
+});
+
+test('`skipChecks` turns off the invariants', () => {
+  const options = { duration: '1s', nodes: 3, skipChecks: ['invariants'] } as const;
+  const scenario = cluster(options, { protocol: { ...gossip, invariants } });
+  expect(failuresOf(() => runScenario(scenario))).toEqual([]);
 });
 
 test('a strict wait may wait for a violation', () => {
@@ -203,7 +243,7 @@ test('a strict wait may wait for a violation', () => {
   expect(sim).not.invariants();
 });
 
-test('a check that may still pass fails a strict run only at its end', async () => {
+test('a check that may still pass fails a strict run only at its end', () => {
   const scenario = cluster({ duration: '3min', nodes: 3, expect: ['viewsAgree'] });
   const cut = () => isolate(simulation(scenario, { strict: true })).runFor('1min');
   const healed = () => {
@@ -212,27 +252,27 @@ test('a check that may still pass fails a strict run only at its end', async () 
     sim.heal();
     sim.settle();
   };
-  expect(await warningsOf(healed)).toEqual([]);
-  expect(await warningsOf(cut)).toEqual([expect.stringContaining('viewsAgree: failed')]);
+  expect(failuresOf(healed)).toEqual([]);
+  expect(failuresOf(cut)).toEqual([expect.stringContaining('viewsAgree: failed')]);
   expect(() => cut().finish()).toThrow('viewsAgree: failed');
 });
 
 test.each([
   ['written', {}],
   ['generated', { faults: true }],
-])('runScenario with %s faults reports its checks', async (name, options) => {
+])('runScenario with %s faults reports its checks', (name, options) => {
   const scenario = cluster(
     { duration: '20s', nodes: 3 },
     { protocol: { ...gossip, invariants: { [name]: () => false } } },
   );
   const run = () => runScenario(scenario, options);
-  expect(await warningsOf(() => run().expected)).toEqual([]);
+  expect(failuresOf(() => run().expected)).toEqual([]);
   expect(
-    await warningsOf(() => {
+    failuresOf(() => {
       expect(run()).not.toMeetExpectations();
     }),
   ).toEqual([]);
-  expect(await warningsOf(run)).toEqual([expect.stringMatching(SITE)]);
+  expect(failuresOf(run)).toEqual([expect.stringMatching(SITE)]);
   expect(() => runScenario(scenario, { ...options, strict: true })).toThrow('An invariant failed');
 });
 
@@ -254,7 +294,7 @@ describe('test.seeds', () => {
       (_, each) => bodies.push(each),
       () => ({}),
     )(3)('a test', body);
-    return Promise.all(bodies.map((each) => each()));
+    return Promise.all(bodies.map((each) => Promise.try(each)));
   }
 
   test.each<[string, Body]>([
@@ -264,10 +304,8 @@ describe('test.seeds', () => {
     ['reads its seed, but passes another', ({ seed }) => [seed, simulation(scenario, { seed: 1 })]],
     ['uses the run of a hook', () => shared.runFor(1)],
     ['begins its run after an await', () => Promise.resolve().then(() => simulation(scenario))],
-  ])('warns once of a test that %s', async (_, body) => {
-    expect(await warningsOf(() => runSeeds(body))).toEqual([
-      expect.stringContaining("the run ignores the test's seed"),
-    ]);
+  ])('fails a test that %s', async (_, body) => {
+    await expect(runSeeds(body)).rejects.toThrow("the run ignores the test's seed");
   });
 
   test.each<[string, Body]>([
@@ -276,18 +314,20 @@ describe('test.seeds', () => {
     ['also has a baseline', ({ seed }) => [simulation(scenario), simulation(scenario, { seed })]],
     ['derives a seed', ({ seed }) => simulation(scenario, { seed: 7 * Number(seed) })],
     [
-      'has a strict baseline, and awaits',
+      'has a baseline, and awaits',
       async ({ seed }) => {
-        await Promise.resolve(simulation(scenario, { strict: true }));
-        simulation(scenario, { seed, strict: true });
+        await Promise.resolve(simulation(scenario));
+        simulation(scenario, { seed });
       },
     ],
     ['has no run', () => undefined],
+    ['opts out', () => simulation(scenario, { strict: false })],
   ])('accepts a test that %s', async (_, body) => {
-    expect(await warningsOf(() => runSeeds(body))).toEqual([]);
+    await expect(runSeeds(body)).resolves.toHaveLength(3);
   });
 
-  test('with `strict`, the test throws', () => {
-    expect(() => runSeeds(() => simulation(scenario, { strict: true }))).toThrow('ignores the');
+  test('adds the replay command to a failure of a run', async () => {
+    const body: Body = ({ seed }) => simulation(BROKEN, { seed }).settle();
+    await expect(runSeeds(body)).rejects.toThrow(/neverTrue[^]*Replay: /);
   });
 });

@@ -23,6 +23,28 @@ function messageOf(wait: () => unknown): string {
   throw new Error('the wait did not fail');
 }
 
+test('leave, start and stop are shorthands for their steps', () => {
+  const sim = simulation(cluster({ duration: '5min', nodes: 3, preset: 'production' })).settle();
+  expect(() => {
+    sim.start('n3');
+  }).toThrow('n3 is up');
+  sim.leave('n3');
+  expect(sim.runFor(1).node('n3').isUp).toBe(false);
+  sim.start('n3');
+  sim.settle().stop('n2', { restartAfter: '1s' });
+  sim.runUntil(() => sim.events.where({ kind: 'started', node: 'n2', boot: 2 }));
+  expect(sim).toHaveEventsInOrder([
+    { kind: 'left', member: 'n3' },
+    { kind: 'stopped', node: 'n2' },
+  ]);
+});
+
+test("a node's records are plain objects", () => {
+  const node = simulation(THREE).settle().node('n1');
+  expect(node.stored()).toStrictEqual({});
+  expect((node.inspect() as { store: { records: object } }).store.records).toStrictEqual({});
+});
+
 describe('runUntil with a condition', () => {
   test('stops right after the tick in which the condition became true', () => {
     const sim = simulation(THREE).settle();

@@ -54,7 +54,7 @@ const { cluster, loadScenario, simulation } = require('ringsim');
 // Act, wait for the effect, and look inside a node.
 test('a replica that was cut off gets the write that it missed', () => {
   const scenario = cluster({ duration: '5min', nodes: 3, replication: { hints: {} } });
-  const sim = simulation(scenario, { strict: true }).settle();
+  const sim = simulation(scenario).settle();
   const partition = sim.partition([['n1', 'n2'], ['n3']]);
   expect(sim.result(sim.node('n1').put('pear', 'green')).outcome).toBe('ok');
   expect(sim.node('n3').stored('pear')).toBeUndefined();
