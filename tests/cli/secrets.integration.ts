@@ -127,6 +127,22 @@ test('a saved run and a saved search still work without their secrets', async ()
   expect(leaksIn('shrunk')).toEqual([]);
 });
 
+test('a report does not quote a file of the project', async () => {
+  a.here.write('.env', `GREETING=hello\nKEY=${KEY}`);
+  a.here.write(
+    'api.js',
+    `process.loadEnvFile();
+    require('http').createServer((_, reply) => reply.end(process.env.GREETING)).listen(80);`,
+  );
+  program(
+    `fetch('http://api/').then((reply) => reply.text()).then((text) => { throw new Error(text); });`,
+  );
+  a.here.write('s.yaml', 'apps: [{ name: api, run: ./api.js }, { run: ./main.js, client: true }]');
+  const { stdout } = await cli('explain s.yaml --full');
+  expect(stdout).toContain('read .env');
+  expect(stdout).not.toContain(KEY.slice(-10));
+});
+
 test('a test writes secrets only with the variable', () => {
   leakyProgram();
   const page = a.here.write('page.html', '');

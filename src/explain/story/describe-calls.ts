@@ -316,6 +316,8 @@ export class CallDescriber {
       return result.code === 'EEXIST' && name === 'mkdir'
         ? undefined
         : `${name} ${target} failed with ${result.code}${result.stored ? ` after ${result.stored} of ${pluralize(data.length, 'byte')}` : ''}`;
+    // What the run did not write comes from the project, and may be a secret that a CI log would keep.
+    if (name === 'read' && previous === undefined && data !== '') return `read ${target}`;
     // Compared with itself, a text shows its end, which is where a log is torn.
     if (name === 'read')
       return data === '' && before.some((each) => each.name === name && each.target === target)
