@@ -46,6 +46,7 @@ export class PluginMonitors {
     this.all = pluginsIn(cluster).map(
       (each) => new PropertyMonitor(each, optionsOf(each, cluster), this),
     );
+    for (const monitor of this.all) monitor.watchReads();
     kernel.subscribe({
       kinds: ['crashed', 'stopped'],
       on: ({ node }) => {

@@ -6,6 +6,7 @@ import type { Measures } from '../analysis/measures/measures';
 import type { PerNodeSecond } from '../analysis/measures/message-load';
 import type { Scenario } from '../scenario/model/scenario';
 import type { IdleStep } from '../application/faults/idle-steps';
+import type { Untested } from '../application/untested';
 import { Assessment } from '../run/assessment';
 import { type RunEvaluation, RunEvaluator } from '../run/run-evaluator';
 import { simulated } from '../run/sources/simulated';
@@ -32,6 +33,7 @@ export interface ComparedRun {
   /** Names of the checks whose result was not the expected one. */
   readonly unmet: readonly string[];
   readonly idleSteps: readonly IdleStep[];
+  readonly untested: readonly Untested[];
 }
 
 const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
@@ -39,7 +41,7 @@ const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
 export function* measureRun(scenario: Scenario, seed: string): Task<ComparedRun> {
   const assessment = new Assessment(scenario, new RunEvaluator(scenario), true);
   const assessed = yield* assessment.play(simulated({ scenario, seed }));
-  const { measures, idleSteps } = assessed;
+  const { measures, idleSteps, untested } = assessed;
   const { expected = [], result, unmet } = assessed.evaluation;
   const { ok, availability } = assessed.operations;
   const hasDetector = !runsOnlyPlugin(scenario.cluster);
@@ -58,5 +60,6 @@ export function* measureRun(scenario: Scenario, seed: string): Task<ComparedRun>
     result: expected.length + unmet.length === 0 ? undefined : result,
     unmet: [...new Set(unmet.map(({ name }) => name))],
     idleSteps,
+    untested,
   };
 }

@@ -7,6 +7,7 @@ import { pluralize } from '../common/pluralize';
 import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
+import { requiresCoverage } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { ASSERTION } from '../run/failure-identity';
 import { type NeededFaults, neededFaults, type ShrunkFailure } from '../search/needed-faults';
@@ -43,7 +44,10 @@ export function reproducerYaml({ scenario, seed }: SeededScenario, directory: st
   });
   const unquoted = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) : seed;
   const runKeys = { seed: unquoted, ...Object.fromEntries(modules) };
-  return minimalYaml(withPathsFrom(directory, withAnchors(scenario)), runKeys);
+  // Once the bug is fixed, a step may find nothing to act on, and the run may end before a goal.
+  const skipChecks = [...(scenario.skipChecks ?? []), 'coverage' as const];
+  const saved = requiresCoverage(scenario) ? { ...scenario, skipChecks } : scenario;
+  return minimalYaml(withPathsFrom(directory, withAnchors(saved)), runKeys);
 }
 
 /**

@@ -8,6 +8,7 @@ import { MeasureCollector, type Measures } from '../analysis/measures/measures';
 import { OperationCounter, type OperationCounts } from '../analysis/measures/operation-counts';
 import type { Application } from '../application/application';
 import type { IdleStep } from '../application/faults/idle-steps';
+import { type Untested, untestedOf } from '../application/untested';
 import type { RunRecord } from '../history/run';
 import type { EventSink } from '../host/base/events';
 import type { Scenario } from '../scenario/model/scenario';
@@ -24,6 +25,8 @@ export interface AssessedRun {
   readonly operations: OperationCounts;
   readonly measures: Measures;
   readonly idleSteps: readonly IdleStep[];
+  /** Another seed may test it, so `evaluation` ignores it. */
+  readonly untested: readonly Untested[];
   readonly evaluation: RunEvaluation;
 }
 
@@ -63,6 +66,7 @@ export class Assessment {
       operations: this.operations.finish(run),
       measures: keyValue === undefined ? measures : { ...measures, keyValue },
       idleSteps: application.idleSteps(),
+      untested: untestedOf(application),
       evaluation: this.evaluator.finish(run),
     };
   }

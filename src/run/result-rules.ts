@@ -92,7 +92,7 @@ export type EmptyAssertion = 'noMatcher' | 'noOperations';
 
 /** What a search has left untested. Each gap keeps it from passing. */
 export type Gap =
-  | ('missedCondition' | 'unreached' | 'noChecks' | 'noWithFaults' | 'noSteps')
+  | ('missedCondition' | 'unreached' | 'noChecks' | 'noWithFaults' | 'idleStep' | 'blindProperty')
   | ('unfiredLine' | 'noFaults' | 'missingShards' | 'noPassedRun' | EmptyAssertion);
 
 type Counted<T> = T & { readonly runs: number };
@@ -155,7 +155,9 @@ function gapsOf(found: SearchFacts<Finding>, extent: Extent): Gap[] {
     missed.some(({ isCondition }) => !isCondition) && 'unreached',
     isWhole && ofEveryRun('noChecks'),
     isWhole && ofEveryRun('noWithFaults'),
-    ofEveryRun('unfiredLine') || (isWhole && ofEveryRun('noSteps')),
+    isWhole && ofEveryRun('idleStep'),
+    isWhole && ofEveryRun('blindProperty'),
+    ofEveryRun('unfiredLine'),
     isWhole && emptyAssertion,
     lacksFaults && !isOnlyInjected && 'noFaults',
     extent === 'missingShards' && extent,

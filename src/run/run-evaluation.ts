@@ -1,7 +1,9 @@
 /** The result of grading a run or evaluating its expectations. */
 
+import type { Untested } from '../application/untested';
+import { escapeControlCharacters } from '../common/input-error';
 import type { Grade } from '../course/grade/grade';
-import type { ExpectationResult, Problem } from '../history/verdict';
+import { type ExpectationResult, type Problem, UNREACHED } from '../history/verdict';
 
 /** A course test that lost points, or a check that did not have the expected result. */
 export interface UnmetExpectation {
@@ -36,6 +38,36 @@ export interface RunEvaluation {
   /** A phrase such as `earned all 3 points` or `met all 3 expectations`. */
   readonly summary: string;
   readonly unmet: readonly UnmetExpectation[];
+}
+
+/** Makes a run undecided that has met its expectations, but left something untested. */
+export function withUntested(
+  evaluation: RunEvaluation,
+  untested: readonly Untested[],
+): RunEvaluation {
+  const { result, expected = [] } = evaluation;
+  if (result !== 'pass' || expected.length === 0 || untested.length === 0) return evaluation;
+  return undecidedCoverage(
+    expected,
+    untested.map(({ reason }) => reason),
+  );
+}
+
+export function undecidedCoverage(
+  expected: readonly ExpectationResult[],
+  reasons: readonly string[],
+): RunEvaluation {
+  const unmet = reasons.map((reason, i) => ({
+    name: 'coverage',
+    verb: 'is undecided',
+    reason,
+    line: escapeControlCharacters(`coverage: undecided: ${reason}`),
+    problems: [{ code: UNREACHED }],
+    isUndecided: true,
+    isExplainable: false,
+    index: expected.length + i,
+  }));
+  return { expected, result: 'unknown', summary: 'is undecided', unmet };
 }
 
 /**

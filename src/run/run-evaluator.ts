@@ -2,13 +2,13 @@
 
 import type { RunRecord } from '../history/run';
 import { type EvaluatedCheck, Expectations } from '../analysis/checks/expectations';
-import { type ExpectationResult, isExplainable, type Verdict, UNREACHED } from '../history/verdict';
+import { type ExpectationResult, isExplainable, type Verdict } from '../history/verdict';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
 import { escapeControlCharacters } from '../common/input-error';
 import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
 import type { EventSink } from '../host/base/events';
 import { CourseEvaluator } from './course-evaluator';
-import type { RunEvaluation, UnmetExpectation } from './run-evaluation';
+import { type RunEvaluation, undecidedCoverage, type UnmetExpectation } from './run-evaluation';
 import { worstResult } from './result-rules';
 
 export * from './run-evaluation';
@@ -54,25 +54,10 @@ export class RunEvaluator {
       const expected = checks.map(([result]) => result);
       return { ...this.course.finish(), ...(expected.length > 0 && { expected }) };
     }
-    const [unfired] = checks.length === 0 ? this.expectations.unfiredLines(run) : [];
-    return unfired === undefined ? evaluateExpectations(checks) : undecidedWithoutChecks(unfired);
+    // The reproducer of a plug-in's exception has no check, and passes if it does not throw.
+    const unfired = checks.length === 0 ? this.expectations.unfiredLines(run) : [];
+    return unfired.length === 0 ? evaluateExpectations(checks) : undecidedCoverage([], unfired);
   }
-}
-
-/** The reproducer of a plug-in's exception has no check, and passes if it does not throw. */
-function undecidedWithoutChecks(reason: string): RunEvaluation {
-  const line = escapeControlCharacters(`faults: undecided: ${reason}`);
-  const unmet: UnmetExpectation = {
-    name: 'faults',
-    verb: 'is undecided',
-    reason,
-    line,
-    problems: [{ code: UNREACHED }],
-    isUndecided: true,
-    isExplainable: false,
-    index: 0,
-  };
-  return { expected: [], result: 'unknown', summary: 'is undecided', unmet: [unmet] };
 }
 
 const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {

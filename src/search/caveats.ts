@@ -10,8 +10,10 @@ export const CAVEAT_KINDS = [
   'undecidedAsWritten',
   'unevaluated',
   'idleStep',
+  'blindProperty',
   'waiting',
   'noChecks',
+  // Only saved searches up to format version 8 have this one.
   'noSteps',
   'noWithFaults',
   'noOrderRuns',
@@ -61,7 +63,6 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Checked on the scenario as written, without generated faults', 'asWritten'),
     ...line('Undecided on the scenario as written', 'undecidedAsWritten'),
     ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
-    ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Steps that did not finish', 'unfinishedStep'),
     ...line('Servers that no run upgraded', 'notUpgraded', all),
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),

@@ -1,5 +1,6 @@
 /** What the runs of a search found, as plain data. */
 
+import type { Untested } from '../application/untested';
 import type { Bounds } from './bounds';
 import type { Caveat } from './caveats';
 import type { CodeCoverage } from './code-coverage';
@@ -42,6 +43,8 @@ export interface SeedResult extends CodeCoverage {
   /** Has 1 run for each check that was decided, and 0 for each that had to be but was not. */
   readonly decided?: readonly KindCount[];
   readonly caveats?: readonly Caveat[];
+  /** Undefined if the run has other steps than the user wrote, or has thrown. */
+  readonly untested?: readonly Untested[] | undefined;
   readonly coverage?: Coverage | undefined;
   readonly reads?: readonly PropertyReads[];
   readonly bounds?: Bounds | undefined;

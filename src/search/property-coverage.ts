@@ -1,11 +1,12 @@
 /** Records which `sometimes` properties the runs of one seed reach, and what the others read. */
 
 import type { PropertyMonitor } from '../plugins/running/property-monitor';
+import { ReadSet } from '../plugins/running/read-set';
+import { traceReads } from '../plugins/running/trace-reads';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
-import type { Scenario } from '../scenario/model/scenario';
-import { type PropertyReads, ReadSet } from './property-reads';
+import { requiresCoverage, type Scenario } from '../scenario/model/scenario';
+import type { PropertyReads } from './property-reads';
 import type { Goal } from './outcomes';
-import { traceReads } from './trace-reads';
 
 /** The interval between traced states grows by one for each `every` states, up to `max`. */
 const INTERVAL = { every: 64, max: 127 };
@@ -24,11 +25,9 @@ export class PropertyCoverage {
 
   private constructor(private readonly hasTwoPlugins: boolean) {}
 
-  /** A scenario that reproduces a failure usually ends early, and the course's checks no property. */
-  static of({ cluster, expectFailure, workload }: Scenario): PropertyCoverage | undefined {
-    const { length } = pluginsIn(cluster);
-    const applies = length > 0 && expectFailure.length === 0 && !('course' in workload);
-    return applies ? new PropertyCoverage(length > 1) : undefined;
+  static of(scenario: Scenario): PropertyCoverage | undefined {
+    const { length } = pluginsIn(scenario.cluster);
+    return length > 0 && requiresCoverage(scenario) ? new PropertyCoverage(length > 1) : undefined;
   }
 
   /** Counts the `sometimes` properties that a run in the simulator reaches. */

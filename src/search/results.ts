@@ -3,6 +3,7 @@
  * how the seeds were divided among workers or shards.
  */
 
+import { untestedInAll } from '../application/untested';
 import type { RunEvaluation } from '../run/run-evaluator';
 import { type Verdict, HALF_OPEN } from '../history/verdict';
 import { nodeName } from '../host/base/address';
@@ -109,6 +110,7 @@ export function combineResults(runs: readonly SeedResult[]): SeedResult {
     caveats: distinct([...caveats, ...caveats.filter((each) => each.runs)], caveatKey).filter(
       ({ kind }) => kind !== 'noChecks' || !hasChecks,
     ),
+    untested: untestedInAll(runs.flatMap(({ untested }) => (untested ? [untested] : []))),
     bounds: runs.reduce((all, { bounds }) => mergeBounds(all, bounds), NO_BOUNDS),
     coverage: runs.reduce<Coverage | undefined>(
       (all, { coverage }) => (coverage ? { ...all, ...coverage } : all),
@@ -178,6 +180,9 @@ export class ResultAccumulator {
 
   add(seed: number, result: SeedResult): void {
     const { failure, undecided, broken = [], decided = [], goals, caveats = [] } = result;
+    const untested = (result.untested ?? []).flatMap(({ kind, subject }) =>
+      caveatsOf(kind, [subject]),
+    );
     const groups = (finding?: Failure) =>
       finding ? [{ ...finding, example: finding.reason, runs: 1, seed }] : [];
     this.addAll({
@@ -189,7 +194,7 @@ export class ResultAccumulator {
       broken: broken.flatMap(groups),
       decided,
       goals,
-      caveats,
+      caveats: [...caveats, ...untested],
       coverage: result.coverage ?? NO_RESULTS.coverage,
       reads: result.reads,
       catches: result.catches,

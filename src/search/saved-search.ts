@@ -22,13 +22,14 @@ import type { CodeCount, CodeCounts } from './code-coverage';
 import type { CallCount, Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSIONS } from './generate/generator-version';
 import type { Explored } from './order/explored';
-import type { ConstantRead, PropertyReads } from './property-reads';
+import type { ConstantRead } from '../plugins/running/read-set';
+import type { PropertyReads } from './property-reads';
 import type { Crash, FailureGroup, Goal, SearchResults } from './outcomes';
 import { NO_RESULTS, ResultAccumulator } from './results';
 import { runsIn } from '../run/result-rules';
 
 const FORMAT = 'ringsim search';
-const VERSION = 8;
+const VERSION = 9;
 /** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
 export const UNCLASSIFIED = 'unclassified';
 

@@ -131,7 +131,10 @@ function* ringRun(seed: SearchSeed): OptionalRun {
   // The main run must decide the listed checks, so one that finds nothing to examine here is dropped.
   const written = { ...scenario, expect: [] };
   const create = () => new GeneratedRun(written, seed.seed, options, undefined, generated);
-  return withOnlyChecks(yield* runConfirmed({ ...seed, scenario: generated.scenario }, create));
+  const run = withOnlyChecks(
+    yield* runConfirmed({ ...seed, scenario: generated.scenario }, create),
+  );
+  return { ...run, result: { ...run.result, untested: undefined } };
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */

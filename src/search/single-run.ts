@@ -1,13 +1,13 @@
 /** Executes one run of a search. */
 
 import type { Application } from '../application/application';
+import { untestedOf } from '../application/untested';
 import { RunEvaluator } from '../run/run-evaluator';
 import type { EventSink } from '../host/base/events';
 import { appMachines } from '../scenario/model/machines';
 import { hasClient } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';
 import type { AssertionResult } from './assertion';
 import { NO_BOUNDS } from './bounds';
@@ -114,22 +114,14 @@ export function* runOnce(
     }
     const evaluation = yield* run.direct(application);
     const result = seedResultOf(evaluation, requires);
-    const steps = [
-      ...scenario.faults.map(({ id }) => id),
-      ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),
-    ];
     const idleSteps = application.idleSteps();
     const allIdle = idleSteps.flatMap(({ id, isUnfinished }) => (isUnfinished ? [] : id));
     const unfinished = idleSteps.flatMap(({ id, isUnfinished }) => (isUnfinished ? id : []));
-    const idle = allIdle.filter((id) => steps.includes(id));
     const allowsNoFaults =
       mode !== 'none' && hasClient(scenario) && !application.apps!.window.hasOpened;
     const record = application.run();
     const injected = application.apps?.injected.ids ?? [];
     const hasFired = (id: string): boolean => !allIdle.includes(id);
-    const isIdle =
-      (mode === 'none' && idle.length > 0 && idle.length === steps.length) ||
-      (injected.length > 0 && ![...steps, ...injected].some(hasFired));
     const old = appMachines(scenario).filter(({ address }) =>
       application!.apps!.canUpgrade(address),
     );
@@ -138,7 +130,6 @@ export function* runOnce(
     const caveats = [
       ...result.caveats!,
       ...caveatsOf('unevaluated', run.dropped ?? []),
-      ...caveatsOf('idleStep', [...idle, ...injected.filter((id) => !hasFired(id))]),
       ...caveatsOf('unfinishedStep', unfinished),
       ...caveatsOf('unfiredLine', describeUnfiredLines(record, hasFired)),
       ...caveatsOf(
@@ -146,9 +137,9 @@ export function* runOnce(
         old.map(({ name }) => name),
       ),
       ...networkCaveats(application.lans),
-      ...(isIdle ? caveatsOf('noSteps') : []),
       ...(allowsNoFaults ? caveatsOf(isOnlyInjected ? 'onlyInjected' : 'noWithFaults') : []),
     ];
+    const untested = untestedOf(application, scenario, true);
     const { kernel } = application;
     const oversized = [...kernel.net.oversized.values()];
     const bounds = { ...NO_BOUNDS, ...kernel.largestFaults(), oversized };
@@ -156,7 +147,7 @@ export function* runOnce(
       scenario: run.scenario,
       evaluation,
       events: kernel.log.count,
-      result: { ...result, caveats, bounds, coverage: run.coverage?.(application) },
+      result: { ...result, caveats, untested, bounds, coverage: run.coverage?.(application) },
       ...(hasFingerprint && { fingerprint: record.fingerprint }),
     };
   } catch (error) {

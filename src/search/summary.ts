@@ -1,5 +1,6 @@
 /** Puts the verdict of a search into words, for the CLI and for tests. */
 
+import { describeIdleStep } from '../application/untested';
 import { describeFailedRuns } from '../run/run-evaluator';
 import { caveatLines, connectionWarnings, knownFailureLines } from './caveats';
 import { unusedCatchLines } from './code-coverage';
@@ -38,7 +39,6 @@ const GAP_CAUSES: Partial<Record<Gap, string>> = {
   noChecks: 'it evaluated no check; list some under expect',
   noWithFaults:
     'the client never allowed faults; run its work inside withFaults from ringsim/check',
-  noSteps: 'none of its fault steps had an effect',
   noMatcher:
     'the assertion reached no matcher with any seed. Check its conditions, or return true if it checks the run in another way',
   noOperations:
@@ -57,9 +57,16 @@ export function summarizeSearch(
   const verdict = judgeSearch({ ...found, lacksFaults: injected === 0, emptyAssertion }, extent);
   const { result, failed, unknown, excuses, gaps } = verdict;
   const unreached = goals.filter((goal) => goal.runs === 0 && !goal.isCondition);
-  const unfired = caveats.filter((each) => each.kind === 'unfiredLine' && each.runs === runs);
-  const causes = gaps.flatMap((gap) =>
-    gap === 'unfiredLine' ? unfired.map(({ subject }) => subject) : (GAP_CAUSES[gap] ?? []),
+  const causes = gaps.flatMap(
+    (gap) =>
+      GAP_CAUSES[gap] ??
+      caveats
+        .filter((each) => each.kind === gap && each.runs === runs)
+        .map(({ subject }) =>
+          gap === 'idleStep'
+            ? `${describeIdleStep(subject)} in any run; correct or remove it`
+            : subject,
+        ),
   );
   if (gaps.includes('noPassedRun') && causes.length + unknown === 0) causes.push('no run passed');
   const problems = [
@@ -72,6 +79,7 @@ export function summarizeSearch(
     ...causes.map((cause) => result !== 'fail' && `The search is undecided, because ${cause}.`),
   ];
   const lacksFaults = failed === 0 && gaps.includes('noFaults') && !gaps.includes('noWithFaults');
+  const reads = gaps.includes('blindProperty') ? [] : (found.reads ?? []);
   const describe = (what: string, group: FailureGroup) =>
     `${group.check} ${what} in ${formatShare(group.runs, runs)} (first seed: ${seedOf(group.seed)}): ${group.reason}`;
   return {
@@ -88,8 +96,7 @@ export function summarizeSearch(
       ...broken.map((group) => describe('broke under generated faults', group)),
       ...(broken.length > 0 ? [HOW_TO_REQUIRE] : []),
     ],
-    warnings:
-      failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(found.reads ?? [])],
+    warnings: failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(reads)],
     problems: problems.filter((problem) => problem !== false),
     faults: lacksFaults || (injected && !coverage.calls) ? [describeInjected(coverage)] : [],
   };

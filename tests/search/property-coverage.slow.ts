@@ -10,7 +10,7 @@ const a = tempDirectoryPerTest();
 function write(members: string, more = ''): void {
   a.here.write(
     'hello.js',
-    `let saved;
+    `let saved, calls = 0;
 module.exports = {
   name: 'hello',
   ownsNode: true,
@@ -38,9 +38,9 @@ module.exports = {
 
 const search = (...args: string[]) => runCli(a.here, 'search', '--no-shrink', ...args);
 const prose = (text: string) => text.replace(/\s+/g, ' ');
-const MISSPELLED = 'invariants: { calm: (nodes) => !nodes.get("n1")?.arived },';
+const CONSTANT = 'invariants: { calm: (nodes) => !nodes.get("n2")?.coin },';
 const WARNING =
-  'The property calm may have tested nothing: it read only `arived`, which was always undefined.';
+  'The property calm may have tested nothing: it read only `coin`, which was always false.';
 const sometimes = (condition: string) =>
   `sometimes: { goal: (nodes) => [...nodes.values()].some((node) => ${condition}) },`;
 
@@ -68,7 +68,7 @@ function reportInJest(): string {
 
 describe('a property that tested nothing', () => {
   test('is named just before the verdict, and in Jest', async () => {
-    write(MISSPELLED);
+    write(CONSTANT);
     const { code, stdout } = await search('x.yaml', '--seeds', '2', '--faults');
     expect(code).toBe(0);
     expect(prose(stdout)).toMatch(/Warning: The property calm .* progress\. All 2 runs met/);
@@ -76,7 +76,7 @@ describe('a property that tested nothing', () => {
   });
 
   test('is named after a merge and a resume, even with a shard of format version 5', async () => {
-    write(MISSPELLED);
+    write(CONSTANT);
     const warned = { warnings: [expect.stringContaining(WARNING)] };
     expect((await sharded(2)).merged.json()).toMatchObject(warned);
     expect((await search('--resume', '1.json', '--json')).json()).toMatchObject(warned);
@@ -96,7 +96,7 @@ describe('a property that tested nothing', () => {
   test('can be eventual, but a value that changed before the deadline has varied', async () => {
     write(`settleTicks: () => 500, eventually: {
       done: (nodes) => nodes.get('n1').arrived.length === 5,
-      calm: (nodes) => !nodes.get('n1').arived,
+      calm: (nodes) => !nodes.get('n2')?.coin,
     },`);
     const { warnings } = (await search('x.yaml', '--seeds', '1', '--json')).json() as {
       warnings: string[];
@@ -106,6 +106,7 @@ describe('a property that tested nothing', () => {
 
   test('tracing does not fail a property that keeps a state in its module', async () => {
     write(`invariants: { same(nodes) {
+      if (nodes.get('n1').isBare || ++calls < 5) return true;
       const before = saved ?? nodes.get('n1');
       return before === (saved = nodes.get('n1'));
     } },`);

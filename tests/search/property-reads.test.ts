@@ -1,7 +1,8 @@
 import type { NodeName } from '../../src/host/base/address';
 import type { Property, RunContext } from '../../src/plugins/running/plugin-api';
-import { mergeReads, ReadSet, vacuityWarnings } from '../../src/search/property-reads';
-import { traceReads } from '../../src/search/trace-reads';
+import { ReadSet } from '../../src/plugins/running/read-set';
+import { mergeReads, vacuityWarnings } from '../../src/search/property-reads';
+import { traceReads } from '../../src/plugins/running/trace-reads';
 
 function stateAt(step: number) {
   return Object.freeze({
@@ -39,12 +40,12 @@ function warningOf(property: Property<State>): string | undefined {
 const reading = (read: (state: State) => unknown) => warningOf((nodes) => !read(nodes.get('n1')!));
 
 test.each<[string, (state: State) => unknown]>([
-  ['`trem`, which was always undefined', (state): unknown => Reflect.get(state, 'trem')],
+  ['`trem`, which was always missing', (state): unknown => Reflect.get(state, 'trem')],
   ['`role`, which was always "follower"', ({ role }) => role],
   ['`empty.length`, which was always 0', ({ empty }) => empty.some(Boolean)],
   ['`log[].term`, which was always 1', ({ log }) => log[0]!.term],
-  ['`seen.length`, which was always undefined', ({ seen }): unknown => Reflect.get(seen, 'length')],
-  ['`peers[]`, which was always undefined', ({ peers }): unknown => Reflect.get(peers, 2)],
+  ['`seen.length`, which was always missing', ({ seen }): unknown => Reflect.get(seen, 'length')],
+  ['`peers[]`, which was always missing', ({ peers }): unknown => Reflect.get(peers, 2)],
   ['`seen`, which was always an object', ({ seen }) => Object.keys(seen)],
 ])('warns of a property that read only %s', (expected, read) => {
   expect(reading(read)).toContain(`it read only ${expected}.`);

@@ -1,10 +1,11 @@
 /** Runs and checks scenarios over many seeds in memory, without writing logs. */
 
 import type { IdleStep } from '../../application/faults/idle-steps';
+import { type Untested, untestedInAll, untestedOf } from '../../application/untested';
 import type { Part } from '../../scenario/formats/conf/read';
 import type { Scenario } from '../../scenario/model/scenario';
 import { UserCodeError } from '../../run/async/user-code-error';
-import type { RunEvaluation, UnmetExpectation } from '../../run/run-evaluator';
+import { type RunEvaluation, type UnmetExpectation, withUntested } from '../../run/run-evaluator';
 import { yieldToEventLoop } from '../../os/event-loop';
 import { runAndCheck } from '../../run/run-and-check';
 import { simulated } from '../../run/sources/simulated';
@@ -27,6 +28,7 @@ export interface CheckedRun {
   readonly fingerprint: string;
   readonly evaluation: RunEvaluation;
   readonly idleSteps: readonly IdleStep[];
+  readonly untested: readonly Untested[];
   /** The plug-in's exception that ended the run early, if `survivesCrashes` is set. */
   readonly crash?: UserCodeError;
   readonly replay: string;
@@ -47,6 +49,9 @@ export async function* runAndCheckAll(
   let done = 0;
   try {
     for (const { file, scenarioFor } of scenarios) {
+      // The result of a run is open until some seed has tested each step and property.
+      const open: CheckedRun[] = [];
+      let untested: readonly Untested[] | undefined;
       for (const seed of seeds) {
         const scenario = scenarioFor(seed);
         const flags = formatPluginFlags(pluginPathsOf(scenario));
@@ -56,7 +61,7 @@ export async function* runAndCheckAll(
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
         const checked = await runAndCheckSeed(scenario, seed, survivesCrashes);
-        yield {
+        open.push({
           file,
           name: scenario.name,
           seed,
@@ -64,12 +69,15 @@ export async function* runAndCheckAll(
           view: viewCommand(file, scenario, seed, part),
           explain,
           ...checked,
-        };
+        });
+        untested = untestedInAll([untested ?? checked.untested, checked.untested]);
+        if (untested.length === 0) yield* open.splice(0);
         // After an infinite loop, every other seed would probably wait for the time limit too.
         if (checked.crash?.isTimeout) break;
         await progress.update(++done);
         await yieldToEventLoop();
       }
+      for (const run of open) yield { ...run, evaluation: withUntested(run.evaluation, untested!) };
     }
   } finally {
     progress.stop();
@@ -80,7 +88,7 @@ async function runAndCheckSeed(
   scenario: Scenario,
   seed: string,
   survivesCrashes: boolean,
-): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps' | 'crash'>> {
+): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps' | 'untested' | 'crash'>> {
   const survives = (error: unknown) => survivesCrashes && error instanceof UserCodeError;
   const source = simulated({ scenario, seed }, { survives });
   const { run, application, error, evaluate } = await driveCommand(runAndCheck(scenario, source));
@@ -88,6 +96,7 @@ async function runAndCheckSeed(
     fingerprint: run.fingerprint,
     evaluation: evaluate(),
     idleSteps: application.idleSteps(),
+    untested: untestedOf(application),
     ...(error instanceof UserCodeError && { crash: error }),
   };
 }

@@ -62,12 +62,14 @@ export function asyncDefinition(
   if (!isAsync(definition)) return definition;
   // Compiled code needs a turn to count its steps and to locate its errors.
   const wrap = (value: unknown, isTable: boolean): unknown => {
-    if (typeof value === 'function')
-      return (...args: unknown[]) =>
+    if (typeof value === 'function') {
+      const inTurn = (...args: unknown[]) =>
         wrap(
           run((): unknown => value.apply(definition, args)),
           isTable,
         );
+      return Object.defineProperty(inTurn, 'length', { value: value.length });
+    }
     if (!isTable || typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, wrap(each, false)]));
   };

@@ -8,6 +8,7 @@ import type { ViewStore } from '../../membership/core/membership-protocol';
 import type { SimulatedDisk } from '../../simulation/disk';
 import { ActionRunner } from './action-runner';
 import type { AdaptedPlugin } from './adapted-plugin';
+import { BlindProperties } from './blind-properties';
 import type { RecordedPropertyChange, RecordedViolation } from '../../node/custom-store-events';
 import type { Assumption, PluginNode, Property, ProposedFault, RunContext } from './plugin-api';
 import type { Lan } from '../../runtime/machine/lan';
@@ -49,6 +50,8 @@ export class PropertyMonitor implements ViewStore {
   lan: Lan | undefined;
   /** Replaces the plug-in's `create`, to observe its handlers. */
   create: AdaptedPlugin['create'] | undefined;
+  /** Undefined unless `watchReads` was called. */
+  blind: BlindProperties | undefined;
   private readonly states = new Map<NodeName, unknown>();
   /** The nodes whose latest `inspect` read a clock. Any other state changes only in a handler. */
   private readonly timed = new Map<Address, PluginNode>();
@@ -84,6 +87,13 @@ export class PropertyMonitor implements ViewStore {
     this.actions = plugin.actions.size > 0 ? new ActionRunner() : undefined;
   }
 
+  watchReads(): void {
+    this.blind = new BlindProperties();
+    this.blind.add('invariants', this.holding);
+    this.blind.add('eventually', this.eventually);
+    this.blind.add('sometimes', this.unreached);
+  }
+
   /** A schedule can take over the plug-in's messages, timers and syncs. */
   hostFor(host: Host): Host {
     return this.run.schedule?.hostFor?.(host) ?? host;
@@ -99,11 +109,14 @@ export class PropertyMonitor implements ViewStore {
   /** Returns the invariants that a node's new state violates. */
   update(address: Address, node: PluginNode): RecordedViolation[] {
     const dueNow = this.holding.size + this.unreached.size;
-    if (dueNow + this.eventually.size + this.assumptions.size === 0) return [];
+    const isTraced = this.blind?.isDone === false;
+    if (dueNow + this.eventually.size + this.assumptions.size === 0 && !isTraced) return [];
     this.inspect(address, node);
     if (dueNow > 0) this.refresh(address);
     const violations = this.check();
-    this.run.afterUpdate?.(this, address, this.byAddress.get(address));
+    const state = this.byAddress.get(address);
+    if (isTraced) this.blind!.trace(this.states, this.context(), state);
+    this.run.afterUpdate?.(this, address, state);
     return violations;
   }
 

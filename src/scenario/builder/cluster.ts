@@ -138,7 +138,7 @@ export interface ClusterOptions {
   /** Checks that must fail. Default: none. */
   readonly expectFailure?: readonly Expectation[];
   /** Checks that ringsim must not add, to the scenario or in a search. Default: none. */
-  readonly skipChecks?: readonly Expectation['check'][];
+  readonly skipChecks?: readonly (Expectation['check'] | 'coverage')[];
 }
 
 const DURATION_TICKS = 700;

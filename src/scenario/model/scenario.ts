@@ -102,8 +102,8 @@ export interface Scenario {
   readonly expect: readonly Expectation[];
   /** Checks that must fail, for scenarios that demonstrate an anomaly. */
   readonly expectFailure: readonly Expectation[];
-  /** The checks that a search must not add. */
-  readonly skipChecks?: readonly Expectation['check'][];
+  /** The checks that ringsim must not add. */
+  readonly skipChecks?: readonly (Expectation['check'] | 'coverage')[];
   /** Failures of `apps` whose message or source line contains one of these texts do not fail a run. */
   readonly knownFailures?: readonly string[];
   /** The course's grading criteria, or undefined if this is not one of the course's scenarios. */
@@ -123,6 +123,20 @@ export function withoutSkipped(
   return checks.filter(
     ({ check }) => !skipChecks.includes(check) || expect.some((each) => each.check === check),
   );
+}
+
+/**
+ * Whether a pass needs every fault step to have an effect, and every property to read a value. A run
+ * that demonstrates a failure ends with it, and the course has a rubric instead.
+ */
+export function requiresCoverage({
+  expectFailure,
+  skipChecks,
+  rubric,
+  workload,
+}: Scenario): boolean {
+  const isCourse = rubric !== undefined || 'course' in workload;
+  return expectFailure.length === 0 && !isCourse && skipChecks?.includes('coverage') !== true;
 }
 
 /** The tick at which a node starts. */

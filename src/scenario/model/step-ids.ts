@@ -13,7 +13,7 @@ export const INJECTED = 'inject ';
 
 /** Whether a search generated a step. A saved reproducer has no such ids. */
 export function isGenerated(id: string): boolean {
-  return /^(new )*generated /.test(id);
+  return /^((new )*generated|final requests) /.test(id);
 }
 
 /**

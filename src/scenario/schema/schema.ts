@@ -56,8 +56,8 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
       'Checks that must fail, for scenarios that demonstrate an anomaly.',
     ),
     skipChecks: withDescription(
-      list(word('The name of a check.', CHECK_NAMES).schema),
-      'Checks that ringsim must not add, to the scenario or in a search. Those under `expect` still count.',
+      list(word('The name of a check.', [...CHECK_NAMES, 'coverage' as const]).schema),
+      'Checks that ringsim must not add, to the scenario or in a search. Those under `expect` still count. `coverage` requires every fault step to have an effect, and every property to read a value.',
     ),
     knownFailures: withDescription(
       list(

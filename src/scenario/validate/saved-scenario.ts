@@ -119,7 +119,9 @@ const EXPECTATIONS: Readonly<Record<string, Validator>> = Object.fromEntries(
   Object.entries(checks).map(([check, fields]) => [check, object({ check: text, ...fields })]),
 );
 
-export const checkNames = list(oneOf(...(Object.keys(checks) as Expectation['check'][])));
+export const checkNames = list(
+  oneOf(...(Object.keys(checks) as Expectation['check'][]), 'coverage'),
+);
 export const expectations = list<Expectation>(
   dynamic((value, place) => selectByTag(EXPECTATIONS, 'check', value, place)),
 );

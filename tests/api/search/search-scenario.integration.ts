@@ -471,12 +471,13 @@ test('a matcher takes its parameters as a scenario file writes them', () => {
   expect(run.events.where({ time: { from: '1min' } })).toEqual([]);
 });
 
-test('a step without effect is reported, and is undecided if it is the only one', () => {
+test('a step without effect leaves a search undecided, whatever the others do', () => {
   const idle = cluster({ nodes: 3, duration: '9s', expect: ['noFalseRemovals'] })
     .when({ event: 'removed' })
     .crash('n1');
-  expect(reportOf(idle, { seeds: 2 })).toContain('none of its fault steps had an effect');
-  expect(reportOf(idle.at('8s').crash('n2'), { seeds: 2 })).toMatch(/^passed.*had no effect/s);
+  expect(reportOf(idle.at('8s').crash('n2'), { seeds: 2 })).toMatch(
+    /undecided.*had\s+no\s+effect/s,
+  );
 });
 
 test('a search without checks is undecided', async () => {

@@ -68,12 +68,12 @@ function search(apps: AppSpec[]): SearchSummary {
   return summarizeSearch(results.results(), 'all');
 }
 
-test('a search is undecided if no injected step had an effect', () => {
+test('a search is undecided if no injected step of a kind had an effect', () => {
   const idle = `await inject({ interrupt: { with: 'disk-error', call: 'rename' } });`;
   expect(search([server(), injecting(idle)]).problems).toEqual([
-    expect.stringContaining('none of its fault steps had an effect'),
+    expect.stringContaining('the step "inject interrupt" had no effect'),
   ]);
-  const effective = `${idle} await inject({ crash: 'store' });`;
+  const effective = `await inject({ crash: 'store' }); await inject({ crash: 'store' });`;
   expect(search([server(), injecting(effective)]).result).toBe('pass');
 });
 

@@ -25,6 +25,7 @@ import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
 import { tuneForManyRuns } from '../../process/tune-engine';
 import { formatJson } from '../../terminal/json';
+import { untestedInAll } from '../../../application/untested';
 import { exitCodeOf } from '../../../run/result-rules';
 import { type RunEvaluation, describeFailedRuns } from '../../../run/run-evaluator';
 import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
@@ -177,9 +178,9 @@ async function runComparison(
       printLine(
         escapeControlCharacters(`Wrote the ${flag === 'runs-csv' ? 'runs' : 'charts'} to ${path}.`),
       );
-    printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
+    printLine((verdict.result === 'pass' ? color.green : color.red)(verdict.text) + verdict.next);
   }
-  return exitCodeOf(runs.map(({ result }) => result ?? 'pass'));
+  return exitCodeOf([verdict.result]);
 }
 
 async function planAndRun(file: string, flags: ArgumentsCamelCase<Flags>, outputs: Outputs) {
@@ -282,7 +283,7 @@ function idleStepLines(runs: readonly ComparedRun[]): string[] {
 }
 
 interface Verdict {
-  readonly isGood: boolean;
+  readonly result: RunEvaluation['result'];
   readonly text: string;
   /**
    * A hint on how to reproduce the first failed run, starting with a space. Empty if all runs
@@ -302,12 +303,20 @@ function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => s
   const unknown = countOf('unknown');
   if (failed + unknown === 0) {
     const isExpected = runs.some(({ result }) => result !== undefined);
+    const [untested] = isExpected ? untestedInAll(runs.map((run) => run.untested)) : [];
+    if (untested !== undefined) {
+      const text = escapeControlCharacters(
+        `The comparison is undecided, because ${untested.reason}.`,
+      );
+      return { result: 'unknown', text, next: '' };
+    }
     const text = isExpected
       ? `All ${runs.length} runs met their expectations.`
       : `All ${runs.length} runs completed; the scenario has no expectations.`;
-    return { isGood: true, text, next: '' };
+    return { result: 'pass', text, next: '' };
   }
-  const first = results.indexOf(failed > 0 ? 'fail' : 'unknown');
+  const result = failed > 0 ? 'fail' : 'unknown';
+  const first = results.indexOf(result);
   const text = describeFailedRuns(failed, unknown, runs.length);
-  return { isGood: false, text, next: ` Replay the first: ${again(first)}` };
+  return { result, text, next: ` Replay the first: ${again(first)}` };
 }

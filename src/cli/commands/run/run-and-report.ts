@@ -16,7 +16,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import type { Application } from '../../../application/application';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatJson } from '../../terminal/json';
-import { type RunEvaluation, pickCheckToExplain } from '../../../run/run-evaluation';
+import { type RunEvaluation, pickCheckToExplain, withUntested } from '../../../run/run-evaluation';
 import { exitCodeOf } from '../../../run/result-rules';
 import { type AssessedRun, Assessment, type Evaluator } from '../../../run/assessment';
 import { simulated } from '../../../run/sources/simulated';
@@ -250,7 +250,8 @@ async function record(
     const assessed = await runner.drive(assessment.play(source, sinks), progress);
     for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
     await saver?.finish(assessed.run);
-    return { ...assessed, wallSeconds: process.uptime() - startedAt };
+    const evaluation = withUntested(assessed.evaluation, assessed.untested);
+    return { ...assessed, evaluation, wallSeconds: process.uptime() - startedAt };
   } finally {
     // The last lines before an error are the ones that explain it.
     if (isShown && scenario.apps && printed !== '') print(printed);
@@ -289,7 +290,13 @@ async function printReport(
 ): Promise<void> {
   const color = await loadColors();
   const { result, summary, unmet } = report.evaluation;
-  const idle = ineffectiveStepLines(report.idleSteps).map(escapeControlCharacters);
+  const isUnmet = ({ id }: { id: string }) =>
+    report.untested.some(
+      ({ subject, reason }) => subject === id && unmet.some((each) => each.reason === reason),
+    );
+  const idle = ineffectiveStepLines(report.idleSteps.filter((step) => !isUnmet(step))).map(
+    escapeControlCharacters,
+  );
   const figures = flags.quiet ? [] : figureLines(report, written);
   const check = flags.quiet ? undefined : checkToTell(report);
   if (check !== undefined) {

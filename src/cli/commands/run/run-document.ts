@@ -3,6 +3,7 @@
 import type { RunRecord } from '../../../history/run';
 import type { ExpectationResult } from '../../../history/verdict';
 import type { IdleStep } from '../../../application/faults/idle-steps';
+import type { Untested } from '../../../application/untested';
 import type { Grade } from '../../../course/grade/grade';
 import type { Measures } from '../../../analysis/measures/measures';
 import type { OperationCounts } from '../../../analysis/measures/operation-counts';
@@ -24,6 +25,8 @@ export interface RunDocument {
   readonly measures: Measures;
   /** The scheduled faults that had no effect, each with the reason. */
   readonly idleSteps: readonly IdleStep[];
+  /** The steps and properties that keep a run with expectations from passing. */
+  readonly untested: readonly Untested[];
   /** The wall-clock duration of the run, in seconds. */
   readonly wallSeconds: number;
   /** The command that repeats the run. */

@@ -40,6 +40,7 @@ export async function sweep(
   const firstReplay = { fail: '', unknown: '' };
   let firstView: string | undefined;
   let isGraded = true;
+  let unchecked = 0;
   const tally = new SeedTally();
   for await (const judged of runAndCheckAll(scenarios, seeds, flags.part)) {
     tally.add(judged);
@@ -47,6 +48,7 @@ export async function sweep(
     const { grade, expected, result } = evaluation;
     results.push(result);
     isGraded &&= grade !== undefined;
+    if (grade === undefined && expected!.length === 0) unchecked++;
     if (result === 'pass') continue;
     if (result === 'fail' && firstReplay.fail === '') firstView = view;
     firstReplay[result] ||= run.replay;
@@ -58,7 +60,10 @@ export async function sweep(
   const passed = countOf('pass');
   const failed = countOf('fail');
   const unknown = countOf('unknown');
-  const all = isGraded ? 'earned full points' : 'met the expectations';
+  const met = isGraded ? 'earned full points' : 'met the expectations';
+  const others =
+    unchecked === runs ? ' with' : `; ${runs - unchecked} ${met}, and ${unchecked} had`;
+  const all = unchecked === 0 ? met : `completed${others} no expectations to check`;
   if (!flags.json) for (const line of tally.lines(flags.quiet)) printLine(line);
   if (flags.json) {
     printLine(formatJson({ runs, passed, unknown, failing, idleSteps: tally.idleSteps() }));

@@ -162,14 +162,16 @@ async function printVerdict(
   needed: string | undefined,
   next: string,
 ): Promise<void> {
-  const { runs, broken } = found;
+  const { runs, broken, caveats } = found;
   const { result, passed, excused, warnings, problems, faults } = summary;
   const color = await loadColors();
   for (const warning of warnings) printProse(`Warning: ${escapeControlCharacters(warning)}`);
   const paint =
     result !== 'pass' ? color.red : broken.length + warnings.length > 0 ? String : color.green;
   const breaks = broken.map((group) => `${group.check} broke in ${group.runs}`).join(' and ');
-  const met = breaks === '' ? 'met the expectations' : `passed the required checks, but ${breaks}`;
+  const isUnchecked = caveats.some((each) => each.kind === 'noChecks' && each.runs === runs);
+  const ended = isUnchecked ? 'completed with no expectations to check' : 'met the expectations';
+  const met = breaks === '' ? ended : `passed the required checks, but ${breaks}`;
   const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} ${met}.`;
   const someMet = `${passed} of ${runs} runs ${met}. ${excused} ${excused === 1 ? 'was' : 'were'} excused.`;
   const verdict = [

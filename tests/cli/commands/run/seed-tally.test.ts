@@ -37,6 +37,7 @@ function runOf(
     fingerprint: '',
     evaluation: { result: 'pass', summary: '', unmet },
     idleSteps: idle.map((id) => ({ id, why: 'no such message' })),
+    untested: [],
     replay: `run ${seed}`,
     view: undefined,
     explain: ({ name, isExplainable }) => (isExplainable ? `explain ${seed} ${name}` : undefined),

@@ -3,48 +3,71 @@
  * can change neither the states nor its memory.
  */
 
-import type { NodeName } from '../host/base/address';
-import type { Property, RunContext } from '../plugins/running/plugin-api';
-import { AN_OBJECT, type ReadSet } from './property-reads';
+import type { NodeName } from '../../host/base/address';
+import type { Property, RunContext } from './plugin-api';
+import { AN_OBJECT, MISSING, type ReadSet } from './read-set';
 
 /** A property that is traced in a transient state may follow a cycle of pointers forever. */
 const READS_MAX = 100_000;
+/** The members of the map of states that only tell which nodes are running. */
+const MEMBERSHIP: readonly PropertyKey[] = ['size', 'has', 'keys'];
 
 /** `instanceof` would not recognize the objects of another realm. */
 const typeOf = (value: unknown) =>
   Object.prototype.toString.call(value).slice('[object '.length, -1);
 
-/** Adds the property's reads to `reads`, and returns false if it threw, so that some are missing. */
+/**
+ * Adds the property's reads to `reads`, and returns false if it threw, so that some are unknown.
+ * @param only limits the trace to one state, and gives the reads of `memory` a set of their own
+ */
 export function traceReads(
   property: Property,
   states: ReadonlyMap<NodeName, unknown>,
   run: RunContext,
   reads: ReadSet,
+  only?: { readonly state: unknown; readonly memory: ReadSet },
 ): boolean {
-  const tracer = new Tracer(reads);
+  const tracer = new Tracer(reads, only);
   try {
     const byAddress = tracer.states(run.byAddress);
     property(tracer.states(states), {
       ...run,
       byAddress,
-      memory: tracer.wrap(run.memory, 'memory'),
+      memory: (only ? new Tracer(only.memory) : tracer).wrap(run.memory, 'memory'),
     });
     return true;
   } catch {
     return false;
+  } finally {
+    // The property may have kept a proxy.
+    tracer.readsLeft = Infinity;
   }
 }
 
 class Tracer {
   /** One proxy for each object, so that `===` keeps its meaning. */
   private readonly proxies = new Map<unknown, unknown>();
-  private count = 0;
+  readsLeft = READS_MAX;
 
-  constructor(private readonly reads: ReadSet) {}
+  constructor(
+    private readonly reads: ReadSet,
+    private readonly only?: { readonly state: unknown },
+  ) {}
 
-  /** Which nodes are running is not part of their state, so keys and size do not count as reads. */
   states<Key>(states: ReadonlyMap<Key, unknown>): Map<Key, unknown> {
-    return new Map(Array.from(states, ([key, state]) => [key, this.read(state, '')]));
+    const { reads, only } = this;
+    const traced = new Map(states);
+    for (const [key, state] of states)
+      if (only === undefined || state === only.state)
+        traced.set(key, this.read(state, '', state === undefined));
+    return new Proxy(traced, {
+      get(_, key) {
+        reads.wantsStates ||= !MEMBERSHIP.includes(key);
+        const member: unknown = Reflect.get(traced, key);
+        return typeof member === 'function' ? (member.bind(traced) as unknown) : member;
+      },
+      ownKeys: () => ((reads.wantsStates = true), []),
+    });
   }
 
   wrap(value: unknown, path: string): unknown {
@@ -53,9 +76,10 @@ class Tracer {
     return this.proxies.get(value);
   }
 
-  private read(value: unknown, path: string): unknown {
-    if (++this.count > READS_MAX) throw new RangeError('too many reads');
-    if (Object(value) === value) this.reads.add(path, AN_OBJECT);
+  private read(value: unknown, path: string, isMissing = false): unknown {
+    if (--this.readsLeft < 0) throw new RangeError('too many reads');
+    if (isMissing) this.reads.add(path, MISSING);
+    else if (Object(value) === value) this.reads.add(path, AN_OBJECT);
     else this.reads.add(path, typeof value === 'string' ? JSON.stringify(value) : String(value));
     return this.wrap(value, path);
   }
@@ -80,16 +104,19 @@ class Tracer {
       this.reads.add(`Object.keys(${path || 'state'})`, `[${Object.keys(copy).join(', ')}]`);
       return Reflect.ownKeys(copy);
     };
+    const noteKey = (key: string | symbol) => {
+      this.reads.add(pathTo(path, String(key)), key in copy ? 'present' : MISSING);
+    };
     return new Proxy(copy, {
       get: (_, key) => {
         const value: unknown = Reflect.get(copy, key);
         const isBuiltIn = key in (isList ? Array.prototype : Object.prototype) && key !== 'length';
         if (typeof key === 'symbol' || (isBuiltIn && !Object.hasOwn(copy, key))) return value;
-        return this.read(value, pathTo(path, key));
+        return this.read(value, pathTo(path, key), !(key in copy));
       },
-      has: (_, key) => (noteKeys(), key in copy),
+      has: (_, key) => (noteKey(key), key in copy),
       getOwnPropertyDescriptor: (_, key) => (
-        noteKeys(),
+        key in copy ? noteKeys() : noteKey(key),
         Reflect.getOwnPropertyDescriptor(copy, key)
       ),
       ownKeys: noteKeys,
@@ -110,7 +137,9 @@ class Tracer {
       get: (_, key) => {
         const member: unknown = Reflect.get(original, key);
         if (typeof member !== 'function')
-          return typeof key === 'symbol' ? member : this.read(member, pathTo(path, key));
+          return typeof key === 'symbol'
+            ? member
+            : this.read(member, pathTo(path, key), !(key in original));
         this.read(original.size, pathTo(path, 'size'));
         return member.bind((copy ??= readAll())) as unknown;
       },
