@@ -69,7 +69,9 @@ function testsOf(source: string): Map<string, (() => unknown)[]> {
   };
   const running = () => expect.getState();
   const search: typeof test.search = (scenario, options, assertion) => {
-    searchingTest(add, running)(scenario, { ...options, shrink: false }, assertion);
+    // This added check would find the bug before the example's own assertion.
+    const own = { ...(scenario as library.Scenario), skipChecks: ['writesReachQuorum'] as const };
+    searchingTest(add, running)(own, { ...options, shrink: false }, assertion);
   };
   const collector = Object.assign(add, { seeds: seededTest(add, running), search });
   const { code } = transformSync(source, { loader: 'ts', format: 'cjs' });

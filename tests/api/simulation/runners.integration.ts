@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ENVIRONMENT, ROOT, tempDirectoryPerTest } from '../../support/cli-program';
+import { codeBlocksOf } from '../../support/documents';
 
 const a = tempDirectoryPerTest();
 
@@ -78,6 +79,23 @@ test('Vitest, even without ringsim/vitest', () => {
     '--outputFile=report.json',
   );
   expect(failedIn(a.here.read('report.json'))).toEqual(['bare ignores', 'tests ignores', 'top']);
+});
+
+test("the guide's setup of Jest compiles a project of ES modules", () => {
+  const blocks = codeBlocksOf('docs/guides/testing.md');
+  const setup = (name: string) =>
+    blocks.find(({ content }) => content.startsWith(`// ${name}`))!.content;
+  const files = {
+    'package.json': '{ "type": "module" }',
+    'jest.config.cjs': setup('jest.config.cjs'),
+    'tsconfig.json': setup('tsconfig.json'),
+    'size.ts': 'export const nodes: number = 3;',
+    'a.test.js': "import { nodes } from './size.js'; test('a', () => expect(nodes).toBe(3));",
+  };
+  mkdirSync(a.here.at('node_modules'), { recursive: true });
+  symlinkSync(join(ROOT, 'node_modules/ts-jest'), a.here.at('node_modules/ts-jest'));
+  const { stderr } = run(files, join(ROOT, 'node_modules/jest/bin/jest.js'), '-i');
+  expect(stderr).toContain('1 passed, 1 total');
 });
 
 test('node:test', () => {
