@@ -3,10 +3,9 @@
 import { requireKnownOptions } from '../common/options';
 import type { Run } from '../application/run';
 import { runAsWritten, simulation } from './simulation/create-simulation';
-import { failedChecks } from './simulation/failed-checks';
+import { failedChecks, uncovered } from './simulation/failed-checks';
 import { Failures } from './simulation/failures';
 import { noteSeedOfRun } from './simulation/test-seed';
-import { noteUntriggeredSteps } from './simulation/notes';
 import type { SimulationOptions } from './simulation/simulation';
 import { drive } from '../run/drive';
 import type { Scenario } from '../scenario/model/scenario';
@@ -38,10 +37,10 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
     generated: describeGenerated(written, generated),
   });
   Failures.of(run)!.onUse = noteSeedOfRun(run, scenario, others);
-  noteUntriggeredSteps(written, run);
   const expected = [...run.expected, ...unmetOmittedChecks(written, generated, seed)];
   Object.assign(run, { expected });
-  Failures.of(run)!.afterFinish(run, failedChecks(expected));
+  const untested = uncovered(run.untested, expected, run.scenario);
+  Failures.of(run)!.afterFinish(run, [...failedChecks(expected), ...untested]);
   return run;
 }
 

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { Run } from '../application/run';
 import { VERSION } from '../common/bundle';
 import { InputError } from '../common/input-error';
+import { rejectExtraArgument } from '../common/options';
 import { EventLogWriter } from '../history/event-log';
 import { replayScenario } from '../history/replay-scenario';
 import { createSavedRun, EVENTS_FILE, RUN_BYTES_MAX, RUN_FILE } from '../history/saved-run';
@@ -18,7 +19,9 @@ import { withholdRun } from '../io/secrets/withheld';
  * events and reasons are saved only with `RINGSIM_INCLUDE_SECRETS=yes`.
  * @throws InputError if the run has not finished, or the files cannot be written
  */
-export function saveRun(run: Run, directory: string): void {
+export function saveRun(run: Run, directory: string): void;
+export function saveRun(run: Run, directory: string, extra?: unknown): void {
+  rejectExtraArgument('saveRun', extra, 'it takes no options');
   if (!(run instanceof Run) || typeof directory !== 'string')
     throw new InputError('saveRun', 'pass the run that finish() returned, and a directory');
   const failures = Failures.of(run);

@@ -3,6 +3,7 @@
 import type { RunRecord } from '../history/run';
 import type { ExpectationResult, Verdict } from '../history/verdict';
 import type { IdleStep } from './faults/idle-steps';
+import type { Untested } from './untested';
 import { currentReplicas } from '../analysis/state/current-replicas';
 import type { NodeName } from '../host/base/address';
 import type { Grade } from '../course/grade/grade';
@@ -53,6 +54,8 @@ export class Run implements Observation {
      * `rollingRestart` that began but did not finish is listed with `isUnfinished: true`.
      */
     readonly idleSteps: readonly IdleStep[],
+    /** @internal */
+    readonly untested: readonly Untested[],
   ) {
     this.operations = operationsOf(plain, events);
   }

@@ -25,7 +25,7 @@ const { runScenario } = require(process.argv[1]);
 let text = '';
 process.stdin.on('data', (chunk) => (text += chunk));
 process.stdin.on('end', () => {
-  for (const { scenario, seed } of JSON.parse(text)) console.log(runScenario(scenario, { seed }).fingerprint);
+  for (const { scenario, seed } of JSON.parse(text)) console.log(runScenario(scenario, { seed, strict: false }).fingerprint);
 });`;
 
 /** Whether a step ID refers to this fault or to its heal step. */
@@ -53,10 +53,7 @@ export function testRandomPlans(numRuns: number): void {
       ['-e', ELSEWHERE, join(ROOT, 'dist', 'index.js')],
       { input: JSON.stringify(stories), encoding: 'utf8', env: ENVIRONMENT, maxBuffer: 1 << 28 },
     );
-    // Some plans have a step that is never triggered, or that finds no node to act on.
-    const neverTriggered = /^random, seed .*\nsteps that had no effect:.*\n( {2}.*\n)*/gm;
-    const refused = /^The scenario's .* had no effect: .*\n(.*\n){3}At: .*\n/gm;
-    expect(stderr.replace(neverTriggered, '').replace(refused, '')).toBe('');
+    expect(stderr).toBe('');
     expect(stdout.trim().split('\n')).toEqual(here);
     expect(new Set(here).size).toBeGreaterThan(numRuns * 0.9);
   }, 600_000);

@@ -25,7 +25,7 @@ function write(members: string, more = ''): void {
   a.here.write('s.yaml', `protocol: ./p.js\nduration: 1s\ncluster: { nodes: 2 }\n${more}`);
 }
 
-async function ask(...args: string[]): Promise<[number, string]> {
+async function ask(...args: string[]): Promise<unknown[]> {
   const { code, stdout, stderr } = await runCli(a.here, ...args);
   return [code, (stdout + stderr).replace(/\s+/g, ' ')];
 }

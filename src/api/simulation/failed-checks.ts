@@ -1,11 +1,13 @@
 /** Presents violated invariants and the scenario's failed checks as failures of a test's run. */
 
 import type { Invariants } from '../../analysis/checks/invariants';
+import type { Untested } from '../../application/untested';
 import type { ExpectationResult } from '../../history/verdict';
 import { describeResult } from '../../run/run-evaluator';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
 import { type Scenario, withoutSkipped } from '../../scenario/model/scenario';
 import type { Failure, FailureSources } from './failures';
+import { isInTest } from './test-end';
 
 /** Besides the safety checks, those that no later event can make pass again. */
 const IRREVERSIBLE = ['noFalseRemovals', 'falseSuspicions', 'outcome'];
@@ -42,6 +44,33 @@ export function failingChecks(
     const isFinal = traitsOfCheck(check)?.property === 'safety' || IRREVERSIBLE.includes(check);
     return { ...failureOf(result), isFinal: isFinal && !isUndecided };
   });
+}
+
+/**
+ * Returns what a run has left untested, unless a failure outranks that. The assertions of a test count
+ * as expectations.
+ * @param now the tick at which an unfinished run stands; its later steps are not due
+ */
+export function uncovered(
+  untested: readonly Untested[],
+  results: readonly ExpectationResult[],
+  { faults, durationTicks }: Scenario,
+  now = durationTicks,
+): ReturnType<FailureSources['checks']> {
+  if (untested.length === 0 || results.some(({ result }) => result === 'fail')) return [];
+  if (results.length === 0 && !isInTest()) return [];
+  const isDue = ({ kind, subject }: Untested) => {
+    if (kind !== 'idleStep' || now === durationTicks) return true;
+    const step = faults.find(({ id }) => id === subject);
+    return step !== undefined && ('at' in step ? step.at : (step.first ?? 0)) < now;
+  };
+  return untested.filter(isDue).map(({ kind, subject, reason }) => ({
+    subject,
+    shownBy: kind === 'idleStep' ? ['idleSteps'] : [],
+    description: `The run is undecided, because ${reason}`,
+    assertion: kind === 'idleStep' ? 'run.idleSteps' : undefined,
+    isFinal: false,
+  }));
 }
 
 function isUnreported({ result, isToFail, verdict }: ExpectationResult): boolean {

@@ -74,7 +74,7 @@ export class Failures {
     if (this.strict === false) return;
     this.retract();
     this.add(sources.recorded());
-    if (run.scenario.expect.length > 0) {
+    if (run.scenario.expect.length + run.scenario.faults.length > 0) {
       const scope = currentScope();
       // A check may read the whole history, which would make a test with many waits quadratic.
       if (this.throwsAtOnce()) this.add(sources.checks().filter(({ isFinal }) => isFinal));
@@ -111,7 +111,8 @@ export class Failures {
     if (this.isIgnoringLooks) return;
     this.onUse?.();
     if (this.sources.isWaiting()) this.add(this.sources.recorded());
-    if (this.run.scenario.expect.some(({ check }) => names.includes(check))) this.judge();
+    const judged = ['idleSteps', ...this.run.scenario.expect.map(({ check }) => check)];
+    if (judged.some((name) => names.includes(name))) this.judge();
     for (const failure of this.unseen.keys())
       if (failure.shownBy.some((name) => names.includes(name))) this.withdraw(failure);
   }

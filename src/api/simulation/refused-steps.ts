@@ -51,11 +51,10 @@ export class RefusedSteps {
 
   /** Returns the refusals that no earlier call has returned. */
   take(): Failure[] {
-    const { application, now, scenario } = this.run;
+    const { application, now } = this.run;
     const executed = application.faults.resolved.slice(this.seen.steps);
     for (const step of this.injected.stepsBetween(this.seen.now, now))
       this.findSkipped(step, executed);
-    if (this.seen.now < now && now === scenario.durationTicks) this.findIdleOfScenario();
     this.seen = { steps: application.faults.resolved.length, now };
     for (const rejection of this.rejections.splice(0)) this.findRejected(rejection);
     this.requested.push(...executed.filter((step) => hasEffect(step, 'ring') && step.by));
@@ -76,21 +75,6 @@ export class RefusedSteps {
     const reason = hasEffect(step, 'data') ? 'not ready' : 'an assumption rules it out';
     if (skipped.length > 0)
       this.refuse(step, `skipped ${formatNodes(skipped)}: ${reason}`, 'idleSteps');
-  }
-
-  /** A step of the scenario may repeat, so only the end of the run shows that it never had an effect. */
-  private findIdleOfScenario(): void {
-    const { application, scenario } = this.run;
-    for (const { id, why } of application.idleSteps()) {
-      const step = scenario.faults.find((each) => each.id === id);
-      if (step === undefined || !REFUSALS.includes(why)) continue;
-      this.found.push({
-        subject: id,
-        shownBy: ['idleSteps'],
-        description: `The scenario's ${kindOf(step)} step ${JSON.stringify(id)} had no effect: ${describeIdleReason(why)}`,
-        assertion: ASSERTIONS.idleSteps,
-      });
-    }
   }
 
   /** A node keeps a request only in memory, and ignores one that arrives while it is starting. */

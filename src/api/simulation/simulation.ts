@@ -3,6 +3,7 @@ import { DefaultChecks } from '../../analysis/checks/run-checks';
 import { withKeyValueMeasures } from '../../analysis/measures/replayed-measures';
 import { currentReplicas } from '../../analysis/state/current-replicas';
 import { createApplication } from '../../application/create-application';
+import { untestedOf } from '../../application/untested';
 import type { IdleStep } from '../../application/faults/idle-steps';
 import { type Observation, Run } from '../../application/run';
 import { deepCopy } from '../../common/deep-copy';
@@ -27,11 +28,11 @@ import type { TargetSpec } from '../../scenario/parts/value-input-types';
 import type { OperationStep } from '../../scenario/parts/workload';
 import { stepValueOf, withFileKeys } from './call-arguments';
 import { describeCondition } from './conditions';
-import { failedChecks, failingChecks, violatedInvariants } from './failed-checks';
+import { failedChecks, failingChecks, uncovered, violatedInvariants } from './failed-checks';
 import { Failures } from './failures';
 import { InjectedFaults } from './injected-faults';
 import { LastingFaults } from './lasting-faults';
-import { noteUntriggeredSteps, warnOnce } from './notes';
+import { warnOnce } from './notes';
 import { describeOperation, type OperationHandle, ScriptedOperations } from './operations';
 import { Outages } from './outages';
 import { presentAsHandle } from './printing';
@@ -165,7 +166,11 @@ export class Simulation implements Observation {
     const sources = {
       isWaiting: () => this.run.isLooking,
       recorded: () => [...violatedInvariants(invariants, scenario), ...refused.take()],
-      checks: () => failingChecks(evaluator.expectedSoFar(application.run(), this.now)),
+      checks: () => {
+        const results = evaluator.expectedSoFar(application.run(), this.now);
+        const untested = uncovered(untestedOf(application), results, scenario, this.now);
+        return [...failingChecks(results), ...untested];
+      },
     };
     this.failures.attachTo(this, sources);
     this.faults.sites.attachTo(this);
@@ -218,6 +223,7 @@ export class Simulation implements Observation {
       const example = '() => node.stored(key)';
       throw new InputError('runUntil', `pass a time, or a function such as ${example}`);
     }
+    rejectExtraArgument('runUntil', options, 'only a condition has options');
     const { durationTicks, tickMicros } = this.scenario;
     const tick = ticksOf('runUntil', goal, tickMicros);
     if (!(Number.isInteger(tick) && tick >= this.now && tick <= durationTicks)) {
@@ -234,7 +240,9 @@ export class Simulation implements Observation {
    * Runs for a number of ticks, or for a time such as `'2s'`.
    * @throws InputError if that would pass the end of the run
    */
-  runFor(time: TicksOrDuration): this {
+  runFor(time: TicksOrDuration): this;
+  runFor(time: TicksOrDuration, extra?: unknown): this {
+    rejectExtraArgument('runFor', extra, 'it takes only a time');
     const { durationTicks, tickMicros } = this.scenario;
     const ticks = ticksOf('runFor', time, tickMicros);
     if (!(Number.isInteger(ticks) && ticks >= 0))
@@ -452,10 +460,15 @@ export class Simulation implements Observation {
   }
 
   /** Runs the rest of the scenario, and prints a note if a fault step never began or did not finish. */
-  finish(): Run {
+  finish(): Run;
+  finish(extra?: unknown): Run {
+    rejectExtraArgument('finish', extra, 'pass options to simulation()');
     const run = this.finishSilently();
-    noteUntriggeredSteps(this.scenario, run);
-    this.failures.afterFinish(run, failedChecks(run.expected));
+    const { untested, expected, scenario } = run;
+    this.failures.afterFinish(run, [
+      ...failedChecks(expected),
+      ...uncovered(untested, expected, scenario),
+    ]);
     return run;
   }
 
@@ -464,7 +477,13 @@ export class Simulation implements Observation {
     const { scenario, events, faults } = this;
     const { application } = this.run;
     this.advanceTo('finish', scenario.durationTicks);
-    const { run: record, evaluation, idleSteps, ...assessed } = this.assessment.finish(application);
+    const {
+      run: record,
+      evaluation,
+      idleSteps,
+      untested,
+      ...assessed
+    } = this.assessment.finish(application);
     // The plan alone does not show which of its steps form a rolling restart.
     const allSteps = { ...scenario, faults: [...scenario.faults, ...faults.steps.values()] };
     const measures = withKeyValueMeasures(
@@ -475,7 +494,7 @@ export class Simulation implements Observation {
     );
     const { expected = [], grade } = evaluation;
     const verdicts = this.defaultChecks.finish(record);
-    const run = new Run(record, events, verdicts, expected, grade, measures, idleSteps);
+    const run = new Run(record, events, verdicts, expected, grade, measures, idleSteps, untested);
     faults.sites.attachTo(run);
     this.failures.attachTo(run);
     return run;

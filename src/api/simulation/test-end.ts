@@ -51,6 +51,11 @@ export function currentScope(): Scope | undefined {
   return test?.after ? scopeOf(test, test.after.bind(test)) : ofProcess;
 }
 
+export function isInTest(): boolean {
+  const scope = currentScope();
+  return scope === undefined || scope !== open.get(process);
+}
+
 /** Calls the body of a test in a scope of its own. `end` throws its failures. */
 export function callInScope<T>(body: () => T): { done: T; end: () => void } {
   const holder = { scope: { failures: new Set<Unexamined>() } };

@@ -438,21 +438,11 @@ test('an added check that runs out of budget leaves the search undecided', () =>
   expect(report).toContain('linearizable: undecided');
 });
 
-test('runScenario notes a step that is never triggered, once', () => {
-  const warn = jest.spyOn(console, 'warn').mockImplementation();
-  const scenario = cluster({ nodes: 3, duration: '2s' }).when({ event: 'removed' }).crash('n2');
-  for (const seed of ['1', '2']) runScenario(scenario, { seed });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('never triggered')]]);
-  warn.mockRestore();
-});
-
-test("runScenario notes a schedule's step that has no effect", () => {
-  const warn = jest.spyOn(console, 'warn').mockImplementation();
+test("runScenario is undecided if a schedule's step has no effect", () => {
   const steps = 'schedule: { steps: [{ at: 1ms, deliver: vote, from: n1, to: n2 }] }';
   a.here.write('x.yaml', `store: ${ROOT}/examples/raft-store.ts\n${STORE}${steps}`);
-  runScenario(loadScenario(a.here.at('x.yaml')));
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('steps that had no effect')]]);
-  warn.mockRestore();
+  const scenario = loadScenario(a.here.at('x.yaml'));
+  expect(() => runScenario(scenario, { strict: true })).toThrow('"schedule step 1" had no');
 });
 
 test('a matcher takes its parameters as a scenario file writes them', () => {

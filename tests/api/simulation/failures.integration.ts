@@ -189,9 +189,38 @@ test("the end of a run reports a scenario's step that found no node", () => {
   const scenario = cluster({ duration: '10s', nodes: 3 }).at('4s').crash('n2').at('5s').crash('n2');
   expect(failuresOf(() => runScenario(scenario).idleSteps)).toEqual([]);
   expect(failuresOf(() => runScenario(scenario))).toEqual([
-    expect.stringMatching(/^The scenario's crash step .* had no effect/),
+    expect.stringMatching(/^The run is undecided, because the step .* had no effect/),
   ]);
   expect(() => runScenario(scenario, { strict: true })).toThrow('had no effect');
+  expect(failuresOf(() => simulation(scenario).runUntil('4500ms'))).toEqual([]);
+  expect(failuresOf(() => simulation(scenario).runUntil('6s'))).toHaveLength(1);
+  expect(failuresOf(() => simulation(scenario).runUntil('6s').idleSteps)).toEqual([]);
+});
+
+test('a run that left a step or a property untested does not meet its expectations', () => {
+  const idle = HASTY.when({ event: 'removed' }).crash('n2');
+  const calm = (nodes: ReadonlyMap<string, unknown>) =>
+    !Reflect.get(Object(nodes.get('n1')), 'typo');
+  const blind = cluster(
+    { duration: '1s', nodes: 3 },
+    { protocol: { ...gossip, invariants: { calm } } },
+  );
+  for (const scenario of [idle, blind]) {
+    const run = runScenario(scenario, { strict: false });
+    expect(() => expect(run).toMeetExpectations()).toThrow('coverage: undecided');
+    expect(failuresOf(() => simulation(scenario).runFor('500ms'))).toContainEqual(
+      expect.stringContaining('The run is undecided'),
+    );
+  }
+  expect(failuresOf(() => expect(runScenario(blind)).invariants())).toEqual([
+    expect.stringContaining('such as `typo`'),
+  ]);
+});
+
+test('a call rejects options that it would ignore', () => {
+  const sim = simulation(HASTY);
+  expect(() => sim.runUntil('1s' as never, { within: 1 })).toThrow('too many arguments');
+  expect(() => simulation({ ...HASTY, expcet: [] } as Scenario)).toThrow('did you mean expect?');
 });
 
 test('a check that stays undecided fails the test, whether or not the run has finished', () => {
