@@ -1,6 +1,6 @@
 /** `view`: writes the HTML viewer for a run and opens it in a browser. */
 
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { seededReplay } from '../../history/replay-scenario';
@@ -23,6 +23,7 @@ import {
   formatFlag,
   formatPluginFlags,
   readScenarios,
+  type ScenarioFile,
 } from '../files/scenario-file';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { parseSeed } from '../flags/seeds';
@@ -43,6 +44,7 @@ import { switchFlag, textFlag } from '../flags/flag-types';
 import { INCLUDE_SECRETS_FLAG } from '../flags/secrets-flag';
 import { outputMode } from '../../io/secrets/run-secrets';
 import { PAGE_FORMAT } from '../../io/output-formats';
+import { requireWritable } from '../files/output-files';
 
 export const view = command({
   name: 'view',
@@ -82,8 +84,9 @@ export const view = command({
     if (mode === 'editor') return viewPlayground(out, !noOpen);
     const given = collectPositionals(runs, rest, 'view');
     if (mode === 'recordings') {
-      const { run, notes, files } = await loadRecordedWindow(given, { from, to });
       const path = out ?? `${basename(resolve(given[0]!))}.run.html`;
+      requirePage(path, given);
+      const { run, notes, files } = await loadRecordedWindow(given, { from, to });
       const text = renderViewer([run]).html;
       const title = notes.join(' ');
       return writePage({ path, inputs: files, title, text, shouldOpen: !noOpen, isRecorded: true });
@@ -137,7 +140,8 @@ interface GivenRun {
   readonly name: string;
   /** The run's input files, which must not be overwritten. */
   readonly files: readonly string[];
-  readonly run: ViewerRun;
+  /** May simulate the whole run. */
+  readonly load: () => ViewerRun | Promise<ViewerRun>;
 }
 
 interface RunOptions {
@@ -154,26 +158,30 @@ async function viewCommand(
   out: string | undefined,
   shouldOpen: boolean,
 ): Promise<number> {
-  const found: GivenRun[] = [];
-  for (const each of given)
-    found.push(
-      isSavedRunPath(each)
-        ? loadSavedRun(each, options.plugins)
-        : await loadScenarioRun(each, options),
-    );
-  if (options.onlySteps !== undefined) {
-    const { seeded } = await withOnlySteps(found[0]!.run, options.onlySteps);
-    found[0] = { ...found[0]!, run: await withException(seeded) };
-  }
-  const runs = found.map(({ run }, i) => {
-    return found.length === 1 ? run : { ...run, given: given[i]! };
-  });
+  const found = given.map((each) =>
+    isSavedRunPath(each) ? readSavedRun(each, options.plugins) : readScenarioRun(each, options),
+  );
   const path = out ?? `${found.map(({ name }) => name).join('-')}.run.html`;
-  const title = runs.map((run) => `${formatTitle(run.scenario)}, seed ${run.seed}`).join(' vs. ');
   const inputs = found.flatMap(({ files }) => files);
+  requirePage(path, inputs);
+  const runs: ViewerRun[] = [];
+  for (const [i, { load }] of found.entries()) {
+    const run = await load();
+    runs.push(found.length === 1 ? run : { ...run, given: given[i]! });
+  }
+  if (options.onlySteps !== undefined) {
+    const { seeded } = await withOnlySteps(runs[0]!, options.onlySteps);
+    runs[0] = await withException(seeded);
+  }
+  const title = runs.map((run) => `${formatTitle(run.scenario)}, seed ${run.seed}`).join(' vs. ');
   const { includeSecrets } = options;
   const { html, dataFiles } = renderViewer(runs, includeSecrets);
   return writePage({ path, inputs, title, text: html, shouldOpen, dataFiles, includeSecrets });
+}
+
+/** Reports a bad path before the work on the page starts. */
+function requirePage(path: string, inputs: readonly string[]): void {
+  requireWritable(dirname(path), { [basename(path)]: PAGE_FORMAT }, `--out ${path}`, inputs);
 }
 
 function rejectUnshown(given: string, scenario: ViewerRun['scenario']): void {
@@ -218,16 +226,17 @@ function writePage({ path, inputs, title, text, shouldOpen, ...contents }: Page)
   return 0;
 }
 
-async function loadScenarioRun(
-  file: string,
-  { seed: given, faults, plugins }: RunOptions,
-): Promise<GivenRun> {
-  const [named] = readScenarios([file], undefined, plugins);
-  const seed = given === undefined ? named!.seed : parseSeed(given);
-  const { scenario } = await withGeneratedFaults(
-    { scenario: named!.scenarioFor(seed), seed },
-    faults,
-  );
+function readScenarioRun(file: string, options: RunOptions): GivenRun {
+  const [named] = readScenarios([file], undefined, options.plugins);
+  return { name: named!.name, files: [file], load: () => runScenario(named!, options) };
+}
+
+async function runScenario(
+  { file, seed: written, scenarioFor }: ScenarioFile,
+  { seed: given, faults }: RunOptions,
+): Promise<ViewerRun> {
+  const seed = given === undefined ? written : parseSeed(given);
+  const { scenario } = await withGeneratedFaults({ scenario: scenarioFor(seed), seed }, faults);
   rejectUnshown(file, scenario);
   const run = await withException({ scenario, seed }).catch((error: unknown) => {
     // A run that the simulator refuses has no fingerprint, and its page shows the same refusal.
@@ -237,16 +246,20 @@ async function loadScenarioRun(
   const paths = Object.fromEntries(pluginSourcesOf(scenario).map(({ kind, path }) => [kind, path]));
   const flags = formatFlag('seed', seed) + formatFaultFlag(faults) + formatPluginFlags(paths);
   const shrinkCommand = faults === 'none' ? undefined : `${formatCommand('shrink', file)} ${flags}`;
-  return { name: named!.name, files: [file], run: { ...run, shrinkCommand } };
+  return { ...run, shrinkCommand };
 }
 
-function loadSavedRun(given: string, plugins: Plugins): GivenRun {
+function readSavedRun(given: string, plugins: Plugins): GivenRun {
   const kept = readSavedRunFile(given, plugins);
   const { file, directory, saved } = kept;
   const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(kept) };
   const run = { ...seededReplay(saved), before };
   rejectUnshown(given, run.scenario);
-  return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };
+  return {
+    name: basename(resolve(directory)),
+    files: [file, join(directory, EVENTS_FILE)],
+    load: () => run,
+  };
 }
 
 /**

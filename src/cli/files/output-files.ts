@@ -200,13 +200,12 @@ export function requireWritable(
     );
   }
   try {
-    for (const [name, format] of Object.entries(outputs)) {
-      requireReplaceable(name, join(directory, name));
-      requireMayOverwrite(flag, join(directory, name), format);
-    }
+    for (const name of Object.keys(outputs)) requireReplaceable(name, join(directory, name));
   } catch (error) {
     throw unwritable(flag, error);
   }
+  for (const [name, format] of Object.entries(outputs))
+    requireMayOverwrite(flag, join(directory, name), format);
 }
 
 function syncDirectory(directory: string): void {

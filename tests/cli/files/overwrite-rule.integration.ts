@@ -1,7 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { loadScenario, runScenario, saveRun } from '../../../src';
-import { COVERAGE_FORMAT } from '../../../src/io/output-formats';
+import { SingleOutputFile } from '../../../src/cli/files/single-output-file';
+import { COVERAGE_FORMAT, PAGE_FORMAT } from '../../../src/io/output-formats';
 import { mayOverwrite } from '../../../src/io/overwrite-rule';
 import { formatLcov } from '../../../src/search/lcov';
 import { LOGS, QUICK, tempDirectoryPerTest } from '../../support/cli-program';
@@ -63,6 +64,15 @@ test.each([
 test('an output does not replace one of another kind', async () => {
   await cli('run x.yaml --operations-csv o');
   await expectRefused('run x.yaml --events o', 'o', a.here.read('o'));
+});
+
+test('a file that appears while the command runs is kept', () => {
+  const output = new SingleOutputFile('--out', a.here.at('o'), PAGE_FORMAT, []);
+  a.here.write('o', 'mine');
+  expect(() => {
+    output.write('page');
+  }).toThrow('was edited');
+  expect(a.here.read('o')).toBe('mine');
 });
 
 test('a run of a YAML file leaves the logs of others alone', async () => {

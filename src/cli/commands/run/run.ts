@@ -87,9 +87,7 @@ function runFlags(flags: Argv) {
       seeds: textFlag(
         'Run every seed in a range, such as 1..200, and print totals; no logs are written',
       ),
-      out: textFlag(
-        'Write the log files to this directory (default: the current directory for a .conf file, and no logs otherwise)',
-      ),
+      out: textFlag('Directory for the log files (default for a .conf file: the current one)'),
       save: textFlag(
         'Save the run in this directory, for use with replay, explain, diff, shrink and view',
         { conflicts: 'out' },

@@ -21,7 +21,7 @@ async function inZsh(here: TempDirectory, ...words: string[]): Promise<string[]>
   test('the commands, for both program names', async () => {
     const found = await inZsh(a.here, './Application', '');
     expect(found[0]).toBe('compdef _ringsim Application ringsim');
-    expect(found[1]).toContain('describe run:Run scenarios and write their logs grade:');
+    expect(found[1]).toContain('describe run:Run scenarios and check their expectations grade:');
     expect(found).toContain('*:files:_files -g "*.[cy]*[fl]"');
   });
 
@@ -40,7 +40,7 @@ async function inZsh(here: TempDirectory, ...words: string[]): Promise<string[]>
       expect.stringMatching(/^--part=\[Course .+\]:part:\(membership store\)$/),
     );
     expect(specs).toContain(
-      '--out=[Directory for the log files (default: the current directory)]:out:_files -/',
+      '--out=[Directory for the log files (default for a .conf file: the current one)]:out:_files -/',
     );
     expect(specs).toContainEqual(
       expect.stringMatching(
