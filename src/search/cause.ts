@@ -24,12 +24,12 @@ const FRAMES_MAX = 3;
 const STORY_LINES = { min: 12, max: 30, ofPrograms: 36 };
 
 /**
- * @param check the check that fails; by default, the first under `expectFailure`, or else a crash
+ * @param check the check that fails; by default, the run crashes
  * @param linesTaken the lines that the report has beyond the usual ones
  */
 export function causeOf(
   seeded: SeededScenario,
-  { check = failedCheckOf(seeded), linesTaken = 0 } = {},
+  { check = CRASH as string, linesTaken = 0 } = {},
 ): readonly string[] {
   const room = check === 'appsPass' ? STORY_LINES.ofPrograms : STORY_LINES.max;
   const linesMax = Math.max(STORY_LINES.min, room - linesTaken);
@@ -42,10 +42,6 @@ export function causeOf(
       return all[0] ? explanationOf(seeded, failed ?? all[0], linesTaken) : [];
     return failed ? formatStory(runPasses(seeded, storyOfCheck(failed)), scenario, linesMax) : [];
   });
-}
-
-function failedCheckOf({ scenario }: SeededScenario): string {
-  return scenario.expectFailure[0]?.check ?? CRASH;
 }
 
 function explanationOf(seeded: SeededScenario, judged: JudgedCheck, linesTaken: number): string[] {

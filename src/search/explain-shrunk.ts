@@ -32,6 +32,6 @@ export function* shrinkAndExplain(
     search && (yield* advise({ ...search, seed: seeded.seed, check, signal: options.signal }));
   const advice = formatExplanation(describeAdvice(found), written);
   const end = advice.length > 0 ? ['', ...advice] : [];
-  const cause = causeOf(shrunk, { linesTaken: linesTaken + end.length });
+  const cause = causeOf(shrunk, { check, linesTaken: linesTaken + end.length });
   return { ...shrunk, check, cause: [...cause, ...end], advice };
 }

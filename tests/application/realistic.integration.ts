@@ -164,7 +164,7 @@ describe('the commands', () => {
     expect((await cli('run s.yaml --save saved')).code).toBe(1);
     expect((await cli('replay saved')).lastLine).toContain('The replay is identical');
     expect((await cli('shrink s.yaml --out out')).code).toBe(0);
-    expect(await cli('run out/shrunk.yaml')).toMatchObject({ code: 0, stderr: '' });
+    expect(await cli('run out/shrunk.yaml')).toMatchObject({ code: 1, stderr: '' });
     const { stdout } = await cli('compare s.yaml --vary realistic=false,true --seeds 1 --jobs 1');
     expect(stdout.match(/^note: .*realistic: true$/gm)).toHaveLength(1);
   });

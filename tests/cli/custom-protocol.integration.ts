@@ -70,6 +70,6 @@ test('a failure of a custom protocol is shrunk to a minimal scenario that runs w
     expect([code, a.here.list('shrunk')]).toEqual([0, expect.arrayContaining(['shrunk.yaml'])]);
     const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
     expect(a.here.read('shrunk/shrunk.yaml')).toContain('\nprotocol: ../mine.js\n');
-    expect((await runCliCommand(a.here, again)).code).toBe(0);
+    expect((await runCliCommand(a.here, again)).code).toBe(1);
   }
 });

@@ -43,16 +43,12 @@ test('the output before an error is not lost', async () => {
 test('a saved fault follows its line, and is undecided once the line is gone', async () => {
   await runCli(a.here, 'search', 'fault.yaml', '--seeds', '1', '--jobs', '1');
   const saved = `shrunk/${a.here.list('shrunk')[0]!}`;
-  a.here.write('shrunk/kept.yaml', a.here.read(saved).replace('expectFailure', 'expect'));
-  const codes = async () => [
-    (await runCli(a.here, 'run', saved)).code,
-    (await runCli(a.here, 'run', 'shrunk/kept.yaml')).code,
-  ];
+  const code = async () => (await runCli(a.here, 'run', saved)).code;
   a.here.write('server.js', `// edited\n${SERVER.replace('r.end(', 'r\n.end(\n')}`);
-  expect(await codes()).toEqual([0, 1]);
+  expect(await code()).toBe(1);
   a.here.write('server.js', SERVER.replace('String(n)', '`${n}`'));
-  expect(await codes()).toEqual([3, 3]);
-  const search = await runCli(a.here, 'search', 'shrunk/kept.yaml', '--seeds', '2', '--jobs', '1');
+  expect(await code()).toBe(3);
+  const search = await runCli(a.here, 'search', saved, '--seeds', '2', '--jobs', '1');
   expect(search.code).toBe(3);
   expect(search.stdout).toMatch(/server.js:4 never fired: its code, .* is gone.*search --faults/);
 });

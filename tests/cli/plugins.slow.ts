@@ -57,9 +57,6 @@ test('shrink writes a page, and a Jest test that loads the module of either flag
     const { code } = await runCli({ path: a.here.at(folder) }, 'shrink', 'x.yaml', flag, 'mine.ts');
     expect(code).toBe(0);
     expect(a.here.list(folder, 'shrunk')).toContain('shrunk.html');
-    // Without `.failing`, the output shows that the test fails for the right reason.
-    const test = `${folder}/shrunk/shrunk.test.js`;
-    a.here.write(test, a.here.read(test).replace('test.failing', 'test'));
   }
   symlinkSync(join(ROOT, 'node_modules'), a.here.at('node_modules'));
   const config = {
@@ -82,7 +79,9 @@ test('shrink writes a page, and a Jest test that loads the module of either flag
   });
   const [, ...reports] = stderr.split(/^FAIL /m);
   expect(reports).toEqual(
-    BROKEN.map(() => expect.stringMatching(/Expected: \w+ to pass/) as unknown),
+    BROKEN.map(
+      () => expect.stringMatching(/Expected: every expectation to be met.*: failed/s) as unknown,
+    ),
   );
 });
 

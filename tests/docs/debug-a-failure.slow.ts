@@ -48,13 +48,12 @@ test('a failed search becomes a regression test that survives edits', () => {
   expect(stdout).toMatch(
     /PUT (\S+) failed.* s {2}store-\d +set \1 (\d)\n.*set \1 (?!\2).*set \1 \2\n/s,
   );
-  expect(stdout).toContain('failed as expected');
+  expect(stdout).toContain('appsPass: failed');
 
   const args = blockWith('--inspect-brk').trim().split(' ').slice(2);
   const { stops, result } = debug(a.here, { 'server.js:13': 'method' }, ...args);
-  expect([stops, result.code]).toEqual([{ 'server.js:13': 'PUT' }, 0]);
+  expect([stops, result.code]).toEqual([{ 'server.js:13': 'PUT' }, 1]);
 
-  patch('regressions/repeated-write.yaml', 'expectFailure');
   a.here.write('regressions.test.js', blockWith('loadScenario'));
   expect(run('npx jest').stdout).toMatch(/violated linearizable.*^Tests: +1 failed/ms);
   patch('server.js', 'attempts');

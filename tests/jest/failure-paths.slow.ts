@@ -156,16 +156,16 @@ describe.each(CASES)('%s, stated as %s', (bug, form, check) => {
     expect(report).toContain('Minimal scenario');
     expect(oneLine(report)).toMatch(cause);
     const run = await ringsim('run', fileIn(report), '--no-logs');
-    expect([run.status, run.text]).toEqual([0, expect.stringContaining(`${check} failed as`)]);
+    expect([run.status, run.text]).toEqual([1, expect.stringContaining(`${check}: failed`)]);
     const { text } = await ringsim('explain', fileIn(report));
     const source = check === 'assertion' ? `${name}.test.js:3: expect(` : '';
-    expect(text).toContain(`${check}: failed as expected: ${source}`);
+    expect(text).toContain(`${check}: failed: ${source}`);
     expect(text).toMatch(cause);
   });
 
   inBrowser('opens in the viewer on that failure', async () => {
     const text = await view(fileIn(reportOf(name)), 'h2.fail');
-    expect(text).toContain(`The run reproduces the failure of ${check}.`);
+    expect(text).toMatch(new RegExp(`The run failed .*${check}`));
     expect(text).toMatch(cause);
   });
 });
@@ -182,17 +182,19 @@ test.each(sweep([PINNED_REPLAY], OTHER_REPLAYS))('the replay of %s fails alike',
   expect(fileIn(reportOf(name, project.shell(replay)))).toBe(fileIn(report));
 });
 
-inBrowser.each([
-  [
-    'removal-expect',
-    'the run has changed since the assertion at removal-expect.test.js:3 failed',
-    3,
-  ],
-  ['removal-matcher', 'does not reproduce', 1],
-])('after a fix, the file of %s says that %s', async (name, words, code) => {
+function runFixed(name: string) {
   const saved = readFileSync(join(project.path, fileIn(reportOf(name))), 'utf8');
   writeFileSync(join(project.path, 'fixed.yaml'), saved.replace('../hasty', './forgetful'));
-  expect((await ringsim('run', 'fixed.yaml', '--no-logs')).status).toBe(code);
+  return ringsim('run', 'fixed.yaml');
+}
+
+test('after a fix, the file of a matcher passes', async () => {
+  expect((await runFixed('removal-matcher')).status).toBe(0);
+});
+
+inBrowser('after a fix, the file of an assertion says that the run has changed', async () => {
+  const words = 'the run has changed since the assertion at removal-expect.test.js:3 failed';
+  expect((await runFixed('removal-expect')).status).toBe(3);
   expect((await ringsim('explain', 'fixed.yaml')).text).toContain(words);
-  expect(await view('fixed.yaml', 'text=The run does not')).toContain(words);
+  expect(await view('fixed.yaml', 'text=The run left')).toContain(words);
 });

@@ -77,8 +77,11 @@ test('the cause comes before the steps, and the report fits on a screen', () => 
 
 test('the saved file alone reproduces the failure from another directory', async () => {
   const [, file = ''] = /^View: npx ringsim view (.+)$/m.exec(messageOf('planted')!)!;
-  const { stdout } = await runCli(a.here, 'run', join(project.path, file));
-  expect(stdout).toMatch(/custom store write-all.* met both expectations; \w+ failed as expected/s);
+  const { code, stdout } = await runCli(a.here, 'run', join(project.path, file));
+  expect([code, stdout]).toEqual([
+    1,
+    expect.stringMatching(/custom store write-all.*\w+: failed/s),
+  ]);
 });
 
 test('an exception shows its line, and a module that exports another store is not named', () => {

@@ -57,7 +57,7 @@ test('test.search fails with a minimal scenario and a replay command', () => {
     /^a read of one replica misses a write, seed 1: acknowledgedWritesSurvive:\s+failed:/,
   );
   expect(message).toContain('\n  cluster: { nodes: 3, replication: { w: 1 } }\n  workload:\n');
-  expect(message).toContain('\n  expectFailure: [ acknowledgedWritesSurvive ]\n');
+  expect(message).toContain('\n  expect: [ acknowledgedWritesSurvive ]\n');
   expect(message).toMatch(/\nReplay: RINGSIM_SEED=1 npx jest x.test.ts -t '\^x\$'$/);
 });
 

@@ -175,8 +175,8 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     expect(messageOf('fails')).not.toMatch(/^ *(expect|pretty-format)\/\S+:\d+ /m);
     const [saved] = /shrunk\/\S+\.yaml/.exec(messageOf('fails'))!;
     const replay = here.run('run', saved, '--no-logs');
-    expect(replay.stdout).toContain('appsPass failed as expected');
-    expect(replay.code).toBe(0);
+    expect(replay.stdout).toContain('appsPass: failed');
+    expect(replay.code).toBe(1);
     expect(here.run('view', saved, '--out', 'run.html', '--no-open').code).toBe(0);
     expect(here.read('run.html')).toContain('stringMatching(/3/)');
   });

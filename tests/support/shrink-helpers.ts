@@ -62,21 +62,20 @@ export function removableParts(
   seed: string,
   failure: FailureIdentity,
 ): string[] {
-  const { faults, cluster, workload, expectFailure } = smallest;
-  const whole = { ...smallest, expect: expectFailure, expectFailure: [] };
+  const { faults, cluster, workload } = smallest;
   const operations = 'operations' in workload ? workload.operations : [];
   const without = new Map<string, () => Scenario>();
   for (const step of faults) {
-    without.set(step.id, () => ({ ...whole, faults: faults.filter((each) => each !== step) }));
+    without.set(step.id, () => ({ ...smallest, faults: faults.filter((each) => each !== step) }));
   }
   for (const step of operations) {
     const others = operations.filter((each) => each !== step);
     without.set(step.id, () => ({
-      ...whole,
+      ...smallest,
       workload: { ...workload, operations: others },
     }));
   }
-  const { explicit, without: withOnly } = settingsOf(whole);
+  const { explicit, without: withOnly } = settingsOf(smallest);
   // A node is needed too if its removal makes a needed step or setting unnecessary.
   const withoutOnePart = [
     ...faults.map(({ id }) => without.get(id)!),
@@ -84,7 +83,7 @@ export function removableParts(
   ];
   for (const node of allNodes(cluster.nodes)) {
     const others = allNodes(cluster.nodes).filter((each) => each !== node);
-    const make = () => withNodes(whole, others);
+    const make = () => withNodes(smallest, others);
     const isSpared = (lesser: () => Scenario) =>
       isTaken(() => withNodes(lesser(), others)) && !isTaken(lesser);
     if (isTaken(make) && !withoutOnePart.some(isSpared)) without.set(`n${node}`, make);
@@ -92,6 +91,6 @@ export function removableParts(
   return [...without].filter(([, make]) => isTaken(make)).map(([what]) => what);
 
   function isTaken(make: () => Scenario): boolean {
-    return drive(new Trials(whole, seed, failure).attempt(make));
+    return drive(new Trials(smallest, seed, failure).attempt(make));
   }
 }

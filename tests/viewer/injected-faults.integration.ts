@@ -24,7 +24,7 @@ faults: [{ at: 1ms, pause: { nodes: shop-2, for: 5ms } }]`,
     const file = `shrunk/${a.here.list('shrunk')[0]!}`;
     expect(a.here.read(file)).not.toContain('pause');
     const { code, fingerprint } = await runCli(a.here, 'run', file, '--save', 'saved');
-    expect([code, (await runCli(a.here, 'replay', 'saved')).code]).toEqual([0, 0]);
+    expect([code, (await runCli(a.here, 'replay', 'saved')).code]).toEqual([1, 0]);
     await runCli(a.here, 'view', file, '--out', 'page.html');
     await tab.page.goto(pathToFileURL(a.here.at('page.html')).href);
     await tab.page.locator('.shown').last().waitFor();

@@ -30,6 +30,7 @@ import { SEARCH_EFFORT } from '../../search/shrink/effort';
 import { type ExplainedFailure, shrinkAndExplain } from '../../search/explain-shrunk';
 import { type AssertedRun, shrinkAssertion } from '../../search/shrink/shrink-assertion';
 import { MESSAGE_LINES_MAX } from './seeds';
+import { asReproducer } from '../../search/shrink/shrink';
 
 const STDERR = 2;
 const MESSAGE_MAX = 300;
@@ -76,7 +77,7 @@ export function* reproduceAssertion(
     ...(events.length > 0 && { events }),
   };
   // The file omits the listed checks, which shrinking has ignored.
-  const scenario = { ...run.scenario, expect: [], expectFailure: [saved] };
+  const scenario = asReproducer(run.scenario, [saved]);
   const isDump = hasStory(scenario, check) && before.length > MESSAGE_MAX / 2;
   const notes = [
     !isShrunk &&
@@ -89,7 +90,7 @@ export function* reproduceAssertion(
   const cause = [
     ...remarks,
     ...(hasStory(scenario, check) ? [] : selection),
-    ...causeOf({ scenario, seed }, { linesTaken }),
+    ...causeOf({ scenario, seed }, { check: saved.check, linesTaken }),
   ];
   const found = { scenario, seed, ...progress, check, cause };
   return { ...save(found, testPath), isShrunk, assertionFailure: failure };

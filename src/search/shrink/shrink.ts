@@ -22,7 +22,7 @@ class StoppedError extends Error {}
 
 /**
  * Returns the smallest scenario found that fails in the same way, or undefined if the original does
- * not reproduce the failure. The result lists only the failing check, under `expectFailure`. Unless
+ * not reproduce the failure. The result lists only the failing check, under `expect`. Unless
  * shrinking stopped early, no single step, operation or node can be removed from it
  * without changing the cause.
  */
@@ -47,7 +47,11 @@ export function* shrink(
     // scenario, so only a candidate that starts with this failure can be the result.
     if (trials.isFirst) smallest = trials.smallest;
     best = {
-      scenario: expectingFailure(smallest, failure),
+      // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
+      scenario: asReproducer(
+        smallest,
+        smallest.expect.filter(({ check }) => check === failure.check),
+      ),
       seed,
       neededSteps: trials.isFirst ? trials.neededSteps : best!.neededSteps,
       timeouts: first!.timeouts,
@@ -105,8 +109,7 @@ function isolateFailingCheck(scenario: Scenario, { check }: FailureIdentity): Sc
   }));
 }
 
-function expectingFailure(scenario: Scenario, failure: FailureIdentity): Scenario {
-  // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
-  const expectFailure = scenario.expect.filter(({ check }) => check === failure.check);
-  return { ...scenario, expect: [], expectFailure };
+/** Returns a scenario that fails as long as one of these checks does. */
+export function asReproducer(scenario: Scenario, expect: Scenario['expect']): Scenario {
+  return { ...scenario, expect, expectFailure: [] };
 }

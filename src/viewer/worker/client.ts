@@ -135,7 +135,7 @@ function showOutcome(
   findPart(view, 'facts').append(`, ${formatNumber(events)} events${shown}${hash}`);
   const verdict = findPart(view, 'verdict');
   const failed = checks.filter(({ hasFailed }) => hasFailed).map(({ name }) => name);
-  // A shrunk scenario expects its failure, but that is still a bug.
+  // A scenario may expect its failure, but that is still a bug.
   const isReproduced = result === 'pass' && failed.length > 0;
   const gone = checks.find(({ isExpectedToFail, hasFailed }) => isExpectedToFail && !hasFailed);
   const other = gone ? `does not reproduce the failure of ${gone.name}: ${gone.text}` : summary;

@@ -115,7 +115,7 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
 
   test.each(['a node crashed', new Error('a node crashed')])('fails by returning %p', (value) => {
     const report = reportOf(scenarioOf(CRASH), { seeds: 1 }, () => value);
-    expect(savedIn(report).expectFailure).toMatchObject([
+    expect(savedIn(report).expect).toMatchObject([
       { message: 'a node crashed', source: expect.stringMatching(/^search-scenario/) as string },
     ]);
   });
@@ -182,7 +182,7 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
   ])('saves the event that it selected with %s', (_, assertion) => {
     const saved = savedIn(reportOf(scenarioOf(CRASH), { seeds: 1 }, assertion));
     const { id } = removals(runScenario(saved)).find(({ node }) => node === 'n2')!;
-    expect(saved.expectFailure).toMatchObject([{ events: [id] }]);
+    expect(saved.expect).toMatchObject([{ events: [id] }]);
   });
 
   test('continues after a matcher that has nothing to check', () => {
@@ -361,7 +361,7 @@ describe('a check that is exempt from generated faults', () => {
     const report = reportOf(scenario, { ...PARTITIONS, seeds: ['24'] }, (run) => {
       expect(run).toMeetExpectations();
     });
-    expect(savedIn(report).expectFailure).toEqual([{ check: 'noFalseRemovals' }]);
+    expect(savedIn(report).expect).toEqual([{ check: 'noFalseRemovals' }]);
   });
 });
 

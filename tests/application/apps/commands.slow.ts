@@ -55,7 +55,7 @@ test('shrink keeps one fault, names its command, and writes paths that resolve',
   expect(text).toContain(
     'faults: [ { at: 0s, interrupt: { with: reset, before: reply, command: INCR } } ]',
   );
-  expect((await runCli(here, 'run', 'out/shrunk.yaml', '--no-logs')).code).toBe(0);
+  expect((await runCli(here, 'run', 'out/shrunk.yaml')).code).toBe(1);
 });
 
 test.each(['run', 'search', 'shrink'])(

@@ -75,5 +75,5 @@ apps:
   expect(first.stdout).toMatch(/c2[^]*code\s+3/);
   expect(here.run('replay', 'runs/saved').stdout).toContain('The replay is identical');
   here.run('shrink', 'test/s.yaml', '--seed', '1', '--out', 'runs');
-  expect(here.run('run', 'runs/shrunk.yaml', '--no-logs').stdout).toContain('failed as expected');
+  expect(here.run('run', 'runs/shrunk.yaml').code).toBe(1);
 });

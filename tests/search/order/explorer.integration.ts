@@ -61,9 +61,7 @@ test.each(
 test('no timer fires early, so only the wrong lease fails', () => {
   const scenarioOf = (from: 'request' | 'reply') =>
     loadScenario('examples/raft.yaml', { store: leaseStore(from) });
-  expect(reproducerOf(scenarioOf('reply'), 100_000)!.expectFailure).toEqual([
-    { check: 'linearizable' },
-  ]);
+  expect(reproducerOf(scenarioOf('reply'), 100_000)!.expect).toEqual([{ check: 'linearizable' }]);
   expect(reproducerOf(scenarioOf('request'), 100_000)).toBeUndefined();
 });
 

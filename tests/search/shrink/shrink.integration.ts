@@ -13,5 +13,5 @@ test('shrinks more than a thousand client operations to the few that matter', ()
   const { workload, faults } = smallest;
   expect('operations' in workload && workload.operations.length).toBeLessThanOrEqual(5);
   expect(faults.length).toBeLessThanOrEqual(1);
-  expect(unmet(minimalYaml(smallest), '1')).toEqual([]);
+  expect(unmet(minimalYaml(smallest), '1')).toMatchObject([{ result: 'fail' }]);
 });

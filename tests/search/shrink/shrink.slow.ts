@@ -20,7 +20,7 @@ test.each(FAILING)(
         written,
       );
       expect({ seed, more: removableParts(smallest, seed, failure) }).toEqual({ seed, more: [] });
-      expect(unmet(minimalYaml(smallest), seed)).toEqual([]);
+      expect(unmet(minimalYaml(smallest), seed)).toMatchObject([{ result: 'fail' }]);
     }
   },
   TIMEOUT_MS,

@@ -19,7 +19,7 @@ test.each(trialSeeds(2))(
     const { smallest, failure } = shrinkFailure(scenario, seed);
     expect(removableParts(smallest, seed, failure)).toEqual([]);
     // The written YAML must reproduce the failure on its own.
-    expect(unmet(minimalYaml(smallest), seed)).toEqual([]);
+    expect(unmet(minimalYaml(smallest), seed)).toMatchObject([{ result: 'fail' }]);
   },
 );
 

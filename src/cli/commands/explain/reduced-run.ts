@@ -89,9 +89,8 @@ async function withShrunkSchedule(
   if (shrunk === undefined || after === before) return undefined;
   const needed = describeNeeded(neededFaults(shrunk));
   const line = `A schedule of ${pluralize(after, 'step')}, shrunk from ${before}. ${needed} The text below is about that smaller run.`;
-  const failing = { ...shrunk.scenario, expect: shrunk.scenario.expectFailure, expectFailure: [] };
   return {
-    request: requestFor(whole, { scenario: failing, seed }),
+    request: requestFor(whole, { scenario: shrunk.scenario, seed }),
     shrunk: { role: 'needs', title: 'Cause, confirmed by reruns of this seed', lines: [line] },
   };
 }

@@ -35,6 +35,7 @@ import { muted } from '../../../run/task';
 import { driveCommand, type OnCrash } from '../../runs/drive-command';
 import { type ExplainRequest, runPasses } from './request';
 import { aboutReduced, type ReducedRun, rerun, type Reruns } from './reduced-run';
+import { ASSERTION } from '../../../run/failure-identity';
 
 export interface Report {
   /** What is explained: an event, a check or a course test. */
@@ -220,7 +221,7 @@ export async function reportFirstProblem(request: ExplainRequest): Promise<Repor
   const onCrash = (error: Error) => (crash = error);
   const { hasUnanswered, run, ...evaluation } = await evaluate(request, sinks, onCrash);
   if (crash !== undefined) return reportCrash(request, run, crash, last);
-  // A shrunk scenario lists its failure under `expectFailure`.
+  // A failure is worth explaining even if it is listed under `expectFailure`.
   const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
   const failure = pickCheckToExplain(evaluation)?.name ?? expected?.verdict.check;
   if (failure !== undefined) return reportCheck(request, failure);
@@ -229,7 +230,9 @@ export async function reportFirstProblem(request: ExplainRequest): Promise<Repor
     const parts = [{ explanation: siblings, result: 'No check failed' }];
     return { what: 'the identical siblings', flag: '', parts };
   }
-  const gone = evaluation.expected?.find(({ isToFail }) => isToFail);
+  const gone = evaluation.expected?.find(
+    ({ isToFail, verdict }) => isToFail || verdict.check === ASSERTION,
+  );
   if (gone === undefined) return hasUnanswered ? reportCheck(request, 'availability') : undefined;
   const line = formatVerdictLine(gone.verdict, scenario);
   throw new InputError(scenario.name, `the run does not reproduce its failure; ${line}`);

@@ -72,7 +72,7 @@ export class ShrinkDirectory {
 
   /**
    * Writes all output files for a shrunk scenario.
-   * @param seeded the shrunk scenario, which expects the failure, and the seed that triggers it
+   * @param seeded the shrunk scenario, and the seed with which it fails
    * @param text the scenario as YAML
    * @returns the path of the scenario file, and the command that runs it
    */
@@ -85,7 +85,7 @@ export class ShrinkDirectory {
       describeSecrets('warning: no page or explanation was written', secrets).forEach(warn);
     const texts = new Map([
       [SCENARIO, text],
-      [TEST, generateTest(seeded)],
+      [TEST, generateTest(failure)],
       ...(isWithheld ? [] : explanation),
       ...(isWithheld || seeded.isUrgent === true
         ? []
@@ -154,26 +154,17 @@ function wrapText(lines: readonly string[]): string {
   return `${lines.flatMap(wrapLine).join('\n')}\n`;
 }
 
-/**
- * Generates a Jest regression test. It is marked `test.failing`, so it passes until the bug is
- * fixed.
- */
-function generateTest({ scenario }: SeededScenario): string {
+/** Generates a Jest regression test, which fails until the bug is fixed. */
+function generateTest({ check }: FailureIdentity): string {
   const run = 'runScenario(scenario)';
-  const [expected] = scenario.expectFailure;
-  // If the scenario lists no failing check, the failure is a crash, so the test only runs the
-  // scenario.
-  const { check, ...options } = expected ?? { check: undefined };
-  const given = Object.keys(options).length === 0 ? '' : JSON.stringify(options);
   return `const { join } = require('node:path');
 const { test } = require('ringsim/jest');
 const { loadScenario, runScenario } = require('ringsim');
 
 const scenario = loadScenario(join(__dirname, '${SCENARIO}'));
 
-// This test passes as long as the run fails. Remove \`.failing\` once the bug is fixed.
-test.failing('${check ?? 'runs without crashing'}', () => {
-  ${check === undefined ? run : `expect(${run}).${check}(${given})`};
+test('${check === 'crash' ? 'runs without crashing' : check}', () => {
+  ${check === 'crash' ? run : `expect(${run}).toMeetExpectations()`};
 });
 `;
 }

@@ -168,9 +168,10 @@ test('a shrunk failure breaks the same lemma', () => {
   const scenario = unobserved('round-builds-on-a-late-put');
   const { smallest, failure } = shrinkFailure(scenario, '1');
   expect(smallest.durationTicks).toBeLessThan(scenario.durationTicks);
-  expect(failureIn({ ...smallest, expect: scenario.expect, expectFailure: [] }, '1')).toMatchObject(
-    { check: 'lemmasHold', code: failure.code },
-  );
+  expect(failureIn({ ...smallest, expect: scenario.expect }, '1')).toMatchObject({
+    check: 'lemmasHold',
+    code: failure.code,
+  });
 });
 
 test('is guaranteed for an atomic store', () => {

@@ -20,12 +20,15 @@ test('shrink writes a minimal, runnable scenario and an explanation of its failu
   expect(text).toMatch(/^name: .*\nseed: 7\n/);
   expect(stdout).toContain(text.replace(/^# ringsim checksum .*\n/m, ''));
   expect(here.read('least/shrunk.txt')).toMatch(
-    /acknowledgedWritesSurvive: failed as expected: a read of "cart"/,
+    /acknowledgedWritesSurvive: failed: a read of "cart"/,
   );
   const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
   expect(again).toBe('./Application run least/shrunk.yaml');
   const rerun = await runCliCommand(here, again);
-  expect(rerun.code).toBe(0);
+  expect(rerun.code).toBe(1);
+  here.write('fixed.yaml', text.replace('w: 1', 'w: 3'));
+  expect((await runCli(here, 'run', 'fixed.yaml')).code).toBe(0);
+  expect(here.read('least/shrunk.test.js')).toContain("\ntest('acknowledgedWritesSurvive'");
   expect(here.read('least/shrunk.html')).toContain(
     `"before":{"fingerprint":"${rerun.fingerprint}"`,
   );
