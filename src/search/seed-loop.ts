@@ -1,5 +1,6 @@
 /** The first half of a search: collects the results of its seeds, in order, and decides when to stop. */
 
+import { NONDETERMINISM } from '../run/failure-identity';
 import { pause, showProgress, type Task } from '../run/task';
 import type { Scenario } from '../scenario/model/scenario';
 import type { FailureGroup, SearchResults, SeedResult } from './outcomes';
@@ -41,7 +42,7 @@ export interface Findings {
   /** The results before the first unfinished seed, if `found` has a later one too. */
   readonly resumable?: SearchResults;
   /** The kind of result that stopped the search, if one did. */
-  readonly stoppedBy?: 'hang' | 'failure';
+  readonly stoppedBy?: 'hang' | 'failure' | typeof NONDETERMINISM;
   /** The first failed run whose scenario is known. */
   readonly firstFailed?: { readonly seed: number; readonly scenario: Scenario } | undefined;
 }
@@ -69,6 +70,9 @@ export function* runSeeds(plan: SeedPlan): Task<Findings> {
       // Every further seed that hangs would take the full time limit.
       if (failure?.crash?.isHang === true)
         return { found: results.results(), stoppedBy: 'hang', firstFailed };
+      // No further result could be replayed.
+      if (failure?.check === NONDETERMINISM)
+        return { found: results.results(), stoppedBy: NONDETERMINISM, firstFailed };
       if (failure !== undefined && failsFast)
         return { found: results.results(), stoppedBy: 'failure', firstFailed };
       if (++done < count) {

@@ -1,5 +1,6 @@
 /** The search of a test, which runs its seeds in the test's own thread. */
 
+import { pathToFileURL } from 'node:url';
 import { runAsWritten } from '../simulation/create-simulation';
 import type { EventLevel } from '../../history/history';
 import { drive } from '../../run/drive';
@@ -7,7 +8,9 @@ import { muted, type Task } from '../../run/task';
 import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type AssertionResult, evaluateAssertion } from '../../search/assertion';
+import { reimport } from '../../io/imported-plugins';
 import { describeNeeded } from '../../io/reproducer-text';
+import { REPEATED_SEEDS, requireRepeatable } from '../../search/repeated-run';
 import { type FinishedSeed, runSeeds } from '../../search/seed-loop';
 import type { FaultMode } from '../../search/saved-search';
 import {
@@ -100,7 +103,7 @@ export class SearchInTest {
   private *resultOf(index: number, deadline: number): Task<FinishedSeed | undefined> {
     if (index > 0 && process.uptime() >= deadline) return undefined;
     const seed = this.plan.seeds[index]!;
-    const task = this.runOne(seed);
+    const task = this.runOne(seed, index < REPEATED_SEEDS);
     const { result, scenario } = yield* replayable(
       isReplay() ? task : muted(task),
       seed,
@@ -109,7 +112,7 @@ export class SearchInTest {
     return { seed: index, result, failedRun: result.failure && (() => scenario) };
   }
 
-  private *runOne(seed: string): Task<SeedRun> {
+  private *runOne(seed: string, isRepeated: boolean): Task<SeedRun> {
     const { scenarioFor, mode, events, watched, lcov } = this.plan;
     const written = scenarioFor(seed);
     const assert = (scenario: Scenario): AssertionResult => {
@@ -122,11 +125,15 @@ export class SearchInTest {
       checksAll: true,
       measuresCode: lcov !== undefined,
     };
-    const run = yield* (isReplay() ? replaySeed : runSeed)(
+    let run = yield* (isReplay() ? replaySeed : runSeed)(
       { scenario: written, seed },
       mode,
       options,
     );
+    const isRunning = (file: string) =>
+      file === this.running().testPath ||
+      [file, pathToFileURL(file).href].some((each) => this.site.stack.includes(each));
+    if (isRepeated) run = yield* requireRepeatable(run, seed, (each) => reimport(each, isRunning));
     lcov?.add(run.result);
     this.last = { written, run };
     this.hasFailed = run.result.failure !== undefined;

@@ -40,6 +40,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 const STOPS = {
   hang: 'Stopped after an infinite loop,',
   failure: 'Stopped at the first failure,',
+  nondeterminism: 'Stopped because the runs do not repeat,',
   signal: 'Interrupted',
 };
 

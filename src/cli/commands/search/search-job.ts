@@ -11,7 +11,9 @@ import type { FaultMode } from '../../../search/saved-search';
 import { stoppedRuns } from '../../../search/stopped-run';
 import type { RunRecord } from '../../../history/run';
 import { toFileObject } from '../../../scenario/formats/yaml/write';
+import { REPEATED_SEEDS, requireRepeatable } from '../../../search/repeated-run';
 import { runSeed } from '../../../search/seed-run';
+import { reimport } from '../../../io/imported-plugins';
 import { parseYamlFile } from '../../../io/load-scenario';
 import { projectsOf, secretsUsedBy } from '../../../io/secrets/run-secrets';
 import { isHang } from '../../../run/async/guarded-advance';
@@ -52,9 +54,9 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
       const seed = String(searched.firstSeed + piece);
       try {
         const seeded = { scenario: scenarioFor(seed), seed };
-        const { result, scenario } = await driveCommand(
-          muted(runSeed(seeded, searched.faults, options)),
-        );
+        const run = await driveCommand(muted(runSeed(seeded, searched.faults, options)));
+        const { result, scenario } =
+          piece < REPEATED_SEEDS ? await driveCommand(requireRepeatable(run, seed, reimport)) : run;
         const { cluster, apps, ...failedRun } = scenario;
         const isOrderRun = scenario.schedule !== undefined && !seeded.scenario.schedule;
         const isCostly =
