@@ -52,9 +52,8 @@ test('a declaration and a host without type arguments accept any fields', () => 
   const host: Pick<Host, 'send' | 'record'> = { send: jest.fn(), record: jest.fn() };
   host.send(1, { kind: 'hello', boot: 1 });
   host.record({ kind: 'suspected', member: 1 });
-  expect(() =>
-    membershipProtocol({ ...gossip, messages: { hello }, create: jest.fn() }),
-  ).not.toThrow();
+  const members = { name: 'hello', parameters: {}, noticeTicks: () => 1, create: jest.fn() };
+  expect(() => membershipProtocol({ ...members, messages: { hello } })).not.toThrow();
 });
 
 test('a protocol receives only its own messages', () => {
