@@ -216,7 +216,7 @@ describe('an invalid module', () => {
       patchedProtocol('periodTicks: { what', 'fanOut: { what'),
       /fanOut: conflicts with the `fanOut` parameter of heartbeat, which has a different kind/,
     ],
-    [patchedProtocol('create: (host', 'made: (host'), /^\.\/mine\.js: create: must be a function$/],
+    [patchedProtocol('create: (host', 'made: (host'), /^\.\/mine\.js: made is an unknown key/],
     [
       patchedProtocol('2 * periodTicks', 'NaN'),
       /noticeTicks: returned NaN: expected a non-negative integer number of ticks/,
