@@ -218,10 +218,10 @@ export function cluster(
     ...(options.knownFailures && { knownFailures: options.knownFailures }),
     rubric: undefined,
   };
+  expectations(written.expect, 'expect');
+  expectations(written.expectFailure, 'expectFailure');
   const expect = withoutSkipped(withImpliedChecks(written), { ...options, expect: written.expect });
   const scenario = { ...written, expect };
-  expectations(scenario.expect, 'expect');
-  expectations(scenario.expectFailure, 'expectFailure');
   requirePluginsUsed(scenario, plugins);
   validateScenario(scenario);
   requireStepReferences(scenario.faults);
