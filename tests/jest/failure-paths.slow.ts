@@ -56,7 +56,13 @@ const BUGS = {
     fault: 'partition',
     cause: /violated.{0,20}keepsMembers/,
   },
-  kept: { keys: '', module: 'forgetful', fault: 'crash', cause: /n\d crash/ },
+  // The added checks would find the bug before the assertion.
+  kept: {
+    keys: "skipChecks: ['failedRemoved', 'viewsAgree'],",
+    module: 'forgetful',
+    fault: 'crash',
+    cause: /n\d crash/,
+  },
   stale: {
     keys: `replication: { r: 1, w: 1 }, workload: { operations: [
       { at: '1s', operation: 'put', key: 'k', value: 'old', coordinator: 'n1' },

@@ -10,6 +10,7 @@ import { siteOf, siteOfStack } from '../../common/failure-site';
 import { callerOf } from '../../io/imported-plugins';
 import { InputError } from '../../common/input-error';
 import { runToEnd } from '../../run/run-to-end';
+import type { EventKind } from '../../history/event';
 import type { Run } from '../../application/run';
 import { loadPlugin } from '../../plugins/loading/load-plugin';
 import { createReproducer, type Reproducer } from '../../io/reproducer';
@@ -108,7 +109,9 @@ function summaryOf({ reason }: AssertionFailure): string {
 
 function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): string[] {
   const timed = { ...plan, tickMicros: scenario.tickMicros, scenario };
-  const selected = events.filter(({ id }) => ids.includes(id));
+  // A large log cannot be read as a whole.
+  const id = { asymmetricMatch: (each: number) => ids.includes(each) };
+  const selected = events.where({ kind: events.kinds as readonly EventKind[], id });
   const lines = selected.flatMap((event) => wrapLine(`  ${formatHeadline(event, timed)}`));
   return ['Events that the assertion last selected:', ...lines, ''];
 }
