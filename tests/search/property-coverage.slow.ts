@@ -106,7 +106,7 @@ describe('a property that tested nothing', () => {
 
   test('tracing does not fail a property that keeps a state in its module', async () => {
     write(`invariants: { same(nodes) {
-      if (nodes.get('n1').isBare || ++calls < 5) return true;
+      if (nodes.get('n1')?.isBare !== false || ++calls < 5) return true;
       const before = saved ?? nodes.get('n1');
       return before === (saved = nodes.get('n1'));
     } },`);
