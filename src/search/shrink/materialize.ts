@@ -60,7 +60,8 @@ export class ClientRequestRecorder implements EventSink {
     if (client === 0) return;
     const preload = this.preloads.get(key);
     if (this.preloads.delete(key)) this.operations.unshift(preload!);
-    const { quorum, ttlTicks, expected = '' } = options ?? {};
+    // A request that has any options has zero for those that it does not set.
+    const { quorum = 0, ttlTicks = 0, expected = '' } = options ?? {};
     this.operations.push({
       id: `asked ${this.operations.length + 1}`,
       at: time,
@@ -68,8 +69,8 @@ export class ClientRequestRecorder implements EventSink {
       key,
       value,
       ...(isClient(node) ? {} : { coordinator: node }),
-      ...(quorum === undefined ? {} : { quorum }),
-      ...(ttlTicks === undefined ? {} : { ttlTicks }),
+      ...(quorum === 0 ? {} : { quorum }),
+      ...(ttlTicks === 0 ? {} : { ttlTicks }),
       ...(operation === 'compareAndSet' ? { expected } : {}),
     });
   }
