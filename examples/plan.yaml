@@ -2,7 +2,6 @@
 # Thirty production nodes in three zones, and three spare ones. Append a step to ask a question.
 name: plan
 duration: 20s
-realistic: true
 cluster:
   nodes: 33
   later: [n11, n22, n33]

@@ -2,7 +2,6 @@
 # Clients share a few hot keys, and one message in ten is slow. See docs/guides/quorums.md.
 name: quorums
 duration: 5s
-realistic: true
 cluster:
   nodes: 6
   coordinator: client # each client contacts the replicas directly
@@ -13,7 +12,7 @@ network:
 workload:
   clients: 6
   ratePerClient: 50/s
-  keys: 4
+  keys: { count: 4, preload: true }
   mix: { read: 70%, put: 30% }
   from: 2s
   to: 4s

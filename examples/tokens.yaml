@@ -2,7 +2,6 @@
 # One of 12 nodes fails, and the others take over its keys. See docs/guides/quorums.md.
 name: tokens
 duration: 10s
-realistic: true
 cluster:
   nodes: 12
   ring: { hash: murmur3, tokens: 16 }

@@ -2,7 +2,6 @@
 # Twelve nodes in three zones, one of which is down for the whole workload.
 name: zone-outage
 duration: 12s
-realistic: true
 cluster:
   nodes: 12
   zones: 3

@@ -7,21 +7,12 @@ cluster:
   nodes: 5
   membership: { protocol: lifeguard }
   storage: { kind: log, fsync: always }
-  ring:
-    {
-      policy: operator,
-      hash: murmur3,
-      tokens: 8,
-      pending: slot,
-      streamFrom: replaced,
-      epochCheck: on,
-    }
+  ring: { policy: operator, hash: murmur3, tokens: 8 }
   replication:
     atomic: true
     quorum: strict
     timeout: 200ms
     offerRetry: 50ms
-    clock: hybrid
     maxClockOffset: 1s
     readRepair: blocking
     readFrom: quorum

@@ -9,7 +9,7 @@ cluster:
   coordinator: client
   replication:
     { n: 3, r: 2, w: 2, quorum: strict, readRepair: blocking, antiEntropy: { every: 2s } }
-  ring: { hash: murmur3, pending: slot, streamFrom: replaced, epochCheck: on }
+  ring: { hash: murmur3 }
 network: { latency: 1ms..5ms, loss: 1% }
 workload:
   { clients: 3, ratePerClient: 20/s, keys: 50, mix: { read: 50%, put: 40%, delete: 10% }, to: 50s }

@@ -13,23 +13,14 @@ cluster:
       r: 2,
       w: 2,
       quorum: strict,
-      clock: hybrid,
       readRepair: blocking,
       antiEntropy: { every: 2s },
       startsSmall: true,
     }
-  ring: { hash: murmur3, pending: slot, streamFrom: replaced, epochCheck: on }
+  ring: { hash: murmur3 }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms }, loss: 1% }
 workload:
-  {
-    clients: 3,
-    ratePerClient: 10/s,
-    keys: 40,
-    mix: { read: 50%, put: 50% },
-    stamp: client,
-    from: 3s,
-    to: 80s,
-  }
+  { clients: 3, ratePerClient: 10/s, keys: 40, mix: { read: 50%, put: 50% }, from: 3s, to: 80s }
 faults:
   - { at: 5s, start: n2 }
   - { at: 8s, addOwner: { node: n2, by: n1 } }

@@ -8,8 +8,7 @@ cluster:
   membership: swim
   replication: { n: 3 }
   cpu: { perMessage: 10ms }
-network: { selfMessages: local }
-workload: { clients: 6, ratePerClient: 3/s, keys: { count: 100, preload: true }, retries: 3 }
+workload: { clients: 6, ratePerClient: 3/s, keys: 100, retries: 3 }
 faults:
   - { at: 10s, slow: { nodes: [n1, n2, n3], by: 10, for: 4s } }
 expect:

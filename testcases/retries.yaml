@@ -8,14 +8,13 @@ cluster:
   nodes: 5
   ring: { policy: operator, hash: murmur3, tokens: 16 }
   membership: { protocol: heartbeat, period: 100ms, fail: 500ms, remove: 2s }
-  replication: { n: 3, r: 2, w: 2, quorum: strict, clock: hybrid, timeout: 300ms }
+  replication: { n: 3, r: 2, w: 2, quorum: strict, timeout: 300ms }
 network: { latency: { distribution: uniform, min: 1ms, max: 20ms }, loss: 5% }
 workload:
   clients: 5
   ratePerClient: 30/s
   keys: 5
   mix: { read: 40%, put: 40%, delete: 20% }
-  stamp: client
   retries: 5
   timeout: 400ms
   backoff: 50ms

@@ -12,7 +12,7 @@ cluster:
   coordinator: server
   replication:
     { n: 3, r: 2, w: 2, quorum: strict, readRepair: blocking, antiEntropy: { every: 2s } }
-  ring: { hash: murmur3, pending: slot, streamFrom: replaced, epochCheck: on }
+  ring: { hash: murmur3 }
 network: { latency: 1ms..5ms, loss: 1% }
 workload:
   { clients: 5, ratePerClient: 10/s, keys: 50, mix: { read: 50%, put: 40%, delete: 10% }, to: 50s }

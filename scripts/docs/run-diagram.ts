@@ -140,7 +140,7 @@ export class RunDiagram implements EventSink {
     const replicas = this.marks.filter(({ request }) => setup !== undefined && request === setup);
     const [header = '', ...rows] = renderDiagram({
       nodes: [...new Set([...marks, ...replicas].map(({ node }) => node))],
-      marks: shareRows(marks),
+      marks: shareRows(marks.filter((mark) => !crowdsItsCell(mark, marks))),
       stateAt: (node, time) => this.lifecycles.stateOf(parseAddress(node)!, time),
       tickMicros: this.tickMicros,
     });
@@ -210,6 +210,12 @@ export class RunDiagram implements EventSink {
     });
     return before.length === 0 ? value : `${value} (${before.length + 1})`;
   }
+}
+
+/** A coordinator stores its own copy at once, which must not push the write's result out of view. */
+function crowdsItsCell({ node, time, text }: DiagramMark, marks: readonly DiagramMark[]): boolean {
+  const cell = marks.filter((mark) => mark.node === node && mark.time === time);
+  return text?.startsWith('has ') === true && cell.length > 2;
 }
 
 /** Puts consecutive marks of one kind, such as the replies of several replicas, in one row. */

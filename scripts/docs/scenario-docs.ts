@@ -165,9 +165,8 @@ with [those of the server](../operations/deploy.md#configuration), each of which
   'cluster.ring': `\`ring: auto\` is short for \`ring: { policy: auto }\`.
 
 \`pending\`, \`streamFrom\` and \`epochCheck\` apply to a [ring change](../internals/store.md#ring-changes), during which a
-*pending replica* copies (streams) the keys that it takes over. With the defaults of these keys, a read can miss an
-acknowledged write. To prevent that, set \`pending: slot\`, \`streamFrom: replaced\` and \`epochCheck: on\`, as the production
-preset does.
+*pending replica* copies (streams) the keys that it takes over. With \`pending: none\`, \`streamFrom: any\` or
+\`epochCheck: off\`, a read can miss an acknowledged write.
 `,
   network: `To give each message its own delay, use a distribution, as in \`latency: { distribution: uniform, min: 1ms, max: 20ms }\`.
 The range \`1ms..20ms\` would instead pick one delay for the whole run.
@@ -181,7 +180,7 @@ The range \`1ms..20ms\` would instead pick one delay for the whole run.
 `,
   workload: `For random load, set \`clients\` and either \`ratePerClient\` or \`thinkTime\`; [\`mix\`](#workloadmix) chooses the operations.
 To script individual operations at fixed times, list them under \`operations\`. A workload can do both.
-To measure latency or availability, see [realistic figures](results.md#realistic-figures).
+[Realistic figures](results.md#realistic-figures) explains when keys are preloaded.
 `,
   'faults[]': `A step's trigger is \`at\`, \`every\` or \`when\`. The table lists the actions from \`crash\` onward.
 The [faults guide](../guides/faults.md) has examples, and [System calls](system-calls.md#faults-at-a-call) describes

@@ -9,6 +9,7 @@ const KEYS = Object.keys({
   tickMicros: true,
   durationTicks: true,
   cluster: true,
+  realistic: true,
   network: true,
   disk: true,
   workload: true,

@@ -35,6 +35,7 @@ import { UntimedRunner } from './schedule/untimed-runner';
 import { type LanContext, SimulatedLan } from './simulated-lan';
 import { StoreObserver } from './store-observer';
 import { ClientRunner } from './workload/client-runner';
+import { isPreloaded, networkOf } from '../scenario/model/realistic';
 import { Preloader } from './workload/preloader';
 
 /**
@@ -149,7 +150,7 @@ function resetConnections(
   scenario: Scenario,
   deployment: Deployment | undefined,
 ): ConnectionResets | undefined {
-  if (scenario.network.refuseConnections !== true) return undefined;
+  if (networkOf(scenario).refuseConnections !== true) return undefined;
   const clients = clientsOf('node', workloadClientsOf(scenario));
   const resets = new ConnectionResets(kernel, clients, deployment);
   kernel.subscribe(resets);
@@ -173,7 +174,7 @@ function startClients(
 ): ClientRunner | undefined {
   const { cluster } = scenario;
   const preloader =
-    clients?.keys.preload === true
+    clients && isPreloaded(scenario)
       ? new Preloader(kernel, scenario, deployment, clients)
       : undefined;
   const runner = clients && new ClientRunner(kernel, clients, serves(cluster, 'create'), preloader);

@@ -12,6 +12,7 @@ import { ProtocolNode } from '../plugins/running/plugin-membership';
 import { linksOf, pluginsIn, usesTcp } from '../scenario/model/cluster-plugins';
 import { hasPlugins } from '../scenario/model/under-test';
 import { appMachines, padsValues, workloadClientsOf } from '../scenario/model/machines';
+import { failoverOf } from '../scenario/model/realistic';
 import {
   pluginMessagesOf,
   type Scenario,
@@ -78,6 +79,7 @@ function reactorFactory(
     nodes: starting.length === 0 ? allNodes(cluster.nodes) : starting,
     zones: cluster.zones,
     clients: workloadClientsOf(scenario),
+    failover: failoverOf(scenario),
   };
   return (host: Host): Reactor => {
     const { apps, deployment, monitors, resets } = parts();

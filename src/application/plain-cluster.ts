@@ -12,6 +12,7 @@ import { clusterNodeEvents } from '../node/cluster/catalogs';
 import { Node, nodeMessages, type NodeOptions } from '../node/node';
 import { appEvents } from '../scenario/model/app-events';
 import { ringPlan, type Scenario, startingNodes, startTick } from '../scenario/model/scenario';
+import { networkOf } from '../scenario/model/realistic';
 import { COORDINATOR } from '../scenario/parts/clients';
 import type { Kernel, KernelOptions } from '../simulation/kernel';
 import type { ApplicationOptions } from './application';
@@ -32,10 +33,12 @@ export interface PlainCluster {
 }
 
 export function plainCluster(
-  { cluster, network, disk, expect, expectFailure }: Scenario,
+  scenario: Scenario,
   seed: string,
   options: ApplicationOptions = {},
 ): PlainCluster {
+  const { cluster, disk, expect, expectFailure } = scenario;
+  const network = networkOf(scenario);
   const { nodes, nodeOrder, membership, store } = cluster;
   const ring = ringPlan(cluster);
   const initial = ringOf(ring.space, (store && ring.owners) ?? []);
@@ -96,13 +99,13 @@ export function resolveTimeline(kernel: Kernel, { workload, faults }: Scenario):
 
 export function runScript(
   kernel: Kernel,
-  { cluster, network }: Scenario,
+  scenario: Scenario,
   timeline: CourseTimeline,
 ): ScriptRunner {
-  const { coordinator = 'node', store = {} } = cluster;
+  const { coordinator = 'node', store = {} } = scenario.cluster;
   return new ScriptRunner(kernel, timeline, {
     coordinator: coordinator === 'node' ? undefined : COORDINATOR,
     sendsSeenTime: hasHybridTime(store),
-    startsTogether: network.selfMessages === 'local',
+    startsTogether: networkOf(scenario).selfMessages === 'local',
   });
 }

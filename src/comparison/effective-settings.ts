@@ -10,6 +10,7 @@ import { pushPullScale } from '../membership/swim/push-pull';
 import { minSuspicionTicks } from '../membership/swim/suspicion';
 import { toFileObject } from '../scenario/formats/yaml/write';
 import { workloadClientsOf } from '../scenario/model/machines';
+import { failoverOf, isPreloaded, networkOf } from '../scenario/model/realistic';
 import type { Scenario } from '../scenario/model/scenario';
 import { stampsWrites } from '../scenario/parts/clients';
 
@@ -73,6 +74,13 @@ export function resolvedSettings(scenario: Scenario): EffectiveSettings {
   }
   if (store !== undefined && clients !== undefined && clients.stamp === undefined)
     settings.set('workload.stamp', stampsWrites(clients, store) ? 'client' : 'coordinator');
+  const { selfMessages = 'network', refuseConnections = false } = networkOf(scenario);
+  settings.set('network.selfMessages', selfMessages);
+  settings.set('network.refuseConnections', String(refuseConnections));
+  if (clients !== undefined) {
+    settings.set('workload.failover', failoverOf(scenario));
+    settings.set('workload.keys.preload', String(isPreloaded(scenario)));
+  }
   if (zones !== undefined && network.zoneDelay === undefined) {
     for (const [path, value] of writtenSettings(scenario))
       if (path.startsWith('network.latency'))

@@ -131,7 +131,7 @@ export interface Host<M extends Message = AnyKinded> {
   readonly boot: number;
   /** Identifies this node's storage. It changes when the storage is wiped. */
   readonly storageId: number;
-  /** The largest encoded message that `send` accepts, in bytes. */
+  /** An encoded message of up to this many bytes is never too large for `send`. */
   readonly maxMessageBytes: number;
   /** The sizes and limits that a simulated run has lowered, by name. A real node has none. */
   readonly knobs?: Readonly<Record<string, number>> | undefined;

@@ -79,10 +79,6 @@ export function describeInjected({ faults, events, calls }: Coverage): string {
   return `Faults in apps: ${inApps}. Faults in the cluster: ${inCluster}.`;
 }
 
-/** Lists some kinds or, if that is shorter, the others. */
 function listKinds(kinds: readonly FaultKindName[]): string {
-  const others = CLUSTER_KINDS.filter((name) => !kinds.includes(name));
-  if (others.length === 0) return 'all kinds';
-  if (others.length < kinds.length / 2) return `all but ${others.join(', ')}`;
   return kinds.join(', ') || 'none';
 }

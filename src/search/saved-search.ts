@@ -20,7 +20,7 @@ import type { Bounds } from './bounds';
 import { type Caveat, CAVEAT_KINDS } from './caveats';
 import type { CodeCount, CodeCounts } from './code-coverage';
 import type { CallCount, Coverage, KindCount } from './coverage';
-import { GENERATOR_VERSIONS } from './generate/generator-version';
+import { GENERATOR_VERSION } from './generate/generator-version';
 import type { Explored } from './order/explored';
 import type { ConstantRead } from '../plugins/running/read-set';
 import type { PropertyReads } from './property-reads';
@@ -250,7 +250,7 @@ function upgraded(file: UnvalidatedFile): object {
 
 /** Whether this version of ringsim would generate different faults for the seeds of a search. */
 export function hasOtherGenerator({ faults, generator }: Search): boolean {
-  return faults !== 'none' && !GENERATOR_VERSIONS.includes(generator!);
+  return faults !== 'none' && generator !== GENERATOR_VERSION;
 }
 
 export function countOf({ first, last }: SeedRange): number {

@@ -13,7 +13,13 @@ import { Cpu, type CpuModel } from './cpu';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
-import { EmulNet, type NetworkOptions, type Transport, TYPES } from './network/emulnet';
+import {
+  COURSE_MESSAGE_BYTES,
+  EmulNet,
+  type NetworkOptions,
+  type Transport,
+  TYPES,
+} from './network/emulnet';
 import type { LinkGuarantees } from './network/link-guarantees';
 import {
   type EventData,
@@ -155,7 +161,7 @@ export class Kernel {
         reactor.bytesOf,
       ),
       eventDigest: new RunDigest(),
-      maxMessageBytes: network.maxMessageBytes,
+      maxMessageBytes: network.maxMessageBytes ?? COURSE_MESSAGE_BYTES,
       knobs: options.knobs,
       boots: new Int32Array(slots),
       reactors: new Array<Reactor | undefined>(slots).fill(undefined),

@@ -3,7 +3,7 @@
 # All replicas break the tie by writer ID, and keep the same write.
 name: replicas break timestamp ties consistently
 duration: 90s
-cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, ties: actor } }
+cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: wall, ties: actor } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 7s, link: { from: n1, to: n2, latency: 50ms, for: 2s } }

@@ -3,7 +3,7 @@
 # arrives last. Neither version is newer, so the replicas never converge.
 name: replicas diverge on equal timestamps
 duration: 90s
-cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, ties: arrival } }
+cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: wall, ties: arrival } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 7s, link: { from: n1, to: n2, latency: 50ms, for: 2s } }

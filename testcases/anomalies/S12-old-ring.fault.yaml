@@ -7,7 +7,7 @@ cluster:
   nodes: 5
   later: [n4, n5]
   replication: { n: 3, r: 2, w: 2, timeout: 2s }
-  ring: { policy: operator, pending: slot, streamFrom: replaced, epochCheck: off }
+  ring: { epochCheck: off }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 10s, start: [n4, n5] }

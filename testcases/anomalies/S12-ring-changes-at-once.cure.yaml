@@ -8,7 +8,7 @@ cluster:
   nodes: 4
   later: [n4]
   replication: { n: 3, r: 2, w: 2, timeout: 1s }
-  ring: { policy: operator, streamFrom: replaced, pending: slot }
+  ring: { streamFrom: replaced, pending: slot }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 10s, start: n4 }

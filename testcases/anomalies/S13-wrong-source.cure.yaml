@@ -7,7 +7,7 @@ cluster:
   nodes: 4
   later: [n4]
   replication: { n: 3, r: 2, w: 2 }
-  ring: { policy: operator, pending: slot, streamFrom: replaced }
+  ring: { streamFrom: replaced }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 10s, start: n4 }

@@ -14,6 +14,7 @@ workload:
   thinkTime: 500ms
   timeout: 200ms
   backoff: 20ms
+  stamp: coordinator
   from: 6s
   to: 20s
 expect:

@@ -6,8 +6,7 @@ name: only one client takes the lock
 duration: 15s
 cluster:
   nodes: 3
-  ring: { policy: operator, pending: slot, streamFrom: replaced, epochCheck: on }
-  replication: { n: 3, r: 2, w: 2, clock: hybrid, readFrom: quorum, atomic: true }
+  replication: { n: 3, r: 2, w: 2, readFrom: quorum, atomic: true }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 8s, link: { from: [n1, n2], to: n3, cut: true, for: 400ms } }

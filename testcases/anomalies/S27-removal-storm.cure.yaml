@@ -9,7 +9,7 @@ cluster:
   replication: { n: 3 }
   ring: { hash: murmur3, policy: operator }
   cpu: { perMessage: 15ms }
-workload: { clients: 5, ratePerClient: 3/s, keys: { count: 500, preload: true }, retries: 0 }
+workload: { clients: 5, ratePerClient: 3/s, keys: 500, retries: 0 }
 faults:
   - { at: 8s, slow: { nodes: [n1, n2, n3, n4, n5], by: 10, for: 8s } }
 expect:

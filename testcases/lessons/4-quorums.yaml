@@ -17,7 +17,7 @@ cluster:
   nodes: 5
   ring: { hash: murmur3, tokens: 1 }
   replication: { n: 3, r: 2, w: 2, timeout: 2s }
-network: { latency: 300ms, selfMessages: local }
+network: { latency: 300ms }
 workload:
   operations:
     - { at: 4s, operation: put, key: mango, value: green, coordinator: n5 }

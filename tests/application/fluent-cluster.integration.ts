@@ -297,7 +297,13 @@ test('any plan gives the same scenario as chained calls, as a list and in YAML',
       // In code, a heal must come after the step that it heals.
       const faults = [...steps].sort((a, b) => Number('heal' in a) - Number('heal' in b));
       const sizes = { nodes: PLAN_NODES, durationTicks: PLAN_TICKS };
-      const drawn = inTicks({ name: 'x', ...sizes, store: true, tickMicros: 1000, faults });
+      const drawn = inTicks({
+        name: 'x',
+        ...sizes,
+        store: { clock: 'wall' },
+        tickMicros: 1000,
+        faults,
+      });
       const text = toYaml(drawn);
       const file = scenarioOf(text);
       const options = optionsOf(text);

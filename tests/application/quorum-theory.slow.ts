@@ -6,7 +6,7 @@ import type { EventView } from '../../src/host/base/events';
 import { runScenario } from '../../src/index';
 import { ringPlan } from '../../src/scenario/model/scenario';
 import { range } from '../support/course-logs';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 /**
  * Bailis et al., "Probabilistically Bounded Staleness" (2012), give the chance that a read sees the
@@ -42,7 +42,7 @@ network: { latency: ${exponential('1ms')} }`;
     const writer = 1;
     const reader = 3;
     const link = `{ at: 0s, link: { from: n${writer}, latency: ${exponential(writeDelay)} } }`;
-    const scenario = scenarioOf(`${text}\nfaults: [${link}]`);
+    const scenario = pinnedScenarioOf(`${text}\nfaults: [${link}]`);
     const { space, owners } = ringPlan(scenario.cluster);
     const ring = ringOf(space, owners!);
     const keys = range(1, 20 * TRIALS)
@@ -99,7 +99,7 @@ describe.each([
     [2, 3],
     [3, 1],
   ])('R=%i and W=%i wait for that many of the fastest replicas', (r, w) => {
-    const scenario = scenarioOf(`duration: 3s
+    const scenario = pinnedScenarioOf(`duration: 3s
 cluster: { nodes: 3, membership: swim, start: converged, coordinator: ${coordinator}, replication: { r: ${r}, w: ${w} } }
 network: { latency: { distribution: uniform, min: 1ms, max: 20ms }, selfMessages: local }
 workload:
@@ -127,7 +127,7 @@ workload:
 });
 
 test('R + W > N prevents stale reads even if a local write takes no time', () => {
-  const scenario = scenarioOf(`duration: 3s
+  const scenario = pinnedScenarioOf(`duration: 3s
 cluster: { nodes: 3, replication: { r: 3, w: 1 } }
 network: { selfMessages: local }
 workload:

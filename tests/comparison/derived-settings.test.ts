@@ -40,9 +40,16 @@ const DERIVED: readonly (readonly [key: string, flags: string, values: string, f
   ['cluster.ring.tokens', 'cluster.ring.hash=course,murmur3', '1,150', '1'],
   ['network.maxInFlight', 'cluster.nodes=50,9000', '30000,36000', '9'],
   ['network.zoneLatency', 'cluster.zones=2 network.latency=1ms,2ms', '1ms,2ms', '5ms'],
-  ['workload.stamp', `${R}.clock=wall,vector`, 'coordinator,client', 'client'],
+  ['workload.stamp', 'workload.retries=0,3', 'coordinator,client', 'client'],
   ['workload.from', 'duration=4s,8s', '0s,5s', '1s'],
-  ['workload.failover', 'realistic=true,false', 'spread,unset', 'next'],
+  ['workload.failover', 'realistic=true,false', 'spread,next', 'next'],
+  ['workload.zones', 'cluster.zones=2 realistic=true,false', '[a, b],unset', '[a]'],
+  ['workload.keys.preload', 'realistic=true,false', 'true,false', 'true'],
+  ['network.selfMessages', 'realistic=true,false', 'local,network', 'local'],
+  ['network.refuseConnections', 'realistic=true,false', 'true,false', 'true'],
+  ['cluster.ring.pending', 'cluster.ring.policy=operator,auto', 'slot,none', 'none'],
+  ['cluster.ring.streamFrom', 'cluster.ring.policy=operator,auto', 'replaced,any', 'any'],
+  ['cluster.ring.epochCheck', 'cluster.ring.policy=operator,auto', 'on,off', 'off'],
   ['faults[0].from', 'faults[0].every=1s,2s', '1s,2s', '1s'],
 ];
 
@@ -83,7 +90,7 @@ test.each(['network.loss=0%,1%', 'faults[0].crash=n1,random', 'workload.keys=5,9
 const EXEMPT: Readonly<Record<string, readonly string[]>> = {
   'the built scenario has its value, so a comparison finds it by itself': [
     'cluster.starts cluster.ring cluster.ring.policy network.limitRequests network.loss.to',
-    'workload.to workload.valueSize.max faults[0].to',
+    'workload.to workload.valueSize.max faults[0].to cluster.replication.clock',
   ],
   'the default depends on no other setting': [
     'cluster.membership cluster.membership.introducers cluster.replication.quorum cluster.storage',

@@ -13,13 +13,15 @@ import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Document } from '../support/random-scenarios';
 import { scenarioOf } from '../support/yaml-files';
 import type { Log } from './definition';
+import { pinned } from '../support/pinned-settings';
 
 const KINDS = [...EVENT_LEVELS.messages, 'looked'] as const;
 
 /** Runs a scenario file, given as its text or its content. */
 export function logOf(file: Document | string, seed = '1', plugins: PluginOptions = {}): Log {
   const text = typeof file === 'string' ? file : textOf(file);
-  const bytes = new TextEncoder().encode(text);
+  // The pinned seeds of the built-in store must keep showing what they were chosen for.
+  const bytes = new TextEncoder().encode(Object.keys(plugins).length === 0 ? pinned(text) : text);
   const scenario = readYaml('x.yaml', bytes, [], importedPlugins(plugins)).scenarioFor(seed);
   const events: EventView[] = [];
   const sink = {

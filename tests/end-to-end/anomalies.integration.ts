@@ -55,8 +55,12 @@ describe.each(ANOMALIES)('$name', (anomaly) => {
     // An atomic store allows other types of operations.
     const isOperationType = (path: string) =>
       right.cluster.store?.atomic === true && /^workload\.operations\.\d+\.operation$/.test(path);
+    // Only the `operator` policy has ring changes, and therefore their settings.
+    const isImplied = (path: string) =>
+      changed.includes('cluster.ring.policy') &&
+      /ring\.(pending|streamFrom|epochCheck)$/.test(path);
     const settings = changed
-      .filter((path) => !isOperationType(path))
+      .filter((path) => !isOperationType(path) && !isImplied(path))
       .map((path) => path.replace(/\.\d+$/, ''));
     if (isOther) {
       expect(changed).toContain('cluster.membership.protocol');
@@ -112,9 +116,9 @@ describe('quorums of two ring versions', () => {
   });
 
   test('do not intersect with only the epoch check', () => {
-    expect(verdictsOf(fault.replace('pending: none', 'epochCheck: on'), '1')).toEqual([
-      'quorumsMeet: fail',
-    ]);
+    expect(
+      verdictsOf(fault.replace('pending: none', 'pending: none, epochCheck: on'), '1'),
+    ).toEqual(['quorumsMeet: fail']);
   });
 });
 

@@ -46,7 +46,8 @@ test('an explanation lists the steps of consensus and the lost messages', () => 
   const scenario = scenarioOf(
     yamlOf(
       ATOMIC,
-      `faults: [{ at: 6s, link: { loss: 100%, messages: [keyAccept] } }]
+      `realistic: false
+faults: [{ at: 6s, link: { loss: 100%, messages: [keyAccept] } }]
 workload: { operations: [{ at: 7s, operation: increment, key: k, value: "1", coordinator: n1 }] }`,
     ),
   );
@@ -92,9 +93,13 @@ test('the explanation of a missing value names the write whose TTL an increment 
 const operation = (fields: string) => `workload: { operations: [{ at: 7s, key: k, ${fields} }] }`;
 
 test.each([
-  ['atomic: true', '', 'needs `clock: hybrid`'],
+  ['clock: wall, atomic: true', '', 'needs `clock: hybrid`'],
   [`${ATOMIC}, r: 1`, '', 'needs `r` and `w` above half of `n`'],
-  ['r: 1', operation('operation: setIfAbsent'), 'which needs `clock: hybrid`, `r` and `w` above'],
+  [
+    'clock: wall, r: 1',
+    operation('operation: setIfAbsent'),
+    'which needs `clock: hybrid`, `r` and `w` above',
+  ],
   ['clock: hybrid', operation('operation: setIfAbsent'), 'setIfAbsent needs `atomic: true`'],
   [
     'clock: vector',

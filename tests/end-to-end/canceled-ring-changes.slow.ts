@@ -1,7 +1,8 @@
 /** Ring changes that are canceled while in progress, with clients writing throughout. */
 
 import { runScenario } from '../../src/index';
-import { scenarioOf, unmetOf } from '../support/yaml-files';
+import { unmetOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 function scenario(movement: string, pending: string): string {
   return `
@@ -39,7 +40,7 @@ describe.each([
 ])('a canceled %s', (_, movement) => {
   test.each(['inflate', 'slot'])('preserves the ring and all writes (%s)', (pending) => {
     for (const seed of ['1', '2']) {
-      const run = runScenario(scenarioOf(scenario(movement, pending), seed), { seed });
+      const run = runScenario(pinnedScenarioOf(scenario(movement, pending), seed), { seed });
       const changes = [...run.events.where({ kind: 'ringChanged', node: 'n1' })];
       expect(
         changes.map(({ epoch, added, taken, moving }) => [epoch, added, taken, moving.length]),
@@ -65,7 +66,7 @@ test.each(['inflate', 'slot'])(
   'the join of a dead node is canceled automatically, and the next join proceeds (%s)',
   (pending) => {
     for (const seed of ['1', '2']) {
-      const run = runScenario(scenarioOf(scenario(GONE, pending), seed), { seed });
+      const run = runScenario(pinnedScenarioOf(scenario(GONE, pending), seed), { seed });
       const changes = [...run.events.where({ kind: 'ringChanged', node: 'n1' })];
       expect(changes.map(({ added, moving }) => [added, moving])).toEqual([
         [[], ['n5']],

@@ -12,6 +12,7 @@ const SECONDS = 20;
 function runOf(more: string, mix = '{ read: 50%, update: 50% }') {
   const text = `
 duration: ${SECONDS}s
+realistic: false
 cluster: { nodes: 5, replication: {} }
 workload: { clients: 3, ratePerClient: 10/s, from: 5s, to: 15s, timeout: 600ms, retries: 1, mix: ${mix} }
 ${more}`;

@@ -1,7 +1,8 @@
 /** Independent operators change the ring concurrently while clients write. */
 
 import { runScenario, type SimulationEvent } from '../../src/index';
-import { scenarioOf, unmetOf } from '../support/yaml-files';
+import { unmetOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 const SEEDS = ['1', '2'];
 
@@ -26,7 +27,7 @@ expect: [acknowledgedWritesSurvive, quorumsMeet, readsAreMonotone, replicasAgree
 type RingChanged = Extract<SimulationEvent, { kind: 'ringChanged' }>;
 
 function runOf(faults: string, seed: string) {
-  const run = runScenario(scenarioOf(scenario(faults), seed), { seed });
+  const run = runScenario(pinnedScenarioOf(scenario(faults), seed), { seed });
   expect(unmetOf(run)).toEqual([]);
   expect([...run.events.where({ kind: 'moveRefused' })]).toEqual([]);
   return [...run.events.where({ kind: 'ringChanged' })];

@@ -1,7 +1,7 @@
 /** Hybrid clocks under a high write rate, with correct clocks and with one fast clock. */
 
 import { runScenario } from '../../src/index';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 /** Ten clients write 3,000 times per second, which is three times per tick. */
 function writes(faults: string, more = ''): string {
@@ -23,7 +23,7 @@ test.each([
   [0, '[]'],
   [300, '[{ at: 1s, clock: { nodes: n2, step: 300ms } }]'],
 ])('timestamps lead true time by at most the clock skew of %i ms', (apart, faults) => {
-  const run = runScenario(scenarioOf(writes(faults), '1'), { seed: '1' });
+  const run = runScenario(pinnedScenarioOf(writes(faults), '1'), { seed: '1' });
   const ended = [...run.events.where({ kind: 'completed' })];
   expect(ended.length).toBeGreaterThan(1500);
   const ahead = ended.map(({ time, version }) => version.timestamp - time);
@@ -34,7 +34,9 @@ test.each([
 
 test('a clock beyond maxClockOffset has its writes rejected and does not advance other clocks', () => {
   const ahead = '[{ at: 1s, clock: { nodes: n2, step: 1h } }]';
-  const run = runScenario(scenarioOf(writes(ahead, ', maxClockOffset: 50ms'), '1'), { seed: '1' });
+  const run = runScenario(pinnedScenarioOf(writes(ahead, ', maxClockOffset: 50ms'), '1'), {
+    seed: '1',
+  });
   const ended = [...run.events.where({ kind: 'completed' })];
   const byIt = ended.filter(({ node }) => node === 'n2');
   expect(new Set(byIt.map(({ reason }) => reason))).toEqual(new Set(['clock ahead']));

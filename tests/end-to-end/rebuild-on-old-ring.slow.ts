@@ -5,7 +5,7 @@
 import { runScenario } from '../../src/index';
 import { verdictsOf } from '../support/anomalies';
 import { range } from '../support/course-logs';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf, pinned } from '../support/pinned-settings';
 
 const RING = 'hash: murmur3, tokens: 1, pending: slot, streamFrom: replaced, epochCheck: on';
 
@@ -75,8 +75,8 @@ expect: [acknowledgedWritesSurvive, quorumsMeet]
 const PASSES = ['acknowledgedWritesSurvive: pass', 'quorumsMeet: pass'];
 
 test('a ring change waits for enough replicas to survive one of them losing its disk', () => {
-  expect(verdictsOf(DEAD_REPLACED, '1')).toEqual(PASSES);
-  const { events } = runScenario(scenarioOf(DEAD_REPLACED, '1'), { seed: '1' });
+  expect(verdictsOf(pinned(DEAD_REPLACED), '1')).toEqual(PASSES);
+  const { events } = runScenario(pinnedScenarioOf(DEAD_REPLACED, '1'), { seed: '1' });
   const changes = [...events.where({ kind: 'ringChanged', node: 'n7' })];
   // The change finishes only after the partition heals.
   const ofEnd = changes.filter(({ moving }) => moving.length === 0);
@@ -85,10 +85,10 @@ test('a ring change waits for enough replicas to survive one of them losing its 
 });
 
 test('a wiped node that sees a pending ring change does not rebuild from the old replicas alone', () => {
-  expect(verdictsOf(MOVING, '1')).toEqual(PASSES);
+  expect(verdictsOf(pinned(MOVING), '1')).toEqual(PASSES);
   // Check the setup: writes succeeded on the newest ring, and n1 fell back to the one with n4
   // pending.
-  const { events } = runScenario(scenarioOf(MOVING, '1'), { seed: '1' });
+  const { events } = runScenario(pinnedScenarioOf(MOVING, '1'), { seed: '1' });
   const puts = [...events.where({ kind: 'completed', node: 'n7' })];
   expect(puts.some((put) => put.operation === 'put' && put.outcome === 'ok')).toBe(true);
   const changes = [...events.where({ kind: 'ringChanged', node: 'n1' })];

@@ -2,14 +2,14 @@ import { runScenario } from '../../src';
 import { ClusterClient } from '../../src/node/client/cluster-client';
 import { failure } from '../../src/hash-table/requests/command';
 import { explained, unwrap } from '../support/explained-runs';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 /** n1 creates a cluster, and loses its disk before any other node has joined. */
 const REPLACE = `{ when: { event: startup, node: n1 }, partition: { groups: [[n1], [n2, n3]], for: 3s } },
   { at: 2900ms, crash: { nodes: n1, wipe: true, restartAfter: 500ms } }`;
 
 function runWith(faults: string, from = '0s', atomic = true) {
-  const scenario = scenarioOf(`duration: 25s
+  const scenario = pinnedScenarioOf(`duration: 25s
 cluster: { nodes: 3, preset: production, replication: { atomic: ${atomic} } }
 workload: { clients: 1, libraryClients: 1, from: ${from}, thinkTime: 1s, mix: { put: 100% } }
 faults: [${faults}]

@@ -1,10 +1,10 @@
 /** Ring changes while some nodes still serve requests with an older ring version. */
 
-import { scenarioOf } from '../support/yaml-files';
 import { verdictsOf } from '../support/anomalies';
 import { runScenario } from '../../src/index';
 import { range } from '../support/course-logs';
 import { sweep } from '../support/trials';
+import { pinnedScenarioOf, pinned } from '../support/pinned-settings';
 
 const SETTINGS = 'quorum: strict, clock: hybrid';
 const RING = 'hash: murmur3, streamFrom: replaced, epochCheck: on';
@@ -43,12 +43,12 @@ expect: [acknowledgedWritesSurvive, quorumsMeet]
 test.each(['slot', 'inflate'])(
   'quorums of the transitional ring intersect those of the next ring (pending: %s)',
   (pending) => {
-    expect(verdictsOf(cutOff(pending), '1')).toEqual([
+    expect(verdictsOf(pinned(cutOff(pending)), '1')).toEqual([
       'acknowledgedWritesSurvive: pass',
       'quorumsMeet: pass',
     ]);
     // Check the setup: n1 acknowledges writes on the new ring while n2 still uses the previous one.
-    const { events } = runScenario(scenarioOf(cutOff(pending), '1'), { seed: '1' });
+    const { events } = runScenario(pinnedScenarioOf(cutOff(pending), '1'), { seed: '1' });
     const ended = [...events.where({ kind: 'completed', node: 'n1' })];
     const writes = ended.filter(
       ({ operation, outcome }) => operation === 'put' && outcome === 'ok',
@@ -107,7 +107,7 @@ test.each(
   'a restarted node does not fall back to an older ring: replaced %s, R = %i, W = %i, %s',
   (...of) => {
     for (const seed of sweep(['1'], ['2'])) {
-      expect(verdictsOf(restarted(...of), seed)).toEqual([
+      expect(verdictsOf(pinned(restarted(...of)), seed)).toEqual([
         'acknowledgedWritesSurvive: pass',
         'quorumsMeet: pass',
         'replicasAgree: pass',
@@ -146,7 +146,7 @@ expect: [acknowledgedWritesSurvive]
 }
 
 test('a write that all replicas reject for its ring version may still take effect', () => {
-  const verdicts = ['1', '2', '3', '4'].flatMap((seed) => verdictsOf(askedTwice(), seed));
+  const verdicts = ['1', '2', '3', '4'].flatMap((seed) => verdictsOf(pinned(askedTwice()), seed));
   expect(verdicts).toEqual(Array(4).fill('acknowledgedWritesSurvive: pass'));
 });
 
@@ -171,7 +171,7 @@ expect: [quorumsKeepAcknowledged]
 `;
 
 test('a write in flight at the start of a ring change reaches the new replica', () => {
-  expect(verdictsOf(BEING_STORED, '1033')).toEqual(['quorumsKeepAcknowledged: pass']);
+  expect(verdictsOf(pinned(BEING_STORED), '1033')).toEqual(['quorumsKeepAcknowledged: pass']);
 });
 
 /** Only n3 stores a write. It leaves the ring, rejoins and receives a retry of that write. */
@@ -196,7 +196,7 @@ expect: [quorumsKeepAcknowledged]
 `;
 
 test('a replica that rejoined the ring acknowledges a retry only if it has the write', () => {
-  expect(verdictsOf(ASKED_AGAIN, '7794')).toEqual(['quorumsKeepAcknowledged: pass']);
+  expect(verdictsOf(pinned(ASKED_AGAIN), '7794')).toEqual(['quorumsKeepAcknowledged: pass']);
 });
 
 /** Like ASKED_AGAIN, but the retry arrives after the tombstone grace period. */
@@ -219,5 +219,5 @@ expect: [quorumsKeepAcknowledged]
 `;
 
 test('a replica does not acknowledge a retry of a dropped write that is older than the grace period', () => {
-  expect(verdictsOf(ASKED_LATE, '12989')).toEqual(['quorumsKeepAcknowledged: pass']);
+  expect(verdictsOf(pinned(ASKED_LATE), '12989')).toEqual(['quorumsKeepAcknowledged: pass']);
 });

@@ -5,7 +5,7 @@ import quorumStore from '../../examples/quorum-store';
 import { LastWriteWins } from '../../src/hash-table/conflicts/last-write-wins';
 import { AntiEntropy } from '../../src/hash-table/repair/anti-entropy';
 import { HintedHandoff } from '../../src/hash-table/repair/hinted-handoff';
-import { Stabilizer } from '../../src/hash-table/repair/stabilizer';
+import { RangeStreamer } from '../../src/hash-table/streaming/range-streamer';
 import { Replica } from '../../src/hash-table/replica/replica';
 import { Coordinator } from '../../src/hash-table/requests/eventual/coordinator';
 import { BlockingRepairs } from '../../src/hash-table/requests/eventual/blocking-repair';
@@ -80,7 +80,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
           : present.deleted;
       },
   ],
-  'a new owner receives': [Stabilizer, 'onRing', skip],
+  'a new owner receives': [RangeStreamer, 'onRing', skip],
   'the production node keeps a counter': [Replica, 'loadRecord', skip],
 };
 

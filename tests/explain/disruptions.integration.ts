@@ -7,7 +7,7 @@ import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../support/audit-explanation';
 import { explained, explainedCheck, explanationOf, unwrap } from '../support/explained-runs';
 import { runWith } from '../support/random-plans';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 test('a paused replacement is not called down, and the node that it replaces is not blamed', () => {
   const text = explanationOf(
@@ -108,7 +108,7 @@ expect: [acknowledgedWritesSurvive]`,
 });
 
 test("a node's response to a command is explained like the end of an operation", () => {
-  const scenario = scenarioOf(`duration: 9s
+  const scenario = pinnedScenarioOf(`duration: 9s
 cluster: { nodes: 3, preset: production }
 workload: { clients: 1, from: 3s, keys: 1, mix: { change: 100% }, thinkTime: 10s }
 faults: [{ at: 2s, pause: { nodes: [n2, n3] } }]`);
@@ -143,7 +143,7 @@ workload: { operations: [${operations}] }
 faults: [${faults}]
 expect: [storageKeepsAcknowledged]`;
   const lastResult = (yaml: string) => {
-    const scenario = scenarioOf(yaml);
+    const scenario = pinnedScenarioOf(yaml);
     const history = new History('messages');
     runWith(scenario, '1', [history]);
     return unwrap(
@@ -167,7 +167,7 @@ expect: [storageKeepsAcknowledged]`;
   });
 
   test('a restore is named as the loss of a key, and is not called a wipe', () => {
-    const scenario = scenarioOf(
+    const scenario = pinnedScenarioOf(
       yamlOf(
         ['2s', '4s']
           .map((at) => `{ at: ${at}, operation: put, key: k, value: v${at} }`)

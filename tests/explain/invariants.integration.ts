@@ -186,9 +186,9 @@ test('oneVersionPerRequest: shows the conflicting attempt and the earlier one', 
     /\nAt [\d.]+ s \(event \d+\), n\d's put of "k1" \(request \d+\) succeeded, replacing "v1.\d+"/,
   );
   expect(text).toMatch(
-    /Other attempts: n2 began coordinating at [\d.]+ s \(event \d+\) and finished with outcome ok at/,
+    /Other attempts: n3 began coordinating at [\d.]+ s \(event \d+\) and finished with outcome ok at/,
   );
-  expect(text).toContain('n2: received the request at 8.543 s and applied it; its reply');
+  expect(text).toContain('n2: received the request at 8.542 s and applied it; its reply');
   expect(text).toMatch(/started the put .*sent replicaRequest \{.*c1 +timer \(retry\)/s);
   expect(text).toMatch(/Related events: \d+(, \d+)+\. Use --event ID for details\./);
 });

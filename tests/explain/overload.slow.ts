@@ -2,7 +2,7 @@ import store from '../../examples/quorum-store';
 import { cluster, runScenario } from '../../src/index';
 import { ANOMALIES } from '../support/anomalies';
 import { explained, explanationOf, unwrap } from '../support/explained-runs';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf } from '../support/pinned-settings';
 
 function explain(
   check: string,
@@ -29,7 +29,7 @@ describe('what kept a node busy', () => {
     expect(text).toContain('by a factor of 10. That had already ended at 14 s');
     expect(text).not.toContain('was hot');
 
-    const { events } = runScenario(scenarioOf(yaml), { seed: '1', events: 'messages' });
+    const { events } = runScenario(pinnedScenarioOf(yaml), { seed: '1', events: 'messages' });
     const node = `n${numberIn(text, /What kept n(\d) busy/)}`;
     const last = numberIn(text, /^At .*?\(event (\d+)/m);
     const handled = events
@@ -153,7 +153,7 @@ expect: [{ ringChangesFinish: { within: 10s } }]`;
   });
 
   test('nothing, if the messages waited only for a pause', () => {
-    const scenario = scenarioOf(`duration: 9s
+    const scenario = pinnedScenarioOf(`duration: 9s
 cluster: { nodes: 3, replication: { n: 3 }, cpu: { perMessage: 100us } }
 workload: { clients: 3, ratePerClient: 6/s }
 faults: [{ at: 6s, pause: { nodes: [n2, n3], for: 2s } }]`);

@@ -9,7 +9,7 @@ test('explanations of YAML scenarios give times in seconds, never in ticks', () 
   const yaml = readFileSync('testcases/anomalies/S01-stale-read.fault.yaml', 'utf8');
   const [explained] = explainedCheck(scenarioOf(yaml), '1', 'acknowledgedWritesSurvive');
   const text = explained!.lines.join('\n');
-  expect(text).toMatch(/^At 10\.072 s \(event \d+\), n3's read/m);
+  expect(text).toMatch(/^At 10\.065 s \(event \d+\), n3's read/m);
   expect(text).toContain('from 9 s to 11 s: latency of 300 ms from n1 to n2 and n3');
   expect(text).not.toContain('tick');
 });

@@ -9,6 +9,7 @@ async function explain(fault: string, clients = '', cluster = 'nodes: 6, preset:
   a.here.write(
     'x.yaml',
     `duration: 11s
+realistic: false
 cluster: { ${cluster} }
 workload: { clients: 2, ${clients} ratePerClient: 8/s, keys: 40, mix: { read: 50%, put: 50% }, from: 3s, to: 6s }
 faults: [{ at: 4s, ${fault} }]`,
@@ -80,6 +81,7 @@ describe.each(['retries: 9', 'libraryClients: 2'])(
   'a run that ends while clients with %s wait',
   (clients) => {
     const file = (faults: string) => `duration: 8s
+realistic: false
 cluster: { nodes: 3, preset: production }
 workload: { clients: 2, ${clients}, ratePerClient: 5/s, keys: 400, from: 4s }
 network: { latency: 30ms }
@@ -120,6 +122,7 @@ test.each([
   a.here.write(
     'x.yaml',
     `duration: 41s
+realistic: false
 cluster: { nodes: 3, ring: ${ring}, replication: { n: 3, w: 3 } }
 workload:
   operations:

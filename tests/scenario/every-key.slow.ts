@@ -3,6 +3,7 @@
  * that the key is ignored, but never both. A scenario that the reader rejects is not silent either.
  */
 
+import { parse } from 'yaml';
 import { createApplication } from '../../src/application/create-application';
 import { InputError } from '../../src/common/input-error';
 import { NO_PLUGINS } from '../../src/scenario/builder/plugins';
@@ -14,6 +15,7 @@ import type { JsonSchema } from '../../src/scenario/schema/json-schema';
 import { jsonSchema } from '../../src/scenario/schema/schema';
 import { scaledTrials } from '../support/trials';
 import { BASE, CONTEXTS, PROBES, type Settings } from './support/key-probes';
+import { pinned } from '../support/pinned-settings';
 
 const MIX = 'workload.mix.';
 /** Two runs stop at the first multiple of this time at which they differ. */
@@ -70,7 +72,10 @@ function begin(file: unknown, seed: string) {
   const linesOf = (all: readonly Problem[]) =>
     all.map(({ path, text }) => `${path.join('.')}: ${text}`);
   const source = { problems: [], place: '', name: '', plugins: NO_PLUGINS, linesOf };
-  const { scenarioFor, warnings } = readTree({ ...source, tree: treeOf(file, []) });
+  const { scenarioFor, warnings } = readTree({
+    ...source,
+    tree: treeOf(parse(pinned(JSON.stringify(file))), []),
+  });
   const scenario = scenarioFor(seed);
   const application = createApplication(scenario, seed);
   const fingerprints: string[] = [];

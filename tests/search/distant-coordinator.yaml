@@ -1,6 +1,7 @@
 # A generated run in which n4 is far from the other nodes.
 tick: 1ms
 duration: 20634ms
+realistic: false
 cluster:
   nodes: 4
   membership:

@@ -5,7 +5,7 @@ import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 import { shrinkSync } from '../support/shrink-helpers';
 import { trialSeeds } from '../support/trials';
-import { scenarioOf } from '../support/yaml-files';
+import { pinnedScenarioOf, pinned } from '../support/pinned-settings';
 
 const a = tempDirectoryPerTest();
 const STORM = `duration: 20s
@@ -16,9 +16,17 @@ const EXPECT = 'expect: [{ recovers: { within: 15s } }]';
 const STORM_SEED = '11';
 
 const runSeed = (text: string, seed: string) =>
-  runSeedSync({ scenario: scenarioOf(text), seed }, 'survivable');
+  runSeedSync({ scenario: pinnedScenarioOf(text), seed }, 'survivable');
 const search = (text: string, ...flags: string[]) =>
-  runCli(a.here, 'search', a.here.write('s.yaml', text), '--faults', '--jobs', '1', ...flags);
+  runCli(
+    a.here,
+    'search',
+    a.here.write('s.yaml', pinned(text)),
+    '--faults',
+    '--jobs',
+    '1',
+    ...flags,
+  );
 
 test('a search finds a retry storm, and shrinking keeps its cluster and a trigger that ends', () => {
   const { result, scenario } = runSeed(STORM + EXPECT, STORM_SEED);
@@ -49,13 +57,13 @@ test('a search is undecided if the cluster never carries its load', async () => 
 });
 
 test('a listed check stays undecided if the named kinds allow no overload run', () => {
-  const scenario = scenarioOf(`${STORM.replace('20s', '8s')}expect: [recovers]`);
+  const scenario = pinnedScenarioOf(`${STORM.replace('20s', '8s')}expect: [recovers]`);
   const { result } = runSeedSync({ scenario, seed: '1' }, ['duplicate'], { checksAll: true });
   expect(result.undecided).toMatchObject({ check: 'recovers' });
 });
 
 test('an overload run does not hide the outage that a written fault causes', () => {
-  const scenario = scenarioOf(`${STORM.replace('12ms', '100us')}
+  const scenario = pinnedScenarioOf(`${STORM.replace('12ms', '100us')}
 faults: [{ at: 9s, slow: { random: 3, by: 5000 } }]
 expect: [{ recovers: { within: 1s } }]`);
   const { result } = runSeedSync({ scenario, seed: '1' }, 'survivable', { checksAll: true });
@@ -80,10 +88,10 @@ expect: [{ recovers: { within: 1s } }]`;
 
 test('every fourth seed has no `cpu`, and takes the next turn of a search without it', () => {
   const production = STORM.replace('membership: swim', 'preset: production');
-  const slowed = scenarioOf(
+  const slowed = pinnedScenarioOf(
     `${production}faults: [{ id: s, at: 6s, slow: n1 }, { at: 7s, heal: s }]`,
   );
-  const unlimited = scenarioOf(production.replace(/, cpu: .*?\}/, ''));
+  const unlimited = pinnedScenarioOf(production.replace(/, cpu: .*?\}/, ''));
   for (const seed of [4, 8, 112]) {
     const { scenario, shape } = generate(slowed, String(seed));
     expect(shape).toBe(generate(unlimited, String(seed / 4)).shape);
@@ -99,12 +107,12 @@ test('every fourth seed has no `cpu`, and takes the next turn of a search withou
 });
 
 test('settings that do not tolerate delays are checked only for recovery under overload', () => {
-  const scenario = scenarioOf(`${STORM}expect: [acknowledgedWritesSurvive]`);
+  const scenario = pinnedScenarioOf(`${STORM}expect: [acknowledgedWritesSurvive]`);
   expect(generateScenario(scenario, '1').expect).toEqual([{ check: 'recovers' }]);
   expect(generateScenario(scenario, '2').cluster.cpu).toBeUndefined();
 });
 
 test('an overload run does not report the other trigger as ruled out', () => {
-  const { kinds } = generate(scenarioOf(`${STORM}expect: [readsWereWritten]`), '1');
+  const { kinds } = generate(pinnedScenarioOf(`${STORM}expect: [readsWereWritten]`), '1');
   expect([kinds.get('slowdown')?.length, kinds.get('surge')?.length].sort()).toEqual([0, 1]);
 });

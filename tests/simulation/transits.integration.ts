@@ -39,7 +39,8 @@ faults: [${faults.join(', ')}]`);
     else if (kind === 'delivered') {
       const atHostTicks = event.data && event.data.waitTicks + event.data.serviceTicks;
       message.end = { fate: 'arrived', time, atHostTicks };
-    } else message.end = { fate: kind === 'dropped' ? event.reason : 'lost', time };
+    } else if (kind === 'dropped') message.end = { fate: event.reason, time };
+    else if (kind === 'lost') message.end = { fate: 'lost', time };
   };
   const sink = { kinds: EVENT_LEVELS.messages, needsTransits: true, on };
   const { fingerprint } = runWith(scenario, seed, [sink]);

@@ -6,8 +6,8 @@ import { replaying } from '../../src/run/replay';
 import type { Pass, PassResult, Task } from '../../src/run/task';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
-import { scenarioOf } from './yaml-files';
 import { formatExplanation } from '../../src/explain/render/format-explanation';
+import { pinnedScenarioOf } from './pinned-settings';
 
 /** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {
@@ -39,9 +39,9 @@ export function withReplays<T>(task: Task<T>, play: (pass: Pass) => PassResult):
   return drive(replaying(task, source));
 }
 
-/** Explains a failed check of a YAML scenario with seed 1, and undoes the line wrapping. */
+/** Explains a failed check of a YAML scenario with seed 1 and pinned settings, and undoes the line wrapping. */
 export function explanationOf(yaml: string, check: string): string {
-  return unwrap(explainedCheck(scenarioOf(yaml), '1', check)[0]!.lines);
+  return unwrap(explainedCheck(pinnedScenarioOf(yaml), '1', check)[0]!.lines);
 }
 
 export function unwrap(lines: readonly string[]): string {

@@ -38,7 +38,13 @@ export class ProductionCluster {
   /** @param storage replaces the preset's storage, which a scenario cannot do */
   constructor(options: ScenarioSpec, seed = '1', discovery?: Discovery, storage?: StorageOptions) {
     const scenario = cluster(
-      { preset: 'production', duration: '60min', network: { latency: '2ms' }, ...options },
+      {
+        preset: 'production',
+        duration: '60min',
+        realistic: false,
+        ...options,
+        network: { maxMessageSize: '3983B', ...(options.network ?? { latency: '2ms' }) },
+      },
       { seed },
     );
     const sink: EventSink = {

@@ -35,7 +35,6 @@ export function predict(waits: boolean, startupMs: number, seed: number): Outcom
     duration: `${START_MS + WINDOW_MS + CALL_MS}ms`,
     nodes: NODES,
     preset: 'production',
-    realistic: true,
     network: { latency: '1ms' },
     workload: {
       clients: LIBRARY_CLIENTS + REDIS_CLIENTS,

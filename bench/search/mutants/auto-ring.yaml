@@ -1,6 +1,7 @@
 # The ring of the course, whose keys follow the membership views. It lists no checks.
 duration: 60s
-cluster: { nodes: 6, ring: auto, replication: { n: 3, r: 2, w: 2 } }
+realistic: false
+cluster: { nodes: 6, ring: auto, replication: { n: 3, r: 2, w: 2, clock: wall } }
 workload:
   clients: 3
   from: 5s

@@ -2,6 +2,7 @@
 # Slow accepts keep their rounds open. The search generates further faults.
 name: competing coordinators
 duration: 1500ms
+realistic: false
 cluster:
   nodes: 3
   membership: { protocol: lifeguard }

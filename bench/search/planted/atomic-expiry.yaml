@@ -2,6 +2,7 @@
 # expire. The search generates further faults.
 name: expiry with a fast clock
 duration: 1500ms
+realistic: false
 cluster:
   nodes: 4
   membership: { protocol: lifeguard }

@@ -2,6 +2,7 @@
 # them while a slow round is in progress. The search generates further faults.
 name: puts and reads during rounds
 duration: 1500ms
+realistic: false
 cluster:
   nodes: 3
   membership: { protocol: lifeguard }

@@ -1,6 +1,7 @@
 # A node loses its disk while other replicas lag behind. The search generates further faults.
 name: rounds during a rebuild
 duration: 1500ms
+realistic: false
 cluster:
   nodes: 3
   membership: { protocol: lifeguard }

@@ -2,6 +2,7 @@
 # further faults.
 name: rounds during ring changes
 duration: 1500ms
+realistic: false
 cluster:
   nodes: 4
   membership: { protocol: lifeguard }

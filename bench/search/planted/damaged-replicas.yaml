@@ -2,8 +2,9 @@
 # fails the durability checks that it adds; only `damageIsNotHidden` must hold.
 name: damaged-replicas
 duration: 32s
+realistic: false
 cluster: { nodes: 3, preset: production }
-network: { latency: 2ms }
+network: { latency: 2ms, maxMessageSize: 3983B }
 workload:
   clients: 2
   from: 1s

@@ -3,6 +3,7 @@
 # with nothing but its purge mark to reject them.
 name: late hints
 duration: 8s
+realistic: false
 cluster:
   nodes: 4
   preset: production

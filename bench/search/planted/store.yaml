@@ -1,6 +1,7 @@
 # A short run of the store with production-like settings. The search generates the faults.
 name: the store under generated faults
 duration: 4s
+realistic: false
 cluster:
   nodes: 5
   membership: { protocol: lifeguard }

@@ -1,6 +1,7 @@
 # Like store.yaml, but with vector clocks, a low sibling limit and values that expire.
 name: vector clocks under generated faults
 duration: 4s
+realistic: false
 cluster:
   nodes: 5
   membership: { protocol: lifeguard }

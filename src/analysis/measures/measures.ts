@@ -13,7 +13,6 @@ import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { CustomMeasureCollector, type Measurement } from './custom-measures';
 import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { UnfinishedService } from '../../simulation/cpu';
-import { Distortions } from './distortions';
 import { TransferNote } from './transfer-note';
 import { workloadClientsOf } from '../../scenario/model/machines';
 
@@ -76,7 +75,6 @@ export class MeasureCollector {
   private readonly custom = new CustomMeasureCollector();
   private readonly store: StoreMeasureCollector | undefined;
   private readonly cache: CacheMeasureCollector | undefined;
-  private readonly distortions: Distortions | undefined;
   private readonly transfers: TransferNote | undefined;
 
   constructor(private readonly scenario: Scenario) {
@@ -89,7 +87,6 @@ export class MeasureCollector {
         : new StoreMeasureCollector(scenario.cluster);
     this.cache = CacheMeasureCollector.of(scenario);
     const clients = scenario.rubric ? undefined : workloadClientsOf(scenario);
-    this.distortions = clients && new Distortions(scenario, clients);
     this.transfers =
       clients && !scenario.cluster.customStore ? new TransferNote(scenario, clients) : undefined;
     this.sinks = [
@@ -97,7 +94,6 @@ export class MeasureCollector {
       ...(runsOnlyPlugin(scenario.cluster) ? [] : [this.detection]),
       this.overload,
       this.custom,
-      ...(this.distortions ? [this.distortions] : []),
       ...(this.transfers ? [this.transfers] : []),
       this.upTime,
       ...(this.store?.sinks ?? []),
@@ -117,7 +113,7 @@ export class MeasureCollector {
   ): Measures {
     const { detection, upTime, store, scenario } = this;
     const custom = this.custom.finish();
-    const notes = [...(this.distortions?.notes() ?? []), ...(this.transfers?.notes(sent) ?? [])];
+    const notes = this.transfers?.notes(sent) ?? [];
     const pairHours = (upTime.pairTicks(now) * (scenario.tickMicros ?? 1e6)) / MICROS_PER_HOUR;
     const rateOf = (count: number) => (pairHours === 0 ? 0 : count / pairHours);
     return {

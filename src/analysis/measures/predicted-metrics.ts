@@ -14,6 +14,7 @@ import type { PhiOptions } from '../../membership/phi/phi';
 import type { BuiltInMembershipOptions } from '../../membership/protocols';
 import type { SwimOptions } from '../../membership/swim/swim-options';
 import type { Scenario } from '../../scenario/model/scenario';
+import { COURSE_MESSAGE_BYTES } from '../../simulation/network/emulnet';
 import type { RunMetricName } from './run-metrics';
 
 /** The expected range of a metric's median, in ticks or in messages per node per second. */
@@ -60,7 +61,7 @@ function predictHeartbeat(options: HeartbeatOptions, scenario: Scenario): Predic
   const arriving = fanOut * (1 - lossOf(scenario));
   if (arriving === 0) return {};
   const { first, all } = heartbeatDetection(nodes, arriving, removePeriods);
-  const rows = rowsThatFit(scenario.network.maxMessageBytes) - 1;
+  const rows = rowsThatFit(scenario.network.maxMessageBytes ?? COURSE_MESSAGE_BYTES) - 1;
   const parts = Math.ceil((nodes - 1) / rows);
   return {
     'first removal': range(first[0] * periodTicks, first[1] * periodTicks),

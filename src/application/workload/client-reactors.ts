@@ -33,6 +33,7 @@ export interface ClientSetting {
   readonly zones?: Zones | undefined;
   /** The options of the generated client workload; undefined if all operations are scripted. */
   readonly clients: ClientsOptions | undefined;
+  readonly failover?: ClientsOptions['failover'];
 }
 
 export function clientReactor(
@@ -49,7 +50,7 @@ export function clientReactor(
       host,
       () => deployment!.seeds(),
       standalone.store.atomic === true,
-      clients.failover ?? 'next',
+      setting.failover ?? 'next',
       cacheOf(clients, clientNumber(host.self)),
     );
     deployment!.clients.set(host.self, client);
@@ -78,10 +79,10 @@ export function clientReactor(
 
 /** Returns the nodes in the order in which a client tries them. */
 function contactsOf(host: Host, setting: ClientSetting): Address[] {
-  const { nodes, clients } = setting;
+  const { nodes, failover } = setting;
   const first = firstContact(host.self, setting);
   const others = [...nodes.slice(first + 1), ...nodes.slice(0, first)];
-  if (clients!.failover === 'spread') shuffle(others, host.random);
+  if (failover === 'spread') shuffle(others, host.random);
   return [nodes[first]!, ...others];
 }
 

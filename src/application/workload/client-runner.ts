@@ -107,11 +107,9 @@ export class ClientRunner {
         client.watched = undefined;
         client.request = firstRequestOf(client.boot);
         const { boot } = client;
-        const start = () => {
+        this.afterPreload(() => {
           if (client.boot === boot) this.beginAt(client, Math.max(kernel.now, options.firstTick));
-        };
-        if (preloader) preloader.whenDone(start);
-        else start();
+        });
       },
     });
   }
@@ -132,8 +130,15 @@ export class ClientRunner {
     client.due = due;
     if (tick > this.options.lastTick) return;
     this.kernel.at(tick, 'application', () => {
-      if (client.due === due && this.kernel.isUp(client.address)) this.begin(client);
+      this.afterPreload(() => {
+        if (client.due === due && this.kernel.isUp(client.address)) this.begin(client);
+      });
     });
+  }
+
+  private afterPreload(action: () => void): void {
+    if (this.preloader) this.preloader.whenReady(action);
+    else action();
   }
 
   private begin(client: Client): void {
@@ -221,10 +226,8 @@ export class ClientRunner {
     const key = `k${number + 1}`;
     this.keyNames[number] = key;
     // This is the first use of the key, so create it. Keep a put, which also creates the key.
-    return {
-      operation: drawn === 'put' || !this.mayCreate || this.preloader ? drawn : 'create',
-      key,
-    };
+    const isKept = drawn === 'put' || !this.mayCreate || this.preloader?.hasLoaded(key) === true;
+    return { operation: isKept ? drawn : 'create', key };
   }
 
   private drawOperation(client: Client, request: number): Kind {

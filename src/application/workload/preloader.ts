@@ -3,13 +3,16 @@
  * through each replica's storage engine, but not through the network. The history shows one put for
  * each key, so the checks treat its value like that of any other write. A replica that is down or
  * full misses its keys.
+ *
+ * With `preload: true`, the clients wait for all of this. By default they wait only while records
+ * are being written, and a key that was used before the cluster formed is left alone.
  */
 
 import { recordFrom } from '../../hash-table/conflicts/vector-clocks';
 import { NO_VERSION, versionAt } from '../../hash-table/data/record';
 import type { StoreEvent } from '../../hash-table/messages/store-events';
 import type { RingVersion } from '../../hash-table/ring/ring-version';
-import { FIRST_PRELOAD_REQUEST } from '../../hash-table/messages/request-numbers';
+import { FIRST_PRELOAD_REQUEST, isPreload } from '../../hash-table/messages/request-numbers';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { StoredRecord } from '../../host/stored-record';
@@ -52,6 +55,8 @@ export class Preloader {
   private readonly order: readonly number[];
   /** The keys that another writer reached first. They keep its value. */
   private readonly taken = new Set<string>();
+  private readonly isRequired: boolean;
+  private isWriting = false;
 
   constructor(
     private readonly kernel: Kernel,
@@ -68,13 +73,24 @@ export class Preloader {
       if (isWrite && this.waiting) this.taken.add(data.key);
     };
     kernel.subscribe({ kinds: ['served', 'promised', 'hinted'], on });
+    this.isRequired = clients.keys.preload === true;
+    const onRequest = ({ data }: EventView<'asked' | 'invoked'>) => {
+      if (this.waiting && !isPreload(data)) this.taken.add(data.key);
+    };
+    if (!this.isRequired) kernel.subscribe({ kinds: ['asked', 'invoked'], on: onRequest });
     const lastStart = startTick(scenario, startingNodes(scenario.cluster).at(-1) ?? 1);
     kernel.at(lastStart, 'application', this.loadFrom.bind(this, 0));
   }
 
-  whenDone(action: () => void): void {
-    if (this.waiting) this.waiting.push(action);
+  /** Performs an action of a client, once it need not wait for the preload. */
+  whenReady(action: () => void): void {
+    if (this.waiting && (this.isRequired || this.isWriting)) this.waiting.push(action);
     else action();
+  }
+
+  /** Whether a client can use a key without creating it. */
+  hasLoaded(key: string): boolean {
+    return this.isRequired || (!this.waiting && !this.taken.has(key));
   }
 
   /** Begins the batch that starts at an index of `order`. */
@@ -85,6 +101,7 @@ export class Preloader {
       kernel.at(kernel.now + 1, 'application', this.loadFrom.bind(this, first));
       return;
     }
+    this.isWriting = true;
     const { replicas, writeQuorum, startsSmall, clock } = scenario.cluster.store!;
     const shares = new Map<Address, Share>();
     for (const address of kernel.upNodes())
@@ -131,8 +148,9 @@ export class Preloader {
         version: record.version,
       });
     if (--this.batchesLeft > 0) return;
-    for (const action of this.waiting!) action();
+    const waiting = this.waiting!;
     this.waiting = undefined;
+    for (const action of waiting) action();
   }
 
   /** Returns the ring if every running node is ready for writes and uses it, and no range moves. */

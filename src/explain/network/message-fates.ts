@@ -155,7 +155,7 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
     case 'network full':
       return `the network reached its in-flight message limit of ${scenario.network.maxInFlight}`;
     case 'too large':
-      return `larger than the limit of ${scenario.network.maxMessageBytes} bytes`;
+      return `larger than the limit of ${scenario.network.maxMessageBytes!} bytes`;
     case 'mailbox full':
       return `${message.to} was paused${step ? ` by ${step}` : ''} and its mailbox was full`;
     case 'queue full':

@@ -10,7 +10,7 @@ import type { StoreOptions } from '../../hash-table/store/store-options';
 import type { CpuOptions } from '../../simulation/cpu';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
-import type { NetworkOptions } from '../../simulation/network/emulnet';
+import { COURSE_MESSAGE_BYTES, type NetworkOptions } from '../../simulation/network/emulnet';
 import type { Expectation } from '../model/expectation';
 import { requireSupportedChecks } from '../validate/expectation';
 import { fieldAt } from '../../common/field-location';
@@ -95,8 +95,8 @@ export interface ClusterOptions {
   /** The parameters that the custom store declares. Default: their declared defaults. */
   readonly parameters?: StoreReference['parameters'];
   /**
-   * Network settings. Default: a delay of 1 tick, no loss, 3983 bytes per message, and a limit of
-   * 30,000 messages in flight (or 4 per node if that is more).
+   * Network settings. Default: a delay of 1 tick, no loss, and a limit of 30,000 messages in flight
+   * (or 4 per node if that is more). Without `tickMicros`, a message can have at most 3983 bytes.
    */
   readonly network?: Partial<NetworkOptions>;
   /** Storage engine: memory (default) or a write-ahead log on a simulated disk. */
@@ -169,10 +169,10 @@ export function cluster(
   const zones = resolveZones(options.zones, nodes, options.later);
   const customStore = customStoreOf(options, plugins);
   const membership = membershipOptions(options.membership, plugins.protocols, plugins.protocol);
-  // The default size limit is the course's, which real requests and sockets do not have.
-  const exemptsRequests =
-    options.network?.maxMessageBytes === undefined &&
-    (hasPrograms(options) || hasAsyncPlugin({ membership, customStore }));
+  // Real requests and sockets do not have the course's size limit.
+  const hasRequests = hasPrograms(options) || hasAsyncPlugin({ membership, customStore });
+  const isLimited =
+    options.tickMicros === undefined && options.network?.maxMessageBytes === undefined;
   checkNames(options.skipChecks ?? [], 'skipChecks');
   // A search never adds `eventually`, so the scenario only has to lack it.
   const skipChecks = options.skipChecks?.filter((check) => check !== 'eventually') ?? [];
@@ -202,9 +202,9 @@ export function cluster(
     },
     network: {
       delay: { distribution: 'constant', ticks: 1 },
-      maxMessageBytes: 3983,
+      ...(isLimited && { maxMessageBytes: COURSE_MESSAGE_BYTES }),
       maxInFlight: Math.max(IN_FLIGHT, IN_FLIGHT_PER_NODE * nodes),
-      ...(exemptsRequests && { limitRequests: false }),
+      ...(isLimited && hasRequests && { limitRequests: false }),
       ...options.network,
     },
     disk: { latencyTicks: 0, maxRecords: 10_000_000, ...options.disk },

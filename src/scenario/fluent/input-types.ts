@@ -70,7 +70,8 @@ export interface ScenarioSpec extends ClusterSpec {
   /**
    * Whether to use the defaults that give realistic latency and availability: preloaded keys, local
    * messages to self, clients in every zone that fail over in orders of their own, and refused
-   * connections. An explicit key overrides its part. Default: false.
+   * connections. An explicit key overrides its part. Default: true, except with `tick: course` or a
+   * `schedule`.
    */
   readonly realistic?: boolean;
   readonly network?: NetworkSpec;

@@ -2,7 +2,8 @@
 
 import { protocolOf } from '../../membership/protocols';
 import { hasWal } from '../../hash-table/storage/storage-options';
-import { expectedOperationCount, valueSizeOf } from '../parts/clients';
+import { isPreloaded } from './realistic';
+import { distinctAmong, expectedOperationCount, valueSizeOf } from '../parts/clients';
 import { runsOnlyPlugin } from './under-test';
 import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
@@ -57,7 +58,7 @@ export function estimatedMemory(scenario: Scenario, isMeasured = false): MemoryE
   const checks = [...expect, ...expectFailure];
   const isChecked = checks.length > 0 && nodes <= PAIRS_NODES_MAX;
   const perPair = (isChecked ? PAIR_BYTES : 0) + (store === undefined || isOwned ? 0 : OWNER_BYTES);
-  const keys = expectedDistinctKeys(scenario);
+  const keys = storedKeys(scenario);
   const perKey =
     RECORD_BYTES * (store?.replicas ?? 0) +
     (isMeasured ? MEASURED_KEY_BYTES : 0) +
@@ -84,7 +85,7 @@ function valueMemory(scenario: Scenario, keys: number): { objects: number; colum
   const { read, delete: deletes } = clients.mix;
   const operations = expectedOperationCount(clients);
   const writes = operations * (1 - read - deletes);
-  const written = clients.keys.preload === true ? distinctAmong(keys, writes) : keys;
+  const written = isPreloaded(scenario) ? distinctAmong(keys, writes) : keys;
   if (!hasWal(storage)) return { objects: written * size, columns: 0 };
   const stored = keys * size * Math.min(nodes, store!.replicas);
   if (storage.kind === 'lsm') return { objects: 0, columns: stored };
@@ -96,22 +97,9 @@ function valueMemory(scenario: Scenario, keys: number): { objects: number; colum
   return { objects: written * size + reloaded, columns: stored * FILE_SHARE };
 }
 
-const HALVINGS = 10;
-
-/**
- * Returns the expected number of distinct keys that clients use, assuming a uniform distribution.
- */
-function expectedDistinctKeys({ workload }: Scenario): number {
-  const clients = 'clients' in workload ? workload.clients : undefined;
+function storedKeys(scenario: Scenario): number {
+  const clients = workloadClientsOf(scenario);
   if (clients === undefined) return 0;
-  const { count, preload } = clients.keys;
-  return preload === true ? count : distinctAmong(count, expectedOperationCount(clients));
-}
-
-function distinctAmong(count: number, operations: number): number {
-  // The probability that no operation uses a given key is exp(-operations / count). Approximate it
-  // by repeated squaring, because the result of Math.exp differs between JavaScript engines.
-  let missed = Math.max(0, 1 - operations / count / (1 << HALVINGS));
-  for (let i = 0; i < HALVINGS; i++) missed *= missed;
-  return Math.round(count * (1 - missed));
+  const { count } = clients.keys;
+  return isPreloaded(scenario) ? count : distinctAmong(count, expectedOperationCount(clients));
 }

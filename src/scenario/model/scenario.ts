@@ -86,6 +86,8 @@ export interface Scenario {
     /** Set if the scenario only describes a real cluster, whose events come from recordings. */
     readonly recorded?: RecordedNodes;
   };
+  /** Whether preloading, failover, refused connections and messages to self are realistic if unset. */
+  readonly realistic?: true;
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
   /**

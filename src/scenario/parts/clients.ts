@@ -146,6 +146,17 @@ export function expectedOperationCount({
   return (count * (lastTick - firstTick + 1)) / intervalTicks;
 }
 
+const HALVINGS = 10;
+
+/** Returns how many of `count` keys the operations are expected to use, if they choose uniformly. */
+export function distinctAmong(count: number, operations: number): number {
+  // The probability that no operation uses a given key is exp(-operations / count). Approximate it
+  // by repeated squaring, because the result of Math.exp differs between JavaScript engines.
+  let missed = Math.max(0, 1 - operations / count / (1 << HALVINGS));
+  for (let i = 0; i < HALVINGS; i++) missed *= missed;
+  return Math.round(count * (1 - missed));
+}
+
 /**
  * The address of the extra host that coordinates operations when nodes do not. It is the shared
  * server with `coordinator: server`, and the client that runs scripted operations with

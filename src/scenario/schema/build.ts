@@ -20,7 +20,8 @@ import { schedule as scheduleKeys } from './keys/schedule';
 import type { Schedule } from '../parts/schedule';
 import { workload as workloadKeys } from './keys/workload';
 import type { Scenario } from '../model/scenario';
-import { REALISTIC_NETWORK, withRealisticClients } from './realistic';
+import { hasPlugins } from '../model/under-test';
+import { withSafeStore, withStamp } from './store-defaults';
 import { buildFaults } from './steps';
 import { buildExpectations } from './expectations';
 import { omitUndefined, mapDefined } from '../../common/omit-undefined';
@@ -46,7 +47,10 @@ export function buildScenario(
   values: ValueResolver,
   plugins: Plugins,
 ): Scenario | undefined {
-  const { disk = {}, network = {}, expect = [], expectFailure = [], realistic = false } = document;
+  const { disk = {}, network = {}, expect = [], expectFailure = [] } = document;
+  const isCourse = values.tickMicros === undefined;
+  // The steps of a schedule deliver every message, including a node's messages to itself.
+  const { realistic = !isCourse && document.schedule === undefined } = document;
   const { store } = plugins;
   const clusterSection: Partial<ScenarioDocument['cluster']> = document.cluster ?? {};
   const {
@@ -82,7 +86,7 @@ export function buildScenario(
   const zones = resolveZones(options.zones, nodes, options.later);
   const workload = mapDefined(document.workload, (found) => {
     const built = workloadKeys.build(found, nodesOnly, ['workload']);
-    return realistic ? withRealisticClients(built, zones, store !== undefined) : built;
+    return realistic && zones ? withClientZones(built, Object.keys(zones)) : built;
   });
   const clientOptions =
     workload === undefined || 'course' in workload ? undefined : workload.clients;
@@ -99,10 +103,7 @@ export function buildScenario(
     operations: scriptedOperationIds(workload),
   };
   const more: Partial<ClusterOptions> = {
-    network: {
-      ...(realistic && REALISTIC_NETWORK),
-      ...networkKeys.build(network, setting, ['network']),
-    },
+    network: networkKeys.build(network, setting, ['network']),
     disk: diskKeys.build(disk, setting, ['disk']),
     faults: buildFaults(document.faults ?? [], setting),
     ...buildExpectations({ expect, expectFailure }, setting),
@@ -118,11 +119,21 @@ export function buildScenario(
     knownFailures,
     skipChecks: addEventually ? skipChecks : [...skipChecks, 'eventually' as const],
   });
-  const scenario = cluster({ ...options, ...more, ...schedule, ...known, apps: compiled }, plugins);
+  // The production preset has defaults of its own, which must equal those of `serve`.
+  const keepsDefaults = isCourse || store !== undefined || others.preset !== undefined;
+  const safe = keepsDefaults ? options : withSafeStore(options);
+  const built = cluster({ ...safe, ...more, ...schedule, ...known, apps: compiled }, plugins);
+  const isRealistic = realistic && (replication !== undefined || hasPlugins(built.cluster));
+  const scenario = withStamp(isRealistic ? { ...built, realistic } : built, 'client');
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }
   return scenario;
+}
+
+function withClientZones(workload: Scenario['workload'], zones: string[]): Scenario['workload'] {
+  if ('course' in workload || workload.clients === undefined) return workload;
+  return { ...workload, clients: { zones, ...workload.clients } };
 }
 
 function durationOf({ duration, apps = [] }: ScenarioDocument, values: ValueResolver): number {

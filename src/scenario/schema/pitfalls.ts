@@ -4,11 +4,7 @@
  */
 
 import { parameterOf } from '../../membership/core/parameters';
-import { hasAsyncPlugin } from '../model/under-test';
-import { hasEffect } from '../model/fault-traits';
-import { workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
-import { valueSizeOf } from '../parts/clients';
 import { findIgnoredKeys, type IsSet } from './conditions';
 import type { Problem } from './core/tree';
 
@@ -22,13 +18,6 @@ interface Pitfall {
 }
 
 const PITFALLS: readonly Pitfall[] = [
-  {
-    key: 'cluster.coordinator',
-    cause: 'cluster.ring.epochCheck',
-    occurs: ({ cluster: { coordinator = 'node', ring }, faults }) =>
-      coordinator !== 'node' && !ring.epochCheck && faults.some((step) => hasEffect(step, 'ring')),
-    text: 'keeps using the initial ring after a ring change, unless you set `ring.epochCheck: on`',
-  },
   {
     key: 'cluster.replication.quorum',
     cause: 'cluster.replication.hints.countTowardW',
@@ -61,15 +50,6 @@ const PITFALLS: readonly Pitfall[] = [
     key: 'workload.stamp',
     occurs: ({ cluster }) => cluster.store?.atomic === true,
     text: 'does not decide versions with `replication.atomic`, where only library and gRPC clients retry writes',
-  },
-  {
-    key: 'workload.valueSize',
-    cause: 'network.maxMessageSize',
-    occurs: (scenario) =>
-      scenario.cluster.customStore !== undefined &&
-      !hasAsyncPlugin(scenario.cluster) &&
-      (valueSizeOf(workloadClientsOf(scenario))?.maxBytes ?? 0) > scenario.network.maxMessageBytes,
-    text: "the network drops a custom store's messages that carry such a value, unless you raise `network.maxMessageSize`",
   },
   {
     key: 'cluster.ring',

@@ -38,8 +38,8 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
       { default: '1ms' },
     ).schema,
     realistic: flag(
-      'Whether to use the defaults that give realistic latency and availability: `workload.keys.preload: true`, `workload.zones` with every zone, `workload.failover: spread`, `network.selfMessages: local` and `network.refuseConnections: true`. Each of these keys overrides its part.',
-      { implicitDefault: false },
+      'Whether `workload.keys.preload`, `workload.zones`, `workload.failover`, `network.selfMessages` and `network.refuseConnections` default to the behavior of a real cluster.',
+      { implicitDefault: 'true (false with `tick: course` or a `schedule`)' },
     ).schema,
     network: network.schema,
     disk: disk.schema,

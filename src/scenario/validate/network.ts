@@ -19,6 +19,7 @@ export function requireNetwork(network: NetworkOptions, membership: MembershipOp
   if (network.zoneDelay !== undefined)
     requireDelay(fieldAt('network', 'zoneDelay'), network.zoneDelay);
   requireFields('network', network, fields);
+  if (network.maxMessageBytes === undefined) return;
   const { leastMessageBytes = 1 } = protocolOf(membership);
   requireInteger(
     fieldAt('network', 'maxMessageBytes'),

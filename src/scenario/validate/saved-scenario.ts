@@ -185,6 +185,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
       knobs: optional(table(natural)),
       ring: object(ring),
     }),
+    realistic: optional(oneOf(true)),
     network: object(network),
     disk: object(disk),
     workload: dynamic((value, place) => selectByKey(WORKLOADS, value, place)),

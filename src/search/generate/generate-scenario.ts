@@ -21,7 +21,7 @@ import { checksOf, skippedChecks, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './cluster/clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './cluster/run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './cluster/workload';
-import { withRealisticConnections } from './cluster/connections';
+import { withVariedRealism } from './cluster/realism';
 import { CPU_CYCLE, shapeOfTurn, type Turn, turnOf, withTourSettings } from './cluster/rounds';
 import {
   dueKindsOf,
@@ -182,7 +182,7 @@ function generateForCluster(
   const scenario = isGray ? withTimeToAdapt(written) : written;
   const limited = exceedsTolerance(scenario)
     ? scenario
-    : withRealisticConnections(withVariedSettings(scenario, random, shape, turn), random);
+    : withVariedRealism(withVariedSettings(scenario, random, shape, turn), random);
   const { steps, deferred, kinds, waves } = faultsFor(scenario, limited, random, {
     beyond,
     shape,

@@ -31,7 +31,7 @@ export function scheduleSourceOf(
   { scenario: written, seed }: SeededScenario,
   mode: FaultMode,
 ): ScheduleSource | undefined {
-  const scenario = withoutCpu(written);
+  const { realistic: _, ...scenario } = withoutCpu(written);
   const random = new RandomRoot(seed);
   const named = mode === 'beyond' ? FAULT_KINDS : typeof mode === 'string' ? undefined : mode;
   const limits = orderLimitsOf(scenario, random, faultToleranceOf(scenario, named));
@@ -47,9 +47,8 @@ export function scheduleSourceOf(
     // Only the steps delay events.
     network: {
       delay: { distribution: 'constant', ticks: limits.minDelayTicks },
-      maxMessageBytes,
       maxInFlight,
-      ...omitUndefined({ limitRequests, localhost, splitReads }),
+      ...omitUndefined({ maxMessageBytes, limitRequests, localhost, splitReads }),
     },
     disk: {
       latencyTicks: 0,

@@ -84,6 +84,7 @@ function withValue(map: unknown, [key, ...rest]: Path, value: unknown): object {
 
 function isSetting(path: Path): boolean {
   const [part, key] = path;
+  if (part === 'realistic') return true;
   if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
   // Do not reset the workload's `keys` setting, because the default would undo the shrinking of the
   // key count.

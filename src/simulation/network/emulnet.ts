@@ -30,6 +30,9 @@ import { HostWaits } from './transits/host-waits';
 import { MessageTransit } from './transits/message-transit';
 
 /** Network settings for all links. */
+/** The course's size limit. Without a limit, the built-in protocols split their lists at this size. */
+export const COURSE_MESSAGE_BYTES = 3983;
+
 export interface NetworkOptions {
   /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
@@ -62,8 +65,9 @@ export interface NetworkOptions {
   readonly linkCapacity?: number;
   /**
    * The maximum message size in bytes. Larger messages are dropped, unless they can be fragmented.
+   * Default: no limit.
    */
-  readonly maxMessageBytes: number;
+  readonly maxMessageBytes?: number;
   /** Whether that limit applies to the requests, replies and datagrams of plug-ins. Default: true. */
   readonly limitRequests?: boolean;
   /** With `shared`, `localhost` reaches whichever machine listens on the port. Default: `own`. */
@@ -556,7 +560,7 @@ export class EmulNet {
   }
 
   private partsOf({ kind, bytes, encodedBytes = bytes, isRequest }: Parcel): number {
-    const { maxMessageBytes, limitRequests } = this.options;
+    const { maxMessageBytes = Infinity, limitRequests } = this.options;
     if (encodedBytes <= maxMessageBytes || (isRequest === true && limitRequests === false))
       return 1;
     // TCP would retransmit only the parts that were lost.

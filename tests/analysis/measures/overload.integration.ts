@@ -48,9 +48,10 @@ test.each(SEEDS)('seed %i agrees with the plain calculation', (seed) => {
         .filter(({ id }) => id > asked[0]!.id),
     )
     .sort((a, b) => sum(b, ticksIn) - sum(a, ticksIn));
-  const waits = handled.map(
-    (each) => each.time - events.at(each.cause - 1)!.time - LATENCY - SERVICE,
-  );
+  const waits = handled.map((each) => {
+    const sent = events.at(each.cause - 1)!;
+    return each.time - sent.time - (sent.node === each.node ? 0 : LATENCY) - SERVICE;
+  });
   expect(metrics['offered load']).toBeCloseTo((1000 * asked.length) / ticks, 9);
   expect(metrics['throughput']).toBeCloseTo((1000 * answered.length) / ticks, 9);
   expect(metrics['attempts']).toBeCloseTo(requests.length / asked.length, 9);

@@ -7,14 +7,14 @@ import { allNodes } from '../../../src/host/base/address';
 import { mergeSinks } from '../../../src/host/base/events';
 import { ringPlan } from '../../../src/scenario/model/scenario';
 import { sweep } from '../../support/trials';
-import { scenarioOf } from '../../support/yaml-files';
 import { StoreHistory } from '../support/store-history';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const NODES = 30;
 /** The keys of n1, on which all faults fall. */
 const OWN_KEYS = 300;
 
-const SCENARIO = scenarioOf(`duration: 60s
+const SCENARIO = pinnedScenarioOf(`duration: 60s
 cluster: { nodes: ${NODES}, preset: production, replication: { atomic: false } }
 expect:
   - { replicated: { within: 1s } }

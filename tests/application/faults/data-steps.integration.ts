@@ -4,7 +4,8 @@ import * as fc from 'fast-check';
 import { cluster, runScenario, simulation } from '../../../src/index';
 import '../../../src/jest/index';
 import { scaledTrials, trialSeeds } from '../../support/trials';
-import { problemsIn, scenarioOf, unmetOf } from '../../support/yaml-files';
+import { problemsIn, unmetOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const SAFE = 'clock: hybrid, readRepair: blocking, antiEntropy: { every: 1s }';
 const STORES = {
@@ -36,7 +37,7 @@ test.each(Object.entries(STORES))(
         const content = isTombstone ? 'tombstone: true' : `value: planted${i}`;
         return `{ id: p${i}, at: ${at}ms, plant: { nodes: [${nodes.join()}], key: k1, ${content} } }`;
       });
-      const scenario = scenarioOf(`duration: 15s
+      const scenario = pinnedScenarioOf(`duration: 15s
 cluster: { nodes: 3, ${settings} }
 network: { latency: { distribution: uniform, min: 1ms, max: 9ms } }
 workload: { clients: 3, keys: 1, from: 2s, to: 4s, thinkTime: 30ms, mix: { read: 70%, put: 20%, delete: 10% } }

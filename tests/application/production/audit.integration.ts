@@ -53,7 +53,7 @@ import { auditCheck } from '../../support/audit-explanation';
 import { ROOT } from '../../support/cli-program';
 import { patchMethod } from '../../support/patch-method';
 import { sweep } from '../../support/trials';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const CLIENT = 'clients: 1, from: 1s, to: 2s, thinkTime: 100ms';
 const PUTS = `workload: { ${CLIENT}, keys: 8, mix: { put: 100% } }`;
@@ -475,7 +475,9 @@ const BUGS: [invariant: string, bug: string, keyof typeof SCENARIOS, plant: () =
 ];
 
 function scenarioFor(name: keyof typeof SCENARIOS, expect = 'expect: [invariants]') {
-  return scenarioOf(`duration: ${name === 'a crash' ? 9 : 7.5}s\n${SCENARIOS[name]}\n${expect}`);
+  return pinnedScenarioOf(
+    `duration: ${name === 'a crash' ? 9 : 7.5}s\n${SCENARIOS[name]}\n${expect}`,
+  );
 }
 
 afterEach(() => jest.restoreAllMocks());
@@ -508,7 +510,7 @@ test('a violation names its node and key, and can be explained', () => {
 test.each(['n2', 'order for n2', 'hint 1 a'])('the key "%s" is explained as a key', (key) => {
   after(KeyCoordinator, 'queueOf', ({ context }) => (context.onIdle = () => undefined))();
   const put = `{ at: 1s, operation: put, key: ${key}, value: v }`;
-  const scenario = scenarioOf(
+  const scenario = pinnedScenarioOf(
     `duration: 7s\n${cluster()}\nworkload: { operations: [${put}] }\nexpect: [invariants]`,
   );
   const [id] = runScenario(scenario, { seed: '1' }).expected[0]!.verdict.evidence;
@@ -555,7 +557,7 @@ test.each(
 });
 
 test('without the preset, the verdict says what the check needs', () => {
-  const scenario = scenarioOf('duration: 1s\ncluster: { nodes: 3 }\nexpect: [invariants]');
+  const scenario = pinnedScenarioOf('duration: 1s\ncluster: { nodes: 3 }\nexpect: [invariants]');
   expect(runScenario(scenario, { seed: '1' }).expected[0]!.verdict.reason).toContain(
     'only with `preset: production`',
   );
@@ -582,7 +584,7 @@ test('every invariant has a planted bug, and the statement of the manual', () =>
 
 test('a search adds the check to a production cluster with safe settings', () => {
   const checksFor = (settings: string) =>
-    checksOf(scenarioOf(`duration: 5s\ncluster: { nodes: 3, ${settings} }`)).map(
+    checksOf(pinnedScenarioOf(`duration: 5s\ncluster: { nodes: 3, ${settings} }`)).map(
       ({ check }) => check,
     );
   expect(checksFor('preset: production')).toEqual(

@@ -17,12 +17,12 @@ import { ClientSession } from '../../../src/node/redis/commands/client-session';
 import { COMMAND_KINDS } from '../../../src/scenario/parts/clients';
 import type { Script } from '../../../src/scenario/parts/workload';
 import { RandomRoot } from '../../../src/simulation/random';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const fileOf = (name: string) => readFileSync(`testcases/${name}.yaml`, 'utf8');
 
 function run(text: string) {
-  const scenario = scenarioOf(text);
+  const scenario = pinnedScenarioOf(text);
   const evaluator = new RunEvaluator(scenario);
   const answers: StoreAnsweredEvent[] = [];
   const retriers = new Set<number>();
@@ -41,7 +41,7 @@ function run(text: string) {
 }
 
 test('the production scenario generates every condition, action, expiry and result', () => {
-  const { clients } = scenarioOf(fileOf('production')).workload as Script;
+  const { clients } = pinnedScenarioOf(fileOf('production')).workload as Script;
   const draw = new RandomRoot('1').stream('test');
   const input = {
     below: (count: number) => draw.below(count),
@@ -123,5 +123,5 @@ test.each([
   ],
 ])('a cluster with %s rejects %s', (cluster, workload, problem) => {
   const text = `duration: 1s\ncluster: { ${cluster} }\nworkload: { clients: 2, thinkTime: 1s, ${workload} }`;
-  expect(() => scenarioOf(text)).toThrow(problem);
+  expect(() => pinnedScenarioOf(text)).toThrow(problem);
 });

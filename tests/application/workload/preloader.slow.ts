@@ -15,6 +15,7 @@ const READS = 'from: 2s, mix: { read: 100% }';
 
 function file(cluster: string, workload = READS, rest = ''): string {
   return `duration: 4s
+realistic: false
 cluster: { nodes: 4, ${cluster} }
 workload: { clients: 3, ratePerClient: 10/s, to: 3500ms, keys: { count: ${KEYS}, preload: true }, ${workload} }
 ${rest}`;
@@ -108,14 +109,6 @@ test('a key that was written before the cluster was ready keeps that value', () 
   const done = run(`${text}\ndisk: { latency: 5ms }`);
   expect(resultsOf(done)).toContain('read ok early');
   expect(unmetOf(done)).toEqual([]);
-});
-
-test.each([
-  ['missed some keys', file(PLAIN, READS, 'disk: { maxRecords: 20 }')],
-  ['raise workload.from', file(PRODUCTION, 'from: 0s')],
-  ['no client started', file(PRODUCTION, READS, 'network: { loss: 100% }')],
-])('a note says "%s"', (note, text) => {
-  expect(run(text).measures.notes![0]).toContain(note);
 });
 
 test('a saved scenario repeats the run', () => {

@@ -1,3 +1,5 @@
+import { runScenario } from '../../../src';
+import { isPreload } from '../../../src/hash-table/messages/request-numbers';
 import { Simulation } from '../../../src/api/simulation/simulation';
 import { PaddingDigest } from '../../../src/application/workload/values';
 import { cluster } from '../../../src/index';
@@ -14,6 +16,7 @@ const PRODUCTION = 'preset: production';
 
 function file(settings: string, workload: string, rest = ''): string {
   return `duration: 3s
+realistic: false
 cluster: { nodes: 3, ${settings} }
 workload: { clients: 3, ratePerClient: 20/s, from: 2s, keys: { count: 20, preload: true }, ${workload} }
 ${rest}`;
@@ -118,10 +121,14 @@ test('the size counts for CPUs', () => {
 });
 
 test('the size of preloaded values counts for the memory limit', () => {
-  const notesOf = (size: string) =>
-    run(file('replication: { maxMemory: 100kB }', `valueSize: ${size}`)).measures.notes?.join();
-  expect(notesOf('1kB') ?? '').not.toContain('preload missed');
-  expect(notesOf('10kB')).toContain('preload missed some keys');
+  const missesKeys = (size: string) => {
+    const text = file('replication: { maxMemory: 100kB }', `valueSize: ${size}`);
+    const { events } = runScenario(scenarioOf(text), { events: 'outcomes' });
+    return events
+      .where({ kind: 'completed' })
+      .some((each) => isPreload(each) && each.outcome !== 'ok');
+  };
+  expect([missesKeys('1kB'), missesKeys('10kB')]).toEqual([false, true]);
 });
 
 describe('the loss of a node', () => {
@@ -196,7 +203,7 @@ describe('a failure with large values', () => {
   });
 });
 
-test('a custom store gets the values, and a warning if its messages cannot carry them', async () => {
+test('a custom store gets the values, whatever their size', async () => {
   const withSize = (size: string) => {
     a.here.write('store.ts', QUORUM);
     a.here.write('s.yaml', file(PLAIN, `valueSize: ${size}`).replace(', preload: true', ''));
@@ -205,5 +212,6 @@ test('a custom store gets the values, and a warning if its messages cannot carry
   };
   expect((await withSize('1kB')).stderr).toBe('');
   expect(a.here.read('o.csv')).toMatch(/,read,k\d+,v\d\.\d+x\(99\d times\),n\d,ok/);
-  expect((await withSize('5kB')).stderr).toContain('network.maxMessageSize');
+  expect((await withSize('5kB')).stderr).toBe('');
+  expect(a.here.read('o.csv')).toMatch(/,read,k\d+,v\d\.\d+x\(499\d times\),n\d,ok/);
 });

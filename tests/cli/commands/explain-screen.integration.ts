@@ -6,6 +6,7 @@ import { ServerReactor } from '../../../src/application/production/server-reacto
 import type { Cause } from '../../../src/explain/cause/cause-finder';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
+import { pinned } from '../../support/pinned-settings';
 
 const a = tempDirectoryPerTest();
 afterEach(() => jest.restoreAllMocks());
@@ -196,12 +197,12 @@ expect: [{ detectionTime: { all: 1s } }]`,
 test('an unknown outcome that reached the client is not blamed on its way there', async () => {
   a.here.write(
     'x.yaml',
-    `seed: 9019
+    pinned(`seed: 9019
 duration: 12s
 cluster: { nodes: 4, replication: { timeout: 160ms } }
 network: { latency: { distribution: uniform, min: 10ms, max: 40ms } }
 workload: { clients: 2, keys: 5, from: 3s, ratePerClient: 5/s, retries: 0 }
-expect: [{ availability: { atLeast: 99% } }]`,
+expect: [{ availability: { atLeast: 99% } }]`),
   );
   const text = await screenOf('x.yaml', '--no-reruns');
   expect(text).toMatch(/others may have applied it.* but received 1\..* 2 rejected it/);

@@ -5,13 +5,14 @@ import { wrapLine } from '../../../src/analysis/wrap-line';
 import { loadScenario, runScenario, simulation } from '../../../src/index';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
+import { pinned } from '../../support/pinned-settings';
 
 const a = tempDirectoryPerTest();
 
 function write(faults: string, cluster = 'replication: {}', more = ''): void {
   const workload = 'workload: { clients: 3, ratePerClient: 10/s, from: 3s, keys: 5, retries: 0 }';
   const head = `duration: 16s\ncluster: { nodes: 4, ${cluster} }\n${workload}`;
-  a.here.write('s.yaml', `${head}\nfaults: [${faults}]\n${more}`);
+  a.here.write('s.yaml', pinned(`${head}\nfaults: [${faults}]\n${more}`));
 }
 
 const impactOf = () =>

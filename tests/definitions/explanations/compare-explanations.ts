@@ -3,12 +3,12 @@
 import { traitsOfCheck } from '../../../src/scenario/model/check-traits';
 import { auditFailure } from '../../support/audit-explanation';
 import { sweep } from '../../support/trials';
-import { scenarioOf } from '../../support/yaml-files';
 import { Choices } from '../choices';
 import { requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
 import { textOf } from '../logs';
 import { type Check, failingScenario } from './failures';
 import { Subsets } from './subsets';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 /** The number of seeds for each check in `make test-slow`. */
 const SLOW_SEEDS = 8;
@@ -58,7 +58,7 @@ function wrongClaims(
 /** Explains the failure, and requires everything that one explanation can show. */
 function explain(check: Check, subsets: Subsets) {
   const { file, seed, ids } = subsets;
-  const audit = auditFailure(scenarioOf(textOf(file), seed), seed, check);
+  const audit = auditFailure(pinnedScenarioOf(textOf(file), seed), seed, check);
   const { cause, faults, named, lines } = audit;
   // The step that ends `f1` has an ID such as `f1 heal`.
   const blamed = ids.filter((id) => named.some((name) => name.split(' ')[0] === id));

@@ -2,10 +2,10 @@
 
 import { explainedCheck } from '../../support/explained-runs';
 import { ANOMALIES } from '../../support/anomalies';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 function textOf(file: string, check: string): string {
-  const [{ lines } = { lines: [] }] = explainedCheck(scenarioOf(file), '1', check);
+  const [{ lines } = { lines: [] }] = explainedCheck(pinnedScenarioOf(file), '1', check);
   return lines.join('\n').replace(/\n +(?=\S)/g, ' ');
 }
 

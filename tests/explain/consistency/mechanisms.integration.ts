@@ -3,7 +3,7 @@
 import { sectionOf } from '../../../src/explain/model/types';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck, explanationOf } from '../../support/explained-runs';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const OLD = '{ at: 8s, operation: put, key: k, value: a, coordinator: n2 }';
 const PUT = '{ at: 10s, operation: put, key: k, value: b, coordinator: n1 }';
@@ -164,7 +164,7 @@ cluster: { nodes: 3, ${cluster} }
 workload: { operations: [${operations.join()}] }
 faults: [${faults.map((fault) => `{ ${fault} }`).join()}]
 expect: [${check}]`;
-  const [explained] = explainedCheck(scenarioOf(yaml), '1', check.split(':')[0]!);
+  const [explained] = explainedCheck(pinnedScenarioOf(yaml), '1', check.split(':')[0]!);
   const headline = sectionOf(explained!.explanation, 'headline')!;
   expect(headline.why).toMatch(why);
   expect(headline.text).not.toContain('decoy');

@@ -115,7 +115,7 @@ describe('the first screen of a read that went to other replicas', () => {
 cluster:
   nodes: 5
   membership: { fail: 3s, remove: 6s }
-  ring: { policy: ${policy}, hash: murmur3, tokens: 1 }
+  ring: { policy: ${policy}, hash: murmur3, tokens: 1, pending: none }
   replication: { n: 1, r: 1, w: 1 }
 workload:
   operations:

@@ -1,10 +1,18 @@
 duration: 40s
+realistic: false
 cluster:
   nodes: 6
   membership: swim
-  replication: { n: 3, r: 2, w: 2 }
+  replication: { n: 3, r: 2, w: 2, clock: wall }
   ring: { hash: murmur3, tokens: 8, pending: slot, streamFrom: replaced, epochCheck: on }
-workload: { clients: 1, ratePerClient: 3/s, keys: { count: 20, preload: true }, to: 20s }
+workload:
+  {
+    clients: 1,
+    ratePerClient: 3/s,
+    keys: { count: 20, preload: true },
+    to: 20s,
+    stamp: coordinator,
+  }
 faults:
   - { id: decoy-remove, at: 4s, removeOwner: { node: n6, by: n1 } }
   - { id: real-cut, at: 8s, link: { to: n2, messages: [streamKeys], cut: true } }

@@ -1,9 +1,10 @@
 duration: 20s
+realistic: false
 cluster:
   nodes: 4
   membership: swim
   ring: { preset: dstore, tokens: 16 }
-  replication: { rebalance: false }
+  replication: { rebalance: false, clock: wall }
 workload:
   {
     clients: 2,
@@ -11,6 +12,7 @@ workload:
     keys: { count: 12, preload: true },
     from: 3s,
     mix: { read: 70%, put: 30% },
+    stamp: coordinator,
   }
 faults:
   - { id: decoy-restart, at: 7s, crash: { nodes: n4, restartAfter: 1s } }

@@ -1,5 +1,12 @@
 duration: 20s
-cluster: { nodes: 3, membership: swim, replication: { n: 3, r: 1, w: 3 } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: swim,
+    replication: { n: 3, r: 1, w: 3, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   {
     clients: 2,

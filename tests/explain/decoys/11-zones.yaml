@@ -1,10 +1,11 @@
 duration: 20s
+realistic: false
 cluster:
   nodes: 6
   membership: lifeguard
   zones: { a: [n1, n2, n3], b: [n4, n5, n6] }
-  replication: { n: 3, r: 2, w: 2 }
-  ring: { hash: murmur3, tokens: 8 }
+  replication: { n: 3, r: 2, w: 2, clock: wall }
+  ring: { hash: murmur3, tokens: 8, pending: none, epochCheck: off }
 workload:
   {
     clients: 2,
@@ -13,6 +14,7 @@ workload:
     retries: 1,
     from: 3s,
     to: 17s,
+    stamp: coordinator,
   }
 faults:
   - { id: decoy-slow-disk, at: 6s, disk: { nodes: n2, slow: 60ms } }

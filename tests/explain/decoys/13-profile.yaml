@@ -1,5 +1,11 @@
 duration: 14s
-cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: wall } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    replication: { n: 3, r: 2, w: 2, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   operations:
     - { at: 6s, operation: put, key: profile, value: a, coordinator: n1 }

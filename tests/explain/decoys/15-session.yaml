@@ -1,5 +1,12 @@
 duration: 14s
-cluster: { nodes: 3, membership: phi, replication: { n: 3, r: 1, w: 2 } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: phi,
+    replication: { n: 3, r: 1, w: 2, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 network: { selfMessages: local, latency: 3ms }
 workload:
   operations:

@@ -1,5 +1,12 @@
 duration: 14s
-cluster: { nodes: 3, membership: swim, replication: { n: 3, r: 1, w: 3, timeout: 2s } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: swim,
+    replication: { n: 3, r: 1, w: 3, timeout: 2s, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 network: { selfMessages: local, latency: 2ms }
 workload:
   operations:

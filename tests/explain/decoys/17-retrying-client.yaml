@@ -1,5 +1,12 @@
 duration: 16s
-cluster: { nodes: 3, membership: swim, replication: { n: 3, r: 2, w: 2, dedupe: false } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: swim,
+    replication: { n: 3, r: 2, w: 2, dedupe: false, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   {
     clients: 1,
@@ -10,6 +17,7 @@ workload:
     backoff: 20ms,
     from: 4s,
     to: 14s,
+    stamp: coordinator,
   }
 faults:
   - { id: decoy-duplicate, at: 6s, link: { messages: [replicaRequest], duplicate: 50%, for: 6s } }

@@ -1,5 +1,12 @@
 duration: 25s
-cluster: { nodes: 3, membership: swim, replication: { n: 3, r: 2, w: 2 } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: swim,
+    replication: { n: 3, r: 2, w: 2, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   operations:
     - { at: 5s, operation: put, key: order, value: placed, coordinator: n1 }

@@ -1,5 +1,12 @@
 duration: 70s
-cluster: { nodes: 3, membership: heartbeat, replication: { n: 3, r: 2, w: 2 } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: heartbeat,
+    replication: { n: 3, r: 2, w: 2, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   {
     clients: 2,
@@ -8,6 +15,7 @@ workload:
     mix: { put: 100% },
     from: 3s,
     to: 12s,
+    stamp: coordinator,
   }
 faults:
   - { id: decoy-early-cut, at: 4s, link: { from: n1, to: n3, cut: true, for: 1s } }

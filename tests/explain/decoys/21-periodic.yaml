@@ -1,5 +1,12 @@
 duration: 22s
-cluster: { nodes: 3, membership: heartbeat, replication: { n: 3, r: 2, w: 2 } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: heartbeat,
+    replication: { n: 3, r: 2, w: 2, clock: wall },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   {
     clients: 2,

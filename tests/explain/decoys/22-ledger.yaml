@@ -1,10 +1,12 @@
 duration: 18s
+realistic: false
 cluster:
   {
     nodes: 3,
     membership: swim,
-    replication: { n: 3, r: 2, w: 2 },
+    replication: { n: 3, r: 2, w: 2, clock: wall },
     storage: { kind: log, fsync: never },
+    ring: { pending: none, epochCheck: off },
   }
 disk: { latency: 1ms, fsync: 5ms }
 workload:

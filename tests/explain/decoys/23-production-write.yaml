@@ -1,4 +1,5 @@
 duration: 20s
+realistic: false
 cluster: { nodes: 3, preset: production }
 workload:
   operations:

@@ -1,4 +1,5 @@
 duration: 7s
+realistic: false
 cluster: { nodes: 3, preset: production }
 workload:
   clients: 1

@@ -1,5 +1,12 @@
 duration: 14s
-cluster: { nodes: 3, membership: lifeguard, replication: { n: 3, r: 2, w: 2, clock: hybrid } }
+realistic: false
+cluster:
+  {
+    nodes: 3,
+    membership: lifeguard,
+    replication: { n: 3, r: 2, w: 2, clock: hybrid },
+    ring: { pending: none, epochCheck: off },
+  }
 workload:
   operations:
     - { at: 5s, operation: put, key: list, value: empty, coordinator: n1 }

@@ -1,9 +1,10 @@
 duration: 30s
+realistic: false
 cluster:
   nodes: 6
   membership: swim
   ring: auto
-  replication: { n: 3, r: 2, w: 2 }
+  replication: { n: 3, r: 2, w: 2, clock: wall }
 workload:
   operations:
     - { at: 4s, operation: put, key: seat, value: free, coordinator: n1 }

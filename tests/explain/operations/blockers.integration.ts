@@ -6,7 +6,7 @@ import { UnansweredOperations } from '../../../src/explain/operations/unanswered
 import { listsOf, sectionOf } from '../../../src/explain/model/types';
 import { explained, explanationOf, unwrap, withReplays } from '../../support/explained-runs';
 import { runWith } from '../../support/random-plans';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const PLAIN = 'membership: swim, start: converged, replication: { n: 3, r: 2, w: 2 }';
 const PRODUCTION = 'preset: production';
@@ -14,7 +14,7 @@ const NODES = 'from: [n1, n2, n3], to: [n1, n2, n3]';
 
 /** Returns the text of the causes and the reason for the example. */
 function explain(cluster: string, faults: string, innocent?: Set<string>, network = '') {
-  const scenario = scenarioOf(`duration: 6s
+  const scenario = pinnedScenarioOf(`duration: 6s
 cluster: { nodes: 3, ${cluster} }
 network: { ${network} }
 workload: { clients: 2, ratePerClient: 4/s, keys: 3, from: 2500ms, to: 4500ms, retries: 0, mix: { put: 100% } }
@@ -126,7 +126,7 @@ test('a replica that crashed before it replied is named, although no message was
 
 describe('an operation is counted under its own fate', () => {
   const causesOf = (duration: string, workload: string, faults: string) => {
-    const scenario = scenarioOf(`duration: ${duration}
+    const scenario = pinnedScenarioOf(`duration: ${duration}
 realistic: true
 cluster: { nodes: 3, preset: production }
 workload: { clients: 3, retries: 0, ${workload} }

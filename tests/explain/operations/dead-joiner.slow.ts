@@ -1,6 +1,6 @@
 import { sectionOf } from '../../../src/explain/model/types';
 import { explainedCheck } from '../../support/explained-runs';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 test('a lost quorum names the dead joiner and the stopped owner', () => {
   const yaml = `duration: 16s
@@ -12,7 +12,7 @@ faults:
   - { id: dies, at: 7s, crash: n4 }
   - { id: term, at: 8s, stop: n3 }
 expect: [{ availability: { atLeast: 99% } }]`;
-  const [explained] = explainedCheck(scenarioOf(yaml), '1', 'availability');
+  const [explained] = explainedCheck(pinnedScenarioOf(yaml), '1', 'availability');
   const { why } = sectionOf(explained!.explanation, 'headline')!;
   expect(why).toMatch(/n3 stopped at [\d.]+ s \(event \d+, step "term"\)/);
   expect(why).toMatch(/n4 crashed at 7 s \(event \d+, step "dies"\)\. n4 was still joining/);

@@ -3,7 +3,7 @@
 import type { EventView } from '../../../src/host/base/events';
 import type { StoreMessage } from '../../../src/hash-table/messages/store-messages';
 import { runToEnd } from '../../../src/run/run-to-end';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const SLOW = 4;
 const CLUSTER = 'preset: production, nodes: 4, ring: { tokens: 4 }';
@@ -39,7 +39,7 @@ function measure(text: string, from = 0) {
       [...unacknowledged.values()].reduce((sum, bytes) => sum + bytes),
     );
   };
-  runToEnd(scenarioOf(text), '1', [{ kinds: ['sent'], on }]);
+  runToEnd(pinnedScenarioOf(text), '1', [{ kinds: ['sent'], on }]);
   return { ...sent, needed: needed.size, peakBytes, streamTicks: streamedAt - startedAt };
 }
 

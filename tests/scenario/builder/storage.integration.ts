@@ -37,7 +37,11 @@ test.each([
 ] as const)('%s is the same in files and in code', (text, given: StorageInput, expected) => {
   const read = file(text);
   expect(read.cluster.storage).toEqual(expected);
-  const built = cluster({ nodes: 5, store: { operationTimeoutTicks: 500 }, storage: given });
+  const built = cluster({
+    nodes: 5,
+    store: { operationTimeoutTicks: 500, clock: 'wall' },
+    storage: given,
+  });
   expect(built.cluster.storage).toEqual(expected);
   for (const scenario of [read, { ...built, tickMicros: 1000 }]) {
     expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);

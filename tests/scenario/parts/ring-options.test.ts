@@ -17,20 +17,29 @@ test("the ring defaults to the course's, with policy `auto` in ticks and `operat
   expect(inTicks.cluster.ring).toEqual(COURSE_RING);
 });
 
+const SAFE = { policy: 'operator', pending: 'slot', streamFrom: 'replaced' } as const;
+const SAFE_INPUT = { ...SAFE, epochCheck: 'on' } as const;
+const SAFE_RING = { ...SAFE, epochCheck: true };
+
 test.each<[string, ClusterOptions['ring'] & object, object]>([
-  ['{}', { policy: 'operator' }, {}],
-  ['{ hash: murmur3 }', { policy: 'operator', hash: 'murmur3' }, { hash: 'murmur3', tokens: 150 }],
+  ['{}', SAFE_INPUT, SAFE_RING],
+  ['{ pending: none, epochCheck: off }', { policy: 'operator' }, {}],
+  [
+    '{ hash: murmur3 }',
+    { ...SAFE_INPUT, hash: 'murmur3' },
+    { ...SAFE_RING, hash: 'murmur3', tokens: 150 },
+  ],
   [
     '{ policy: auto, hash: murmur3, tokens: 8, ties: arrival, epochCheck: on }',
     { policy: 'auto', hash: 'murmur3', tokens: 8, ties: 'arrival', epochCheck: 'on' },
     { policy: 'auto', hash: 'murmur3', tokens: 8, ties: 'arrival', epochCheck: true },
   ],
   [
-    '{ pending: slot, streamFrom: replaced }',
+    '{ epochCheck: off }',
     { policy: 'operator', pending: 'slot', streamFrom: 'replaced' },
     { pending: 'slot', streamFrom: 'replaced' },
   ],
-  ['{ preset: course }', { preset: 'course', policy: 'operator' }, { preset: 'course' }],
+  ['{ preset: course }', { ...SAFE_INPUT, preset: 'course' }, { ...SAFE_RING, preset: 'course' }],
   ['{ preset: dstore }', { preset: 'dstore' }, { preset: 'dstore', hash: 'murmur3', tokens: 1 }],
   [
     '{ preset: dstore, tokens: 10, policy: auto }',

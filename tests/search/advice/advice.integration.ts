@@ -95,7 +95,7 @@ test('a write quorum becomes lower, and the quorums still intersect', () => {
 test('under generated faults, advice keeps the settings that only rare seeds need', () => {
   const text = `duration: 6s
 cluster: { nodes: 3, replication: { r: 1, w: 1 } }
-workload: { clients: 2, keys: 1, from: 2s, thinkTime: 200ms }
+workload: { clients: 2, keys: 1, from: 2s, thinkTime: 200ms, stamp: coordinator }
 expect: [linearizable]`;
   const seed = [1, 2, 3, 4, 5, 6].find((each) => failedCheck(text, ['partition'], each));
   expect(changesIn(adviceFor(text, ['partition'], seed))).toEqual([

@@ -257,7 +257,7 @@ module.exports = membershipProtocol({
   }
 
   test.each([
-    ['', ['plain']],
+    ['', []],
     ['maxMessageSize: 3983B', ['datagram', 'echo', 'plain']],
     ['maxMessageSize: 1kB, limitRequests: false', ['plain']],
     ['maxMessageSize: 1MB', []],
@@ -267,8 +267,16 @@ module.exports = membershipProtocol({
     expect(bounds.oversized.map(({ kind }) => kind).sort()).toEqual(kinds);
   });
 
-  test('is named with its size, and the limit does not return under generated faults', async () => {
+  test('arrives by default, also under generated faults', async () => {
     const { counts } = runScenario(loadScenario(writeLarge('')));
+    expect(counts.network).toMatchObject({ sent: 8, delivered: 8 });
+    const { bounds } = await report('x.yaml', '--faults', '--seeds', '2');
+    expect(bounds.oversized).toEqual([]);
+  });
+
+  test('is named with its size', async () => {
+    const limit = 'maxMessageSize: 3983B, limitRequests: false';
+    const { counts } = runScenario(loadScenario(writeLarge(limit)));
     expect(counts.network).toMatchObject({ sent: 8, delivered: 6 });
     const { stdout } = await search('x.yaml', '--faults', '--seeds', '2');
     expect(stdout).toMatch(/exceeding network.maxMessageSize: plain \(up to 50007\sbytes\)\n/);

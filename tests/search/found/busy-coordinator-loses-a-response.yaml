@@ -1,6 +1,7 @@
 # Run with --seed 1039
 name: a coordinator keeps reporting that it is busy, but its response was lost
 duration: 12s
+realistic: false
 cluster: { nodes: 5, preset: production, ring: { tokens: 27 } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 disk: { fsync: 27ms }

@@ -1,6 +1,7 @@
 # Run with --seed 3000516
 name: a node becomes busy while it requests the keys of one list
 duration: 7s
+realistic: false
 cluster:
   nodes: 5
   membership:

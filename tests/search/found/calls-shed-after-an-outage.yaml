@@ -1,6 +1,7 @@
 # Run with --seed 6163
 name: the client library sheds calls while it works off the backlog of an outage
 duration: 12s
+realistic: false
 cluster:
   nodes: 7
   preset: production

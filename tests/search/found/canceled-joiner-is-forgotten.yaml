@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: every owner moves while a node whose join was canceled is starting
 duration: 100s
+realistic: false
 cluster:
   nodes: 4
   later: [n4]

@@ -1,6 +1,7 @@
 # With --seed 1, every kind of client sets TTLs while all wall clocks are negative.
 name: expiry times with clocks before 1970
 duration: 4s
+realistic: false
 cluster: { nodes: 3, preset: production }
 workload:
   clients: 3

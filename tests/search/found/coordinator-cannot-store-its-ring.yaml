@@ -1,6 +1,7 @@
 # Run with --seed 4000597
 name: a coordinator with a full disk cannot store the new ring
 duration: 14s
+realistic: false
 cluster:
   nodes: 7
   preset: production

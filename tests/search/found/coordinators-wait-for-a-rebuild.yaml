@@ -1,6 +1,7 @@
 # Run with --seed 4000547
 name: competing coordinators each wait for a replica that is rebuilding
 duration: 13s
+realistic: false
 cluster:
   nodes: 6
   preset: production

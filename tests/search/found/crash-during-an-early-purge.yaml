@@ -1,6 +1,7 @@
 # Run with --seed 723736
 name: two replicas crash during a purge while the clocks are ahead
 duration: 13s
+realistic: false
 cluster:
   nodes: 5
   membership:

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: the only replica crashes after a purge has reached its disk, and before it reports it
 duration: 8s
+realistic: false
 cluster:
   nodes: 1
   preset: production

@@ -1,5 +1,6 @@
 # With --seed 3393, n7 hears nobody but keeps resending prepares. Healthy coordinators waited for their rounds.
 duration: 16s
+realistic: false
 cluster:
   nodes: 7
   preset: production

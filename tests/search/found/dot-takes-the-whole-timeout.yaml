@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: with vector clocks, a write times out just after it is sent, so no hint is owed
 duration: 10s
+realistic: false
 cluster:
   nodes: 3
   preset: production

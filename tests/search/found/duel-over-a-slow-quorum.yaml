@@ -1,6 +1,7 @@
 # Run with --seed 36788
 name: two coordinators with fast disks compete for a key whose quorum needs a slow one
 duration: 12s
+realistic: false
 cluster:
   nodes: 9
   preset: production

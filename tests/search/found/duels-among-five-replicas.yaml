@@ -1,5 +1,6 @@
 # With --seed 11, a restart of four nodes starts duels on slow disks, in which single refusals end most rounds.
 duration: 19s
+realistic: false
 cluster:
   nodes: 9
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 84316
 name: the duplicate of a stale commit arrives after its reply was evicted
 duration: 2s
+realistic: false
 cluster:
   nodes: 1
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 500035
 name: the network duplicates a command that TCP would deliver once
 duration: 7s
+realistic: false
 cluster:
   { nodes: 3, preset: production, knobs: { retriesRepliesPerGeneration: 1 }, later: [n2, n3] }
 network:

@@ -1,6 +1,7 @@
 # Run with --seed 20886
 name: four attempts of a call each go to a node that has just crashed
 duration: 13s
+realistic: false
 cluster: { nodes: 5, preset: production, replication: { tombstoneGrace: 90s } }
 workload:
   clients: 6

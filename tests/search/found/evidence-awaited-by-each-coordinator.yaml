@@ -1,6 +1,7 @@
 # Run with --seed 3
 name: after a restart, each coordinator waits once for a slow replica
 duration: 23s
+realistic: false
 cluster: { nodes: 5, preset: production }
 network: { latency: 1ms }
 workload:

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: with a short grace, the first round of every new key waits for a deaf replica
 duration: 18s
+realistic: false
 cluster: { nodes: 3, preset: production, replication: { tombstoneGrace: 200ms } }
 network: { latency: 1ms }
 workload:

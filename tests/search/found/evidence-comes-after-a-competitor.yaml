@@ -1,5 +1,6 @@
 # With --seed 11, rounds wait for the evidence of a slow replica, and meanwhile lose to each other.
 duration: 20s
+realistic: false
 cluster: { nodes: 5, preset: production }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 disk: { fsync: 3ms }

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: after a restart, the first round of every key waits for the evidence of a deaf replica
 duration: 18s
+realistic: false
 cluster: { nodes: 3, preset: production }
 network: { latency: 1ms }
 workload:

@@ -1,5 +1,6 @@
 # With --seed 1, n2 rejects the ballot of a retry, and only n2 and n3 together have its evidence.
 duration: 25s
+realistic: false
 cluster: { nodes: 3, preset: production }
 network: { latency: 2ms }
 workload:

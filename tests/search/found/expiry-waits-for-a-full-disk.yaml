@@ -1,6 +1,7 @@
 # Run with --seed 626
 name: a later write of an expiring key fails first on a full disk
 duration: 12s
+realistic: false
 cluster:
   nodes: 6
   membership: { probeInterval: 63ms, probeTimeout: 32ms, pushPullInterval: 1875ms, joinRetry: 63ms }

@@ -1,6 +1,7 @@
 # Run with --seed 717496
 name: stale first attempts make every round wait for a slow replica
 duration: 18s
+realistic: false
 cluster:
   nodes: 5
   membership:

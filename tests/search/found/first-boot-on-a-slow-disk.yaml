@@ -1,6 +1,7 @@
 # Run with --seed 4198
 name: a new node refuses clients while it stores its identity on a slow disk
 duration: 22s
+realistic: false
 cluster: { nodes: 4, preset: production, storage: { kind: lsm } }
 network: { refuseConnections: true }
 disk: { fsync: 188ms }

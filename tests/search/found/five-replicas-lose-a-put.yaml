@@ -3,6 +3,7 @@
 # seem reachable, so only the store's messages are lost. The early put teaches n1 to avoid n2 and n5.
 name: an acknowledged put is lost with five replicas
 duration: 20s
+realistic: false
 cluster: { nodes: 5, preset: production, replication: { n: 5, r: 3, w: 3 } }
 workload:
   operations:

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: one replica is out of memory, and another is down
 duration: 40s
+realistic: false
 cluster: { nodes: 5, preset: production, replication: { maxMemory: 6KiB } }
 workload:
   {

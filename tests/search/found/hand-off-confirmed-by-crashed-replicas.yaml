@@ -1,6 +1,7 @@
 # Run with --seed 111746
 name: the last holder of a key drops it on the confirmations of replicas that have just crashed
 duration: 16s
+realistic: false
 cluster:
   nodes: 9
   membership:

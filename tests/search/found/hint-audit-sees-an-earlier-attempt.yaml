@@ -1,6 +1,7 @@
 # Run with --seed 59288
 name: with vector clocks, the only reply to a write belongs to an earlier attempt
 duration: 6s
+realistic: false
 cluster:
   nodes: 8
   membership:

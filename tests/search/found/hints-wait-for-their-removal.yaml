@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: a replay of hints pauses while storage removes the delivered ones
 duration: 30s
+realistic: false
 cluster:
   nodes: 3
   preset: production

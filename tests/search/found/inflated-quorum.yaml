@@ -1,6 +1,7 @@
 # Run with --seed 26037
 name: an inflated quorum needs the pending replica while another one is down
 duration: 11s
+realistic: false
 cluster:
   nodes: 9
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: neither a node nor the owner that it asks has seen its join and the cancellation
 duration: 5s
+realistic: false
 cluster:
   nodes: 4
   later: [n4]

@@ -1,6 +1,7 @@
 # Run with --seed 37413
 name: a request to join arrives while the ring with that join is not yet stored
 duration: 6s
+realistic: false
 cluster:
   nodes: 6
   membership:
@@ -22,6 +23,7 @@ network:
   latency: { distribution: exponential, floor: 1ms, mean: 5ms }
   selfMessages: local
   refuseConnections: true
+  maxMessageSize: 3983B
 workload:
   clients: 5
   libraryClients: 4

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: a delayed request to join reaches an owner that has missed the join and its cancellation
 duration: 12s
+realistic: false
 cluster:
   nodes: 4
   later: [n4]

@@ -1,5 +1,6 @@
 # Replay with --seed 1. While n1 is paused, n4 turns to other sources, one of which is dead.
 duration: 90s
+realistic: false
 cluster: { nodes: 4, preset: production, later: [n4] }
 faults:
   - { at: 4s, crash: n2 }

@@ -1,5 +1,6 @@
 # Replay with --seed 1. Only n2 has persisted n4, and it dies as n1 and n3 move.
 duration: 40s
+realistic: false
 cluster: { nodes: 4, preset: production, later: [n4] }
 faults:
   - { at: 2s, disk: { nodes: [n1, n3], full: true } }

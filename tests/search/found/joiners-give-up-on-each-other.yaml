@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: two new nodes each take the other for gone, and never dial again
 duration: 120s
+realistic: false
 cluster: { nodes: 5, later: [n4, n5], preset: production }
 faults:
   - { at: 2s, start: [n4, n5] }

@@ -1,10 +1,11 @@
 # Run with --seed 247
 name: the last holder of a key is wiped after copying it to one of two replicas
 duration: 62s
+realistic: false
 cluster:
   nodes: 6
   membership: { period: 334ms, remove: 6667ms, joinRetry: 1667ms }
-  replication: {}
+  replication: { clock: wall }
   ring: { policy: auto }
 workload: { operations: [{ at: 10s, operation: create, key: k1, value: v2.39, coordinator: n2 }] }
 faults:

@@ -1,6 +1,7 @@
 # Run with --seed 63357
 name: a rejoining owner crashes before it has removed its stale records
 duration: 2s
+realistic: false
 cluster:
   nodes: 5
   membership:

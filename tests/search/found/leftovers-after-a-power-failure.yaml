@@ -1,6 +1,7 @@
 # Run with --seed 68498
 name: the power fails before a rejoining owner has removed its stale records
 duration: 4s
+realistic: false
 cluster:
   nodes: 5
   membership: { protocol: lifeguard, probeInterval: 63ms, probeTimeout: 32ms }

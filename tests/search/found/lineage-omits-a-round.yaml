@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: a round confirms a command from a round that its lineage has no room for
 duration: 6s
+realistic: false
 cluster: { nodes: 3, preset: production, knobs: { consensusPendingOverheadBytes: 0 } }
 workload:
   operations:

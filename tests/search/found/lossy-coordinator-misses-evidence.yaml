@@ -1,6 +1,7 @@
 # Run with --seed 717485
 name: a lossy coordinator misses the replica that can decide a retry
 duration: 18s
+realistic: false
 cluster:
   nodes: 6
   membership:

@@ -1,6 +1,7 @@
 # Run with --seed 83002
 name: an older tombstone arrives after a newer one is purged, followed by a write between the two
 duration: 3s
+realistic: false
 cluster:
   nodes: 5
   membership:

@@ -1,6 +1,7 @@
 # Run with --seed 49373
 name: keys without a quorum must not delay the failover of another key
 duration: 32099ms
+realistic: false
 cluster:
   nodes: 6
   membership:

@@ -1,6 +1,7 @@
 # Run with --seed 830697
 name: an owner that missed a write is removed and added again
 duration: 9s
+realistic: false
 cluster:
   nodes: 4
   membership: { probeInterval: 63ms, probeTimeout: 32ms }

@@ -1,12 +1,13 @@
 # Run with --seed 4079
 name: an unacknowledged write that a pending replica missed is not owed to it
 duration: 65s
+realistic: false
 cluster:
   nodes: 2
   membership: { fail: 455ms, remove: 1819ms, joinRetry: 455ms }
-  replication: { n: 1 }
+  replication: { n: 1, clock: wall }
   storage: { kind: log }
-  ring: { pending: slot, epochCheck: on }
+  ring: { pending: slot, epochCheck: on, streamFrom: any }
 network: { latency: 10ms }
 disk: { fsync: 2ms }
 workload:

@@ -1,6 +1,7 @@
 # Run with --seed 89865
 name: a pipeline follows a late failover, and the other replicas are a little slow
 duration: 6s
+realistic: false
 cluster:
   nodes: 9
   preset: production

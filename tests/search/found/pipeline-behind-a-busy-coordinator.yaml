@@ -1,6 +1,7 @@
 # Run with --seed 35505
 name: a failover between two sweeps leaves a pipeline less than the reserve
 duration: 9s
+realistic: false
 cluster:
   nodes: 7
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: a replica with an open promise misses a round while the clocks are ahead
 duration: 60s
+realistic: false
 cluster:
   nodes: 3
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: new keys are written while the purge marks are in the future
 duration: 60s
+realistic: false
 cluster: { nodes: 5, preset: production, replication: { tombstoneGrace: 90s } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:

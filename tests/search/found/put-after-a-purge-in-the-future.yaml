@@ -1,6 +1,7 @@
 # Run with --seed 45624
 name: a put is not overwritten by an older put with a future stamp, whose key was purged
 duration: 11s
+realistic: false
 cluster:
   nodes: 3
   preset: production

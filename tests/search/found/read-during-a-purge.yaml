@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: the only replica serves a tombstone that it is purging, and whose round had timed out
 duration: 8s
+realistic: false
 cluster:
   nodes: 1
   preset: production

@@ -1,5 +1,6 @@
 # Replay with --seed 1. The read began while both peers were down, and was not sent again when n2 returned.
 duration: 9s
+realistic: false
 cluster: { nodes: 3, preset: production }
 workload:
   operations:

@@ -2,6 +2,7 @@
 # It must not rebuild from n1 alone, although that is enough for every acknowledged write.
 name: a rebuild with a read quorum below the write quorum
 duration: 30s
+realistic: false
 cluster: { nodes: 3, preset: production, replication: { n: 3, r: 2, w: 3 } }
 workload:
   operations:

@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: a node is still rebuilding after many restarts
 duration: 16s
+realistic: false
 cluster:
   nodes: 3
   preset: production

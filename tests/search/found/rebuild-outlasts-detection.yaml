@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: a rebuild waits for two timeouts, which is longer than failure detection takes
 duration: 16s
+realistic: false
 cluster:
   nodes: 3
   preset: production

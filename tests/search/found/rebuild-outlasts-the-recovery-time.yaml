@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: with W = N, writes need a replica whose rebuild begins only after the recovery time
 duration: 24s
+realistic: false
 cluster:
   nodes: 3
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 9
 name: a replica evicts receipts while the disk of another is full
 duration: 7s
+realistic: false
 cluster:
   nodes: 5
   membership:

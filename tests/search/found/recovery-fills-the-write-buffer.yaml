@@ -1,6 +1,7 @@
 # Run with --seed 3218
 name: recovery leaves a full write buffer that nothing writes
 duration: 9s
+realistic: false
 cluster: { nodes: 3, preset: production, storage: { kind: lsm }, knobs: { tableBatchBytes: 512 } }
 network: { refuseConnections: true }
 workload:

@@ -1,6 +1,7 @@
 # Run with --seed 3981
 name: a full disk rejects a write to a key that is being handed off
 duration: 13s
+realistic: false
 cluster:
   nodes: 4
   membership:

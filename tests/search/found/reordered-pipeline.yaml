@@ -1,5 +1,6 @@
 # With --seed 3802, the network reorders a pipeline, and the command that was sent first runs out of time.
 duration: 9s
+realistic: false
 cluster:
   nodes: 6
   preset: production

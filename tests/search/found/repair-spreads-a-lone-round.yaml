@@ -1,6 +1,7 @@
 # Run with --seed 3000018
 name: repair spreads a write from the only replica that accepted it
 duration: 10s
+realistic: false
 cluster:
   nodes: 5
   membership:

@@ -1,6 +1,7 @@
 # Run with --seed 714585
 name: repair spreads the record of a round that only its coordinator has accepted
 duration: 5s
+realistic: false
 cluster:
   nodes: 5
   membership: { probeInterval: 63ms, probeTimeout: 32ms, gossipInterval: 13ms, joinRetry: 63ms }

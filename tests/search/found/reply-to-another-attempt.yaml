@@ -1,6 +1,7 @@
 # Run with --seed 738
 name: a write reports the dots of another attempt, which no quorum has
 duration: 4s
+realistic: false
 cluster:
   nodes: 8
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 21091
 name: a held gRPC delete arrives after the replicas have evicted its request ID
 duration: 15202ms
+realistic: false
 cluster:
   nodes: 6
   preset: production

@@ -1,6 +1,7 @@
 # Run with --seed 6
 name: on a slow disk, a replica refuses a resent accept that it is still storing
 duration: 16s
+realistic: false
 cluster: { nodes: 4, preset: production, replication: { n: 2 } }
 network: { latency: 3ms }
 disk: { fsync: 15ms }

@@ -1,6 +1,7 @@
 # Run with --seed 6319
 name: a put is repeated across a large clock correction, as the manual allows
 duration: 9s
+realistic: false
 cluster:
   nodes: 6
   membership: { probeInterval: 100ms, probeTimeout: 50ms, awarenessMax: 1, gossipInterval: 20ms }
@@ -8,7 +9,7 @@ cluster:
   replication: { n: 5, r: 3, w: 3, offerRetry: 63ms, tombstoneGrace: 90s }
   storage: { snapshotEvery: 3 }
   knobs: { snapshotChunkBytes: 64 }
-network: { latency: 23ms }
+network: { latency: 23ms, maxMessageSize: 3983B }
 workload: { clients: 3, libraryClients: 3, keys: { count: 2 }, thinkTime: 100ms }
 faults:
   - at: 2s

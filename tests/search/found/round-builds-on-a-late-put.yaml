@@ -3,6 +3,7 @@
 # It failed with --seed 1.
 name: a round builds on a put that began after a newer one had completed
 duration: 8s
+realistic: false
 cluster: { nodes: 3, preset: production }
 network: { latency: 1ms }
 workload:

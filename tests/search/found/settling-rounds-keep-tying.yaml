@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: the clocks are behind a key's ballots when all replicas close their promises
 duration: 25s
+realistic: false
 cluster: { nodes: 5, preset: production, replication: { n: 5, r: 4, w: 3, timeout: 200ms } }
 network: { latency: 35ms, selfMessages: local }
 workload:

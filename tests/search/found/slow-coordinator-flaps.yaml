@@ -1,6 +1,7 @@
 # Run with --seed 23889
 name: a slow coordinator is out of the view when it is found to be slow
 duration: 27s
+realistic: false
 cluster:
   nodes: 4
   membership:

@@ -1,6 +1,7 @@
 # Run with --seed 1123
 name: a lossy coordinator's slow rounds postpone the failover of a transaction
 duration: 15s
+realistic: false
 cluster: { nodes: 6, membership: { joinRetry: 63ms }, preset: production, later: [n6] }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms }, selfMessages: local }
 disk: { fsync: 9ms }

@@ -1,5 +1,6 @@
 # Replay with --seed 65. n1 can store nothing, but each new key made it ask n2 to keep waiting.
 duration: 31s
+realistic: false
 cluster: { nodes: 6, preset: production, later: [n6] }
 workload:
   clients: 2

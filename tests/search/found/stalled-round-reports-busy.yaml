@@ -1,6 +1,7 @@
 # Run with --seed 36496
 name: a coordinator whose round has stalled keeps reporting that it is busy
 duration: 12s
+realistic: false
 cluster:
   nodes: 6
   preset: production

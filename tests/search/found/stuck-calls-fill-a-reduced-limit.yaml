@@ -1,6 +1,7 @@
 # Run with --seed 85638
 name: after an overload, calls to a dead node take up the client's whole limit
 duration: 7s
+realistic: false
 cluster:
   nodes: 3
   preset: production

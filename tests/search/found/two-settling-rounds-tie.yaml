@@ -1,6 +1,7 @@
 # Run with --seed 1
 name: two replicas begin to close their promises in the same tick
 duration: 60s
+realistic: false
 cluster: { nodes: 3, preset: production }
 network: { selfMessages: local }
 disk: { fsync: 24ms }

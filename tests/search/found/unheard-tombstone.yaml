@@ -1,6 +1,7 @@
 # Run with --seed 2782
 name: a read finds an old tombstone that the other replica never had
 duration: 3s
+realistic: false
 cluster:
   nodes: 4
   replication:

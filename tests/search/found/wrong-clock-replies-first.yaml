@@ -1,6 +1,7 @@
 # Run with --seed 716861
 name: a starting node hears a wrong clock before a majority
 duration: 7s
+realistic: false
 cluster:
   nodes: 5
   membership:

@@ -11,8 +11,9 @@ import { SEARCH_EFFORT } from '../../../src/search/shrink/effort';
 import { shrinkSync } from '../../support/shrink-helpers';
 import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
-const PRODUCTION = scenarioOf(`duration: 16s
+const PRODUCTION = pinnedScenarioOf(`duration: 16s
 cluster: { nodes: 3, preset: production }
 workload:
   clients: 2

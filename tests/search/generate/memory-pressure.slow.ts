@@ -1,10 +1,10 @@
 import { runToEnd } from '../../../src/run/run-to-end';
 import { generate } from '../../../src/search/generate/generate-scenario';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 /** The runs with memory pressure among those of 40 seeds. */
 function runsOf(replication: string, keys = 4) {
-  const written = scenarioOf(`duration: 6s
+  const written = pinnedScenarioOf(`duration: 6s
 cluster: { nodes: 3, preset: production, replication: { ${replication} } }
 workload: { clients: 2, from: 1s, thinkTime: 1s, keys: ${keys} }`);
   return Array.from({ length: 40 }, (_, i) => generate(written, String(i), { kinds: ['load'] }))

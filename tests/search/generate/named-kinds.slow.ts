@@ -5,7 +5,7 @@ import { digestOf } from '../../../src/history/canonical-json';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { generate } from '../../../src/search/generate/generate-scenario';
-import { generatorVersionOf } from '../../../src/search/generate/generator-version';
+import { GENERATOR_VERSION } from '../../../src/search/generate/generator-version';
 import { scenarioOf } from '../../support/yaml-files';
 
 const SEEDS = Array.from({ length: 40 }, (_, i) => String(i + 1));
@@ -85,8 +85,8 @@ test.each(FAULT_KINDS.filter((kind) => !['reset', 'split-read', 'upgrade'].inclu
 test('the faults of a production cluster change only together with the generator version', () => {
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(6);
-  expect([
-    generatorVersionOf(PRODUCTION),
-    digestOf(runs.map(({ scenario }) => scenario.faults)),
-  ]).toEqual([25, 'e03cb746985e211c']);
+  expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
+    26,
+    'e03cb746985e211c',
+  ]);
 });

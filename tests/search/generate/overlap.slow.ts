@@ -6,10 +6,11 @@ import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../../src/search/generated-run';
 import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 /** Draws an overlap run with crashes. */
 const SEED = '14';
-const WRITTEN = scenarioOf(`duration: 8s
+const WRITTEN = pinnedScenarioOf(`duration: 8s
 cluster: { nodes: 4, preset: production }
 network: { latency: 10ms }`);
 
@@ -46,7 +47,7 @@ test('purges and compactions overlap ring changes, and the resulting scenario re
 
 test('a run replays exactly if a deferred fault starts in the tick at which another fault ends', () => {
   const seed = '3';
-  const written = scenarioOf(`duration: 4s
+  const written = pinnedScenarioOf(`duration: 4s
 cluster: { nodes: 4, preset: production }
 network: { latency: 2ms }`);
   const run = new GeneratedRun(written, seed);

@@ -1,3 +1,4 @@
+import { failoverOf, networkOf } from '../../../src/scenario/model/realistic';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Scenario } from '../../../src/scenario/model/scenario';
@@ -73,10 +74,9 @@ test('each repair mechanism works alone in some runs, and half have realistic co
   expect(new Set(kept)).toEqual(
     new Set(['', 'hints', 'anti-entropy', 'reads', 'hints,anti-entropy,reads']),
   );
-  const realistic = scenarios.filter(({ network }) => network.refuseConnections === true);
+  const realistic = scenarios.filter((each) => networkOf(each).refuseConnections === true);
   expect(Math.abs(realistic.length - 30)).toBeLessThan(10);
-  for (const { workload } of realistic)
-    expect(workload).toMatchObject({ clients: { failover: 'spread' } });
+  expect(new Set(realistic.map(failoverOf))).toEqual(new Set(['spread']));
 });
 
 test('a search keeps the connections that a scenario sets', () => {

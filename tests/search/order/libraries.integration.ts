@@ -222,12 +222,12 @@ test('a large library costs the explorer little of its budget', () => {
   expect(schedulesWith(1 << 20)).toBeGreaterThan(schedulesWith(1) / 2);
 });
 
-test('a search from before libraries were reused merges, but does not resume', async () => {
+test('a search from an earlier generator merges, but does not resume', async () => {
   write(RESTORED.variable, COUNTS);
   expect((await runCli(a.here, ...SEARCH, '--out', 's.json')).code).toBe(0);
   expect((await runCli(a.here, 'search', '--resume', 's.json')).code).toBe(0);
   const saved = readFileSync(a.here.at('s.json'), 'utf8');
-  a.here.write('s.json', saved.replace(/"generator": ?11/, '"generator": 10'));
+  a.here.write('s.json', saved.replace(/"generator": ?\d+/, '"generator": 10'));
   expect((await runCli(a.here, 'search', '--resume', 's.json')).stderr).toMatch(/cannot resume/);
   expect((await runCli(a.here, 'search', '--merge', 's.json')).code).toBe(0);
 });

@@ -1,9 +1,9 @@
 import { toFileObject } from '../../../src/scenario/formats/yaml/write';
 import { shrinkFailure } from '../../support/shrink-helpers';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const shrunk = (yaml: string) =>
-  toFileObject(shrinkFailure(scenarioOf(`name: cause\n${yaml}`), '1').smallest);
+  toFileObject(shrinkFailure(pinnedScenarioOf(`name: cause\n${yaml}`), '1').smallest);
 
 /** A put takes 600 ms on the network, which exceeds the default timeout but not this one. */
 const SLOW_PUT = `duration: 20s

@@ -1,6 +1,7 @@
 # A shorter form of testcases/atomic.yaml with lsm storage, for long searches.
 name: atomic operations with lsm storage
 duration: 2s
+realistic: false
 cluster:
   nodes: 4
   membership: { protocol: lifeguard }

@@ -1,6 +1,7 @@
 # A small, fast scenario for long searches of the three cache policies.
 name: client caches
 duration: 6s
+realistic: false
 cluster: { nodes: 4, preset: production }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:

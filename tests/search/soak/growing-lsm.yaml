@@ -1,6 +1,7 @@
 # A cluster with lsm storage that grows from three nodes to five, for long searches.
 name: three nodes grow to five on lsm
 duration: 16s
+realistic: false
 cluster: { nodes: 5, later: [n4, n5], preset: production, storage: { kind: lsm } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 faults:

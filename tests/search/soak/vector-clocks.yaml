@@ -1,6 +1,7 @@
 # A small, fast scenario for long searches of vector clocks.
 name: vector clocks under generated faults
 duration: 2s
+realistic: false
 cluster:
   nodes: 4
   membership: { protocol: lifeguard }

@@ -6,7 +6,7 @@ import { ClusterState } from '../../../src/viewer/data/cluster-state';
 import { buildColumns, indexAfter } from '../../../src/viewer/data/event-columns';
 import { RingViews } from '../../../src/viewer/data/ring-views';
 import { NodeInspector } from '../../../src/viewer/worker/node-inspector';
-import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 interface Inspected {
   readonly members: readonly { readonly member: number; readonly state: string }[];
@@ -38,7 +38,7 @@ test.each([
   ['ring: { policy: operator, hash: murmur3, tokens: 8 }', MOVES],
   ['preset: production', MOVES],
 ])("the beliefs and rings are those in the nodes' state, with %s", (settings, faults) => {
-  const scenario = scenarioOf(`duration: 40s
+  const scenario = pinnedScenarioOf(`duration: 40s
 cluster: { nodes: 6, later: [n6], replication: { n: 3 }, ${settings} }
 network: { latency: 20ms }
 faults: ${faults}`);

@@ -65,6 +65,7 @@ test('counts operations that never completed as unknown, as the run summary does
   const { events, operations } = runAsWritten(
     scenarioOf(`
       duration: 7s
+      realistic: false
       cluster: { nodes: 3, replication: {} }
       workload:
         clients: 1

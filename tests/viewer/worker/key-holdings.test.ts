@@ -3,9 +3,12 @@ import { runAsWritten, simulation } from '../../../src/api/simulation/create-sim
 import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { KeyHoldings } from '../../../src/viewer/worker/key-holdings';
 import { cluster } from '../../../src/scenario/builder/cluster';
+import { withoutRealism } from '../../support/pinned-settings';
 
 const seed = '7';
-const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
+const scenario = withoutRealism(
+  loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed }),
+);
 const { events } = runAsWritten(scenario, { seed, events: 'messages' });
 
 test("reports each replica's value when seeking forward and backward", () => {

@@ -14,13 +14,12 @@ const SCENARIO_TEXT = `# yaml-language-server: $schema=./${SCHEMA}
 # See ringsim's scenario reference for all keys. Editors use the schema for completion and validation.
 name: two nodes are partitioned and rejoin
 duration: 60s # simulated time, which advances in ticks of 1ms
-realistic: true # the defaults that give realistic latency and availability
 
 # Five nodes with a key-value store: three replicas of each key, quorums of two.
 cluster:
   nodes: 5
   ring: operator # a node keeps its keys while it is unreachable, so quorums always overlap
-  replication: { n: 3, r: 2, w: 2, clock: hybrid }
+  replication: { n: 3, r: 2, w: 2 }
 
 # Message latency and loss rate.
 network:
@@ -33,7 +32,6 @@ workload:
   ratePerClient: 10/s
   keys: 20
   mix: { read: 60%, update: 40% }
-  stamp: client # a retried write keeps its timestamp, so it cannot overwrite a later write
 
 # Faults to inject. Each time a step runs, the seed picks a value from any range in it.
 faults:

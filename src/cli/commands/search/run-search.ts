@@ -6,9 +6,8 @@ import { countOf, type Search, mergeShards, type SavedSearch } from '../../../se
 import { formatLcov, validateCoverage } from '../../../search/lcov';
 import { describeSubject } from '../../../search/subject';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
-import { hasPlugins, makesSystemCalls, testsBuiltInNode } from '../../../scenario/model/under-test';
+import { hasPlugins } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { requirePositionals } from '../../flags/command';
 import { interceptNextSignal } from '../../../os/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
@@ -115,7 +114,7 @@ export async function searchSeeds(
 
 /** Saves at once, so that a bad path is reported before any seed runs. */
 function startSaving(file: ResultFile, begun: SavedSearch, scenario: Scenario): SearchSaver {
-  const search = withGenerator(begun, withCodeDigest(begun.search, scenario), scenario);
+  const search = withCodeDigest(begun.search, scenario);
   const saver = new SearchSaver(file, { search, part: begun.part });
   saver.save(begun.found);
   return saver;
@@ -176,17 +175,6 @@ function formatResumeHint(
   return `with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
 }
 
-/** @throws InputError if seeds have already run with other faults, or another budget for the explorer */
-function withGenerator({ found }: SavedSearch, search: Search, scenario: Scenario): Search {
-  const generator = generatorVersionOf(scenario, search.faults === 'beyond');
-  if (search.faults === 'none' || generator === GENERATOR_VERSION) return search;
-  if (found.runs === 0 || search.generator === generator) return { ...search, generator };
-  throw new InputError(
-    '--resume',
-    `cannot resume this search, because the seeds of production clusters, of programs, and of a plug-in with libraries, sockets or files, have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
-  );
-}
-
 export async function mergeCommand(
   files: readonly string[],
   isJson: boolean,
@@ -203,12 +191,7 @@ export async function mergeCommand(
   if (lcov !== undefined) requireMeasured(lcov, scenario, whole.found);
   lcov?.write(formatLcov(whole.found.code?.counts ?? []));
   if (!isJson) printTitle(scenario, formatSeedRange(seeds));
-  // A generator that still serves other scenarios may have been replaced for this one.
-  const isReplaced =
-    (makesSystemCalls(scenario) || testsBuiltInNode(scenario)) &&
-    whole.search.generator !== generatorVersionOf(scenario, whole.search.faults === 'beyond');
-  const search = isReplaced ? { ...whole.search, generator: undefined } : whole.search;
-  const { found, missing } = whole;
+  const { search, found, missing } = whole;
   const context = { search, missing, scenarioFor, seedsLeft: countOf(seeds) - found.runs };
   return shrinkAndPrint(context, { found }, { isJson, shrinks, signal: interceptNextSignal() });
 }

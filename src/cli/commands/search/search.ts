@@ -57,8 +57,6 @@ export const search = command({
 });
 
 const SEEDS = '1000';
-/** The releases in which a seed means the same as in this one, if the fault generator is the same. */
-const RESUMABLE_VERSIONS = [VERSION, '0.10.0', '0.9.0', '0.8.0', '0.7.0', '0.6.0', '0.2.0'];
 
 function searchFlags(flags: Argv) {
   return withPluginFlags(flags)
@@ -232,7 +230,7 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
       `cannot resume this search, because its seeds came from a different fault generator; start a new search, or print its results with ${formatCommand('search')} --merge`,
     );
   }
-  if (RESUMABLE_VERSIONS.includes(saved.search.ringsim)) return saved;
+  if (saved.search.ringsim === VERSION) return saved;
   const { ringsim } = saved.search;
   throw new InputError(
     path,

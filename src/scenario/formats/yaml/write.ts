@@ -13,7 +13,8 @@ import { schedule as scheduleKeys } from '../../schema/keys/schedule';
 import type { Schedule } from '../../parts/schedule';
 import { workload as workloadKeys } from '../../schema/keys/workload';
 import { propertiesOf } from '../../model/cluster-plugins';
-import { hostNamesOf } from '../../model/machines';
+import { hostNamesOf, workloadClientsOf } from '../../model/machines';
+import { withStamp } from '../../schema/store-defaults';
 import type { Scenario } from '../../model/scenario';
 import { writeAddress } from '../../schema/core/scalar-kinds';
 import { writeAction } from '../../schema/actions';
@@ -37,7 +38,8 @@ export function toYaml(scenario: Scenario): string {
 }
 
 /** Converts a scenario to a plain object with the keys of a scenario file, including defaults. */
-export function toFileObject(scenario: Scenario): object {
+export function toFileObject(given: Scenario): object {
+  const scenario = withUnsetStated(given);
   const { name, tickMicros, durationTicks, cluster: built } = scenario;
   const { network, disk, workload, faults, skipChecks } = scenario;
   const inWords = (count: number) => formatDurationLiteral(count, tickMicros);
@@ -48,6 +50,7 @@ export function toFileObject(scenario: Scenario): object {
     name,
     tick: tickMicros === undefined ? 'course' : formatDurationLiteral(1, tickMicros),
     duration: ticks(durationTicks),
+    realistic: scenario.realistic ?? (tickMicros === undefined ? undefined : false),
     cluster:
       built.nodes === 0
         ? undefined
@@ -72,6 +75,22 @@ export function toFileObject(scenario: Scenario): object {
     skipChecks: omitsEventually(scenario) ? [...(skipChecks ?? []), 'eventually'] : skipChecks,
     knownFailures: scenario.knownFailures,
   });
+}
+
+/** States the fields that are unset in the scenario, but to which a file would give another value. */
+function withUnsetStated(given: Scenario): Scenario {
+  const scenario = withStamp(given, 'coordinator');
+  const { cluster, workload, tickMicros, realistic } = scenario;
+  const { store, customStore, zones } = cluster;
+  const clients = workloadClientsOf(scenario);
+  const hasClock = store !== undefined && customStore === undefined && tickMicros !== undefined;
+  return {
+    ...scenario,
+    ...(hasClock && { cluster: { ...cluster, store: { clock: 'wall', ...store } } }),
+    ...(realistic &&
+      zones &&
+      clients && { workload: { ...workload, clients: { zones: [], ...clients } } }),
+  };
 }
 
 /** A reproducer usually ends before the cluster can recover, also once its bug is fixed. */

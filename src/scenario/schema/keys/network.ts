@@ -35,11 +35,11 @@ export const network = map(
     selfMessages: word(
       "How a node's messages to itself travel. With `local`, they have no delay or loss, as on a real node, and no link fault or limit affects them. With `network`, they are like all others, as in the course's EmulNet.",
       ['network', 'local'],
-      { implicitDefault: '`network`' },
+      { implicitDefault: '`local` if `realistic` and there are no programs' },
     ),
     refuseConnections: flag(
       'Whether a process that has crashed or stopped closes its connections and refuses new ones, so that clients and production nodes need not wait for a timeout. A power failure or a partition is still silent.',
-      { implicitDefault: false },
+      { implicitDefault: 'true if `realistic`' },
     ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
     reorder: share(
@@ -57,7 +57,7 @@ export const network = map(
       'A larger message is dropped or, if it carries a stored value, split into fragments that must all arrive.',
       {
         max: 1_000_000,
-        builderDefault: '3983B',
+        implicitDefault: 'no limit (3983B with `tick: course`)',
         field: 'maxMessageBytes',
       },
     ),

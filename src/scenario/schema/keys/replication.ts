@@ -110,7 +110,7 @@ const settings = map(
     clock: word(
       'Clock for versions. `vector` keeps concurrent writes as siblings; otherwise, the last write wins.',
       ['wall', 'hybrid', 'vector'],
-      { implicitDefault: 'wall' },
+      { implicitDefault: 'hybrid (wall with `tick: course`)' },
     ),
     atomic: flag(
       'Make every operation linearizable, and allow atomic operations. Needs majority quorums that are not sloppy, `clock: hybrid` and `coordinator: node`. The `ring` needs `policy: operator`, `pending: slot` or `inflate`, `streamFrom: replaced` and `epochCheck: on`.',

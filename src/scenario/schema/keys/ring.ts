@@ -16,7 +16,7 @@ const settings = withShorthand(
     {},
     {
       preset: word(
-        'Defaults for the other ring settings. `dstore` uses `murmur3`, one token per node and the `operator` policy, and sets `n`, `r` and `w` to 1.',
+        'Defaults for the other ring settings. `dstore` uses `murmur3`, one token per node and the `operator` policy, and sets `n`, `r` and `w` to 1. Like `tick: course`, it has `pending: none` and `epochCheck: off`.',
         RING_PRESETS,
         { implicitDefault: 'course' },
       ),
@@ -43,17 +43,17 @@ const settings = withShorthand(
       pending: word(
         'How quorums treat a pending replica, which is still receiving a token range. `none` ignores it, and `inflate` requires one more acknowledgment. With `slot`, the pending replica and the one that it replaces share one vote, which counts only if both acknowledge.',
         ['none', 'inflate', 'slot'],
-        { builderDefault: 'none' },
+        { builderDefault: 'slot (none with `auto` or `rebalance: false`)' },
       ),
       streamFrom: word(
         'Whether a new replica streams from any replica, or from the one that it replaces.',
         ['any', 'replaced'],
-        { builderDefault: 'any' },
+        { builderDefault: 'replaced (any with `pending: none`)' },
       ),
       epochCheck: onOff(
         'Whether replicas reject requests that use a different ring epoch. A `client` or `server` coordinator learns of ring changes only from these rejections.',
         {
-          builderDefault: 'off',
+          builderDefault: 'on (off with `auto`)',
         },
       ),
     },

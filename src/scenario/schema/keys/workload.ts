@@ -52,7 +52,7 @@ const keys = withShorthand(
       ),
       preload: flag(
         'Whether every key is on its replicas before the clients start, with no TTL and the value `0`, padded to `valueSize`. Otherwise the first operation on a key creates it, whatever `mix` says.',
-        { implicitDefault: false },
+        { implicitDefault: 'if `realistic`, depends on `mix`' },
       ),
     },
     { builderDefault: KEYS },
@@ -144,12 +144,12 @@ const clientKeys = {
   zones: list(
     'The zones of the clients, assigned in turn. A client first contacts a node of its zone. `network.zoneLatency` and partitions between zones apply to it. With `[]`, the clients are in no zone.',
     text('A zone of `cluster.zones`.'),
-    { implicitDefault: 'none' },
+    { implicitDefault: 'all if `realistic`' },
   ),
   failover: word(
     'Where a client turns when its node fails. With `next`, all clients of n1 turn to n2, and then to n3. With `spread`, each client has an order of its own, as the real client library does.',
     ['next', 'spread'],
-    { implicitDefault: '`next`' },
+    { implicitDefault: '`spread` if `realistic`' },
   ),
   ratePerClient: interval('Request rate, regardless of responses (open loop).', {
     field: false,
@@ -170,7 +170,7 @@ const clientKeys = {
   stamp: word(
     'Who assigns the version of a write. With `coordinator`, each retry gets a new version, so it can overwrite a later write. With `client`, all attempts share one version. Ignored with `replication.atomic`, where only library and gRPC clients retry writes.',
     ['coordinator', 'client'],
-    { implicitDefault: '`coordinator`, but `client` with vector clocks and retries' },
+    { implicitDefault: '`client` if `retries` is above 0 (`coordinator` with `tick: course`)' },
   ),
   timeout: duration('Client timeout per attempt.', {
     default: '1s',

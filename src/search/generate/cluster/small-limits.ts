@@ -6,6 +6,8 @@ import { type MembershipOptions, parameterOf } from '../../../membership/core/pa
 import { protocolOf } from '../../../membership/protocols';
 import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
 import type { Scenario } from '../../../scenario/model/scenario';
+import { hasUserCode } from '../../../scenario/model/under-test';
+import { COURSE_MESSAGE_BYTES } from '../../../simulation/network/emulnet';
 import type { RandomRoot } from '../../../simulation/random';
 import { logUniform } from '../random-choice';
 import { snapshotsOften } from './fault-targets';
@@ -68,12 +70,15 @@ export function withSmallLimits(
 ): Scenario {
   const sizeOf = (size: Size) =>
     typeof size === 'number' ? size : size.roundTrips * roundTripTicks;
+  // The built-in protocols work with any size limit, but the user's code need not.
+  const unset = hasUserCode(scenario) ? {} : { maxMessageBytes: COURSE_MESSAGE_BYTES };
+  const own = { ...scenario, network: { ...unset, ...scenario.network } };
   const limited = LIMITS.filter(
     ({ causesErrors }) => shape === 'recovery' || causesErrors !== true,
   ).reduce(
     (before, { field, min, max = Infinity }) => {
       const low = sizeOf(min);
-      const high = Math.min(numberIn(scenario, field) ?? 0, max);
+      const high = Math.min(numberIn(own, field) ?? 0, max);
       const draw = random.stream(`search: ${field.join('.')}`);
       if (high <= low || draw.below(2) === 0) return before;
       return withNumbers(before, [{ field, low, high }], () => logUniform(draw, low, high));

@@ -18,7 +18,7 @@ import { verdictsOf } from '../../../support/anomalies';
 import { auditCheck } from '../../../support/audit-explanation';
 import { patchMethod } from '../../../support/patch-method';
 import { shrinkFailure } from '../../../support/shrink-helpers';
-import { scenarioOf } from '../../../support/yaml-files';
+import { pinnedScenarioOf, pinned } from '../../../support/pinned-settings';
 
 const SEEDS = ['1', '2', '3', '4', '5'];
 /** About one seed in three exposes the rarest of the planted bugs. */
@@ -69,7 +69,9 @@ function sendEveryPutPlain(): void {
 /** A regression scenario without the read that shows the damage to a client. */
 function unobserved(name: string) {
   const text = readFileSync(join(__dirname, '../../../search/found', `${name}.yaml`), 'utf8');
-  return scenarioOf(text.replace(/.*id: check.*\n/, '').replace('[linearizable]', '[lemmasHold]'));
+  return pinnedScenarioOf(
+    text.replace(/.*id: check.*\n/, '').replace('[linearizable]', '[lemmasHold]'),
+  );
 }
 
 afterEach(() => {
@@ -77,7 +79,7 @@ afterEach(() => {
 });
 
 test.each(SEEDS)('passes while puts, reads and rounds race (seed %s)', (seed) => {
-  expect(verdictsOf(RACING, seed)).toEqual(['lemmasHold: pass']);
+  expect(verdictsOf(pinned(RACING), seed)).toEqual(['lemmasHold: pass']);
 });
 
 test('passes if a read completes a round while a replica is pending', () => {
@@ -95,7 +97,7 @@ faults:
 workload:
   { clients: 24, from: 500ms, thinkTime: 10ms, keys: 10, mix: { read: 90%, increment: 10% } }
 expect: [lemmasHold]`;
-  expect(verdictsOf(yaml, '3')).toEqual(['lemmasHold: pass']);
+  expect(verdictsOf(pinned(yaml), '3')).toEqual(['lemmasHold: pass']);
 });
 
 test('passes if replicas evict their evidence early', () => {
@@ -104,12 +106,12 @@ test('passes if replicas evict their evidence early', () => {
       if (this.bytes > 10_000) this.shrink();
     };
   });
-  expect(verdictsOf(RACING, '1')).toEqual(['lemmasHold: pass']);
+  expect(verdictsOf(pinned(RACING), '1')).toEqual(['lemmasHold: pass']);
 });
 
 test('a lineage that omits rounds does not excuse a command without an effect', () => {
   const knobs = 'nodes: 3\n  knobs: { consensusPendingOverheadBytes: 0 }';
-  const scenario = scenarioOf(RACING.replace('nodes: 3', knobs));
+  const scenario = pinnedScenarioOf(RACING.replace('nodes: 3', knobs));
   expect(failureIn(scenario, '1')).toBeUndefined();
   stub(KeyState, 'find', APPLIED)();
   expect(failureIn(scenario, '1')?.reason).toContain('had no effect');
@@ -127,7 +129,7 @@ test.each([
   ['Witness', 'too few witnesses', stub(KeyState, 'findOverwrittenPut', APPLIED)],
 ])('the %s lemma reports "%s"', (lemma, problem, plant) => {
   plant();
-  const scenario = scenarioOf(RACING);
+  const scenario = pinnedScenarioOf(RACING);
   const isReported = (seed: string) => {
     const checks = new Expectations(scenario);
     const [result] = checks.finish(runToEnd(scenario, seed, checks.sinks));
@@ -148,7 +150,7 @@ test.each([
 });
 
 test('the Order lemma reports a put that is acknowledged below a completed one', () => {
-  const scenario = scenarioOf(`duration: 6s
+  const scenario = pinnedScenarioOf(`duration: 6s
 cluster: { nodes: 3, preset: production }
 workload:
   operations:
@@ -175,5 +177,5 @@ test('a shrunk failure breaks the same lemma', () => {
 });
 
 test('is guaranteed for an atomic store', () => {
-  expect(guaranteedChecks(scenarioOf(RACING))).toContainEqual({ check: 'lemmasHold' });
+  expect(guaranteedChecks(pinnedScenarioOf(RACING))).toContainEqual({ check: 'lemmasHold' });
 });

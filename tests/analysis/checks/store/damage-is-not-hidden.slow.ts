@@ -7,6 +7,7 @@ import type { SearchEvaluation } from '../../../../src/search/generated-run';
 import { runGenerated } from '../../../search/run-generated';
 import { ROOT } from '../../../support/cli-program';
 import { patchMethod } from '../../../support/patch-method';
+import { pinned } from '../../../support/pinned-settings';
 
 const FILE = join(ROOT, 'bench/search/planted/damaged-replicas.yaml');
 const ALL = readFileSync(FILE, 'utf8');
@@ -18,7 +19,7 @@ const SCENARIOS = {
   'lsm replicas': ALL.replace('nodes: 3', 'nodes: 3, storage: { kind: lsm }'),
 };
 
-const scenarioOf = (text: string) => readYaml(FILE, Buffer.from(text), []).scenarioFor('2');
+const scenarioOf = (text: string) => readYaml(FILE, Buffer.from(pinned(text)), []).scenarioFor('2');
 const verdictOf = ({ expected = [] }: Pick<SearchEvaluation, 'expected'>) =>
   expected.find(({ verdict }) => verdict.check === 'damageIsNotHidden')!.verdict;
 

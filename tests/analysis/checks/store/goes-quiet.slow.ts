@@ -10,7 +10,7 @@ import { EventCoverage } from '../../../../src/search/coverage';
 import { generateScenario } from '../../../../src/search/generate/generate-scenario';
 import { auditCheck } from '../../../support/audit-explanation';
 import { ROOT } from '../../../support/cli-program';
-import { scenarioOf } from '../../../support/yaml-files';
+import { pinnedScenarioOf } from '../../../support/pinned-settings';
 
 const GRACE = 'replication: { tombstoneGrace: 10s }';
 const FULL_DISK = `workload: { clients: 1, from: 1s, to: 2s, thinkTime: 100ms, mix: { put: 100% }, ttl: 3s }
@@ -18,7 +18,7 @@ faults: [{ at: 3s, disk: { nodes: n1, full: true } }, { at: 7s, disk: { nodes: n
 const WIPED_SPARE = `faults: [{ at: 3s, removeOwner: n3 }, { at: 6s, crash: { nodes: n3, wipe: true, restartAfter: 1s } }]`;
 
 function scenarioWith(rest: string, cluster = '') {
-  return scenarioOf(`duration: 30s
+  return pinnedScenarioOf(`duration: 30s
 cluster: { nodes: 4, preset: production, ${cluster} }
 expect: [goesQuiet: { within: 15s }]
 ${rest}`);

@@ -6,13 +6,13 @@ import { QuorumCalls } from '../../../../src/hash-table/requests/quorum-call';
 import { LoneRounds } from '../../../../src/analysis/trackers/lone-rounds';
 import { Round } from '../../../../src/hash-table/requests/linearizable/round';
 import { Timer } from '../../../../src/host/timer';
-import { scenarioOf } from '../../../support/yaml-files';
+import { pinnedScenarioOf } from '../../../support/pinned-settings';
 
 const PUT_BAD = '{ at: 9s, plant: { nodes: [n1, n2, n3], key: bad, value: old } }';
 
 /** The only requests are two of c1, at 15 s. */
 function scenarioWith(faults: string, extra = '', settings = '') {
-  return scenarioOf(`duration: 16s
+  return pinnedScenarioOf(`duration: 16s
 cluster: { nodes: 3, preset: production, ${settings} }
 workload: { clients: 1, libraryClients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults: [{ at: 15s, burst: { clients: [c1], keys: [bad, good], operations: [put] } }, ${faults}]
@@ -107,7 +107,7 @@ describe('if the client library fails every call on one key', () => {
 
   test('clocks excuse the error only if they were a majority while they were ahead', () => {
     const verdictWith = (aheadAt: string) => {
-      const scenario = scenarioOf(`duration: 16s
+      const scenario = pinnedScenarioOf(`duration: 16s
 cluster: { nodes: 6, later: [n6], preset: production }
 workload: { clients: 1, libraryClients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults:
@@ -135,7 +135,7 @@ describe('if a failover hides a round that stalls', () => {
       if (this.prepare.key !== 'hot' || Reflect.get(this, 'startedAt') > 3_500)
         onReply.apply(this, reply);
     });
-    const scenario = scenarioOf(`duration: 10s
+    const scenario = pinnedScenarioOf(`duration: 10s
 cluster: { nodes: 3, preset: production }
 workload: { clients: 1, from: 2s, to: 2s, thinkTime: 1s, mix: { read: 100% } }
 faults: [{ at: 3s, burst: { clients: [c1], keys: [hot] } }, ${faults}]
@@ -166,7 +166,7 @@ describe('a read on a congested node that meets two restarts in turn', () => {
   afterEach(() => jest.restoreAllMocks());
 
   function verdictWith(action: string): string {
-    const scenario = scenarioOf(`duration: 11s
+    const scenario = pinnedScenarioOf(`duration: 11s
 cluster: { nodes: 3, preset: production, cpu: { perMessage: 1ms } }
 network: { latency: 1ms..4ms }
 workload: { clients: 1, ratePerClient: 60/s, from: 2s, to: 6s, keys: { count: 200, preload: true }, retries: 0, timeout: 7s, mix: { read: 100% } }

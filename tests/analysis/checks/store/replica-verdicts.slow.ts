@@ -1,6 +1,6 @@
 import { runScenario } from '../../../../src';
 import { auditCheck } from '../../../support/audit-explanation';
-import { scenarioOf } from '../../../support/yaml-files';
+import { pinnedScenarioOf } from '../../../support/pinned-settings';
 
 const SLOW_REPAIR = `duration: 60s
 cluster: { nodes: 5, ring: auto, replication: { n: 3 } }
@@ -119,7 +119,7 @@ expect: [quorumsKeepAcknowledged]`,
     [`a timely repair, for ${check}`, `${SLOW_REPAIR}expect: [${check}: { within: 30s }]`, 'pass'],
   ]),
 ])('judges %s', (_, text, expected) => {
-  const scenario = scenarioOf(text);
+  const scenario = pinnedScenarioOf(text);
   const { check, verdict, reason } = runScenario(scenario, { seed: '1' }).expected[0]!.verdict;
   expect(`${verdict}: ${reason}`).toContain(expected);
   // A Redis command has no operation whose attempts `explain` could follow.

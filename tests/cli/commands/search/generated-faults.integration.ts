@@ -1,7 +1,7 @@
+import { VERSION } from '../../../../src/common/bundle';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli, runCliCommand } from '../../../support/run-cli';
-import { sweep } from '../../../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -84,15 +84,10 @@ test('a search that injects nothing is undecided', async () => {
   expect([code, lastLine]).toEqual([3, expect.stringContaining('it injected no fault')]);
 });
 
-test.each(
-  sweep<[string, number]>(
-    [
-      ['0.6.0', 0],
-      ['0.5.0', 2],
-    ],
-    ['0.7.0', '0.8.0', '0.9.0'].map((release) => [release, 0]),
-  ),
-)('resuming a search of %s with this generator exits with %i', async (ringsim, code) => {
+test.each([
+  [VERSION, 0],
+  ['0.10.0', 2],
+])('resuming a search of %s with this generator exits with %i', async (ringsim, code) => {
   a.here.write('small.yaml', SMALL);
   await runCli(a.here, ...'search small.yaml --faults --seeds 1 --out old.json'.split(' '));
   const saved = JSON.parse(a.here.read('old.json')) as { search: object };

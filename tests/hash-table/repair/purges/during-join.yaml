@@ -1,5 +1,6 @@
 # A purge waits for n3. Meanwhile n4 joins, and streams the deleted value from n3.
 duration: 140s
+realistic: false
 cluster: { nodes: 4, later: [n4], preset: production, replication: { tombstoneGrace: 90s } }
 workload:
   operations:

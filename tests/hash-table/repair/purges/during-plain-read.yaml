@@ -1,5 +1,6 @@
 # Without atomic operations, nothing replaces a reply with the value, so the purge must outwait the read.
 duration: 14s
+realistic: false
 cluster:
   {
     nodes: 3,

@@ -1,6 +1,7 @@
 # n3 misses a delete, and answers a read with the value. The other replicas answer after the purge,
 # which is no vote for that value.
 duration: 12s
+realistic: false
 cluster: { nodes: 3, preset: production, replication: { tombstoneGrace: 4s, offerRetry: 100ms } }
 workload:
   operations:

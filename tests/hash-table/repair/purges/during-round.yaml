@@ -1,6 +1,7 @@
 # n3 misses a delete, and begins a round with its own value. Its prepares reach the other replicas a
 # second later, by when they must not have purged the tombstone.
 duration: 14s
+realistic: false
 cluster: { nodes: 3, preset: production, replication: { tombstoneGrace: 4s, offerRetry: 100ms } }
 workload:
   operations:

@@ -2,6 +2,7 @@
 # which must not count as an acknowledgment of the tombstone.
 name: an acknowledgment of a value counts as one of its expiry
 duration: 120s
+realistic: false
 cluster: { nodes: 4, later: [n4], preset: production, replication: { tombstoneGrace: 90s } }
 workload:
   operations:

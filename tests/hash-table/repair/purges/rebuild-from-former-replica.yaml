@@ -1,6 +1,7 @@
 # n3 is replaced while it is down, so it keeps a value whose tombstone is then purged. It returns while
 # n1, which has lost its disk, knows only the first ring. n1 must not rebuild from it.
 duration: 50s
+realistic: false
 cluster:
   {
     nodes: 4,

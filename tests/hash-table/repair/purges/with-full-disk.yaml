@@ -2,6 +2,7 @@
 # node has streamed the value. k is on n2 (primary), n1 and n3; n4 takes the place of n3.
 name: a primary with a full disk purges by the old ring
 duration: 200s
+realistic: false
 cluster: { nodes: 4, later: [n4], preset: production, replication: { tombstoneGrace: 90s } }
 workload:
   operations:

@@ -1,6 +1,7 @@
 # n1 acknowledges a tombstone, loses its disk, and rebuilds the value from n3, which missed the delete.
 # The primary, n2, does not notice the restart, and must ask n1 again once n3 has acknowledged.
 duration: 20s
+realistic: false
 cluster:
   {
     nodes: 3,

@@ -1,6 +1,7 @@
 # A primary that has missed a new ring must not purge on the old replicas, because the joining
 # node has streamed the value. k is on n2 (primary), n1 and n3; n4 takes the place of n3.
 duration: 200s
+realistic: false
 cluster: { nodes: 4, later: [n4], preset: production, replication: { tombstoneGrace: 90s } }
 workload:
   operations:

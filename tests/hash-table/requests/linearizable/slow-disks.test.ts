@@ -60,6 +60,7 @@ test('a replica stops queuing promises once its disk is behind by the timeout', 
     (at) => `{ at: ${at}s, operation: increment, key: k${at}, value: '1', coordinator: n1 }`,
   );
   const scenario = scenarioOf(`duration: 16s
+realistic: false
 cluster: { nodes: 3, preset: production }
 workload: { operations: [${operations.join()}] }
 faults:

@@ -1,3 +1,4 @@
 protocol: ./yjs.mjs
 duration: 10s
+realistic: false
 cluster: { nodes: 3 }

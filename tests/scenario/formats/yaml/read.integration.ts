@@ -15,13 +15,15 @@ import {
 const MINORITY = SHIPPED_YAML.find(([name]) => name === 'minority.yaml')![1];
 
 test('reads a complete scenario file', () => {
-  expect(scenarioOf(MINORITY)).toEqual(
+  const { realistic, ...scenario } = scenarioOf(MINORITY);
+  expect(realistic).toBe(true);
+  expect(scenario).toEqual(
     cluster({
       name: 'a minority is cut off and heals',
       nodes: 5,
       durationTicks: 60_000,
       tickMicros: 1000,
-      ring: 'operator',
+      ring: { policy: 'operator', pending: 'slot', streamFrom: 'replaced', epochCheck: 'on' },
       membership: { periodTicks: 1000, failTicks: 5000, removeTicks: 20_000, joinRetryTicks: 5000 },
       store: {
         replicas: 3,
@@ -29,6 +31,7 @@ test('reads a complete scenario file', () => {
         writeQuorum: 2,
         operationTimeoutTicks: 500,
         offerRetryTicks: 200,
+        clock: 'hybrid',
       },
       network: {
         delay: { distribution: 'exponential', floorTicks: 1, meanTicks: 5 },
@@ -45,6 +48,7 @@ test('reads a complete scenario file', () => {
           mix: { read: 0.5, update: 0.4, delete: 0.1 },
           timeoutTicks: 1000,
           retries: 3,
+          stamp: 'client',
           backoffTicks: 100,
           firstTick: 5000,
           lastTick: 59_999,
@@ -990,7 +994,7 @@ describe('the store', () => {
     return scenarioOf(text).cluster.store;
   };
   const COUNTS = { replicas: 3, readQuorum: 2, writeQuorum: 2 };
-  const TIMES = { operationTimeoutTicks: 500, offerRetryTicks: 200 };
+  const TIMES = { operationTimeoutTicks: 500, offerRetryTicks: 200, clock: 'hybrid' };
 
   test.each<[string, object]>([
     ['{}', {}],

@@ -1,20 +1,17 @@
-import { Simulation } from '../../../src/api/simulation/simulation';
-import type { Scenario } from '../../../src/scenario/model/scenario';
-import { runSeedSync } from '../../support/run-seed';
-import { tempDirectoryPerTest } from '../../support/cli-program';
-import { runCli } from '../../support/run-cli';
-import { problemsIn, scenarioOf } from '../../support/yaml-files';
+import { Simulation } from '../../src/api/simulation/simulation';
+import type { Scenario } from '../../src/scenario/model/scenario';
+import { runSeedSync } from '../support/run-seed';
+import { problemsIn, scenarioOf } from '../support/yaml-files';
 
-const a = tempDirectoryPerTest();
 const THREE = 'nodes: 3, replication: {}';
 const ALONE = 'nodes: 1, replication: { n: 1, r: 1, w: 1 }';
 const ZONES = 'nodes: 6, zones: 3, replication: {}';
 const FAR = 'zoneLatency: 40ms';
-const NOTE = 'the defaults distort these figures; set realistic: true';
 const PUTS = 'mix: { put: 100% }';
 
 function file(cluster: string, network: string, workload: string): string {
   return `duration: 3s
+realistic: false
 cluster: { ${cluster} }
 network: { ${network} }
 workload: { clients: 3, ratePerClient: 20/s, from: 1s, to: 2s, retries: 0, ${workload} }\n`;
@@ -27,42 +24,6 @@ function run(text: string) {
 function latenciesOf(text: string): number[] {
   return [...new Set(run(text).operations.map((each) => each.completedAt! - each.invokedAt))];
 }
-
-test.each([
-  [THREE, '', 'keys: 1000', true],
-  [THREE, '', 'keys: 2', false],
-  [THREE, '', `keys: 1000, ${PUTS}`, false],
-  [THREE, '', 'keys: { count: 1000, preload: false }', false],
-  [THREE, '', 'keys: { count: 100, preload: true }', false],
-  [ALONE, '', PUTS, true],
-  [THREE, 'loss: 5%', PUTS, true],
-  [THREE, 'loss: 5%, selfMessages: network', PUTS, false],
-  [`${THREE}, coordinator: client`, 'loss: 5%', PUTS, false],
-  [`${ZONES}, coordinator: client`, FAR, PUTS, true],
-  [`${ZONES}, coordinator: client`, FAR, `${PUTS}, zones: [a]`, false],
-  [ALONE, '', 'keys: 1000', true],
-])('whether { %s }, { %s } and { %s } get the note: %s', (cluster, network, workload, isNoted) => {
-  const text = file(cluster, network, workload);
-  expect(run(text).measures.notes).toEqual(isNoted ? [NOTE] : undefined);
-  if (isNoted) expect(run(`${text}realistic: true`).measures.notes).toBeUndefined();
-});
-
-test.each([
-  ['', 'crash: n1', [NOTE]],
-  ['', 'pause: n1', undefined],
-  ['refuseConnections: false', 'crash: n1', undefined],
-])('with { %s }, %s gets the notes %j', (network, fault, notes) => {
-  const text = `${file(THREE, network, PUTS)}faults: [{ at: 1500ms, ${fault} }]`;
-  expect(run(text).measures.notes).toEqual(notes);
-});
-
-test('run and compare print a note once', async () => {
-  a.here.write('s.yaml', file(THREE, '', 'keys: 1000'));
-  const compare = 'compare s.yaml --vary cluster.replication.r=2,3 --seeds 2 --jobs 1';
-  const note = /^note: .*realistic: true$/gm;
-  expect((await runCli(a.here, 'run', 's.yaml')).stdout.match(note)).toHaveLength(1);
-  expect((await runCli(a.here, ...compare.split(' '))).stdout.match(note)).toHaveLength(1);
-});
 
 describe('selfMessages', () => {
   test('local saves a round trip, whatever happens to the link', () => {
