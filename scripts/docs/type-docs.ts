@@ -116,7 +116,8 @@ function isPublic(parameter: ts.ParameterDeclaration): boolean {
 }
 
 function isPrivate(node: ts.Declaration): boolean {
-  return (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) !== 0;
+  const isInternal = ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
+  return isInternal || (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) !== 0;
 }
 
 /** Returns the first sentence of the docstring. The others describe fields, like the API reference. */
