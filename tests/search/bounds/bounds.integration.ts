@@ -112,7 +112,7 @@ describe('protocol() without stated bounds', () => {
   });
 
   test('does not blame an eventual property for a sync that outlasts its fault', async () => {
-    const members = `settleTime: '100ms', tolerates: ['slow-disk'],
+    const members = `settleTime: '100ms', tolerates: ['slow-disk'], invariants: {},
     eventually: { prompt: (nodes) => [...nodes.values()].every(({ waited }) => waited < 50) },
     create(host) {
       let since = 0;
