@@ -58,7 +58,7 @@ export function reproducerYaml({ scenario, seed }: SeededScenario, directory: st
 export function createReproducer(
   shrunk: ExplainedFailure,
   commandFor: (name: string, file: string) => string,
-  saved: SavedScenario = save(shrunk, shrunk.check),
+  saved: SavedScenario = saveReproducer(shrunk),
 ): Reproducer {
   const { scenario, isMinimal, cause, check } = shrunk;
   const { file, text, problem } = saved;
@@ -92,10 +92,14 @@ interface SavedScenario {
 /**
  * Names the file after its contents, so that concurrent tests never overwrite each other's. If the
  * user has edited that file, the name gets a number.
+ * @param inputs the files that the scenario was read from
  */
-function save(shrunk: SeededScenario, check: string): SavedScenario {
+export function saveReproducer(
+  shrunk: ExplainedFailure,
+  inputs: readonly string[] = [],
+): SavedScenario {
   const text = reproducerYaml(shrunk, DIRECTORY);
-  const stem = `${DIRECTORY}/${check}-${digestOf(text).slice(0, 6)}`;
+  const stem = `${DIRECTORY}/${shrunk.check}-${digestOf(text).slice(0, 6)}`;
   const format = {
     name: 'a reproducer',
     isOwn: (path: string) => readFileSync(path, 'utf8') === text,
@@ -104,7 +108,8 @@ function save(shrunk: SeededScenario, check: string): SavedScenario {
   try {
     for (let copy = 2; !mayOverwrite(file, format); copy++) file = `${stem}-${copy}.yaml`;
     mkdirSync(DIRECTORY, { recursive: true });
-    writeFileSync(file, text, { mode: outputMode(secretsUsedBy(shrunk.scenario).length > 0) });
+    const mode = outputMode(secretsUsedBy(shrunk.scenario).length > 0, inputs);
+    writeFileSync(file, text, { mode });
     return { text, file };
   } catch (error) {
     // A read-only directory must not hide the failure.

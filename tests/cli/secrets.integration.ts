@@ -127,6 +127,24 @@ test('a saved run and a saved search still work without their secrets', async ()
   expect(leaksIn('shrunk')).toEqual([]);
 });
 
+test.each([
+  ['private', 's.yaml', 0o600, ''],
+  ['hidden', '.s.yaml', 0o644, ''],
+  ['ignored', 's.yaml', 0o644, 's.yaml'],
+])('the outputs of a scenario that is %s are private', async (_, file, mode, ignored) => {
+  program(`throw new Error(process.env.KEY);`, `, env: { KEY: ${KEY} }`);
+  a.here.write(file, a.here.read('s.yaml'));
+  a.here.write('.gitignore', ignored);
+  chmodSync(a.here.at(file), mode);
+  await cli(`view ${file} --no-open --out out/page.html`);
+  await cli(`explain ${file} --svg out/picture.svg`);
+  await cli(`search ${file} --seeds 1 --out out`);
+  await cli(`search ${file} --seeds 1`);
+  const holders = [...leaksIn('out'), ...leaksIn('shrunk')];
+  expect(holders).toEqual(expect.arrayContaining(['out/page.html', 'out/picture.svg']));
+  expect(holders.filter((each) => modeOf(each) !== 0o600)).toEqual([]);
+});
+
 test('a report does not quote a file of the project', async () => {
   a.here.write('.env', `GREETING=hello\nKEY=${KEY}`);
   a.here.write(

@@ -1,6 +1,6 @@
 /** Finds the secrets that a run has used, which its pages and its other outputs could hold. */
 
-import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { escapeControlCharacters } from '../../common/input-error';
 import { importGraphOf } from '../../plugins/loading/compile-module';
 import { resolveModule } from '../../plugins/loading/load-plugin';
@@ -9,7 +9,7 @@ import type { ProjectFiles } from '../../runtime/process-types';
 import { programsOf } from '../../scenario/builder/programs';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
-import { isPrivate, secretFiles } from './secret-files';
+import { secretFiles } from './secret-files';
 import { secretVariables } from './secret-variables';
 
 const SECRETS_FLAG = '--include-secrets';
@@ -76,9 +76,14 @@ export function testIncludesSecrets(): boolean {
 
 /**
  * Returns the mode of an output, or undefined for the usual one.
- * @param inputs the files that it repeats, which nobody else may read through it
+ * @param inputs the files that it repeats. If one may be secret, the output is private too.
  */
 export function outputMode(hasSecrets: boolean, inputs: readonly string[] = []) {
-  const stats = inputs.flatMap((file) => statSync(file, { throwIfNoEntry: false }) ?? []);
-  return hasSecrets || stats.some(isPrivate) ? PRIVATE_FILE : undefined;
+  const files = inputs.map((file) => resolve(file));
+  try {
+    return hasSecrets || secretFiles(files, files).length > 0 ? PRIVATE_FILE : undefined;
+  } catch {
+    // An input such as a pipe has no path to judge.
+    return PRIVATE_FILE;
+  }
 }

@@ -37,7 +37,7 @@ export function secretFiles(files: readonly string[], entries: readonly string[]
 }
 
 /** Whether only its owner can read a file, or enter a directory. Windows has no such modes. */
-export function isPrivate(stats: Stats): boolean {
+function isPrivate(stats: Stats): boolean {
   if (process.platform === 'win32' || stats.isSymbolicLink()) return false;
   return (stats.mode & (stats.isDirectory() ? ENTERED_BY_OTHERS : READ_BY_OTHERS)) === 0;
 }

@@ -30,6 +30,7 @@ import type { ExplainRequest } from './request';
 import { parseEventId, type Report, reportCheck, reportEvent, reportFirstProblem } from './reports';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { SVG_FORMAT } from '../../../io/output-formats';
+import { outputMode } from '../../../io/secrets/run-secrets';
 
 export const explain = command({
   name: 'explain',
@@ -150,7 +151,9 @@ export const explain = command({
     const { seeded, only } = await withOnlySteps(whole, onlySteps);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture =
-      svg === undefined ? undefined : new SingleOutputFile('--svg', svg, SVG_FORMAT, inputs);
+      svg === undefined
+        ? undefined
+        : new SingleOutputFile('--svg', svg, SVG_FORMAT, inputs, outputMode(false, inputs));
     let passes = 0;
     const request: ExplainRequest = {
       scenario: seeded.scenario,

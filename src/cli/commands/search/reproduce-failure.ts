@@ -1,7 +1,12 @@
 /** Shrinks a failure that `search` found, and saves it. */
 
 import { InputError } from '../../../common/input-error';
-import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
+import {
+  createReproducer,
+  type Reproducer,
+  reproducerYaml,
+  saveReproducer,
+} from '../../../io/reproducer';
 import { changeLines } from '../../../search/changes';
 import { UNCLASSIFIED } from '../../../search/saved-search';
 import type { FailedRun } from '../../../search/search-report';
@@ -23,6 +28,8 @@ interface ReproduceOptions {
   readonly jobs: number | undefined;
   /** A directory for all the files of `shrink`, which also lifts the limit on the effort. */
   readonly out: string | undefined;
+  /** The files that the scenario was read from. */
+  readonly inputs: readonly string[];
   readonly includeSecrets?: boolean | undefined;
   /** The lines of the report that other failures need. */
   readonly linesTaken: number;
@@ -31,7 +38,7 @@ interface ReproduceOptions {
 /** Returns undefined if the failure cannot be shrunk. */
 export async function reproduceFailure(
   failed: FailedRun,
-  { signal, jobs, out, includeSecrets, linesTaken }: ReproduceOptions,
+  { signal, jobs, out, inputs, includeSecrets, linesTaken }: ReproduceOptions,
 ): Promise<SearchReproducer | undefined> {
   try {
     const failure =
@@ -44,9 +51,13 @@ export async function reproduceFailure(
     );
     if (shrunk === undefined) return undefined;
     const changes = changeLines(failed.written, failed.scenario, shrunk.scenario);
-    if (out === undefined) return { ...createReproducer(shrunk, formatCommand), changes };
+    if (out === undefined)
+      return {
+        ...createReproducer(shrunk, formatCommand, saveReproducer(shrunk, inputs)),
+        changes,
+      };
     const text = reproducerYaml(shrunk, out);
-    const { file } = await new ShrinkDirectory(out, [], includeSecrets).write(
+    const { file } = await new ShrinkDirectory(out, inputs, includeSecrets).write(
       shrunk,
       failure,
       text,

@@ -53,7 +53,7 @@ export class SearchSaver {
     const { flag, path, includeSecrets = false } = this.file;
     const found = this.hasSecrets ? withholdSearch(results) : results;
     // A resumed search may have saved secrets before.
-    const mode = outputMode(includeSecrets || this.hasSecrets, [path]);
+    const mode = outputMode(includeSecrets || this.hasSecrets, [path, search.file]);
     const text = `${formatJson(searchFile({ search, part, found }))}\n`;
     new SingleOutputFile(flag, path, SEARCH_FORMAT, [search.file], mode).write(text);
     const cost = this.now() - startedAt;

@@ -59,6 +59,7 @@ export async function shrinkAndPrint(
           signal,
           jobs,
           out,
+          inputs: [search.file],
           includeSecrets,
           linesTaken: linesOfOtherGroups(found),
         });
