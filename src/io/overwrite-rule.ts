@@ -70,9 +70,11 @@ export function requireMayOverwrite(place: string, path: string, format: OutputF
   } catch (error) {
     throw unwritable(place, error);
   }
+  // Earlier releases wrote no checksum, so their files look edited.
+  const writer = format.seal === undefined ? 'ringsim' : 'a release after 0.13';
   throw new InputError(
     place,
-    `${path} was edited, or is not ${format.name} that ringsim wrote; move it, or choose a different path`,
+    `${path} was edited, or is not ${format.name} that ${writer} wrote; move or delete it, or choose a different path`,
   );
 }
 

@@ -37,6 +37,11 @@ async function expectRefused(line: string, file: string, text: string): Promise<
   });
 }
 
+test('the refusal of a page without a checksum says which releases write one', async () => {
+  a.here.write('x.run.html', '<!doctype html>');
+  expect((await cli('view x.yaml --no-open')).stderr).toContain('a release after 0.13 wrote');
+});
+
 test.each([
   ['run x.yaml --events o', 'o'],
   ['run x.yaml --operations-csv o', 'o'],
