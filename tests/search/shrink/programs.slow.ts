@@ -141,6 +141,7 @@ test('a signal ends the shrinking of a search with the scenario so far, after on
     signal: AbortSignal.abort(),
     jobs: 1,
     out: directory,
+    inputs: [],
     linesTaken: 0,
   });
   expect(workMeter.bootBytes - before).toBe(2 * ofRun);
