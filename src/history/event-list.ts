@@ -119,7 +119,8 @@ export function eventListOf(
     const isShort = history.length <= RETAINED_MAX;
     while (isShort && unpacked.length < history.length)
       unpacked.push(intern(history.at(unpacked.length)!, history.length));
-    return Reflect.apply(Array.prototype[name] as () => unknown, isShort ? unpacked : list, args);
+    const method = Reflect.get(Array.prototype, name) as () => unknown;
+    return Reflect.apply(method, isShort ? unpacked : list, args);
   };
   const retain = (found: unknown): unknown => {
     if (Array.isArray(found)) return internAll(found as SimulationEvent[]);

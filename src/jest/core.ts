@@ -7,7 +7,7 @@ export * as library from '../index';
 export { hookIntoFile, hookIntoJest };
 
 // A test need not import `ringsim/jest`.
-hookIntoJest(globalThis as object);
+hookIntoJest(globalThis);
 
 /* eslint-disable @typescript-eslint/no-require-imports -- import() is asynchronous */
 

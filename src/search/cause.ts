@@ -29,7 +29,7 @@ const STORY_LINES = { min: 12, max: 30, ofPrograms: 36 };
  */
 export function causeOf(
   seeded: SeededScenario,
-  { check = CRASH as string, linesTaken = 0 } = {},
+  { check = CRASH, linesTaken = 0 } = {},
 ): readonly string[] {
   const room = check === 'appsPass' ? STORY_LINES.ofPrograms : STORY_LINES.max;
   const linesMax = Math.max(STORY_LINES.min, room - linesTaken);

@@ -238,7 +238,9 @@ test('every global and module of this Node.js is forbidden, portable or reviewed
   const found = execFileSync(process.execPath, ['--input-type=module'], { input: script });
   const tables = [IN_EVERY_RUN, IN_PLUGINS, REVIEWED, { Math: Object.keys(PORTABLE).join(' ') }];
   const unknown = (JSON.parse(String(found)) as [string, string[]][]).flatMap(([path, names]) => {
-    const known = tables.flatMap((table) => String(Reflect.get(table, path)).split(/\s+/));
+    const known = tables.flatMap((table) =>
+      ((Reflect.get(table, path) as string | undefined) ?? '').split(/\s+/),
+    );
     return names.flatMap((name) =>
       name.startsWith('_') || known.includes(name) ? [] : `${path}.${name}`,
     );

@@ -29,8 +29,9 @@ type Hook = (body: () => void) => void;
 
 /** Registered globally, because `jest.resetModules` loads a second copy of the library. */
 const HOOKED = Symbol.for('ringsim.scopes');
-const hooked = ((globalThis as { [HOOKED]?: Partial<Record<'test' | 'file', Scope>> })[HOOKED] ??=
-  {});
+type HookedScopes = Partial<Record<'test' | 'file', Scope>>;
+const hooked = (Reflect.get(globalThis, HOOKED) as HookedScopes | undefined) ?? {};
+Reflect.set(globalThis, HOOKED, hooked);
 const called = new AsyncLocalStorage<{ scope?: Scope }>();
 /** The scopes of the tests that accept a hook while they run, and that of the process. */
 const open = new Map<object, Scope>();

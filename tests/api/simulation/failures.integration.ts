@@ -207,14 +207,18 @@ test('a run that left a step or a property untested does not meet its expectatio
   );
   for (const scenario of [idle, blind]) {
     const run = runScenario(scenario, { strict: false });
-    expect(() => expect(run).toMeetExpectations()).toThrow('coverage: undecided');
+    expect(() => {
+      expect(run).toMeetExpectations();
+    }).toThrow('coverage: undecided');
     expect(failuresOf(() => simulation(scenario).runFor('500ms'))).toContainEqual(
       expect.stringContaining('The run is undecided'),
     );
   }
-  expect(failuresOf(() => expect(runScenario(blind)).invariants())).toEqual([
-    expect.stringContaining('such as `typo`'),
-  ]);
+  expect(
+    failuresOf(() => {
+      expect(runScenario(blind)).invariants();
+    }),
+  ).toEqual([expect.stringContaining('such as `typo`')]);
 });
 
 test('a call rejects options that it would ignore', () => {
