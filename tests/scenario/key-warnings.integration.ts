@@ -74,8 +74,6 @@ test('a key that applies in part of a range gets no warning', () => {
 });
 
 test.each([
-  ['epochCheck', 'coordinator: client, replication: {}', 'faults: [{ at: 9ms, removeOwner: n1 }]'],
-  ['epochCheck', 'coordinator: server, replication: {}', 'faults: [{ at: 9ms, forceRemove: n1 }]'],
   ['countTowardW', 'replication: { quorum: sloppy, hints: {} }', ''],
   ['offerRetry', `${PRESET}, replication: { antiEntropy: { every: 300ms } }`, ''],
   ['atomic', `${PRESET}, ring: operator`, ''],

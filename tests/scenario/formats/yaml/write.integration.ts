@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { toYaml } from '../../../../src/scenario/formats/yaml/write';
+import { withStamp } from '../../../../src/scenario/schema/store-defaults';
 import { anyCharacter } from '../../../support/any-character';
 import { COURSE_SCENARIOS, shipped } from '../../../support/course-runs';
 import { EVERY_ACTION } from '../../../support/every-action';
@@ -10,8 +11,12 @@ import { plan, PLAN_NODES, PLAN_TICKS } from '../../../support/plan-arbitraries'
 import { scenarioOf, SHIPPED_YAML } from '../../../support/yaml-files';
 import { scaledTrials } from '../../../support/trials';
 
+/** An unset clock or stamp has the course's value, which a file with real times must state. */
 function expectRoundTrip(scenario: Scenario): void {
-  expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
+  const { cluster: built, tickMicros } = scenario;
+  const store = built.store && { ...(tickMicros && { clock: 'wall' }), ...built.store };
+  const stated = { ...withStamp(scenario, 'coordinator'), cluster: { ...built, store } };
+  expect(scenarioOf(toYaml(scenario), 'another')).toEqual(stated);
 }
 
 test('scenarios with every action and store setting round-trip', () => {
