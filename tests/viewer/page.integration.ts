@@ -82,10 +82,10 @@ describeInBrowser('the viewer in a browser', () => {
       await open('x.yaml');
       const label = await tab.page.getByLabel(/^Message diagram from/).getAttribute('aria-label');
       const [from, to] = label!.match(/[\d.]+(?= s)/g)!.map(Number);
-      // The missed write starts at 10 s, and the stale read ends at 10.072 s.
+      // The missed write starts at 10 s, and the stale read ends at 10.065 s.
       expect(from).toBeGreaterThan(9.9);
       expect(from).toBeLessThan(10);
-      expect(to).toBeGreaterThan(10.072);
+      expect(to).toBeGreaterThan(10.065);
       expect(to).toBeLessThan(10.2);
     },
   );

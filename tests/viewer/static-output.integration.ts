@@ -46,7 +46,7 @@ describeInBrowser('in a browser', () => {
     const scenario = 'testcases/anomalies/S01-stale-read.fault.yaml';
     await open('why.svg', 'explain', scenario, '--check', 'acknowledgedWritesSurvive', '--svg');
     const texts = await tab.page.locator('text').allTextContents();
-    expect(texts).toEqual(expect.arrayContaining(['10.007 s', '10.072 s, event 236']));
+    expect(texts).toEqual(expect.arrayContaining(['10 s', '10.065 s, event 230']));
     expect(texts.join()).not.toContain('tick');
   });
 

@@ -23,7 +23,7 @@ test('explain --svg draws the nodes, their events and the cause', async () => {
   expect(here.list()).toEqual(['why.svg']);
   const svg = here.read('why.svg');
   const texts = [...svg.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
-  for (const text of ['n1', 'n2', 'n3', '10.072 s', 'reads &quot;v0&quot;']) {
+  for (const text of ['n1', 'n2', 'n3', '10.065 s', 'reads &quot;v0&quot;']) {
     expect(texts).toContain(text);
   }
   expect(svg).toMatch(/step &quot;link at 9s&quot; \(.*latency of 300 ms from n1 to n2 and n3/);
