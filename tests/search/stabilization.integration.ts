@@ -67,7 +67,7 @@ test.each<[bug: Bug, code: string, seed: number, replicas?: number]>([
   ['breaks no ties', 'diverged', 3],
   ['counts a reply twice', 'missingValue', 18],
   ['hands off without a confirmation', 'dropped', 11],
-  ['shrinks its quorum to its view', 'belowQuorum', 1],
+  ['shrinks its quorum to its view', 'belowQuorum', 2],
   ['takes an empty value for a delete', 'missingValue', 6],
   ['recovers no tombstones', 'olderValue', 3],
   ['confirms a copy before the sync', 'missingValue', 5],
