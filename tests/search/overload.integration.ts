@@ -21,7 +21,7 @@ const search = (text: string, ...flags: string[]) =>
   runCli(
     a.here,
     'search',
-    a.here.write('s.yaml', pinned(text)),
+    a.here.write('s.yaml', flags.includes('--store') ? text : pinned(text)),
     '--faults',
     '--jobs',
     '1',

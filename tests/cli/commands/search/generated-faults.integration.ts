@@ -134,9 +134,11 @@ describe('a result file of format version 1', () => {
     );
   }
 
-  test('resumes if it has no generated faults', async () => {
+  test('resumes without generated faults, but not from a release with other defaults', async () => {
     await saveOld();
-    const resumed = await runCli(a.here, 'search', '--resume', 'old.json', '--json');
+    const refused = await runCli(a.here, 'search', '--resume', 'old.json');
+    expect(refused.stderr).toContain('a different version of ringsim (0.2.0)');
+    const resumed = await runCli(a.here, 'search', '--resume', 'same-release.json', '--json');
     expect(resumed.json()).toMatchObject({ runs: 2, passed: 1 });
   });
 
