@@ -1,8 +1,9 @@
 /** The formats of ringsim's output files, and how the overwrite rule recognizes each. */
 
-import { readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { detectEdits, type SavedRun } from '../history/saved-run';
-import { dataFormat, type OutputFormat, sealedFormat } from './overwrite-rule';
+import { dataFormat, type OutputFormat, readEnds, sealedFormat } from './overwrite-rule';
 
 export const PAGE_FORMAT = sealedFormat('a page', '<!-- ', ' -->');
 export const SVG_FORMAT = sealedFormat('a picture', '<!-- ', ' -->');
@@ -20,11 +21,17 @@ export const SEARCH_FORMAT = dataFormat(
   /^\{\s*"format":\s*"ringsim search"/,
   /\}\s*$/,
 );
-export const DUMP_FORMAT = dataFormat(
-  'a dump',
-  /^\{"format":"ringsim-dump"/,
-  /\n\{"end":true,.*\n$/,
-);
+export const DUMP_FORMAT: OutputFormat = {
+  name: 'a dump',
+  isOwn: (path) => {
+    const { head, tail } = readEnds(path);
+    const trailer = /(?<=\n)\{"end":true,.*\n$/.exec(tail)?.[0];
+    if (!head.startsWith('{"format":"ringsim-dump"') || trailer === undefined) return false;
+    // The checksum is optional.
+    const sum = /"sha256":"(\w+)"/.exec(trailer)?.[1];
+    return sum === undefined || sum === sha256Of(path, statSync(path).size - trailer.length);
+  },
+};
 export const OPERATIONS_FORMAT = dataFormat(
   'a table of operations',
   /^id,client,operation,key,.*,latency \(\w+\)\r\n/,
@@ -50,3 +57,19 @@ export const SAVED_RUN_FORMAT: OutputFormat = {
     }
   },
 };
+
+/** Hashes the start of a file, which can exceed the memory. */
+function sha256Of(path: string, length: number): string {
+  const hash = createHash('sha256');
+  const chunk = Buffer.alloc(1 << 20);
+  const descriptor = openSync(path, 'r');
+  try {
+    for (let at = 0; at < length; at += chunk.length) {
+      const read = readSync(descriptor, chunk, 0, Math.min(chunk.length, length - at), at);
+      hash.update(chunk.subarray(0, read));
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+  return hash.digest('hex');
+}

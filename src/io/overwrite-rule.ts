@@ -100,7 +100,7 @@ export function writeOutput(
   }
 }
 
-function readEnds(path: string): { head: string; tail: string } {
+export function readEnds(path: string): { head: string; tail: string } {
   const descriptor = openSync(path, 'r');
   const read = (position: number) => {
     const bytes = Buffer.alloc(END_BYTES);

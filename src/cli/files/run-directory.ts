@@ -1,6 +1,6 @@
 /** The output directory of a run. It never mixes files from different runs. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { estimatedLogBytes } from '../../course/log-size';
 import { InputError } from '../../common/input-error';
@@ -29,11 +29,14 @@ const LOGS = { 'dbg.log': DBG_LOG_FORMAT, 'stats.log': STATS_LOG_FORMAT };
 const COURSE_LOG = { 'msgcount.log': COUNTS_LOG_FORMAT };
 const SAVED_RUN = { [RUN_FILE]: SAVED_RUN_FORMAT, [EVENTS_FILE]: EVENTS_FORMAT };
 
-/** The course's graders read these paths whatever the exit code, so they must never be stale. */
+/**
+ * The course's graders read these paths whatever the exit code, so they must never be stale. A link
+ * leads to another path, for which the usual rule holds.
+ */
 const GRADED_LOGS: Outputs = Object.fromEntries(
-  Object.keys({ ...LOGS, ...COURSE_LOG }).map((name) => [
+  Object.entries({ ...LOGS, ...COURSE_LOG }).map(([name, format]) => [
     name,
-    { name: 'a log', isOwn: () => true },
+    { ...format, isOwn: () => !lstatSync(name).isSymbolicLink() || format.isOwn(name) },
   ]),
 );
 

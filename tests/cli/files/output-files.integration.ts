@@ -258,11 +258,11 @@ test('--events replaces an empty file', async () => {
 test.each(['old', 'missing'])('output goes through a symlink to the %s file', async (target) => {
   const { here } = a;
   mkdirSync(here.at('sub'));
-  here.write('sub/old', 'old');
+  here.write('sub/old', '131\n\n old');
   symlinkSync(target, here.at('sub/link'));
   symlinkSync('sub/link', here.at('dbg.log'));
   expect((await runCli(here, 'run', 'x.conf')).code).toBe(0);
-  expect(here.read('sub', target)).toMatch(/^131/);
+  expect(here.read('sub', target)).toMatch(/^131\n(?!\n old)/);
   expect(readlinkSync(here.at('dbg.log'))).toBe('sub/link');
 });
 

@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { loadScenario, runScenario, saveRun } from '../../../src';
 import { SingleOutputFile } from '../../../src/cli/files/single-output-file';
@@ -36,6 +36,11 @@ async function expectRefused(line: string, file: string, text: string): Promise<
     kept: true,
   });
 }
+
+test('a course run does not replace the target of a link', async () => {
+  symlinkSync('x.yaml', a.here.at('dbg.log'));
+  await expectRefused('run x.conf', 'dbg.log', PASSING);
+});
 
 test('the refusal of a page without a checksum says which releases write one', async () => {
   a.here.write('x.run.html', '<!doctype html>');

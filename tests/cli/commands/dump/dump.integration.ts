@@ -215,6 +215,14 @@ test('a dump replaces no file that is not a dump', () =>
     expect([(await dump(port)).code, a.here.read('out.jsonl')]).toEqual([2, '{"mine":1}\n']);
   }));
 
+test('a dump replaces an earlier one, unless that was edited', () =>
+  withServer(new InMemoryStore(), async (port) => {
+    expect([(await dump(port)).code, (await dump(port)).code]).toEqual([0, 0]);
+    const edited = a.here.read('out.jsonl').replace('\n', '\n{"key":"mine","value":"1"}\n');
+    a.here.write('out.jsonl', edited);
+    expect([(await dump(port)).code, a.here.read('out.jsonl')]).toEqual([2, edited]);
+  }));
+
 test('a restore that the cluster cannot complete says so', async () => {
   a.here.write('in.json', '{"a":"1","failed":"2"}');
   await withServer(new FailingStore(), async (port) => {
