@@ -6,8 +6,8 @@ duration: 30s
 cluster:
   nodes: 4
   later: [n4]
-  ring: { preset: dstore }
-  replication: { rebalance: false }
+  ring: { hash: murmur3, tokens: 1 }
+  replication: { n: 1, rebalance: false }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 faults:
   - { at: 8s, start: n4 }

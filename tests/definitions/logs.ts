@@ -11,9 +11,8 @@ import { importedPlugins } from '../../src/io/imported-plugins';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Document } from '../support/random-scenarios';
-import { scenarioOf } from '../support/yaml-files';
 import type { Log } from './definition';
-import { pinned } from '../support/pinned-settings';
+import { pinned, pinnedScenarioOf } from '../support/pinned-settings';
 
 const KINDS = [...EVENT_LEVELS.messages, 'looked'] as const;
 
@@ -60,7 +59,7 @@ export interface Result extends Pick<Verdict, 'verdict' | 'reason' | 'evidence'>
 
 /** Runs a file with one check, without keeping a log. Returns undefined if a node throws. */
 export function resultOf(file: Document, seed: string, until?: number): Result | undefined {
-  const scenario = scenarioOf(JSON.stringify(file), seed);
+  const scenario = pinnedScenarioOf(JSON.stringify(file), seed);
   const checks = new Expectations(scenario);
   const application = createApplication(scenario, seed, checks.sinks);
   try {

@@ -55,9 +55,9 @@ describe.each(ANOMALIES)('$name', (anomaly) => {
     // An atomic store allows other types of operations.
     const isOperationType = (path: string) =>
       right.cluster.store?.atomic === true && /^workload\.operations\.\d+\.operation$/.test(path);
-    // Only the `operator` policy has ring changes, and therefore their settings.
+    // Pending replicas need the `operator` policy and rebalancing, so their defaults follow those.
     const isImplied = (path: string) =>
-      changed.includes('cluster.ring.policy') &&
+      changed.some((each) => /ring\.policy$|rebalance$/.test(each)) &&
       /ring\.(pending|streamFrom|epochCheck)$/.test(path);
     const settings = changed
       .filter((path) => !isOperationType(path) && !isImplied(path))
@@ -123,7 +123,7 @@ describe('quorums of two ring versions', () => {
 });
 
 test('pending replicas are rejected if rebalancing is disabled', () => {
-  const text = faultOf('S23').replace('preset: dstore', 'preset: dstore, pending: slot');
+  const text = faultOf('S23').replace('tokens: 1', 'tokens: 1, pending: slot');
   expect(problemsIn(text)).toEqual([
     expect.stringContaining('rebalance: cannot be false unless ring.pending is none'),
   ]);

@@ -19,6 +19,7 @@ import { BEATS_EXAMPLE } from '../../support/examples';
 import { runCli, runCliCommand } from '../../support/run-cli';
 import { sweep } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const a = tempDirectoryPerTest();
 const THREE = 'duration: 40s\ncluster: { nodes: 3 }\n';
@@ -484,7 +485,7 @@ test('an undecided availability check lists no unanswered operations', async () 
 });
 
 test('the report has the failure, its cause, its cure and then the minimal scenario', () => {
-  const scenario = scenarioOf(`duration: 10s
+  const scenario = pinnedScenarioOf(`duration: 10s
 cluster: { nodes: 3, replication: { r: 1, w: 1 } }
 workload: { clients: 1, ratePerClient: 5/s, keys: 1 }
 expect: [acknowledgedWritesSurvive]`);

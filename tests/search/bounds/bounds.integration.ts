@@ -277,7 +277,7 @@ module.exports = membershipProtocol({
   test('is named with its size', async () => {
     const limit = 'maxMessageSize: 3983B, limitRequests: false';
     const { counts } = runScenario(loadScenario(writeLarge(limit)));
-    expect(counts.network).toMatchObject({ sent: 8, delivered: 6 });
+    expect(counts.network).toMatchObject({ sent: 8, delivered: 7 });
     const { stdout } = await search('x.yaml', '--faults', '--seeds', '2');
     expect(stdout).toMatch(/exceeding network.maxMessageSize: plain \(up to 50007\sbytes\)\n/);
   });

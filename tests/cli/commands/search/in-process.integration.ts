@@ -147,7 +147,7 @@ test('--out with a directory writes the results and a minimal scenario for each 
   expect(a.here.list('found')).toEqual(['1-acknowledgedWritesSurvive', 'search.json']);
   const [, least = ''] = /^ {2}Replay shrunk: (.+)$/m.exec(stdout) ?? [];
   expect(least).toContain('found/1-acknowledgedWritesSurvive/');
-  expect(await runCliCommand(a.here, least)).toMatchObject({ code: 0, stderr: '' });
+  expect(await runCliCommand(a.here, least)).toMatchObject({ code: 1, stderr: '' });
   expect((await search('--merge', 'found', '--json')).json()).toMatchObject({ runs: 2 });
 });
 
