@@ -43,8 +43,7 @@ const DERIVED: readonly (readonly [key: string, flags: string, values: string, f
   ['workload.stamp', 'workload.retries=0,3', 'coordinator,client', 'client'],
   ['workload.from', 'duration=4s,8s', '0s,5s', '1s'],
   ['workload.failover', 'realistic=true,false', 'spread,next', 'next'],
-  ['workload.zones', 'cluster.zones=2 realistic=true,false', '[a, b],unset', '[a]'],
-  ['workload.keys.preload', 'realistic=true,false', 'true,false', 'true'],
+  ['workload.keys.preload', 'workload.keys.count=9 realistic=true,false', 'true,false', 'true'],
   ['network.selfMessages', 'realistic=true,false', 'local,network', 'local'],
   ['network.refuseConnections', 'realistic=true,false', 'true,false', 'true'],
   ['cluster.ring.pending', 'cluster.ring.policy=operator,auto', 'slot,none', 'none'],
@@ -90,7 +89,7 @@ test.each(['network.loss=0%,1%', 'faults[0].crash=n1,random', 'workload.keys=5,9
 const EXEMPT: Readonly<Record<string, readonly string[]>> = {
   'the built scenario has its value, so a comparison finds it by itself': [
     'cluster.starts cluster.ring cluster.ring.policy network.limitRequests network.loss.to',
-    'workload.to workload.valueSize.max faults[0].to cluster.replication.clock',
+    'workload.to workload.valueSize.max faults[0].to cluster.replication.clock workload.zones',
   ],
   'the default depends on no other setting': [
     'cluster.membership cluster.membership.introducers cluster.replication.quorum cluster.storage',

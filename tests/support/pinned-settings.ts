@@ -53,8 +53,3 @@ export function pinned(yaml: string): string {
 export function pinnedScenarioOf(yaml: string, seed?: string): Scenario {
   return scenarioOf(pinned(yaml), seed);
 }
-
-/** Has the effect of `realistic: false` on a scenario without zones. */
-export function withoutRealism({ realistic: _, ...scenario }: Scenario): Scenario {
-  return scenario;
-}

@@ -1,13 +1,14 @@
-import { loadScenario } from '../../../src/io/load-scenario';
+import { readFileSync } from 'node:fs';
 import { runAsWritten, simulation } from '../../../src/api/simulation/create-simulation';
 import { buildColumns } from '../../../src/viewer/data/event-columns';
 import { KeyHoldings } from '../../../src/viewer/worker/key-holdings';
 import { cluster } from '../../../src/scenario/builder/cluster';
-import { withoutRealism } from '../../support/pinned-settings';
+import { pinnedScenarioOf } from '../../support/pinned-settings';
 
 const seed = '7';
-const scenario = withoutRealism(
-  loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed }),
+const scenario = pinnedScenarioOf(
+  readFileSync('testcases/anomalies/S01-stale-read.fault.yaml', 'utf8'),
+  seed,
 );
 const { events } = runAsWritten(scenario, { seed, events: 'messages' });
 
