@@ -17,8 +17,8 @@ import { stampsWrites } from '../scenario/parts/clients';
 /** Values as a scenario file would give them, by their paths, such as `faults[0].at`. */
 export type EffectiveSettings = Map<string, string>;
 
-/** These keys only label something. */
-const LABELS = ['name', 'id'];
+/** These keys only label something, or stand for keys that `resolvedSettings` lists. */
+const LABELS = ['name', 'id', 'realistic'];
 /** A longer list of nodes is summarized. */
 const LISTED_MAX = 4;
 
@@ -74,9 +74,11 @@ export function resolvedSettings(scenario: Scenario): EffectiveSettings {
   }
   if (store !== undefined && clients !== undefined && clients.stamp === undefined)
     settings.set('workload.stamp', stampsWrites(clients, store) ? 'client' : 'coordinator');
-  const { selfMessages = 'network', refuseConnections = false } = networkOf(scenario);
-  settings.set('network.selfMessages', selfMessages);
-  settings.set('network.refuseConnections', String(refuseConnections));
+  if (store !== undefined) {
+    const { selfMessages = 'network', refuseConnections = false } = networkOf(scenario);
+    settings.set('network.selfMessages', selfMessages);
+    settings.set('network.refuseConnections', String(refuseConnections));
+  }
   if (clients !== undefined) {
     settings.set('workload.failover', failoverOf(scenario));
     settings.set('workload.keys.preload', String(isPreloaded(scenario)));

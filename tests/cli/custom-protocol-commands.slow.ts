@@ -122,7 +122,7 @@ describe('a custom protocol', () => {
     const module = withPeriodStatement("if (this.others.size > 1) throw new Error('too many');");
     const { stdout } = await askWith(module, 'search', 'x.yaml', '--seeds', '2', '--out', 'found');
     const [, again = ''] = /Replay shrunk: (.*)\n/.exec(stdout)!;
-    expect(again).toMatch(/^\.\/Application run found\/1-crash\/shrunk\.yaml /);
+    expect(again).toMatch(/^\.\/Application run found\/1-crash\/shrunk\.yaml$/);
     expect(a.here.read('found/1-crash/shrunk.txt')).toMatch(/The run crashed: .*Error: too many/);
     expect((await runCliCommand(a.here, again)).stderr).toContain('Error: too many');
   });

@@ -69,8 +69,15 @@ function testsOf(source: string): Map<string, (() => unknown)[]> {
   };
   const running = () => expect.getState();
   const search: typeof test.search = (scenario, options, assertion) => {
-    // This added check would find the bug before the example's own assertion.
-    const own = { ...(scenario as library.Scenario), skipChecks: ['writesReachQuorum'] as const };
+    // The added checks would find the bug before the example's own assertion.
+    const skipChecks = [
+      'writesReachQuorum',
+      'acknowledgedWritesSurvive',
+      'quorumsMeet',
+      'quorumsKeepAcknowledged',
+      'deletesStayDeleted',
+    ] as const;
+    const own = { ...(scenario as library.Scenario), skipChecks };
     searchingTest(add, running)(own, { ...options, shrink: false }, assertion);
   };
   const collector = Object.assign(add, { seeds: seededTest(add, running), search });

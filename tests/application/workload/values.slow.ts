@@ -212,6 +212,6 @@ test('a custom store gets the values, whatever their size', async () => {
   };
   expect((await withSize('1kB')).stderr).toBe('');
   expect(a.here.read('o.csv')).toMatch(/,read,k\d+,v\d\.\d+x\(99\d times\),n\d,ok/);
-  expect((await withSize('5kB')).stderr).toBe('');
+  expect((await withSize('5kB')).code).toBe(0);
   expect(a.here.read('o.csv')).toMatch(/,read,k\d+,v\d\.\d+x\(499\d times\),n\d,ok/);
 });

@@ -27,9 +27,9 @@ test('explain --svg draws the nodes, their events and the cause', async () => {
     expect(texts).toContain(text);
   }
   expect(svg).toMatch(/step &quot;link at 9s&quot; \(.*latency of 300 ms from n1 to n2 and n3/);
-  // In flight: two updates and two read replies. Delivered: two read requests.
+  // In flight: two updates and two read requests. The read is over before any arrives.
   const count = (end: string) => svg.split(`class="${end}"`).length - 1;
-  expect([count('pending'), count('arrived'), count('lost')]).toEqual([4, 2, 0]);
+  expect([count('pending'), count('arrived'), count('lost')]).toEqual([4, 0, 0]);
 });
 
 test.each<[string, string[], RegExp]>([

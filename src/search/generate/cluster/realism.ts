@@ -15,11 +15,18 @@ export function withVariedRealism(scenario: Scenario, random: RandomRoot): Scena
   const { realistic, ...plain } = scenario;
   if (!realistic && !hasBuiltInInvariants(scenario.cluster)) return scenario;
   const isConnected = random.stream('search: connections').below(2) === 0;
-  const isEmpty = random.stream('search: preload').below(2) === 0;
+  if (!realistic) return isConnected ? withConnections(plain, REALISTIC_NETWORK, 'spread') : plain;
+  const isKept = isPreloaded(scenario) && random.stream('search: preload').below(2) === 1;
+  if (isConnected) return isKept ? scenario : withEmptyStore(scenario);
   // Only `realistic` preloads without holding the clients back for a cluster that has not formed.
-  if (realistic && !isEmpty && isPreloaded(scenario))
-    return isConnected ? scenario : withConnections(scenario, SILENT_NETWORK, 'next');
-  return isConnected ? withConnections(plain, REALISTIC_NETWORK, 'spread') : plain;
+  return isKept ? withConnections(scenario, SILENT_NETWORK, 'next') : plain;
+}
+
+function withEmptyStore(scenario: Scenario): Scenario {
+  const clients = workloadClientsOf(scenario);
+  if (clients === undefined || !isPreloaded(scenario)) return scenario;
+  const keys = { preload: false, ...clients.keys };
+  return { ...scenario, workload: { ...scenario.workload, clients: { ...clients, keys } } };
 }
 
 const SILENT_NETWORK = { selfMessages: 'network', refuseConnections: false } as const;
