@@ -158,7 +158,8 @@ export function eventListOf(
       return found;
     },
     ofKinds: (kind: readonly EventKind[]) => having(kind).where({ kind }),
-    replayInto: ((sink) => having(sink.kinds).replayInto(sink)) satisfies History['replayInto'],
+    replayInto: ((sink, from, to) =>
+      having(sink.kinds).replayInto(sink, from, to)) satisfies History['replayInto'],
     resolveKinds: (kinds: readonly unknown[], isAbsent = false) => {
       onQuery?.(kinds, isAbsent ? [] : kinds);
       return having(kinds).resolveKinds(kinds);
