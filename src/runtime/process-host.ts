@@ -87,7 +87,7 @@ export interface ProcessLink<Services = unknown> {
   /** Keeps the process alive, as an open socket does, until the result is called. */
   keepAlive(): () => void;
   /** Evaluates an assertion, whose failure in a client counts even if the error is caught. */
-  asserting<T>(evaluate: () => T): T;
+  asserting<T>(evaluate: () => T, counts?: (error: unknown) => boolean): T;
   /** Runs code whose failed assertions do not count. */
   expectingFailures<T>(work: () => T): T;
   /** Makes the failed assertion that threw this error not count. */

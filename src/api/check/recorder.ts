@@ -90,6 +90,8 @@ export function createRecorder<Input extends object, Output>(
       operations[index] = { ...call, output: output ?? null, completedAt: moment() };
       return output;
     } catch (error) {
+      // A misspelled name is a bug in the client, and not an unknown outcome.
+      if (error instanceof ReferenceError) throw error;
       lastError = String(error);
       return undefined;
     }

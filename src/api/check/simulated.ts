@@ -18,8 +18,15 @@ export const eventually: typeof Check.eventually = (check, time) => {
     if (result instanceof Promise) result.catch(link.excuse);
     return result;
   };
-  return link.expectingFailures(() => repeat(typeof check === 'function' ? attempt : check, time));
+  const attempts = () => repeat(typeof check === 'function' ? attempt : check, time);
+  return link.asserting(() => link.expectingFailures(attempts), isAssertionError);
 };
+
+/** A client may also use `eventually` to retry a request, and catch that request's last error. */
+function isAssertionError(error: unknown): boolean {
+  const thrown = Object(error) as Partial<Error>;
+  return thrown.name === 'AssertionError' || 'matcherResult' in thrown;
+}
 
 export const always: typeof Check.always = (condition: unknown, name) => {
   report({ assertion: 'always', name, holds: isTrue('always', condition) });

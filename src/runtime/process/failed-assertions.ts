@@ -30,14 +30,17 @@ export function excuse(error: unknown): void {
   }
 }
 
-/** Evaluates an assertion, which fails if it throws or returns a promise that is rejected. */
-export function asserting<T>(evaluate: () => T): T {
+/**
+ * Evaluates an assertion, which fails if it throws or returns a promise that is rejected.
+ * @param counts selects the errors that are failures; by default, all are
+ */
+export function asserting<T>(evaluate: () => T, counts?: (error: unknown) => boolean): T {
   const { onAssertionFailed } = host;
   if (onAssertionFailed === undefined || active.context?.has(EXPECTING)) return evaluate();
   const site = siteWithCallers();
   const fail = (error: unknown): never => {
     // An assertion such as `doesNotThrow` may pass on the error of another.
-    if (reported.has(error as object)) throw error;
+    if (reported.has(error as object) || counts?.(error) === false) throw error;
     const text = String(Reflect.get(Object(error), 'message') ?? error);
     const message = text.replace(/\s+/g, ' ').trim().slice(0, MESSAGE_MAX);
     const withdraw = callHost(() => onAssertionFailed(message, site));

@@ -195,7 +195,9 @@ const MISUSE =
   /^Cannot (read|set|destructure|use 'in'|convert undefined|mix BigInt|assign to read only)|^Assignment to constant| is not (a function|a constructor|(async )?iterable)\b|^can't access property| is not an object \(evaluating/;
 
 /** Returns the logged error that shows a bug in the program, even though it was caught, if any. */
-export function loggedBug({ text }: AppLogged): string | undefined {
+export function loggedBug({ text, stream }: AppLogged): string | undefined {
+  // `console.assert` prints this, and does not throw.
+  if (stream === 'stderr' && text.startsWith('Assertion failed:')) return text.split('\n')[0];
   const [, name, message] =
     /\b((?:Type|Reference|Assertion)Error)(?: \[\w+\])?: (.*?)(?:\] .*|\])?$/m.exec(text) ?? [];
   if (name === 'TypeError' && !MISUSE.test(message!)) return undefined;

@@ -35,8 +35,8 @@ test.each([
     /^unknown: linearizable .*no recorded call completed; .*fetch failed/,
   ],
   [
-    `const record = linearizable(); await record({ value: 'a' }, () => call('store', 'a')); await record({}, () => typo());`,
-    /^unknown: linearizable .*no recorded read completed; .*typo is not defined/,
+    `const record = linearizable(); await record({ value: 'a' }, () => call('store', 'a')); await record({}, () => Promise.reject('no reply'));`,
+    /^unknown: linearizable .*no recorded read completed; .*no reply/,
   ],
   [
     `await call('store:81');`,
