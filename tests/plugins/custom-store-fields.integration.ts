@@ -113,6 +113,7 @@ describe('mistakes in a plug-in', () => {
       { parameters: { waitTicks: { what: '', kind: 'time', min: 1, max: 2, default: '1s' } } },
       'parameters.waitTicks: max is an unknown key',
     ],
+    [{ invariants: new Map([['holds', () => false]]) }, 'invariants: must be an object, not a Map'],
   ])('a store cannot have %j', (members, problem) => {
     expect(() => run(members)).toThrow(problem);
   });
@@ -133,23 +134,27 @@ describe('mistakes in a plug-in', () => {
     expect(() => membershipProtocol({ ...valid, ...(members as object) })).toThrow(problem);
   });
 
-  test('a misspelled optional handler causes one warning', () => {
-    class Misspelled extends Idle {
-      onMembershipChanged(): never {
+  test.each(['onMembershipChanged', 'onMembersipChange', 'onleave'])('%s is an error', (name) => {
+    const create = () => Object.assign(new Idle(), { [name]: jest.fn() });
+    expect(() => run({ create })).toThrow(`${name} is never called, did you mean on`);
+  });
+
+  test('a method that may be a helper causes one warning', () => {
+    class Leasing extends Idle {
+      onLease(): never {
         throw new Error('never called');
       }
     }
-    run({ create: () => new Misspelled() });
-    expect(warnings()).toEqual([
-      'onMembershipChanged is never called, did you mean onMembershipChange?',
-    ]);
+    run({ create: () => new Leasing() });
+    expect(warnings()).toEqual(['onLease is never called, did you mean onLeave?']);
   });
 
-  test('a node name in place of an address causes a warning', () => {
-    run({}, (host) => {
-      host.send('n1' as never, { kind: 'm' });
-    });
-    expect(warnings()).toEqual(['m was sent to "n1", but addresses are integers']);
+  test('a node name in place of an address is an error', () => {
+    expect(() =>
+      run({}, (host) => {
+        host.send('n1' as never, { kind: 'm' });
+      }),
+    ).toThrow('m was sent to "n1", but addresses are integers');
   });
 
   test('a missing delay or field type is named', () => {

@@ -115,7 +115,7 @@ export function adaptPlugin(
       requireHandlers(node, HANDLERS[kind].required);
       if (members['transparent'] === true) requireHandlers(node, ['stored']);
       if (isFirstBoot)
-        warnOfMisspelledHandlers(plugin.isAsync ? Reflect.get(node, 'wrapped') : node, plugin);
+        rejectMisspelledHandlers(plugin.isAsync ? Reflect.get(node, 'wrapped') : node, plugin);
       isFirstBoot = false;
       return node;
     },
@@ -150,15 +150,18 @@ function requireHandlers(node: unknown, handlers: readonly string[]): void {
     throw new TypeError(`create must return an object with ${handlers.join(' and ')}`);
 }
 
-function warnOfMisspelledHandlers(node: unknown, plugin: AdaptedPlugin): void {
+function rejectMisspelledHandlers(node: unknown, plugin: AdaptedPlugin): void {
   const missing = HANDLERS[plugin.kind].optional.filter(
     (name) => typeof (node as Members)[name] !== 'function',
   );
   const names = [node, Object.getPrototypeOf(node) ?? {}].flatMap(Object.getOwnPropertyNames);
   for (const name of names) {
     const meant = nearestWord(name, missing);
-    if (meant !== undefined)
-      plugin.messages.warnOnce(name, `is never called, did you mean ${meant}?`);
+    if (meant === undefined) continue;
+    const problem = `is never called, did you mean ${meant}?`;
+    // A node's own `onLease` or `onLeader` is as close to `onLeave` as a typo is.
+    if (meant === 'onLeave' && !/^on_?leav/i.test(name)) plugin.messages.warnOnce(name, problem);
+    else throw new TypeError(`${name} ${problem}`);
   }
 }
 

@@ -137,6 +137,9 @@ export function tableOf(
   part: string,
   reject: Reject,
 ): Readonly<Record<string, unknown>> {
+  // A map would pass for an empty table. `instanceof` would miss that of another realm.
+  if (Object.prototype.toString.call(value) === '[object Map]')
+    return reject(part, 'must be an object, not a Map');
   if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   return reject(part, 'must be an object, which may be empty');
 }

@@ -36,13 +36,15 @@ export class PluginMessages {
 
   /**
    * Returns what to send for a plug-in's message.
-   * @throws TypeError if its kind is not declared, or a field has the wrong type
+   * @throws TypeError if its kind is not declared, or the address or a field has the wrong type
    */
   toWire(to: Address, message: Message): Message {
     const problems = this.own.problemsOf(message);
     if (problems.length > 0) this.report(message, problems);
     if (!Number.isInteger(to))
-      this.warnOnce(message.kind, `was sent to ${describe(to)}, but addresses are integers`);
+      throw new TypeError(
+        `${message.kind} was sent to ${describe(to)}, but addresses are integers`,
+      );
     return withKind(message, this.qualified);
   }
 
