@@ -48,7 +48,10 @@ export function reimport(
   { path, name, definedAt }: AdaptedPlugin,
   isRunning: (file: string) => boolean = () => false,
 ): (() => unknown) | undefined {
-  const isTopLevel = /^\s*at (Object\.<anonymous> \(|[^(]*$)/.test(definingFrame(definedAt));
+  // Jest's source maps rename a top-level frame, so only its caller identifies it.
+  const isTopLevel =
+    /^\s*at (Object\.<anonymous> \(|[^(]*$)/.test(definingFrame(definedAt)) ||
+    /\bjest-runtime\b/.test(definedAt?.stack?.split('\n')[4] ?? '');
   const file = path ?? (isTopLevel ? callerOf(definedAt) : undefined);
   if (file === undefined || /\.(test|spec)\.\w+$/.test(file) || isRunning(file)) return undefined;
   try {

@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module';
 import { cluster, membershipProtocol, type PluginOptions } from '../../src';
 import { searchScenario } from '../../src/api/search/search-scenario';
+import { callSiteOf } from '../../src/plugins/definition/plugin-definition';
 import { PLUGIN_API } from '../../src/plugins/definition/plugin-module';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -42,6 +43,7 @@ test.each([
   const output = await search(top, parts);
   expect(output).toMatch(SHARED);
   expect(output).toMatch(/^1 .*Stopped because the runs do not repeat/);
+  expect(output).toMatch(/Replay: \S+ search x.yaml --seeds 1..1 /);
 });
 
 test('a leak that the guard does not know stops the search', async () => {
@@ -74,12 +76,15 @@ describe('in the library', () => {
     searchScenario(scenario, { seeds: 1, faults: false, shrink: false });
   };
 
-  test('an imported module is evaluated afresh', () => {
+  // Jest's source maps name a top-level frame after the function that it calls.
+  test.each(['<anonymous>', 'membershipProtocol'])('a module is evaluated afresh (%s)', (frame) => {
     // The module must use this copy of the library, whose definitions note where they were made.
     Reflect.set(globalThis, 'library', PLUGIN_API);
     const defined = `library.membershipProtocol(${definition(ELECTION)})`;
     a.here.write('mine.js', `let leader;\nexports.mine = ${defined};`);
     const { mine } = createRequire(__filename)(a.here.at('mine.js')) as { mine: never };
+    const definedAt = callSiteOf(mine)!;
+    definedAt.stack = definedAt.stack!.replace(/Object\.\S+(?= .*mine.js)/, `Object.${frame}`);
     expect(() => {
       searchWith(mine);
     }).toThrow(/share state/);

@@ -59,6 +59,9 @@ function searchOf({ isAsWritten }: FailureGroup, search: Search): Search {
 export function replayOnly(group: FailureGroup, whole: Search): Commands {
   const search = searchOf(group, whole);
   if (hasOtherGenerator(search)) return {};
+  // Only a search runs a seed twice.
+  if (group.check === NONDETERMINISM)
+    return { replay: formatSearchCommand(whole, { first: group.seed, last: group.seed }) };
   return {
     replay: replayCommand(search.file, String(group.seed), undefined) + formatRunFlags(search),
   };
