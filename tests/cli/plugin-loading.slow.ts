@@ -146,6 +146,11 @@ test.each<[string, string, Record<string, string>]>([
   ['the whole library', 'p.js', { 'p.js': `require('ringsim').cluster({ nodes: 2 });${BEATS}` }],
   ['an ES module named .js', 'p.js', { 'p.js': ES_BEATS, 'package.json': '{ "type": "module" }' }],
   ['top-level await', 'p.mjs', { 'p.mjs': `await 0;${ES_BEATS}` }],
+  [
+    'top-level await and a linked ringsim',
+    'p.mjs',
+    { 'p.mjs': `import { fields as f } from 'ringsim'; await f.counter;${ES_BEATS}` },
+  ],
   ['import.meta', 'p.mjs', { 'p.mjs': `new URL(import.meta.url);${ES_BEATS}` }],
 ])('--protocol loads %s', (_, path, files) => {
   installRingsim();

@@ -16,7 +16,9 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   const found = next(specifier, context);
   const [load] = /#load\d+$/.exec(context.parentURL ?? '') ?? [];
   const isTheirs = found.url.startsWith('file:') && !found.url.includes('/node_modules/');
-  return load !== undefined && isTheirs ? { ...found, url: found.url + load } : found;
+  // A linked copy of ringsim is outside `node_modules`, and has no exports if it is imported twice.
+  const isFresh = load !== undefined && isTheirs && specifier !== 'ringsim';
+  return isFresh ? { ...found, url: found.url + load } : found;
 };
 
 /** Returns the exports of a fresh instance of a module and of the local files that it imports. */
