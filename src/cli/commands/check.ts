@@ -161,10 +161,10 @@ async function checkFiles(
 
 function checkFile(file: string, options: HistoryOptions & LinearizabilityOptions): FileReport {
   const history = readHistory(file, readText(file), options);
-  const { modelName, model, operations, locate, failedCas, hasSuccess } = history;
+  const { modelName, model, operations, locate, failedCas, hasObservation } = history;
   const result = checkLinearizability(model, operations, { budget: options.budget });
   const { steps } = result;
-  const verdict = hasSuccess || result.verdict === 'fail' ? result.verdict : 'unknown';
+  const verdict = hasObservation || result.verdict === 'fail' ? result.verdict : 'unknown';
   const notes = [...history.notes];
   // Checking more operations cannot remove a violation, so the rule matters only without one.
   if (verdict !== 'fail' && failedCas > 0 && options.failedCas === undefined)
@@ -173,9 +173,9 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
     );
   if (verdict === 'unknown')
     notes.push(
-      hasSuccess
+      hasObservation
         ? `The search stopped after ${steps} steps. Increase --budget to search longer.`
-        : 'No operation succeeded, so there is nothing to check.',
+        : 'No read or cas succeeded, so there is nothing to check.',
     );
   const data = {
     file,

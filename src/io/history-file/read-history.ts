@@ -26,7 +26,7 @@ export interface HistoryFile {
   readonly notes: readonly string[];
   /** The number of failed cas operations that the `mismatch` rule might check. */
   readonly failedCas: number;
-  readonly hasSuccess: boolean;
+  readonly hasObservation: boolean;
 }
 
 export interface HistoryOptions {
@@ -75,8 +75,12 @@ export function readHistory(file: string, text: string, options: HistoryOptions 
     ...describeUnusedResults(paired),
   ];
   const failedCas = calls.filter(isFailedCas).length;
-  const hasSuccess = calls.some(({ completion }) => completion?.type === 'ok');
-  return { modelName, model, operations, locate, notes, failedCas, hasSuccess };
+  const succeeded = calls.filter(({ completion }) => completion?.type === 'ok');
+  // Unconditional writes alone fit any order.
+  const hasObservation = succeeded.some(
+    ({ invocation }) => failedCas > 0 || ['read', 'get', 'cas'].includes(invocation.f),
+  );
+  return { modelName, model, operations, locate, notes, failedCas, hasObservation };
 }
 
 /** Returns the requested model, or else the first that has every operation of the history. */

@@ -61,10 +61,11 @@ test('a failed cas is ignored with a notice, unless --failed-cas selects a rule'
 
 test.each([
   ['0 :invoke :write 1\n0 :info :write 1\n1 :invoke :read nil\n1 :fail :read nil', 3],
+  ['0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :fail :read nil', 3],
   ['0 :invoke :cas [1 2]\n0 :fail :cas [1 2]', 3],
   ['0 :invoke :cas [nil 2]\n0 :fail :cas [nil 2]', 1],
-])('%j has no successful operation, and exits with %i', async (text, expected) => {
+])('%j has no successful read, and exits with %i', async (text, expected) => {
   const file = a.here.write('h', text);
   const { code, stdout } = await runCli(a.here, 'check', file, '--failed-cas', 'mismatch');
-  expect([code, stdout.includes('No operation succeeded')]).toEqual([expected, expected === 3]);
+  expect([code, stdout.includes('No read or cas succeeded')]).toEqual([expected, expected === 3]);
 });
