@@ -46,7 +46,7 @@ describeInBrowser('the viewer in a browser', () => {
     const labels = page.locator('.row:has(path) > text:not(.margin)');
     expect((await labels.allTextContents()).map((text) => text.replace(/ ⇒.*/, ''))).toEqual([
       ...['n2', 'n3'].map((to) => `update "v1" to ${to} (not yet arrived)`),
-      ...Array<string[]>(2).fill(['read from n3', 'reply to n3 (not yet arrived)']).flat(),
+      ...['n1', 'n2'].map((to) => `read to ${to} (not yet arrived)`),
     ]);
     const boxes = await Promise.all((await labels.all()).map((label) => label.boundingBox()));
     for (const [i, each] of boxes.slice(1).entries())
@@ -102,7 +102,7 @@ describeInBrowser('the viewer in a browser', () => {
 
   test('shows the times of a YAML scenario in seconds', async () => {
     await open(STALE);
-    await tab.page.getByText(/^10\.072 s, event \d+$/).waitFor();
+    await tab.page.getByText(/^10\.065 s, event \d+$/).waitFor();
     expect(await tab.page.locator('.faults').textContent()).toContain('300 ms');
     expect(await tab.page.locator('.shown').textContent()).not.toContain('tick');
   });
