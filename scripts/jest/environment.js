@@ -27,6 +27,8 @@ module.exports = class extends TestEnvironment {
     }
     // A failed test's commands repeat the runner's flags, which differ between the Makefile's targets.
     this.global.process.argv = [process.execPath, 'jest'];
+    // Private files count as secrets, and an earlier suite of this worker may have run `serve`.
+    process.umask(0o022);
     // The simulator's own suites break runs on purpose, so their scope (test-end.ts) never ends.
     this.global[Symbol.for('ringsim.scopes')] = { file: { failures: new Set() } };
   }
