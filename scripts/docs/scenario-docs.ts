@@ -69,7 +69,8 @@ expect: # the run fails if a check does
 - **Step ids** name the entries of \`faults\`, and seed their random choices. The default id has the form
   \`crash at 12s\`, and a second such step gets \`crash at 12s (2)\`.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
-- **Empty values** (\`key:\`, \`~\` and \`null\`) are errors. Omit a key to get its default, and quote the string \`'null'\`.
+- **Empty values** (\`key:\`, \`~\` and \`null\`) are errors, except for \`faults\`. Omit a key to get its default, and
+  quote the string \`'null'\`.
 - **Aliases** (\`*name\`) and merge keys (\`<<: *name\`) reuse a value that has an anchor (\`&name\`).
 - **Nodes** are written \`n3\`. The course's address forms, \`3:0\` and \`3.0.0.0:0\`, mean the same node.
 - **Message kinds** for \`link\` steps are those of a custom protocol, and these:

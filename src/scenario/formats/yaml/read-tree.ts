@@ -10,7 +10,7 @@ import { buildScenario } from '../../schema/build';
 import type { Problem, Tree } from '../../schema/core/tree';
 import { findRemainingProblems } from './error-recovery';
 import { findKeyWarnings } from '../../schema/pitfalls';
-import { isSetIn, withPreset, withPresetNamed } from './preset';
+import { isMap, isSetIn, withPreset, withPresetNamed } from './preset';
 import { listsPrograms, withHostNames } from './programs';
 import { toFileProblem } from './error-mapping';
 import { problemsOf } from '../../schema/core/zod-problems';
@@ -63,7 +63,7 @@ export interface ScenarioTemplate {
  * @throws InputErrors listing every problem
  */
 export function readTree(written: TreeSource): ScenarioTemplate {
-  const tree = withPreset(written.tree);
+  const tree = withPreset(withFaultList(written.tree));
   const hasPrograms = listsPrograms(tree);
   const source: TreeSource = {
     ...written,
@@ -128,6 +128,12 @@ function withOccurrenceRanges(step: FaultStep, least: FaultStep, most: FaultStep
   const ranges = rangesBetween(least, most).filter(isPerOccurrence);
   if (ranges.length === 0) return step;
   return { ...withNumbers(step, ranges, ({ low }) => low), ranges };
+}
+
+/** `faults:` has no value once all its steps are commented out, and then clearly means none. */
+function withFaultList(tree: Tree): Tree {
+  const isEmpty = isMap(tree) && 'faults' in tree && tree['faults'] === undefined;
+  return isEmpty ? { ...tree, faults: [] } : tree;
 }
 
 /** Drops "is missing" problems that are explained by another problem, such as a misspelled key. */

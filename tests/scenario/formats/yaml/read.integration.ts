@@ -564,7 +564,7 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['faults: [{ at: 5s, crash: ^{ introducers: false } }]', 'faults[0].crash: selects no nodes'],
   ['faults: [{ at: 5s, crash: ^}]', 'faults[0].crash: has no value'],
   ['faults: [{ at:^, crash: n1 }]', 'faults[0].at: has no value'],
-  ['faults:^', 'faults: has no value'],
+  ['expect:^', 'expect: has no value'],
   ['network: { loss:^, latency: 1ms }', 'network.loss: has no value'],
   ['network: { loss: ^~ }', 'network.loss: has no value'],
   ['seed: ^null', 'seed: has no value'],
