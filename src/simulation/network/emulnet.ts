@@ -29,10 +29,10 @@ import { SendOrder } from './send-order';
 import { HostWaits } from './transits/host-waits';
 import { MessageTransit } from './transits/message-transit';
 
-/** Network settings for all links. */
 /** The course's size limit. Without a limit, the built-in protocols split their lists at this size. */
 export const COURSE_MESSAGE_BYTES = 3983;
 
+/** Network settings for all links. */
 export interface NetworkOptions {
   /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
