@@ -119,9 +119,10 @@ export class Application {
       if (!advanceUserCode(this, tick, lastEvent - this.kernel.log.count)) return false;
       tick = endTick < this.scenario.durationTicks ? undefined : this.schedule?.nextTick;
     }
-    if (this.observer?.isBehind === true)
+    const hasEnded = endTick >= this.scenario.durationTicks || this.kernel.isOver;
+    if (hasEnded && this.observer?.isSampleDue === true)
       repeatUserCode(() => {
-        this.observer!.look(false);
+        this.observer!.sample();
         return true;
       });
     return true;

@@ -1,60 +1,54 @@
-/** Looks into the nodes of a transparent store, and tells the run's sinks what has changed. */
+/**
+ * Looks into a node of a transparent store after each of its handlers, and tells the run's sinks what
+ * has changed. While a node holds too many keys for that, it takes samples of the cluster instead.
+ */
 
 import type { Address } from '../host/base/address';
 import type { Look, RecordChange } from '../host/base/look';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import type { Kernel } from '../simulation/kernel';
 import type { PluginMonitors } from './plugin-monitors';
+import { RecordSnapshot } from './record-snapshot';
 
-/** A look visits every record of a node, so a node with more is not looked at after every tick. */
-const FEW_RECORDS = 250;
-/** For each multiple of this many records in the cluster, regular looks are one interval further apart. */
-const RECORDS_PER_INTERVAL = 200;
+/** A look visits every record of a node, so it follows each handler only up to this many. */
+const EXACT_RECORDS_MAX = 250;
+/** Samples are one interval apart for each multiple of this many records, which bounds their cost. */
+const RECORDS_PER_INTERVAL = 2000;
 
-type Records = ReadonlyMap<string, string | undefined>;
+const BLIND: Look = { changes: [], placements: [], isCurrent: false };
 
 export class StoreObserver {
   /** The records of each running node at its latest look. */
-  private readonly seen = new Map<Address, Records>();
+  private readonly seen = new Map<Address, RecordSnapshot>();
   private readonly placed = new Map<string, readonly Address[]>();
+  /** The nodes that had too many records at their latest look. */
+  private readonly large = new Set<Address>();
   /** The nodes whose store has run since their latest look. */
-  private readonly touched = new Set<Address>();
-  /** Whether no store has run since the latest regular look. */
-  private isAsSeen = true;
-  private hasRegularLookDue = false;
-  private pausedUntil = 0;
-  private hasTickLookDue = false;
-  /** Whether a view has changed since all keys were last placed. */
-  private mayHaveMoved = false;
+  private readonly unseen = new Set<Address>();
+  /** The tick of the next sample; Infinity if there is nothing new to see. */
+  private sampleAt = Infinity;
 
-  /** @param intervalTicks the least time between two regular looks, other than those before a fault */
+  /** @param intervalTicks the time between two samples of a cluster with few records */
   constructor(
     private readonly kernel: Kernel,
     private readonly monitors: PluginMonitors,
     private readonly intervalTicks: number,
   ) {
     monitors.of('store')!.onHandled = this.onHandled.bind(this);
-    kernel.beforeStartOrStop = this.look.bind(this, true);
-    kernel.subscribe({
-      kinds: ['crashed', 'stopped'],
-      on: ({ node }) => {
-        this.seen.delete(node);
-      },
-    });
+    kernel.beforeStartOrStop = this.beforeStartOrStop.bind(this);
   }
 
-  /** Whether the sinks may lack the current records of a node. */
-  get isBehind(): boolean {
-    return this.touched.size > 0;
+  get isSampleDue(): boolean {
+    return this.sampleAt < Infinity;
   }
 
-  look(isRegular: boolean, nodes: Iterable<Address> = this.touched): void {
-    const look = this.monitors.evaluate('`stored` or `replicasOf`', (): Look => {
-      const changes = [...nodes].flatMap((node) => this.changesOn(node));
-      return { changes, placements: this.place(changes, isRegular), isRegular };
+  /** Looks at the unseen nodes, and places all keys. Only the run may decide when that happens. */
+  sample(): void {
+    this.sampleAt = Infinity;
+    this.monitors.evaluate('`stored` or `replicasOf`', () => {
+      const changes = [...this.unseen].flatMap((node) => this.changesOn(node));
+      this.publish(changes, this.placed.keys());
     });
-    if (isRegular) this.isAsSeen = true;
-    this.kernel.log.publish(look);
   }
 
   /** Returns undefined unless a running node has its own `replicasOf`. */
@@ -63,67 +57,72 @@ export class StoreObserver {
   }
 
   private onHandled(node: Address, handler: string): void {
-    const { kernel } = this;
-    if (this.isAsSeen) kernel.log.publish({ changes: [], placements: [], isRegular: false });
-    this.isAsSeen = false;
-    this.touched.add(node);
-    this.mayHaveMoved ||= handler === 'onMembershipChange';
-    if (!this.hasRegularLookDue) {
-      this.hasRegularLookDue = true;
-      const at = Math.max(kernel.now, this.pausedUntil) + this.intervalTicks;
-      kernel.at(at, 'application', this.lookRegularly.bind(this));
+    const { unseen } = this;
+    if (this.large.size + unseen.size === 0) {
+      const changes = this.changesOn(node);
+      if (changes.length > 0) this.publish(changes);
+    } else {
+      if (unseen.size === 0) this.kernel.log.publish(BLIND);
+      unseen.add(node);
     }
-    if (this.hasTickLookDue || !kernel.log.needsEveryLook) return;
-    this.hasTickLookDue = true;
-    kernel.at(kernel.now, 'application', () => {
-      this.hasTickLookDue = false;
-      const isSmall = (each: Address) => (this.seen.get(each)?.size ?? 0) <= FEW_RECORDS;
-      this.look(false, [...this.touched].filter(isSmall));
+    // Any handler may move keys, but placing all of them costs too much to follow each.
+    const { placesKeys } = this.storeAt(node)!;
+    if (placesKeys && handler === 'onMembershipChange') this.scheduleSample(0);
+    else if ((placesKeys || unseen.size > 0) && !this.isSampleDue) {
+      const records = this.seen.values().reduce((sum, { size }) => sum + size, 0);
+      this.scheduleSample(Math.ceil((records + 1) / RECORDS_PER_INTERVAL) * this.intervalTicks);
+    }
+  }
+
+  private scheduleSample(delayTicks: number): void {
+    const at = this.kernel.now + delayTicks;
+    if (at >= this.sampleAt) return;
+    this.sampleAt = at;
+    this.kernel.at(at, 'application', () => {
+      if (this.sampleAt === at) this.sample();
     });
   }
 
-  /** The pause after a look grows with its cost, so looking takes a bounded share of a run. */
-  private lookRegularly(): void {
-    const { kernel } = this;
-    this.look(true);
-    const records = [...this.seen.values()].reduce((sum, { size }) => sum + size, 0);
-    const pauseTicks = Math.floor(records / RECORDS_PER_INTERVAL) * this.intervalTicks;
-    this.pausedUntil = kernel.now + pauseTicks;
-    this.hasRegularLookDue = false;
+  private beforeStartOrStop(node: Address): void {
+    if (this.isSampleDue) this.sample();
+    // A crash can interrupt a handler. What that has stored counts, but it may not have meant a drop.
+    const changes = this.monitors.evaluate('`stored`', () => this.changesOn(node));
+    const stored = changes.filter(({ isStored }) => isStored);
+    if (stored.length > 0) this.publish(stored);
+    this.seen.delete(node);
+    this.large.delete(node);
   }
 
   private changesOn(node: Address): RecordChange[] {
-    this.touched.delete(node);
-    const records = this.storeAt(node)?.records();
-    if (records === undefined) return [];
-    const before: Records = this.seen.get(node) ?? new Map();
-    this.seen.set(node, records);
-    const changes: RecordChange[] = [];
-    let kept = 0;
-    for (const [key, value] of records) {
-      const wasStored = before.has(key);
-      if (wasStored) kept++;
-      if (!wasStored || before.get(key) !== value)
-        changes.push({ node, key, isStored: true, value });
-    }
-    if (kept === before.size) return changes;
-    for (const key of before.keys())
-      if (!records.has(key)) changes.push({ node, key, isStored: false, value: undefined });
-    return changes;
+    const pairs = this.storeAt(node)?.pairs();
+    if (pairs === undefined) return [];
+    const before = this.seen.get(node) ?? new RecordSnapshot(node);
+    const now = before.next(pairs);
+    if (now === before) return [];
+    this.seen.set(node, now);
+    if (now.size > EXACT_RECORDS_MAX) this.large.add(node);
+    else this.large.delete(node);
+    return now.changesSince(before);
   }
 
-  /** Places the new keys, or all keys if they may have moved. */
-  private place(changes: readonly RecordChange[], isRegular: boolean): Look['placements'] {
-    const keys = new Set(changes.flatMap(({ key }) => (this.placed.has(key) ? [] : key)));
-    if (isRegular || this.mayHaveMoved) for (const key of this.placed.keys()) keys.add(key);
-    this.mayHaveMoved = false;
+  /** @param moved the keys to place, besides the new ones */
+  private publish(changes: readonly RecordChange[], moved: Iterable<string> = []): void {
+    const placements = this.placementsOf(changes, moved);
+    for (const [key, replicas] of placements) this.placed.set(key, replicas);
+    if (changes.length + placements.length + this.unseen.size === 0) return;
+    this.unseen.clear();
+    this.kernel.log.publish({ changes, placements, isCurrent: true });
+  }
+
+  private placementsOf(changes: readonly RecordChange[], moved: Iterable<string>) {
+    const keys = new Set(moved);
+    for (const { node, key } of changes)
+      if (!this.placed.has(key) && this.storeAt(node)!.placesKeys) keys.add(key);
     const witness = keys.size === 0 ? undefined : this.witness();
     if (witness === undefined) return [];
     return [...keys].flatMap((key) => {
       const replicas = witness.ownReplicasOf(key)!;
-      if (this.placed.get(key)?.join() === replicas.join()) return [];
-      this.placed.set(key, replicas);
-      return [[key, replicas] as const];
+      return this.placed.get(key)?.join() === replicas.join() ? [] : [[key, replicas] as const];
     });
   }
 

@@ -14,7 +14,7 @@ const DETAILS: ReadonlySet<unknown> = new Set(EVENT_LEVELS.messages).difference(
 );
 
 export class CompleteHistory implements EventSink {
-  readonly needsEveryLook = true;
+  readonly keepsLooks = true;
   /** Stored separately, so that a query for outcomes does not have to skip the messages. */
   private readonly outcomes: History;
   private all: History | undefined;

@@ -91,7 +91,7 @@ export class History implements EventSink {
    */
   readonly kinds: readonly EventName[];
   /** @internal */
-  readonly needsEveryLook = true;
+  readonly keepsLooks = true;
   /** The looks into a transparent store, by the number of events before them. */
   private readonly looks = new Map<number, EventView[]>();
   /** Maps each kind to its index in `kinds`. */

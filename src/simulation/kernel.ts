@@ -99,7 +99,7 @@ export class Kernel {
   /** Sees each message, timer and disk completion that is due, and returns true to keep it. */
   intercept: ((node: Address, event: Deferred) => boolean) | undefined;
   /** Called before any host starts or goes down. */
-  beforeStartOrStop: (() => void) | undefined;
+  beforeStartOrStop: ((node: Address) => void) | undefined;
   /** The nodes that are down because their machines lost power. */
   readonly unpowered = new Set<Address>();
   /** Ends the run after the current event, once it is set. */
@@ -239,7 +239,7 @@ export class Kernel {
   start(node: Address): void {
     const host = this.host(node);
     if (host.reactor !== undefined) throw new Error(`node ${node} is up already`);
-    this.beforeStartOrStop?.();
+    this.beforeStartOrStop?.(node);
     const { boot, storageId } = host;
     this.unpowered.delete(node);
     const kind = isClient(node) ? KERNEL_EVENTS.clientStarted : KERNEL_EVENTS.started;
@@ -610,7 +610,7 @@ export class Kernel {
 
   private takeDown(host: SimulatedHost, kind: number | undefined): void {
     const { self, boot } = host;
-    this.beforeStartOrStop?.();
+    this.beforeStartOrStop?.(self);
     const deferred = host.stopReactor();
     if (kind !== undefined) this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
     this.cpuOf(self)?.clear();

@@ -29,7 +29,6 @@ const DISTURBANCES = ['started', 'crashed', 'stopped', 'recovered', 'ringChanged
 
 export class UnderReplication implements EventSink {
   readonly kinds: readonly [...ReplicaTracker['kinds'], 'storageDamaged'];
-  readonly needsEveryLook = true;
   readonly tracker: ReplicaTracker;
   /** It shares the tracker, which is expensive. */
   readonly streamed: StreamedKeys;

@@ -31,7 +31,7 @@ export class OwedCopies implements EventSink {
   readonly writes = new Map<string, OwedWrite>();
   /** The keys that the latest event has changed. */
   changed: KeyReplication[] = [];
-  /** The keys that have changed since the latest regular look. */
+  /** The keys that have changed while the records were unknown. */
   private readonly unsettled = new Set<KeyReplication>();
   /** The keys that each node has begun to delete from its disk. */
   private readonly removals = new Map<Address, Set<string>>();
@@ -40,11 +40,7 @@ export class OwedCopies implements EventSink {
   /** For each key that has had a TTL, the first tick at which a value may have expired. */
   private readonly expiries = new Map<string, number>();
 
-  /** @param looks the looks into a transparent store at which a write can become owed */
-  constructor(
-    private readonly scenario: Scenario,
-    private readonly looks: 'regular looks' | 'every look' = 'regular looks',
-  ) {
+  constructor(private readonly scenario: Scenario) {
     this.copies = ReplicaTracker.of(scenario);
     this.copies.onUpdate = (state) => this.changed.push(state);
     this.kinds = [...this.copies.kinds, 'removing' as const];
@@ -70,8 +66,7 @@ export class OwedCopies implements EventSink {
       if (owed && copies.covers(state.purged, owed.version)) writes.delete(state.key);
       unsettled.add(state);
     }
-    const isLook = event.kind === 'looked' && (event.data.isRegular || this.looks === 'every look');
-    if (copies.order !== undefined && !isLook) return;
+    if (!copies.isCurrent) return;
     for (const state of unsettled) this.raise(state, event.time, event.id);
     if (unsettled.size > 0) unsettled.clear();
   }

@@ -84,6 +84,8 @@ export class ReplicaTracker implements EventSink {
   hasDiverged = false;
   /** True once a fault has changed the clock of any node. */
   hasClockFaults = false;
+  /** False while the records of a transparent store are unknown, between two samples. */
+  isCurrent = true;
   readonly hosts = new Hosts();
   readonly up = this.hosts.up;
   private readonly writes = new AcknowledgedWrites();
@@ -306,6 +308,7 @@ export class ReplicaTracker implements EventSink {
 
   private onLook(look: Look, { id: event, time }: EventView): void {
     const order = this.order!;
+    this.isCurrent = look.isCurrent;
     this.placement.onLook(look);
     for (const { node, key, isStored, value } of look.changes) {
       const copies = this.getOrCreate(key);

@@ -18,7 +18,7 @@ export class PluginStoreWork implements EventSink {
   private lastChange = 0;
 
   constructor(private readonly scenario: Scenario) {
-    this.owed = new OwedCopies(scenario, 'every look');
+    this.owed = new OwedCopies(scenario);
     this.restarts = new UnnoticedRestarts(scenario.cluster);
     this.kinds = [...this.owed.kinds, 'joined', 'returned', 'left'] as const;
   }

@@ -59,7 +59,6 @@ const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
 
 export class CopyTrace implements EventSink {
   readonly kinds;
-  readonly needsEveryLook = true;
   readonly owed: OwedCopies;
   readonly shortages = new Map<Address, Shortage>();
   readonly rewrites: Rewrite[] = [];

@@ -215,8 +215,8 @@ export interface EventSink<K extends EventName = EventName> {
   on(event: EventView<K>): void;
   /** Asks a live simulation for the `transit` of each `sent` event. */
   readonly needsTransits?: boolean;
-  /** Subscribes to `looked`, and asks a live simulation for a look after every tick. */
-  readonly needsEveryLook?: boolean;
+  /** Subscribes to `looked`, for a sink whose `kinds` may list only events of the run. */
+  readonly keepsLooks?: boolean;
   /** Called when a node has handled an event. Only a live simulation calls it, not a history. */
   afterHandler?(event: number, node: number, reactor: { inspect(): unknown }): void;
 }
@@ -229,15 +229,15 @@ export function mergeSinks(sinks: readonly EventSink[]): EventSink {
   return {
     kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))],
     needsTransits: sinks.some(({ needsTransits }) => needsTransits),
-    needsEveryLook: sinks.some(({ needsEveryLook }) => needsEveryLook),
+    keepsLooks: sinks.some(({ keepsLooks }) => keepsLooks),
     on(event) {
       for (const sink of sinks) if (isSubscribed(sink, event.kind)) sink.on(event);
     },
   };
 }
 
-function isSubscribed({ kinds, needsEveryLook }: EventSink, kind: EventName): boolean {
-  return kinds.includes(kind) || (kind === 'looked' && needsEveryLook === true);
+function isSubscribed({ kinds, keepsLooks }: EventSink, kind: EventName): boolean {
+  return kinds.includes(kind) || (kind === 'looked' && keepsLooks === true);
 }
 
 /** The events to which a sink subscribes. Declare its `kinds` with `as const`. */
@@ -256,8 +256,6 @@ export class EventLog {
   time = 0;
   /** The id of the event being handled, or 0 if there is none. */
   cause = 0;
-  /** Whether a subscriber has `needsEveryLook`. */
-  needsEveryLook = false;
   private lastId = 0;
   private readonly names: string[] = [];
   private readonly sinks: EventSink[][] = Array.from({ length: 256 }, () => []);
@@ -308,9 +306,7 @@ export class EventLog {
       if (number < 0) throw new Error(`unknown event kind ${kind}`);
       this.sinks[number]!.push(sink);
     }
-    if (sink.needsEveryLook !== true) return;
-    this.needsEveryLook = true;
-    if (!sink.kinds.includes('looked')) this.sinks[LOOKED]!.push(sink);
+    if (sink.keepsLooks === true && !sink.kinds.includes('looked')) this.sinks[LOOKED]!.push(sink);
   }
 
   /** Passes a look to its subscribers, without making it an event of the run. */

@@ -23,7 +23,7 @@ import type {
 } from './store-api';
 import { recordEvent } from '../../host/base/events';
 import { PluginRuntime } from './plugin-runtime';
-import { requireRecords, requireReplicas } from './transparent-node';
+import { requireList, requireRecords, requireReplicas } from './transparent-node';
 import type { AdaptedStore } from './attached-store';
 import type { StoreStatus } from '../../hash-table/store/store';
 import { PluginView } from './plugin-view';
@@ -127,8 +127,14 @@ export class CustomStoreNode implements Reactor {
 
   /** Returns what a transparent store holds, or undefined while it is reading its disk. */
   records(): Map<string, string | undefined> | undefined {
+    const pairs = this.pairs();
+    return pairs && requireRecords(pairs);
+  }
+
+  /** Like `records`, but returns the items of `stored` without validating them. */
+  pairs(): readonly unknown[] | undefined {
     const { store } = this;
-    return store.node && store.look('stored', () => requireRecords(store.node!.stored()));
+    return store.node && store.look('stored', () => requireList(store.node!.stored()));
   }
 
   /** Whether the store is transparent, has been created, and has its own `replicasOf`. */

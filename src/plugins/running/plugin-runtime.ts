@@ -27,6 +27,15 @@ function rejectAsync(): never {
   throw new TypeError('host.call and host.sleep need `async: true` in the definition');
 }
 
+function readOnlyHost(host: Host, member: string): Host {
+  const reject = () => {
+    throw new TypeError(`\`${member}\` must only read; it sent, recorded or scheduled something`);
+  };
+  const clocks = { monotonicNow: () => host.monotonicNow(), wallNow: () => host.wallNow() };
+  const effects = { send: reject, setTimer: reject, cancel: reject, record: reject };
+  return { ...clocks, ...effects, random: { below: reject } } as unknown as Host;
+}
+
 /** The return values of handlers are checked, because they could be promises. */
 type Handlers<Node> = {
   readonly [K in keyof Node]: NonNullable<Node[K]> extends (...args: infer A) => unknown
@@ -53,6 +62,8 @@ export class PluginRuntime<Extra = unknown> {
   private otherTimers: Map<number, { id: TimerId; callback: Callback }> | undefined;
   private readonly log: RecordLog | undefined;
   private fileSteps: Map<DiskToken, () => void> | undefined;
+  /** By the name of the member that runs with it. */
+  private readOnlyHosts: Record<string, Host> | undefined;
 
   constructor(
     protected host: Host,
@@ -135,12 +146,8 @@ export class PluginRuntime<Extra = unknown> {
   /** Calls a member that must not change the run, because some runs call it more often than others. */
   look<T>(member: string, call: () => T): T {
     const { host } = this;
-    const reject = () => {
-      throw new TypeError(`\`${member}\` must only read; it sent, recorded or scheduled something`);
-    };
-    const clocks = { monotonicNow: () => host.monotonicNow(), wallNow: () => host.wallNow() };
-    const effects = { send: reject, setTimer: reject, cancel: reject, record: reject };
-    this.host = { ...clocks, ...effects, random: { below: reject } } as unknown as Host;
+    this.readOnlyHosts ??= {};
+    this.host = this.readOnlyHosts[member] ??= readOnlyHost(host, member);
     try {
       return call();
     } finally {

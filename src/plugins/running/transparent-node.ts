@@ -5,12 +5,18 @@ import { describe } from './field-types';
 
 const PAIRS = '`stored` must return [key, value] pairs, such as a Map';
 
-/** @throws TypeError unless `stored` has returned pairs of a key and a value or a tombstone */
-export function requireRecords(stored: unknown): Map<string, string | undefined> {
+/** @throws TypeError unless `stored` has returned an iterable */
+export function requireList(stored: unknown): readonly unknown[] {
+  if (Array.isArray(stored)) return stored;
   if (typeof stored !== 'object' || stored === null || !(Symbol.iterator in stored))
     throw new TypeError(`${PAIRS}, not ${describe(stored)}`);
+  return [...(stored as Iterable<unknown>)];
+}
+
+/** @throws TypeError unless `stored` has listed pairs of a key and a value or a tombstone */
+export function requireRecords(pairs: readonly unknown[]): Map<string, string | undefined> {
   const records = new Map<string, string | undefined>();
-  for (const pair of stored as Iterable<unknown>) {
+  for (const pair of pairs) {
     if (!Array.isArray(pair) || typeof pair[0] !== 'string')
       throw new TypeError(`${PAIRS}, but one is ${describe(pair)}`);
     const [key, value] = pair as [string, unknown];

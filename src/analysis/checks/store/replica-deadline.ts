@@ -53,7 +53,6 @@ interface KeyHistory {
 
 export class ReplicaDeadline implements EventSink {
   readonly kinds: ReplicaTracker['kinds'];
-  readonly needsEveryLook = true;
   private readonly histories = new Map<string, KeyHistory>();
 
   /** `copies` gets its events from this sink, which inspects it before each change. */

@@ -68,8 +68,6 @@ export class Stabilizes implements EventSink {
   private current: Map<string, Shortage> | undefined;
   /** The keys that have changed since they were judged in this quiet period. */
   private readonly changed = new Set<string>();
-  /** False if a transparent store has run since the latest regular look, which may be long ago. */
-  private knowsRecords = true;
 
   constructor(scenario: Scenario) {
     this.owed = new OwedCopies(scenario);
@@ -89,8 +87,8 @@ export class Stabilizes implements EventSink {
   on(event: EventView): void {
     const { owed } = this;
     const { kind, node, time } = event;
-    // A later write or fault may repair a key by accident, so it is judged before each of them.
-    this.judgeBefore(time);
+    // A later write or fault may repair a key by accident, so it is judged after every tick.
+    if (time > this.lastEvent) this.judgeBefore(time);
     this.lastEvent = time;
     if (hasKind(event, owed.kinds)) {
       owed.on(event);
@@ -98,8 +96,7 @@ export class Stabilizes implements EventSink {
     }
     this.conflicts.on(event);
     this.restarts.on(event);
-    if (kind === 'looked') this.knowsRecords = event.data.isRegular;
-    else if (hasKind(event, VIEW_CHANGES)) this.lastViewChange = time;
+    if (hasKind(event, VIEW_CHANGES)) this.lastViewChange = time;
     else if (hasKind(event, DISTURBANCES) && !isClient(node)) {
       this.lastDisturbance = time;
       if (kind === 'paused') this.paused.add(node);
@@ -165,7 +162,7 @@ export class Stabilizes implements EventSink {
   /** Judges the state since the latest event, if it has lasted into a quiet period by `time`. */
   private judgeBefore(time: number): void {
     const tick = this.firstQuietTickFrom(this.lastEvent);
-    if (!this.knowsRecords || time <= this.deadline || time < tick) return;
+    if (!this.owed.copies.isCurrent || time <= this.deadline || time < tick) return;
     const keys = this.current === undefined ? this.owed.writes.keys() : this.changed;
     if (this.current === undefined) this.found.push((this.current = new Map<string, Shortage>()));
     for (const key of keys) {

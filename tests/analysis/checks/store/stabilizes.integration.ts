@@ -30,7 +30,8 @@ function scenarioOf({ writes, records, faults = [], network = {}, padding = 0 }:
       const stored = new Map<string, string | undefined>();
       for (let i = 0; i < padding; i++) stored.set(`other${i}`, undefined);
       for (const [second, nodes, record] of records) {
-        const delay = 100 * second - host.wallNow();
+        // A record follows the write of its second.
+        const delay = 100 * second + 1 - host.wallNow();
         if (delay < 0 || !nodes.includes(host.self)) continue;
         host.setTimer(delay, () => {
           if (record === NOTHING) stored.delete('k');
