@@ -2,7 +2,7 @@
  * A replicated hash table with quorums, a solution to the course's second assignment. The last
  * write wins. It ignores TTLs, never purges tombstones, and keeps the keys that it no longer replicates.
  *
- *     ringsim search examples/quorum-store.yaml --faults
+ *     ringsim search examples/quorum-store.yaml
  *     ringsim grade testcases/{create,delete,read,update}.conf --store examples/quorum-store.ts
  */
 
@@ -191,18 +191,6 @@ class QuorumStore implements StoreNode<Message>, TransparentNode {
 export default keyValueStore({
   name: 'quorum',
   transparent: true,
-  tolerates: [
-    'loss',
-    'delay',
-    'duplicate',
-    'reorder',
-    'partition',
-    'pause',
-    'crash',
-    'restart',
-    'clock',
-    'membership',
-  ],
   maxClockStepTicks: 60_000,
   messages,
   create: (host, options) => new QuorumStore(host, options),

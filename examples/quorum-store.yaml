@@ -1,4 +1,4 @@
-# ringsim search examples/quorum-store.yaml --faults
+# ringsim search examples/quorum-store.yaml
 store: ./quorum-store.ts
 duration: 40s
 cluster: { nodes: 6, replication: { n: 3, r: 2, w: 2, offerRetry: 1s } }

@@ -3,7 +3,7 @@
  * replication and persistence. Every node stores every key, and reads go through the log. It has no
  * snapshots, membership changes or TTLs, and assumes small values and ticks of 1 ms.
  *
- *     ringsim search examples/raft.yaml --faults --store examples/raft-store.ts
+ *     ringsim search examples/raft.yaml --store examples/raft-store.ts
  */
 
 import { fields, keyValueStore } from 'ringsim';

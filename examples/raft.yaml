@@ -1,4 +1,4 @@
-# A workload for raft-store.ts. `search --faults` adds the faults that the store tolerates.
+# A workload for raft-store.ts. `search` adds the faults that the store tolerates.
 name: raft
 duration: 10s
 cluster: { nodes: 3, membership: swim, replication: {} }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Plain and atomic operations on a few keys. `search --faults` adds crashes, partitions, clock skew,
+# Plain and atomic operations on a few keys. `search` adds crashes, partitions, clock skew,
 # disk loss and ring changes, and checks that the history of every key is linearizable.
 name: atomic operations under generated faults
 duration: 4s

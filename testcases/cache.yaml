@@ -2,7 +2,7 @@
 # Three clients cache their reads, with the policies ttl (c1), invalidate (c2) and validate (c3).
 # To compare the policies, and to test them under generated faults:
 #   ./Application compare testcases/cache.yaml --vary workload.cache.policy=none,ttl,invalidate,validate
-#   ./Application search testcases/cache.yaml --faults
+#   ./Application search testcases/cache.yaml
 name: client caches
 duration: 16s
 cluster: { nodes: 4, preset: production }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# The workload of production.yaml with five replicas, for `search --faults`.
+# The workload of production.yaml with five replicas, for `search`.
 name: five replicas
 duration: 16s
 cluster: { nodes: 6, preset: production, replication: { n: 5, r: 3, w: 3 } }

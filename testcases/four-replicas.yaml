@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# The workload of production.yaml with four replicas, for `search --faults`.
+# The workload of production.yaml with four replicas, for `search`.
 name: four replicas
 duration: 16s
 cluster: { nodes: 5, preset: production, replication: { n: 4, r: 3, w: 3 } }

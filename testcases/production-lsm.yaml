@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 # The production scenario with `lsm` storage. To test it under generated faults:
-#   ./Application search testcases/production-lsm.yaml --faults
+#   ./Application search testcases/production-lsm.yaml
 name: production with lsm storage
 duration: 16s
 cluster:

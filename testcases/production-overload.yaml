@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 # Four slow nodes with the defaults of `serve`, at about half of their capacity. To test that they
 # recover from slowdowns and surges:
-#   ./Application search testcases/production-overload.yaml --faults
+#   ./Application search testcases/production-overload.yaml
 name: production-overload
 duration: 20s
 cluster: { nodes: 4, preset: production, cpu: { perMessage: 8ms } }

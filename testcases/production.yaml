@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 # Five nodes with exactly the defaults of `serve`. To test them under generated faults:
-#   ./Application search testcases/production.yaml --faults
+#   ./Application search testcases/production.yaml
 name: production
 duration: 16s
 cluster: { nodes: 5, preset: production }

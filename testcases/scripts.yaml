@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 # Lua scripts and transactions compete with plain commands for a few keys. To test them under
 # generated faults:
-#   ./Application search testcases/scripts.yaml --faults
+#   ./Application search testcases/scripts.yaml
 name: scripts
 duration: 16s
 cluster: { nodes: 4, preset: production }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# The workload of production.yaml with two replicas, for `search --faults`.
+# The workload of production.yaml with two replicas, for `search`.
 name: two replicas
 duration: 16s
 cluster: { nodes: 3, preset: production, replication: { n: 2, r: 2, w: 2 } }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 # Five production nodes with vector clocks. Each put and delete carries the context of its client's
 # last read, so concurrent writes become siblings. To test them under generated faults:
-#   ./Application search testcases/vector-clocks.yaml --faults
+#   ./Application search testcases/vector-clocks.yaml
 name: vector clocks
 duration: 16s
 cluster: { nodes: 5, preset: production, replication: { clock: vector } }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 # Six nodes with the defaults of `serve`, in three zones. To test the loss of each zone:
-#   ./Application search testcases/zones.yaml --faults
+#   ./Application search testcases/zones.yaml
 name: zones
 duration: 10s
 cluster:

@@ -151,6 +151,8 @@ export const CASES: Readonly<Record<string, Case>> = {
         subject,
         'search',
         file,
+        // Earlier releases, which this also measures, lack `--no-faults`.
+        '--faults=false',
         '--seeds',
         IS_QUICK ? '1..1' : '1..10',
         '--jobs',

@@ -1,4 +1,4 @@
-# A small Chord ring. `search --faults` adds crashes, restarts and joins.
+# A small Chord ring. `search` adds crashes, restarts and joins.
 name: chord
 store: ./chord.ts
 duration: 8s

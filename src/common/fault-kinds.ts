@@ -26,7 +26,7 @@ export const FAULT_KINDS = [
 ] as const;
 
 /**
- * A kind of fault that `search --faults` can generate. After a `crash`, a node stays down. After a
+ * A kind of fault that `search` can generate. After a `crash`, a node stays down. After a
  * `restart` or a `power-failure`, it returns with only what its disk holds. `membership` adds nodes
  * to the cluster and removes them. `crash`, `restart`, `pause` and `clock` also apply to `apps`.
  * `reset` and `split-read` apply only to the TCP connections of apps and plug-ins, and `upgrade`

@@ -136,8 +136,16 @@ export function isSafe(scenario: Scenario): boolean {
   );
 }
 
-/** The course's fault model, which a custom store that declares nothing must tolerate. */
-const COURSE_KINDS: readonly FaultKindName[] = ['loss', 'delay', 'crash'];
+/** What a custom store must tolerate unless it has a `tolerates` list. */
+const STORE_KINDS: readonly FaultKindName[] = [
+  ...(['loss', 'delay', 'duplicate', 'reorder', 'partition'] as const),
+  ...(['pause', 'crash', 'restart', 'clock', 'membership'] as const),
+];
+const DURABLE_STORE_KINDS: readonly FaultKindName[] = [
+  ...STORE_KINDS,
+  'power-failure',
+  'slow-disk',
+];
 
 /**
  * Returns the faults that can be injected without invalidating the scenario's expectations.
@@ -153,7 +161,8 @@ export function faultToleranceOf(
   const allowed = linksOf(cluster).reliable
     ? (declared ?? FAULT_KINDS).filter((kind) => kind !== 'loss' && kind !== 'duplicate')
     : declared;
-  const ofStore = store && (store.tolerates ?? COURSE_KINDS);
+  const ofStore =
+    store && (store.tolerates ?? (store.usesDisk ? DURABLE_STORE_KINDS : STORE_KINDS));
   const kinds = named ?? ofStore?.filter((kind) => allowed?.includes(kind) !== false);
   const derived = toleranceOfSettings(scenario);
   if (kinds === undefined) return { ...derived, kinds: allowed };

@@ -13,9 +13,14 @@ import { ownerOf, showsRecords } from '../scenario/model/cluster-plugins';
 import { mayReadStale } from '../scenario/parts/client-cache';
 
 /** Returns the checks that hold under every fault, whatever the store's quorums, ring and clocks are. */
-export function unconditionalChecks({ cluster, workload }: Scenario): Expectation[] {
+export function unconditionalChecks({ cluster, workload, expect }: Scenario): Expectation[] {
   const { store, storage, customStore } = cluster;
-  if (store === undefined || !showsRecords(cluster) || ownerOf(cluster) !== undefined) return [];
+  if (store === undefined) return [];
+  if (!showsRecords(cluster) || ownerOf(cluster) !== undefined) {
+    // `linearizable` requires more, and unlike this check it is evaluated in the explorer.
+    const isImplied = expect.some(({ check }) => check === 'linearizable');
+    return selectChecks({ readsWereWritten: !isImplied && !hasAtomicOperations(workload) });
+  }
   const isBuiltIn = customStore === undefined;
   const hasPlainWrites = store.atomic !== true && !hasAtomicOperations(workload);
   // Without checksums, a damaged log can bring back anything.

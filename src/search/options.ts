@@ -2,6 +2,7 @@
 
 import { type FaultKindName, requireFaultKinds } from '../common/fault-kinds';
 import { InputError } from '../common/input-error';
+import { kindOf } from '../scenario/model/fault-traits';
 import type { Scenario } from '../scenario/model/scenario';
 import { parseTime } from '../common/quantities';
 import type { FaultMode } from './saved-search';
@@ -10,11 +11,22 @@ import type { FaultMode } from './saved-search';
 export interface FaultOptions {
   /**
    * `true` generates the faults that the cluster should tolerate, like `--faults`. A list generates
-   * only those kinds, tolerated or not, like `--fault-kinds`. Default: false.
+   * only those kinds, tolerated or not, like `--fault-kinds`. Default: true for a search of a scenario
+   * that has no faults of its own, and otherwise false.
    */
   readonly faults?: boolean | readonly FaultKindName[];
   /** Also generates faults that the cluster need not tolerate, like `--beyond`. Default: false. */
   readonly beyond?: boolean;
+}
+
+/** The steps that are a scenario's work, and no fault. */
+const WORK_STEPS: readonly string[] = ['act', 'burst', 'start'];
+
+/** Returns the faults of a search that has not been told which to generate. */
+export function defaultFaultMode({ faults, schedule, rubric }: Scenario): 'none' | 'survivable' {
+  const hasOwn =
+    schedule !== undefined || faults.some((step) => !WORK_STEPS.includes(kindOf(step)));
+  return hasOwn || rubric !== undefined ? 'none' : 'survivable';
 }
 
 /** @throws InputError if the options are invalid, or the scenario cannot have generated faults */

@@ -248,6 +248,10 @@ function upgraded(file: UnvalidatedFile): object {
   return { ...file, version: VERSION, search: { ...file.search, ...generator }, found };
 }
 
+export function faultFieldsOf(faults: FaultMode): Pick<Search, 'faults' | 'generator'> {
+  return { faults, generator: faults === 'none' ? undefined : GENERATOR_VERSION };
+}
+
 /** Whether this version of ringsim would generate different faults for the seeds of a search. */
 export function hasOtherGenerator({ faults, generator }: Search): boolean {
   return faults !== 'none' && generator !== GENERATOR_VERSION;

@@ -65,7 +65,7 @@ test('a search stops an assertion that hangs, even during a replay', () => {
       for (;;);
     });
   const search = () => {
-    searchScenario(cluster({ nodes: 1 }), { seeds: 1 }, assertion);
+    searchScenario(cluster({ nodes: 1 }), { seeds: 1, faults: false }, assertion);
   };
   expect(() => {
     withRunLimits(100, Infinity, search);
@@ -111,7 +111,7 @@ test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'
 
 test('a signal stops a shrink whose candidate hangs, and the failure is printed', async () => {
   scenarioWith(`if (peers === 1) { require('node:fs').writeSync(1, 'stuck'); ${LOOP} }`);
-  const args = [APPLICATION, 'search', 'mine.yaml', '--seeds', '1'];
+  const args = [APPLICATION, 'search', 'mine.yaml', '--no-faults', '--seeds', '1'];
   const child = spawn(process.execPath, args, { cwd: a.here.path, env: ENVIRONMENT });
   let output = '';
   child.stdout.on('data', (text: Buffer) => {
@@ -132,7 +132,16 @@ test('stepping starts the time limit only in the ticks that have events', () => 
 });
 
 function searchWithJson(...nodeFlags: string[]) {
-  const args = [...nodeFlags, APPLICATION, 'search', 'mine.yaml', '--seeds', '1', '--json'];
+  const args = [
+    ...nodeFlags,
+    APPLICATION,
+    'search',
+    'mine.yaml',
+    '--no-faults',
+    '--seeds',
+    '1',
+    '--json',
+  ];
   return spawnSync(process.execPath, args, {
     cwd: a.here.path,
     env: ENVIRONMENT,

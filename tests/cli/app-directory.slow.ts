@@ -40,7 +40,14 @@ beforeEach(() => {
 });
 
 test('each app has its own directory, wherever a scenario, a reproducer or a saved run starts', async () => {
-  const found = await runCli(a.here, 'search', 'api/system.yaml', '--seeds=1', '--out=found');
+  const found = await runCli(
+    a.here,
+    'search',
+    'api/system.yaml',
+    '--no-faults',
+    '--seeds=1',
+    '--out=found',
+  );
   expect(found.stdout).toContain(REPLIES);
   const runIn = (directory: string, args: string) =>
     a.here.shell(`cd ${directory} && '${APPLICATION}' ${args}`).stdout.replace(/\s+/g, ' ');

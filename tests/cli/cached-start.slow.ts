@@ -71,7 +71,16 @@ test.each([
       invariants: { lucky: (nodes) => [...nodes.values()].every((draw) => ${holds}) },
     };`,
   );
-  const search = ['search', 'a.yaml', '--protocol', './p.js', '--no-shrink', '--json', '--seeds'];
+  const search = [
+    'search',
+    'a.yaml',
+    '--no-faults',
+    '--protocol',
+    './p.js',
+    '--no-shrink',
+    '--json',
+    '--seeds',
+  ];
   const { runs, failures } = a.here.run(...search, '20', '--fail-fast').json() as {
     runs: number;
     failures: unknown[];
@@ -86,7 +95,14 @@ test('Ctrl-C during the first seed still prints how to resume', () => {
     `const interrupt = process.kill.bind(process, process.pid, 'SIGINT');
     module.exports = { name: 'p', ownsNode: true, messages: {}, create() { interrupt(); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); } };`,
   );
-  const { code, lastLine } = run('search', 'a.yaml', '--protocol', './p.js', '--fail-fast');
+  const { code, lastLine } = run(
+    'search',
+    'a.yaml',
+    '--no-faults',
+    '--protocol',
+    './p.js',
+    '--fail-fast',
+  );
   expect(lastLine).toContain('Interrupted with 1000 seeds left. To resume:');
   expect(code).toBe(130);
 });

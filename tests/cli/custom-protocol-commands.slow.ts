@@ -120,7 +120,16 @@ describe('a custom protocol', () => {
   test('is shrunk by search when it throws', async () => {
     a.here.write('x.yaml', FAILING);
     const module = withPeriodStatement("if (this.others.size > 1) throw new Error('too many');");
-    const { stdout } = await askWith(module, 'search', 'x.yaml', '--seeds', '2', '--out', 'found');
+    const { stdout } = await askWith(
+      module,
+      'search',
+      'x.yaml',
+      '--no-faults',
+      '--seeds',
+      '2',
+      '--out',
+      'found',
+    );
     const [, again = ''] = /Replay shrunk: (.*)\n/.exec(stdout)!;
     expect(again).toMatch(/^\.\/Application run found\/1-crash\/shrunk\.yaml$/);
     expect(a.here.read('found/1-crash/shrunk.txt')).toMatch(/The run crashed: .*Error: too many/);

@@ -40,6 +40,7 @@ test('search finds a lost write, and explain names it', async () => {
     a.here,
     'search',
     'x.yaml',
+    '--no-faults',
     '--seeds',
     '1',
     '--no-shrink',
@@ -57,6 +58,7 @@ test('a resumed search uses the store of the saved search', async () => {
     a.here,
     'search',
     'x.yaml',
+    '--no-faults',
     '--seeds',
     '1',
     '--out',
@@ -89,7 +91,9 @@ test('a check that needs the built-in store is undecided, and says why', async (
     3,
     expect.stringContaining('quorumsMeet: undecided: does not apply to the custom store'),
   ]);
-  expect((await runCli(a.here, 'search', 'x.yaml', '--seeds', '1', ...MINE)).code).toBe(3);
+  expect(
+    (await runCli(a.here, 'search', 'x.yaml', '--no-faults', '--seeds', '1', ...MINE)).code,
+  ).toBe(3);
 });
 
 test('an exception is reported at its place in the store', async () => {

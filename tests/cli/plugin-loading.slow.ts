@@ -199,7 +199,7 @@ describe.each([
           const before = globals();
           ringsim.runScenario(ringsim.loadScenario('ts.yaml'));
           run(1, imported);
-          expect(() => ringsim.searchScenario(ringsim.cluster({ nodes: 2 }, { protocol: imported }), { seeds: 1, shrink: false }, () => {})).toThrow('reading');
+          expect(() => ringsim.searchScenario(ringsim.cluster({ nodes: 2 }, { protocol: imported }), { seeds: 1, faults: false, shrink: false }, () => {})).toThrow('reading');
           expect(() => run(2, { ...imported, name: 'copy' })).toThrow('reading');
           for (const other of [make(), { ...imported, create() {} }])
             expect(() => run(1, other)).toThrow('at the top level of its own module');

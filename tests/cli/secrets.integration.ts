@@ -106,7 +106,7 @@ test.each([
 test.each([
   ['shrink s.yaml --out', ['out/shrunk.html', 'out/shrunk.svg', 'out/shrunk.txt']],
   ['run s.yaml --save', ['out/events.ndjson', 'out/run.json']],
-  ['search s.yaml --seeds 1 --no-shrink --out', ['out/search.json']],
+  ['search s.yaml --no-faults --seeds 1 --no-shrink --out', ['out/search.json']],
 ])('%s writes secrets only with the flag', async (command, holders) => {
   leakyProgram();
   expect((await cli(`${command} out`)).stderr).toContain('.env (hidden)');
@@ -121,7 +121,7 @@ test('a saved run and a saved search still work without their secrets', async ()
   await cli('run s.yaml --save saved');
   expect((await cli('replay saved')).stdout).toMatch(/identical/i);
   expect((await cli('explain saved')).stdout).toContain(KEY);
-  await cli('search s.yaml --seeds 1 --out out');
+  await cli('search s.yaml --no-faults --seeds 1 --out out');
   expect(leaksIn('out')).toEqual([]);
   expect((await cli('search --merge out/search.json')).code).toBe(1);
   expect(leaksIn('shrunk')).toEqual([]);
@@ -138,8 +138,8 @@ test.each([
   chmodSync(a.here.at(file), mode);
   await cli(`view ${file} --no-open --out out/page.html`);
   await cli(`explain ${file} --svg out/picture.svg`);
-  await cli(`search ${file} --seeds 1 --out out`);
-  await cli(`search ${file} --seeds 1`);
+  await cli(`search ${file} --no-faults --seeds 1 --out out`);
+  await cli(`search ${file} --no-faults --seeds 1`);
   const holders = [...leaksIn('out'), ...leaksIn('shrunk')];
   expect(holders).toEqual(expect.arrayContaining(['out/page.html', 'out/picture.svg']));
   expect(holders.filter((each) => modeOf(each) !== 0o600)).toEqual([]);

@@ -24,7 +24,7 @@ function messageOf(
 ) {
   const tests = new Map<string, () => unknown>();
   const add: AddTest = (name, body) => tests.set(name, body);
-  searchingTest(add, () => HERE)(scenario, { seeds, ...options });
+  searchingTest(add, () => HERE)(scenario, { seeds, faults: false, ...options });
   const [[name, body] = []] = tests;
   process.chdir(a.here.path);
   try {

@@ -224,7 +224,7 @@ test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () =
   );
   expect(project.runJest('lua.test.cjs', { transform: {} }).stderr).toMatch(/^Tests: +1 passed/m);
   expect(project.runVitest('lua.test.mjs').stdout).toMatch(/^ +Tests +1 passed/m);
-  project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
+  project.mustRun(PROGRAM, 'search', file, '--no-faults', '--seeds', '2', '--jobs', '2');
 });
 
 test('an example application gives the same run as in the checkout, also on worker threads', () => {
@@ -241,7 +241,7 @@ test('an example application gives the same run as in the checkout, also on work
   const { fingerprint } = run(PROGRAM, 'node_modules/ringsim');
   expect(fingerprint).toBe(run(join(ROOT, 'Application'), ROOT).fingerprint);
   const file = 'node_modules/ringsim/examples/apps/unlock/fix.yaml';
-  project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
+  project.mustRun(PROGRAM, 'search', file, '--no-faults', '--seeds', '2', '--jobs', '2');
 });
 
 test("the client library's example runs with import and require, without the simulator", async () => {

@@ -14,7 +14,7 @@ const IMPORTS = {
 /** Valid as JavaScript and as TypeScript. */
 const TESTS = `
 const scenario = cluster({ nodes: 2, duration: '5s', expect: ['noFalseRemovals'] });
-test.search(scenario, { seeds: 2 });
+test.search(scenario, { seeds: 2, faults: false });
 test.seeds(1)('the events', ({ seed }) => {
   const run = runScenario(scenario, { seed });
   const started = expect.objectContaining({ kind: 'started' });

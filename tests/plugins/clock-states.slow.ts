@@ -42,6 +42,7 @@ test('a search sees the states that only time brings about', async () => {
     a.here,
     'search',
     writeLeases('Date.now()', 220),
+    '--no-faults',
     '--seeds',
     '1',
     '--jobs',
@@ -67,6 +68,8 @@ test('a run and a search say that busy clients left an eventual property to samp
     (await runCli(a.here, command, 'x.yaml', ...flags)).stdout;
   expect(await outputOf('run', '--no-logs')).toMatch(/^eventually: passed: .* only samples/m);
   const flags = ['--seeds', '1', '--jobs', '1'];
-  expect(await outputOf('search', ...flags)).toMatch(/only took samples .*eventually/s);
+  expect(await outputOf('search', ...flags, '--no-faults')).toMatch(
+    /only took samples .*eventually/s,
+  );
   expect(await outputOf('search', ...flags, '--faults')).toMatch(/^(?!.*samples).*The run met/s);
 });

@@ -309,7 +309,9 @@ describe('a search', () => {
 
   /** Omits the explorer, which would boot the plug-in hundreds of times. */
   const searchWithoutFaults = async () =>
-    (await runCli(a.here, 'search', 'x.yaml', '--jobs=1', '--seeds=1')).stdout.replace(/\s+/g, ' ');
+    (
+      await runCli(a.here, 'search', 'x.yaml', '--no-faults', '--jobs=1', '--seeds=1')
+    ).stdout.replace(/\s+/g, ' ');
 
   test.each([
     [LOCAL(`'n' + (3 - host.self)`), 'mine.js:7 listens on 127.0.0.1'],

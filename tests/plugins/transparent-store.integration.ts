@@ -273,9 +273,17 @@ describe('errors', () => {
   });
 });
 
-describe('without `transparent`', () => {
+test.each([
+  ['synchronous', changed(() => ({}))],
+  ['async', asyncStore],
+])('a %s store with `stored` must set `transparent`', (_, store) => {
+  const { transparent: _set, ...undeclared } = store as Store & { transparent?: boolean };
+  expect(() => start(undeclared)).toThrow(/have stored\(\).*add `transparent: true`/);
+});
+
+describe('with `transparent: false`', () => {
   const own = jest.fn();
-  const store = changed(() => ({ stored: own, plant: own }), { transparent: undefined });
+  const store = changed(() => ({ stored: own, plant: own }), { transparent: false });
 
   test('ringsim calls no member that has one of the names', () => {
     const sim = withKeys(start(store));
@@ -286,7 +294,7 @@ describe('without `transparent`', () => {
   });
 
   test("a node's own `replicasOf` does not replace the ring", () => {
-    const placing = changed(() => ({ replicasOf: () => [6] }), { transparent: undefined });
+    const placing = changed(() => ({ replicasOf: () => [6] }), { transparent: false });
     const [sim, ring] = [placing, store].map((each) => start(each));
     expect(sim!.replicasOf('a')).toEqual(ring!.replicasOf('a'));
     expect(sim!.node('n1').replicasOf('a')).toEqual(ring!.replicasOf('a'));

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { asWritten } from '../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -31,7 +32,7 @@ async function ask(...args: string[]): Promise<unknown[]> {
 }
 
 const run = (...flags: string[]) => ask('run', 's.yaml', ...flags);
-const search = (...flags: string[]) => ask('search', 's.yaml', '--jobs', '1', ...flags);
+const search = (...flags: string[]) => ask('search', 's.yaml', '--jobs', '1', ...asWritten(flags));
 const saying = (code: number, text: string): unknown[] => [code, expect.stringContaining(text)];
 const FIRES = '{ at: 500ms, crash: { nodes: n1, restartAfter: 10ms } }';
 const when = (event: string) => `faults: [${FIRES}, { id: it, when: ${event}, crash: n2 }]\n`;

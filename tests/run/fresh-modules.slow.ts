@@ -46,8 +46,8 @@ test.each(['commonjs', 'bundle', 'async', 'import'] as const)(
 
 test.each([
   ['commonjs', 'shrink x.yaml', 0],
-  ['bundle', 'search x.yaml --seeds 2 --jobs 1', 1],
-  ['async', 'search x.yaml --seeds 2 --jobs 1', 1],
+  ['bundle', 'search x.yaml --no-faults --seeds 2 --jobs 1', 1],
+  ['async', 'search x.yaml --no-faults --seeds 2 --jobs 1', 1],
 ] as const)('each seed and candidate is fresh and muted: %s, %s', (loader, command, code) => {
   expect(run(loader, command)).toEqual({ code, shown: 0 });
   // A candidate with stale state would fail in another way, and so be rejected.
@@ -57,6 +57,6 @@ test.each([
 
 // Shrinking is synchronous, so it cannot import a module again.
 test('each seed of search is fresh and muted: import', () => {
-  const search = 'search x.yaml --seeds 2 --jobs 1 --no-shrink';
+  const search = 'search x.yaml --no-faults --seeds 2 --jobs 1 --no-shrink';
   expect(run('import', search)).toEqual({ code: 1, shown: 0 });
 });

@@ -54,7 +54,7 @@ test('view ends the run just before the hang', async () => {
 });
 
 test('search stops after the first seed, and does not shrink it', async () => {
-  const { code, stdout } = await run('search x.yaml --seeds 3');
+  const { code, stdout } = await run('search x.yaml --no-faults --seeds 3');
   expect(stdout).toMatch(HANG);
   expect(stdout).toContain('Stopped after an infinite loop, with 2 seeds left.');
   expect(stdout).not.toMatch(/shr[iu]nk/i);
@@ -65,7 +65,7 @@ test('so does searchScenario', () => {
   const scenario = loadScenario(a.here.at('x.yaml'));
   const search = () => {
     withRunLimits(LIMIT_MS, Infinity, () => {
-      searchScenario(scenario, { seeds: 3 });
+      searchScenario(scenario, { seeds: 3, faults: false });
     });
   };
   expect(search).toThrow(/^x, seed 1: crash: failed: .*timed out after 0\.2 s(?![^]*shrunk)/);

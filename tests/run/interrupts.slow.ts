@@ -40,7 +40,7 @@ describe('inside an endless handler', () => {
   });
 
   test('search saves its state and says how to resume', () => {
-    expect(interrupted('search x.yaml --seeds 3 --jobs 1 --out found').lastLine).toBe(
+    expect(interrupted('search x.yaml --no-faults --seeds 3 --jobs 1 --out found').lastLine).toBe(
       'No run completed. Interrupted with 3 seeds left. To resume: ./Application search --resume found/search.json',
     );
     expect(a.here.list('found')).toEqual(['search.json']);
@@ -63,10 +63,10 @@ describe('during the first candidate with fewer nodes', () => {
   });
 
   test('search does too, and finishes its report', () => {
-    const { stdout, lastLine } = interrupted('search x.yaml --seeds 1 --out found');
+    const { stdout, lastLine } = interrupted('search x.yaml --no-faults --seeds 1 --out found');
     expect(stdout).toContain('Shrink further: ./Application shrink found/1-viewsAgree/shrunk.yaml');
     expect(lastLine).toBe(
-      '1 of 1 runs failed. Faults needed in the shrunk run: none. Rerun: ./Application search x.yaml --seeds 1..1',
+      '1 of 1 runs failed. Faults needed in the shrunk run: none. Rerun: ./Application search x.yaml --seeds 1..1 --no-faults',
     );
     expect(a.here.list('found')).toEqual(['1-viewsAgree', 'search.json']);
     expect(a.here.list('found', '1-viewsAgree')).toEqual(SHRUNK);

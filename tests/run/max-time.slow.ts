@@ -10,7 +10,7 @@ test('--max-time names a seed that does not finish, and --resume begins with it'
   const { here } = a;
   writeProtocol(here, `if (require('node:fs').existsSync('blocked')) ${BLOCK}`);
   here.write('blocked', '');
-  const search = ['search', 'x.yaml', '--seeds', '4..6', '--jobs', '1'];
+  const search = ['search', 'x.yaml', '--no-faults', '--seeds', '4..6', '--jobs', '1'];
   const cut = here.run(...search, '--max-time', '1s', '--out', 'found.json');
   expect(cut.stdout.replace(/\s+/g, ' ')).toContain(
     'Seed 4 did not finish. Stopped at the time limit, with 3 seeds left. To resume: ./Application search --resume found.json',

@@ -22,7 +22,7 @@ test.each([
   'run x.yaml --no-logs',
   'run x.yaml --no-logs --json',
   'validate x.yaml',
-  'search x.yaml --seeds 2 --jobs 1',
+  'search x.yaml --no-faults --seeds 2 --jobs 1',
   'compare x.yaml --vary cluster.nodes=3,4 --seeds 1 --jobs 1',
 ])('%s warns once, and succeeds', async (command) => {
   a.here.write('x.yaml', FSYNC);

@@ -32,7 +32,7 @@ try { assert.equal(await (await fetch('http://web')).text(), 'ok'); } catch { pr
   here.write('s.yaml', 'apps: [{ name: web, run: server.js }, { run: client.mjs, client: true }]');
 }
 
-const SEARCH = ['search', 's.yaml', '--seeds', '8'];
+const SEARCH = ['search', 's.yaml', '--no-faults', '--seeds', '8'];
 
 test('a search names the unused catch blocks of servers, and writes what genhtml accepts', async () => {
   const { here } = temp;
@@ -85,7 +85,7 @@ test('the searches of a test file add up in one file', () => {
     { run: here.at('client.mjs'), client: true },
   ];
   const coverage = here.at('out', 'lcov.info');
-  for (const seeds of [1, 2]) searchScenario(cluster({ apps }), { seeds, coverage });
+  for (const seeds of [1, 2]) searchScenario(cluster({ apps }), { seeds, faults: false, coverage });
   expect(here.read('out', 'lcov.info')).toMatch(/server\.js\n[^]*\nDA:2,3\nDA:3,0\n/);
   expect(info).toHaveBeenLastCalledWith(expect.stringMatching(/never ran:\s+\S*server\.js:11/));
   info.mockRestore();

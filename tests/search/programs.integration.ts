@@ -206,7 +206,14 @@ test('a pass names a connection to the store whose route is ignored', async () =
     'x.yaml',
     `cluster: { preset: production, nodes: 3 }\nduration: 10s\napps: [{ run: client.js, env: { REDIS_URL: $REDIS_URL } }]`,
   );
-  const { stdout } = await runCli(a.here, 'search', 'x.yaml', '--seeds=1', '--jobs=1');
+  const { stdout } = await runCli(
+    a.here,
+    'search',
+    'x.yaml',
+    '--no-faults',
+    '--seeds=1',
+    '--jobs=1',
+  );
   expect(stdout.replace(/\s+/g, ' ')).toContain(
     'client.js:2 chooses a route to the built-in store',
   );

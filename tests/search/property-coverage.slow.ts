@@ -3,6 +3,7 @@ import { loadScenario } from '../../src/index';
 import { searchScenario } from '../../src/api/search/search-scenario';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { asWritten } from '../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -36,7 +37,7 @@ module.exports = {
   a.here.write('x.yaml', `protocol: ./hello.js\nduration: 1s\ncluster: { nodes: 5 }\n${more}`);
 }
 
-const search = (...args: string[]) => runCli(a.here, 'search', '--no-shrink', ...args);
+const search = (...args: string[]) => runCli(a.here, 'search', '--no-shrink', ...asWritten(args));
 const prose = (text: string) => text.replace(/\s+/g, ' ');
 const CONSTANT = 'invariants: { calm: (nodes) => !nodes.get("n2")?.coin },';
 const WARNING =

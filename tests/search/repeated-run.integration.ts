@@ -7,6 +7,7 @@ import { callSiteOf } from '../../src/plugins/definition/plugin-definition';
 import { PLUGIN_API } from '../../src/plugins/definition/plugin-module';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { asWritten } from '../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -25,7 +26,7 @@ async function search(top: string, parts: Parameters<typeof definition>[0]) {
   a.here.write('mine.js', `${top};\nmodule.exports = ${definition(parts)};`);
   a.here.write('x.yaml', 'duration: 1s\ncluster: { nodes: 3 }\nexpect: [invariants]');
   const flags = ['--protocol=./mine.js', '--seeds=4', '--jobs=1', '--no-shrink'];
-  const { code, stdout } = await runCli(a.here, 'search', 'x.yaml', ...flags);
+  const { code, stdout } = await runCli(a.here, 'search', 'x.yaml', ...asWritten(flags));
   return `${code} ${stdout.replace(/\s+/g, ' ')}`;
 }
 

@@ -133,7 +133,7 @@ describe.each<[string, (file: string) => Promise<string> | string]>([
     },
   ],
 ])('a search that passes in %s', (_, outputOf) => {
-  async function summaryOf(transparent: boolean): Promise<string> {
+  async function summaryOf(transparent: boolean, skipped = ''): Promise<string> {
     a.here.write(
       'store.ts',
       `import store from '${ROOT}/examples/quorum-store';
@@ -141,7 +141,7 @@ describe.each<[string, (file: string) => Promise<string> | string]>([
     );
     a.here.write(
       'x.yaml',
-      'store: ./store.ts\nduration: 5s\ncluster: { nodes: 3, replication: {} }\nexpect: [viewsAgree]',
+      `store: ./store.ts\nduration: 5s\ncluster: { nodes: 3, replication: {} }\nexpect: [viewsAgree]\nskipChecks: [${skipped}]`,
     );
     return (await outputOf('x.yaml')).replace(/\n +/g, ' ').trimEnd();
   }
@@ -152,8 +152,12 @@ describe.each<[string, (file: string) => Promise<string> | string]>([
     expect(summary).not.toContain('Nothing checked');
   });
 
+  test('checks the reads of an opaque store', async () => {
+    expect(await summaryOf(false)).toMatch(/^Checked: viewsAgree, .*\breadsWereWritten\b/m);
+  });
+
   test("says last if nothing checked the store's data", async () => {
-    const summary = await summaryOf(false);
+    const summary = await summaryOf(false, 'readsWereWritten');
     expect(summary).toMatch(/^Checked: viewsAgree/m);
     expect(summary).not.toContain('stabilizes');
     expect(summary).toMatch(/\nNothing checked the store's data\. .*`transparent: true`.*$/);

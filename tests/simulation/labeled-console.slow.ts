@@ -33,7 +33,7 @@ test.each(['', ' --faults'])("run%s prints a plug-in's lines once", (flag) => {
 });
 
 test('a search discards them', () => {
-  const { stdout } = a.here.run('search', 'mine.yaml', '--seeds', '1');
+  const { stdout } = a.here.run('search', 'mine.yaml', '--no-faults', '--seeds', '1');
   expect([stdout, linesOf(stdout)]).toEqual([expect.stringContaining('Rerun: '), null]);
 });
 

@@ -72,7 +72,7 @@ describeInBrowser("a user's store", () => {
   });
 
   test('shows no keys unless it is transparent', async () => {
-    await open(EXAMPLE.replace('transparent: true,', ''), 'n4');
+    await open(EXAMPLE.replace('transparent: true,', 'transparent: false,'), 'n4');
     await tab.page.locator('.store-panel', { hasText: 'apple' }).waitFor();
     expect(await count('[data-owner], .key-card:visible, .keys:visible')).toBe(0);
   });

@@ -7,7 +7,12 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { resolveSeed } from '../../scenario/model/seeding';
 import type { Duration } from '../../scenario/parts/value-input-types';
 import type { Assertion } from '../../search/assertion';
-import { faultModeOf, type FaultOptions, parseMaxTime } from '../../search/options';
+import {
+  defaultFaultMode,
+  faultModeOf,
+  type FaultOptions,
+  parseMaxTime,
+} from '../../search/options';
 import { CoverageFile } from './coverage-file';
 import { requireOptions } from '../require-options';
 import { listOf, seedsOf } from './seeds';
@@ -93,7 +98,8 @@ export function prepareSearch(
   const first = scenarioFor(listOf(options.seeds)[0]!);
   requireKnownFailures(first);
   const { name, expect, expectFailure } = first;
-  const mode = faultModeOf(options, first);
+  const { faults = defaultFaultMode(first) !== 'none' } = options;
+  const mode = faultModeOf({ ...options, faults }, first);
   if (hasAssertion && Array.isArray(mode) && mode.includes('load'))
     throw new InputError('faults', 'load would change the workload of the assertion; remove it');
   if (mode === 'none' && !hasAssertion && expect.length + expectFailure.length === 0) {

@@ -33,7 +33,7 @@ export interface ConformanceCase {
   readonly what: string;
   /** Cluster size; five by default. `many` is 30, or the protocol's `maxNodes` if that is smaller. */
   readonly nodes?: number | 'many';
-  /** Whether a failure is only a warning, unless the protocol declares `maxNodes`. */
+  /** Whether the case also has the checks `suspicionsEnd` and, without false removals, `staysRemoved`. */
   readonly isExtended?: true;
   /** Set if the case is skipped for a protocol that does not tolerate `clock` faults. */
   readonly stepsClocks?: true;

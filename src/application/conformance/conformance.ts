@@ -88,7 +88,7 @@ export function scenarioOfCase(
   if (runsOnlyPlugin(shortest.cluster))
     throw new InputError(
       protocol,
-      'declares `ownsNode`, but the conformance suite needs a complete view; use search --faults',
+      'declares `ownsNode`, but the conformance suite needs a complete view; use search',
     );
   const { promised, pace } = timingOf(shortest);
   const { last, faults } = conformanceCase;

@@ -1,4 +1,4 @@
-/** The conformance cases that can fail only a protocol that declares `maxNodes`. */
+/** The conformance cases with large clusters, long uptimes, clock steps and repeated faults. */
 
 import { allNodes, nodeName } from '../../host/base/address';
 import type { StepSpec } from '../../scenario/fluent/input-types';

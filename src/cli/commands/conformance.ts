@@ -67,8 +67,6 @@ interface CaseSummary {
   readonly result: CaseResult['result'];
   readonly runs: number;
   readonly failing: readonly FailingRun[];
-  /** The runs that would fail the case if the protocol declared `maxNodes`. */
-  readonly warnings: readonly FailingRun[];
   /** Why the case does not apply to the protocol. */
   readonly skipped?: string | undefined;
 }
@@ -108,8 +106,7 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
         await progress.update(summaries.length * seeds.length + i + 1);
         await yieldToEventLoop();
       }
-      const onlyWarns = each.isExtended === true && declared.maxNodes === undefined;
-      summaries.push({ ...summarizeCase(each, tried.length, failing, onlyWarns), skipped });
+      summaries.push({ ...summarizeCase(each, tried.length, failing), skipped });
       if (isShown) printCase(summaries.at(-1)!);
     }
   } finally {
@@ -182,7 +179,10 @@ async function runCase(
     scenario = scenarioOfCase(each, name, protocols, seed);
   } catch (error) {
     // The protocol's `problem` may reject a large cluster.
-    if (each.nodes === 'many' && error instanceof InputError) return brokenContract(error);
+    if (each.nodes === 'many' && error instanceof InputError)
+      return brokenContract({
+        message: `${error.message}; declare the largest cluster as \`maxNodes\``,
+      });
     throw error;
   }
   const evaluator = new CaseChecker(each, scenario);
@@ -192,7 +192,7 @@ async function runCase(
   return error instanceof InputError ? brokenContract(error) : evaluator.finish(run);
 }
 
-function brokenContract({ message }: InputError): CaseResult {
+function brokenContract({ message }: Pick<Error, 'message'>): CaseResult {
   const broken = { check: 'contract', verdict: 'fail', reason: message, evidence: [] } as const;
   return { result: 'fail', unmet: [broken] };
 }
@@ -201,23 +201,19 @@ function summarizeCase(
   { name, what }: ConformanceCase,
   runs: number,
   failing: readonly FailingRun[],
-  onlyWarns: boolean,
 ): CaseSummary {
-  if (onlyWarns) return { name, what, result: 'pass', runs, failing: [], warnings: failing };
   const [first] = failing;
   const worst = failing.some(({ result }) => result === 'fail') ? 'fail' : first?.result;
-  return { name, what, result: worst ?? 'pass', runs, failing, warnings: [] };
+  return { name, what, result: worst ?? 'pass', runs, failing };
 }
 
-function printCase({ name, what, result, runs, skipped, warnings, ...summary }: CaseSummary): void {
+function printCase({ name, what, result, runs, skipped, failing }: CaseSummary): void {
   if (skipped !== undefined) {
     printLine(`skipped   ${name}: ${skipped}`);
     return;
   }
-  const failing = [...summary.failing, ...warnings];
   const [first] = failing;
-  const label = warnings.length > 0 ? 'warning' : RESULT_LABELS[result];
-  const head = `${label.padEnd(9)} ${name}: ${what}`;
+  const head = `${RESULT_LABELS[result].padEnd(9)} ${name}: ${what}`;
   if (first === undefined) {
     printLine(escapeControlCharacters(head));
     return;
@@ -235,15 +231,10 @@ async function printVerdict(
   const color = await loadColors();
   const wrong = summaries.filter(({ result }) => result !== 'pass');
   if (wrong.length === 0) {
-    const warned = summaries.filter(({ warnings }) => warnings.length > 0).length;
     const ran = summaries.filter(({ runs }) => runs > 0).length;
     const all = summaries.length === 1 ? 'the case' : `all ${pluralize(ran, 'case')}`;
     const verdict =
-      warned > 0
-        ? `${name} passes ${ran - warned} of ${pluralize(ran, 'case')}, with ${pluralize(warned, 'warning')}. If it declared \`maxNodes\`, each warning would be a failure.`
-        : ran === 0
-          ? `No case applies to ${name}.`
-          : color.green(`${name} passes ${all}.`);
+      ran === 0 ? `No case applies to ${name}.` : color.green(`${name} passes ${all}.`);
     printLine(`${verdict} Rerun: ${again}`);
     return;
   }

@@ -33,7 +33,7 @@ export interface Guarantees<Options> {
   readonly lossStood?: number;
   /** The largest cluster that the protocol is built for. If omitted, nothing is guaranteed. */
   readonly maxNodes?: number;
-  /** The faults that `search --faults` injects. Default: all kinds. */
+  /** The faults that `search` injects. Default: all kinds. */
   readonly tolerates?: readonly FaultKindName[];
 }
 

@@ -13,6 +13,7 @@ import type { Parameter } from '../../membership/core/parameters';
 import { nodeMessages } from '../../node/node';
 import { SEGMENT_KIND } from '../../host/base/segment';
 import { parameterDefault, requireParameter } from '../../membership/core/parameter-values';
+import { UnsupportedError } from '../../simulation/execution-context';
 import { isAsync } from './async-definition';
 import { callMember, type InternalDefinition } from './internal-definition';
 import {
@@ -32,6 +33,8 @@ const HANDLERS = {
 };
 const FUNCTIONS = ['create', 'problem', 'memory', 'ringPlace'];
 const KINDS_MAX = 32;
+const UNDECLARED_STORED =
+  'its nodes have stored(), which no check would call; add `transparent: true` to the definition, or `transparent: false` if stored() is not meant for ringsim';
 
 /** The compiler adds these facts to the `create` of an async plug-in. */
 type Create = AdaptedPlugin['create'] & {
@@ -114,8 +117,11 @@ export function adaptPlugin(
       const node = code.create(host, options);
       requireHandlers(node, HANDLERS[kind].required);
       if (members['transparent'] === true) requireHandlers(node, ['stored']);
-      if (isFirstBoot)
-        rejectMisspelledHandlers(plugin.isAsync ? Reflect.get(node, 'wrapped') : node, plugin);
+      const own = (plugin.isAsync ? Reflect.get(node, 'wrapped') : node) as Members;
+      const isUndeclared = kind === 'store' && members['transparent'] === undefined;
+      if (isUndeclared && typeof own['stored'] === 'function')
+        throw new UnsupportedError(origin, UNDECLARED_STORED);
+      if (isFirstBoot) rejectMisspelledHandlers(own, plugin);
       isFirstBoot = false;
       return node;
     },

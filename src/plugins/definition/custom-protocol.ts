@@ -84,8 +84,8 @@ export interface ProtocolDefinition<
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossTolerance?: number;
   /**
-   * The largest cluster that the protocol is built for, at least 2. With it, the protocol must pass
-   * the extended cases of the conformance suite, which otherwise only warn.
+   * The largest cluster that the protocol is built for, at least 2. No conformance case and no
+   * generated fault makes the cluster larger. Default: no limit.
    */
   readonly maxNodes?: number;
   /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */

@@ -68,7 +68,7 @@ export interface CustomStore<
   readonly atomic?: boolean;
   /**
    * Whether the nodes have the members of {@link TransparentNode}, through which ringsim checks
-   * stabilization. Default: false.
+   * stabilization. It must be set, to either value, if the nodes have `stored`. Default: false.
    */
   readonly transparent?: boolean;
   /** The only operations that clients may send to the store. Default: all. */

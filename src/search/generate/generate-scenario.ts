@@ -156,13 +156,7 @@ export function generateForRing(
   const random = new RandomRoot(seed);
   const toleranceOf = (each: Scenario) =>
     beyond ? unlimitedTolerance(each) : faultToleranceOf(each, kinds);
-  const planned = generateRingRun(
-    type,
-    withFileOrder(written, random),
-    random,
-    toleranceOf,
-    beyond || kinds !== undefined,
-  );
+  const planned = generateRingRun(type, withFileOrder(written, random), random, toleranceOf);
   if (planned === undefined) return undefined;
   const workTicks = planned.durationTicks;
   const scenario = { ...planned, durationTicks: workTicks + convergenceTicksOf(planned) };

@@ -8,7 +8,7 @@ test("the stack of a failed assertion has none of the search's frames", () => {
   try {
     searchScenario(
       cluster({ nodes: 1, durationTicks: 10 }),
-      { seeds: 1, shrink: false },
+      { seeds: 1, faults: false, shrink: false },
       assertion,
     );
   } catch (error) {

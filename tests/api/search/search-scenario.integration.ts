@@ -28,11 +28,11 @@ const STORE = 'duration: 5s\ncluster: { nodes: 3, replication: { r: 3, w: 3 } }\
 const PARTITIONS = { seeds: 20, faults: ['partition'] } as const;
 
 /** Returns the error of a search or, after "passed", what it printed. */
-function reportOf(...args: Parameters<typeof searchScenario>): string {
+function reportOf(...[scenario, options, assertion]: Parameters<typeof searchScenario>): string {
   const info = jest.spyOn(console, 'info').mockImplementation();
   process.chdir(a.here.path);
   try {
-    searchScenario(...args);
+    searchScenario(scenario, { faults: false, ...options }, assertion);
     return ['passed', ...info.mock.calls.map(String)].join(' ');
   } catch (error) {
     return (error as Error).message;
@@ -471,9 +471,31 @@ test('a step without effect leaves a search undecided, whatever the others do', 
   );
 });
 
+test('a search generates faults, unless the scenario has its own', () => {
+  const stepsOf = (text: string) => {
+    let steps = 0;
+    searchScenario(
+      scenarioOf(text),
+      { seeds: 2 },
+      (run) => (steps += run.scenario.faults.length) >= 0,
+    );
+    return steps;
+  };
+  const info = jest.spyOn(console, 'info').mockImplementation();
+  expect([stepsOf(THREE) > 0, stepsOf(CRASH)]).toEqual([true, 2]);
+  info.mockRestore();
+});
+
 test('a search without checks is undecided', async () => {
   a.here.write('x.yaml', THREE);
-  const { code, lastLine } = await runCli(a.here, 'search', 'x.yaml', '--seeds', '1');
+  const { code, lastLine } = await runCli(
+    a.here,
+    'search',
+    'x.yaml',
+    '--no-faults',
+    '--seeds',
+    '1',
+  );
   expect([code, lastLine]).toEqual([3, expect.stringContaining('it evaluated no check')]);
 });
 

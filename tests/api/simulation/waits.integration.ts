@@ -305,7 +305,7 @@ test('as in a wait, a list with `false` fails the assertion of a search', () => 
   const search = (answers: unknown[]) => () => {
     searchScenario(
       cluster({ duration: '1s', nodes: 2 }),
-      { seeds: 1, shrink: false },
+      { seeds: 1, faults: false, shrink: false },
       () => answers,
     );
   };

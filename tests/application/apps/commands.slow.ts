@@ -90,7 +90,14 @@ test('a program that cannot be compiled is reported at its key', async () => {
 
 test('search reports a `sometimes` assertion that held in no run', async () => {
   writeProject(`${IOREDIS}sometimes(true, 'common'); sometimes(false, 'rare');`);
-  const { code, stdout } = await runCli(temp.here, 'search', SCENARIO, '--seeds', '2');
+  const { code, stdout } = await runCli(
+    temp.here,
+    'search',
+    SCENARIO,
+    '--no-faults',
+    '--seeds',
+    '2',
+  );
   expect(code).not.toBe(0);
   expect(stdout).toMatch(/sometimes\(common\) happened in[^]*sometimes\(rare\) never happened/);
 });
@@ -105,7 +112,16 @@ test.each([
   ],
 ])('search judges an assertion that is reached %s', async (_, condition, code, text) => {
   writeProject(`${IOREDIS}await redis.get('k');\nif (${condition}) always(true, 'rare');`);
-  const search = await runCli(temp.here, 'search', SCENARIO, '--seeds', '6', '--jobs', '1');
+  const search = await runCli(
+    temp.here,
+    'search',
+    SCENARIO,
+    '--no-faults',
+    '--seeds',
+    '6',
+    '--jobs',
+    '1',
+  );
   expect([search.code, search.stdout]).toEqual([code, expect.stringMatching(text)]);
 });
 
@@ -114,7 +130,14 @@ test('search reports a failure that does not repeat as nondeterminism', async ()
     always(WeakSet.countRuns() > 1, 'has run before');`);
   let runs = 0;
   Reflect.set(WeakSet, 'countRuns', () => ++runs);
-  const { code, stdout } = await runCli(temp.here, 'search', SCENARIO, '--seeds', '1');
+  const { code, stdout } = await runCli(
+    temp.here,
+    'search',
+    SCENARIO,
+    '--no-faults',
+    '--seeds',
+    '1',
+  );
   Reflect.deleteProperty(WeakSet, 'countRuns');
   expect([code, stdout]).toEqual([1, expect.stringContaining('nondeterminism')]);
 });

@@ -4,6 +4,7 @@ import { TempDirectory } from '../../support/cli-program';
 import { app, install, runApps, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server, STORE } from '../../support/programs';
 import { runCli } from '../../support/run-cli';
+import { asWritten } from '../../support/as-written';
 
 const TOLERANT = `await withFaults(() => call('store').catch(() => {})); assert.ok(true);`;
 const answering = (status: number) =>
@@ -110,7 +111,14 @@ describe('a search', () => {
   const search = async (source: string, tester: string, ...flags: string[]) => {
     const apps = [server(source, { copies: 2 }), client(tester)];
     here.write('system.yaml', JSON.stringify({ apps }));
-    const { code, stdout } = await runCli(here, 'search', 'system.yaml', '--jobs', '1', ...flags);
+    const { code, stdout } = await runCli(
+      here,
+      'search',
+      'system.yaml',
+      '--jobs',
+      '1',
+      ...asWritten(flags),
+    );
     return { code, text: stdout.replace(/\s+/g, ' ') };
   };
 

@@ -170,22 +170,16 @@ test.each([...new Set(BUGS.map(([, name]) => name))])('the example passes %s', a
 });
 
 describe('maxNodes', () => {
-  test('is needed for an extended case to fail', async () => {
-    const patches = [TEN_CONTACTS, maxNodes('')];
-    const { code, lines, lastLine } = await conformance('size', patches);
-    expect([code, lines[1]]).toEqual([0, expect.stringMatching(/^warning {3}size: .*viewsAgree/)]);
-    expect(lastLine).toContain('with 1 warning. If it declared `maxNodes`');
-    const { stdout } = await conformance('size', patches, '--json');
-    expect(JSON.parse(stdout)).toMatchObject({
-      cases: [{ result: 'pass', failing: [], warnings: [{ seed: '1', result: 'fail' }] }],
-    });
+  test('is not needed for an extended case to fail', async () => {
+    const { code, lines } = await conformance('size', [TEN_CONTACTS, maxNodes('')]);
+    expect([code, lines[1]]).toEqual([1, expect.stringMatching(/^FAILED +size: .*viewsAgree/i)]);
   });
 
-  test('is not needed by a protocol that rejects large clusters', async () => {
+  test('is suggested to a protocol that rejects large clusters', async () => {
     const problem =
       "problem: (_, n) => n > 9 ? { parameter: 'periodTicks', text: 'too many' } : undefined,";
     const { code, lines } = await conformance('size', [maxNodes(problem)]);
-    expect([code, lines[1]]).toEqual([0, expect.stringMatching(/^warning.*too many/)]);
+    expect([code, lines[1]]).toEqual([1, expect.stringMatching(/too many.*`maxNodes`/)]);
   });
 
   test.each([2, 3, 10])('limits the large cluster to %i nodes', async (nodes) => {

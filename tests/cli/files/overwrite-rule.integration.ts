@@ -16,7 +16,7 @@ workload: { operations: [{ at: 500ms, operation: create, key: k, value: v }] }
 `;
 const FAILING = 'duration: 9s\ncluster: { nodes: 2 }\nexpect: [messageLoad: { atMost: 1/10s }]\n';
 const COMPARE = 'compare x.yaml --vary cluster.nodes=3,4 --seeds 1 --jobs 1';
-const SEARCH = 'search bad.yaml --seeds 1 --jobs 1';
+const SEARCH = 'search bad.yaml --no-faults --seeds 1 --jobs 1';
 
 const cli = (line: string) => runCli(a.here, ...line.split(' '));
 

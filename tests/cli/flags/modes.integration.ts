@@ -106,6 +106,7 @@ const UNSEEN = [
     'run several no-logs',
     'run seeds no-logs',
     'explain recordings no-reruns',
+    'search start no-faults',
   ],
   // The directory has no program. grade-program.integration.ts tests these.
   ...['grade program part', 'grade program runs', 'grade program json'],

@@ -101,7 +101,7 @@ test('a report of many different exceptions stays short, and names no event', as
     "if (count === 70) throw new RangeError('too high');",
     `const kind = count === 50 && host.random.below(20);\n${cases.join('\n')}`,
   );
-  const text = await output(code, yamlOf(2), 'search mine.yaml --seeds 40 --jobs 1');
+  const text = await output(code, yamlOf(2), 'search mine.yaml --no-faults --seeds 40 --jobs 1');
   expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
   expect(text).toMatch(/^\.\.\. and \d\d more/m);
   expect(text).not.toMatch(/in event|tick/);
@@ -117,7 +117,7 @@ test("Jest shows the steps of a matcher's check, and shortens a long diff", () =
   const test = `const { cluster, runScenario } = require('ringsim');
 const until = (duration) => cluster({ name: 'x', nodes: 2, duration }, { protocol: require('./mine') });
 test('matcher', () => expect(runScenario(until('70ms'))).invariants());
-test.search(until('50ms'), { seeds: 1, events: 'messages' }, (run) => {
+test.search(until('50ms'), { seeds: 1, faults: false, events: 'messages' }, (run) => {
   expect([...run.events.where({ kind: 'delivered' })]).toEqual([]);
 });`;
   const project = new JestProject({ 'mine.js': COUNTER, 'a.test.js': test });

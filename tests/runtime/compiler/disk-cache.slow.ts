@@ -41,7 +41,9 @@ afterAll(() => {
 
 test('later commands and their worker threads reuse the entry', () => {
   const before = entries();
-  const search = here.shell('XDG_CACHE_HOME=$PWD ./Application search a.yaml --seeds 2 --json');
+  const search = here.shell(
+    'XDG_CACHE_HOME=$PWD ./Application search a.yaml --no-faults --seeds 2 --json',
+  );
   expect(search.json()).toMatchObject({ runs: 2 });
   expect([says(), before.length, entries()]).toEqual(['one', 1, before]);
 });

@@ -45,10 +45,17 @@ function actionsOf(scenario: Scenario, kinds?: readonly FaultKindName[]): string
   return [...new Set(names)].sort();
 }
 
-test("a store that declares nothing gets the course's fault model", () => {
-  expect(actionsOf(withStore())).toEqual(['crash', 'delay', 'loss']);
+test('a store that declares nothing gets every fault that it can survive without a disk', () => {
+  const onLinks = ['delay', 'duplicate', 'hold', 'loss', 'partition', 'reorder'];
+  const onNodes = ['clock', 'crash', 'leave', 'pause', 'restart', 'start'];
+  expect(actionsOf(withStore())).toEqual([...onLinks, ...onNodes].sort());
+});
+
+test("a store can keep to the course's fault model", () => {
+  const course = withStore(['loss', 'delay', 'crash']);
+  expect(actionsOf(course)).toEqual(['crash', 'delay', 'loss']);
   const counts = SEEDS.map((seed) => {
-    const { scenario } = generate(withStore(), seed);
+    const { scenario } = generate(course, seed);
     const times = scenario.faults.flatMap((step) =>
       'crash' in step && 'at' in step ? step.at : [],
     );

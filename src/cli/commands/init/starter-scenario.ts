@@ -64,6 +64,6 @@ test('a replica that was cut off gets the write that it missed', () => {
 
 const FILE = join(__dirname, '${SCENARIO}');
 
-// Adds random faults to each run. A failure is shrunk and explained.
+// Adds random faults to the scenario's own. A failure is shrunk and explained.
 test.search(loadScenario(FILE), { seeds: 5, faults: true });
 `;

@@ -11,7 +11,6 @@ import {
   countOf,
   hasOtherGenerator,
   type MergedSearch,
-  type Search,
   type SeedRange,
 } from '../../../search/saved-search';
 import { skippedChecks } from '../../../search/generate/checks';
@@ -53,7 +52,7 @@ export function printSearchJson(
     const reproducer = reproducers.get(failure);
     return { ...failure, ...buildCommands(failure, context, reproducer), reproducer };
   });
-  const undecided = summary.undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
+  const undecided = summary.undecided.map((group) => ({ ...group, ...replayOnly(group, context) }));
   const groups = { failures, undecided, excuses, broken };
   const skipped = search.faults === 'none' ? [] : skippedChecks(firstScenarioOf(context));
   const injected = injectedKinds(coverage);
@@ -69,10 +68,10 @@ export function printSearchJson(
 }
 
 /** Prints a failure while the search goes on. It uses stderr, because stdout is for the report. */
-export function announceFailure(failure: FailureGroup, search: Search): void {
+export function announceFailure(failure: FailureGroup, searched: Searched): void {
   const { seed, check } = failure;
   warn(escapeControlCharacters(`Seed ${seed} failed: ${check}: ${exampleOf(failure)}`));
-  const { replay } = replayOnly(failure, search);
+  const { replay } = replayOnly(failure, searched);
   if (replay !== undefined) warn(`  Replay: ${replay}`);
 }
 
@@ -104,7 +103,7 @@ export class SearchPrinter {
     const undecidedRoom = room === PRINTED_MAX ? room : Math.max(0, room - failures.length);
     for (const group of undecided.slice(0, undecidedRoom)) {
       printGroup(`${group.check} undecided`, group, runs);
-      printCommands(replayOnly(group, search));
+      printCommands(replayOnly(group, this.context));
     }
     const more = failures.slice(room).length + undecided.slice(undecidedRoom).length;
     if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
@@ -136,7 +135,7 @@ export class SearchPrinter {
     this.begun++;
     const failure = found.failures[index]!;
     printGroup(failure.check, failure, found.runs);
-    printCommands(replayOnly(failure, this.context.search));
+    printCommands(replayOnly(failure, this.context));
   }
 
   private printFailures(report: Report, end: number): void {

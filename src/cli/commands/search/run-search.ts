@@ -2,7 +2,15 @@
 
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
 import type { SearchResults } from '../../../search/outcomes';
-import { countOf, type Search, mergeShards, type SavedSearch } from '../../../search/saved-search';
+import { defaultFaultMode } from '../../../search/options';
+import {
+  countOf,
+  faultFieldsOf,
+  type Search,
+  mergeShards,
+  type SavedSearch,
+  type SeedRange,
+} from '../../../search/saved-search';
 import { formatLcov, validateCoverage } from '../../../search/lcov';
 import { describeSubject } from '../../../search/subject';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
@@ -49,6 +57,8 @@ interface SearchRunOptions {
   readonly shrinks: boolean;
   readonly failFast: boolean;
   readonly maxMs: number;
+  /** Whether the scenario decides the search's faults, because no flag has. */
+  readonly choosesFaults: boolean;
   readonly kept: ResultFile | undefined;
   /** The file of `--coverage`. */
   readonly lcov: SingleOutputFile | undefined;
@@ -57,16 +67,32 @@ interface SearchRunOptions {
 }
 
 export async function searchSeeds(
-  begun: SavedSearch,
-  { jobs, isJson, kept, lcov, directory, shrinks, failFast, maxMs }: SearchRunOptions,
+  given: SavedSearch,
+  {
+    jobs,
+    isJson,
+    kept,
+    lcov,
+    directory,
+    shrinks,
+    failFast,
+    maxMs,
+    choosesFaults,
+  }: SearchRunOptions,
 ): Promise<number> {
-  const { search, part } = begun;
-  const firstSeed = part.first + begun.found.runs;
-  const measuresCode = lcov !== undefined || begun.found.code !== undefined;
-  const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed, measuresCode };
-  const { scenarioFor, warnings } = await parseSearchedFile(searched);
+  const { part } = given;
+  const firstSeed = part.first + given.found.runs;
+  const bytes = readUnchangedScenario(given.search);
+  const { scenarioFor, warnings } = await parseSearchedFile({ ...given.search, bytes });
   printWarnings(warnings);
   const scenario = scenarioFor(String(firstSeed));
+  const search = {
+    ...given.search,
+    ...(choosesFaults && faultFieldsOf(defaultFaultMode(scenario))),
+  };
+  const begun = { ...given, search };
+  const measuresCode = lcov !== undefined || begun.found.code !== undefined;
+  const searched = { ...search, bytes, firstSeed, measuresCode };
   if (lcov !== undefined) requireMeasured(lcov, scenario, begun.found);
   const saver = kept && startSaving(kept, begun, scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
@@ -88,7 +114,10 @@ export async function searchSeeds(
   const answers = runTasks(searchJob, job, left, threads, signals, triesFirst);
   const resultOf = () => wait(() => nextResult(answers, searched, scenarioFor, saver));
   const plan = { firstSeed, count: left, before: begun.found, failsFast: failFast, resultOf };
-  const seeds = runSeeds({ ...plan, onProgress: keepUp.bind(undefined, search, saver) });
+  const seeds = runSeeds({
+    ...plan,
+    onProgress: keepUp.bind(undefined, { search, scenarioFor }, saver),
+  });
   const findings = await driveCommand(seeds).finally(() => answers.return(undefined));
   const found = findings.resumable ?? findings.found;
   saver?.save(found);
@@ -99,7 +128,10 @@ export async function searchSeeds(
   const cause = isOutOfTime
     ? `Seed ${unfinishedSeed!} did not finish. Stopped at the time limit,`
     : STOPS[findings.stoppedBy ?? 'signal'];
-  const next = seedsLeft > 0 ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
+  const next =
+    seedsLeft > 0
+      ? `${cause} ${formatResumeHint({ search, scenarioFor }, part, found, kept)}`
+      : undefined;
   const context = {
     search,
     missing: [],
@@ -122,14 +154,14 @@ function startSaving(file: ResultFile, begun: SavedSearch, scenario: Scenario): 
 
 /** Saves and prints what would be lost if the search were killed. */
 function keepUp(
-  search: Search,
+  searched: Searched,
   saver: SearchSaver | undefined,
   { results, newFailure }: SearchProgress,
 ): void {
   // Every seed could fail in a new way, so this has the same limit as the report.
   const isAnnounced = newFailure !== undefined && results().failures.length <= PRINTED_MAX;
   if (isAnnounced || saver?.isDue === true) saver?.save(results());
-  if (isAnnounced) announceFailure(newFailure, search);
+  if (isAnnounced) announceFailure(newFailure, searched);
 }
 
 /** Waits for the next answer of a worker. */
@@ -144,7 +176,9 @@ async function nextResult(
   const [task, result] = next.value;
   const seed = searched.firstSeed + task;
   if ('problem' in result) {
-    const where = result.faults ? describeStop(searched, seed, result.faults) : [];
+    const where = result.faults
+      ? describeStop({ search: searched, scenarioFor }, seed, result.faults)
+      : [];
     throw new InputErrors([...result.problem.split('\n'), ...where]);
   }
   saver?.noteSecrets(result.secrets);
@@ -156,21 +190,22 @@ async function nextResult(
   return { seed, result, failedRun: failedRun && (() => withCode(failedRun)) };
 }
 
-function describeStop(search: Search, seed: number, faults: readonly string[]): string[] {
+function describeStop(searched: Searched, seed: number, faults: readonly string[]): string[] {
   const when = faults.length > 0 ? 'after these faults:' : 'before any fault step.';
-  const replay = formatSearchCommand(search, { first: seed, last: seed });
+  const replay = formatSearchCommand(searched, { first: seed, last: seed });
   return [`The search stopped at seed ${seed}, ${when}`, ...faults, `Replay: ${replay}`];
 }
 
 function formatResumeHint(
-  { search, part }: SavedSearch,
+  searched: Searched,
+  part: SeedRange,
   found: SearchResults,
   kept: ResultFile | undefined,
 ): string {
   const first = part.first + found.runs;
   const next =
     kept === undefined
-      ? formatSearchCommand(search, { first, last: part.last })
+      ? formatSearchCommand(searched, { first, last: part.last })
       : `${formatCommand('search')} ${formatFlag('resume', kept.path)}`;
   return `with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
 }

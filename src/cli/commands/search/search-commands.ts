@@ -1,6 +1,7 @@
 /** The commands that the report of `search` suggests. */
 
 import type { Scenario } from '../../../scenario/model/scenario';
+import { defaultFaultMode } from '../../../search/options';
 import type { FailureGroup } from '../../../search/outcomes';
 import { NONDETERMINISM } from '../../../run/failure-identity';
 import { hasOtherGenerator, type Search, type SeedRange } from '../../../search/saved-search';
@@ -39,11 +40,14 @@ export interface Commands {
 
 /** Formats the command that repeats a search over a range of seeds. */
 export function formatSearchCommand(
-  { file, faults, ...paths }: Search,
+  { search, scenarioFor }: Searched,
   { first, last }: SeedRange,
 ): string {
+  const { file, faults } = search;
+  const isDefault = faults === defaultFaultMode(scenarioFor(String(first)));
+  const mode = isDefault ? '' : faults === 'none' ? ' --no-faults' : formatFaultFlag(faults);
   const range = formatFlag('seeds', `${first}..${last}`);
-  return `${formatCommand('search', file)} ${range}${formatFaultFlag(faults)}${formatPluginFlags(paths)}`;
+  return `${formatCommand('search', file)} ${range}${mode}${formatPluginFlags(search)}`;
 }
 
 /** Formats the flags that make a command run the same code and faults as the search. */
@@ -56,8 +60,8 @@ function searchOf({ isAsWritten }: FailureGroup, search: Search): Search {
   return isAsWritten === true ? { ...search, faults: 'none' } : search;
 }
 
-export function replayOnly(group: FailureGroup, whole: Search): Commands {
-  const search = searchOf(group, whole);
+export function replayOnly(group: FailureGroup, whole: Searched): Commands {
+  const search = searchOf(group, whole.search);
   if (hasOtherGenerator(search)) return {};
   // Only a search runs a seed twice.
   if (group.check === NONDETERMINISM)
@@ -74,7 +78,7 @@ export function buildCommands(
 ): Commands {
   const search = searchOf(failure, searched.search);
   if (hasOtherGenerator(search) || failure.check === NONDETERMINISM)
-    return replayOnly(failure, search);
+    return replayOnly(failure, searched);
   const { file, faults } = search;
   const seed = String(failure.seed);
   const scenario = searched.scenarioFor(seed);
@@ -88,7 +92,7 @@ export function buildCommands(
   const view =
     isHang && faults === 'none' ? undefined : viewCommand(file, scenario, seed, undefined);
   return {
-    ...replayOnly(failure, search),
+    ...replayOnly(failure, searched),
     explain: subject === undefined ? undefined : `${commandFor('explain')} ${subject}`.trimEnd(),
     view: view && view + formatFaultFlag(faults),
     shrink: isHang ? undefined : shrink,

@@ -3,9 +3,13 @@
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, quoteInput } from '../../../common/input-error';
 import { NO_RESULTS } from '../../../search/results';
-import { hasOtherGenerator, type SavedSearch, type SeedRange } from '../../../search/saved-search';
+import {
+  faultFieldsOf,
+  hasOtherGenerator,
+  type SavedSearch,
+  type SeedRange,
+} from '../../../search/saved-search';
 import { parseMaxTime } from '../../../search/options';
-import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
@@ -40,6 +44,7 @@ export const search = command({
       seeds: ['start'],
       shard: ['start'],
       faults: ['start'],
+      'no-faults': ['start'],
       'fault-kinds': ['start'],
       beyond: ['start'],
       protocol: ['start'],
@@ -72,7 +77,13 @@ function searchFlags(flags: Argv) {
       jobs: JOBS_FLAG,
       faults: {
         type: 'boolean',
-        describe: 'Inject random faults that the cluster is configured to tolerate',
+        describe:
+          'Inject random faults that the cluster should tolerate, even if the scenario has faults of its own (default: only if it has none)',
+      } as const,
+      'no-faults': {
+        type: 'boolean',
+        conflicts: ['faults', 'fault-kinds', 'beyond'],
+        describe: 'Run the scenario as written, without generated faults',
       } as const,
       'fault-kinds': FAULT_KINDS_FLAG,
       beyond: {
@@ -158,6 +169,11 @@ async function searchOrMerge(
     shrinks,
     failFast,
     maxMs,
+    choosesFaults:
+      resume === undefined &&
+      begun.search.faults === 'none' &&
+      flags.faults === undefined &&
+      flags.noFaults !== true,
   });
 }
 
@@ -168,14 +184,12 @@ function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>
   const seeds = { first: Number(all[0]), last: Number(all.at(-1)) };
   const part = flags.shard === undefined ? seeds : selectShard(seeds, flags.shard);
   const digest = digestOfFile(file, readYamlBytes(file));
-  const faults = parseFaultMode(flags, [file]);
   const search = {
     ringsim: VERSION,
     file,
     digest,
     ...pluginPathsIn(flags),
-    faults,
-    generator: faults === 'none' ? undefined : GENERATOR_VERSION,
+    ...faultFieldsOf(parseFaultMode(flags, [file])),
     seeds,
   } as const;
   return { search, part, found: NO_RESULTS };

@@ -74,7 +74,7 @@ export async function shrinkAndPrint(
   );
   if (printer === undefined) printSearchJson(context, report);
   else
-    await printer.printRest(report, next ?? `Rerun: ${formatSearchCommand(search, search.seeds)}`);
+    await printer.printRest(report, next ?? `Rerun: ${formatSearchCommand(context, search.seeds)}`);
   return signal.aborted ? (signal.reason as number) : exitCodeOf([report.summary.result]);
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { settleTicksOf } from '../../../analysis/measures/settle-time';
-import { customProtocolOf } from '../../../membership/protocols';
+import { protocolOf } from '../../../membership/protocols';
 import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import {
@@ -20,13 +20,11 @@ import { Writer } from './writer';
 const NEW_NODES_MAX = 10;
 
 export function growth(setting: RingSetting): RingPlan | undefined {
-  const { scenario, random, targets, allows, allowsJoins } = setting;
+  const { scenario, random, targets, allows } = setting;
   const { nodes, membership } = scenario.cluster;
-  // A user's protocol is known to work only at the scenario's size, unless it states another.
-  const protocol = customProtocolOf(membership);
-  const room = protocol === undefined ? Infinity : (protocol.maxNodes ?? 0) - nodes;
-  const length = Math.min(2 * nodes, NEW_NODES_MAX, room);
-  if (length < 1 || !allowsJoins('membership')) return undefined;
+  const { maxNodes = Infinity } = protocolOf(membership);
+  const length = Math.min(2 * nodes, NEW_NODES_MAX, maxNodes - nodes);
+  if (length < 1 || !allows('membership')) return undefined;
   const added = Array.from({ length }, (_, i) => nodes + 1 + i);
   const draw = random.stream('search: growth');
   const writer = new Writer(draw, scenario);

@@ -43,8 +43,6 @@ interface Turn {
 interface Change {
   readonly needs: readonly FaultKindName[];
   readonly isTemporary?: true;
-  /** Whether the other nodes see only a join, or a failure and then a join. */
-  readonly isJoin?: true;
   /** Returns undefined if no node is left to which the change can happen. */
   readonly step: (turn: Turn) => FaultStep | undefined;
 }
@@ -60,7 +58,6 @@ const CHANGES: Readonly<Record<string, Change>> = {
   },
   'new node': {
     needs: ['membership'],
-    isJoin: true,
     step: ({ id, at, nodes }) => {
       const node = nodes.spare.shift();
       if (node === undefined) return undefined;
@@ -68,10 +65,10 @@ const CHANGES: Readonly<Record<string, Change>> = {
       return { id, at, start: { nodes: [node] } };
     },
   },
-  'restarted node': {
-    ...temporary(['restart'], ({ ticks }, nodes) => ({ crash: { nodes }, restartAfter: ticks })),
-    isJoin: true,
-  },
+  'restarted node': temporary(['restart'], ({ ticks }, nodes) => ({
+    crash: { nodes },
+    restartAfter: ticks,
+  })),
   'replaced disk': temporary(['restart', 'disk-loss'], ({ ticks }, nodes) => ({
     crash: { nodes },
     restartAfter: ticks,
@@ -94,7 +91,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
 };
 
 export function ringChanges(setting: RingSetting): RingPlan | undefined {
-  const { scenario, random, targets, allows, allowsJoins } = setting;
+  const { scenario, random, targets, allows } = setting;
   const { cluster } = scenario;
   const draw = random.stream('search: ring changes');
   const nodes: Nodes = {
@@ -103,14 +100,12 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
     expendable: [...targets.expendable],
   };
   const kinds = Object.entries(CHANGES).filter(
-    ([, { needs, isJoin }]) =>
-      (isJoin ? allowsJoins : allows)(...needs) && (targets.hasLog || !needs.includes('disk-loss')),
+    ([, { needs }]) => allows(...needs) && (targets.hasLog || !needs.includes('disk-loss')),
   );
   const noticeTicks = noticeTicksOf(scenario);
   const settleTicks = settleTicksOf(scenario);
   // A store that tolerates only lasting crashes is promised time to recover between them.
   const mayOverlap = allows('restart') || allows('partition');
-  const mayBeBrief = allows('restart') || !allowsJoins('restart');
   const writer = new Writer(draw, scenario);
   const faults: FaultStep[] = [];
   let at = writer.writeAll(targets.firstTick);
@@ -119,8 +114,7 @@ export function ringChanges(setting: RingSetting): RingPlan | undefined {
   const isOrderly = random.stream('search: orderly changes').below(2) === 0;
   for (let i = 1, count = draw.integer(1, CHANGES_MAX); i <= count; i++) {
     // A short absence ends before the node is removed.
-    const ticks =
-      mayBeBrief && draw.below(3) === 0 ? logUniform(draw, 1, noticeTicks) : settleTicks;
+    const ticks = draw.below(3) === 0 ? logUniform(draw, 1, noticeTicks) : settleTicks;
     const made = firstPossible(someOf(draw, kinds, kinds.length), i, { at, ticks, nodes, draw });
     if (made === undefined) break;
     const lastChange = at + (made.isTemporary ? ticks : 0);

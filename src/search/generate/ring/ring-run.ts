@@ -7,7 +7,6 @@ import { settleTicksOf } from '../../../analysis/measures/settle-time';
 import type { FaultKindName } from '../../../common/fault-kinds';
 import { hasWal } from '../../../hash-table/storage/storage-options';
 import type { Address } from '../../../host/base/address';
-import { customProtocolOf } from '../../../membership/protocols';
 import { storeBehind } from '../../../plugins/running/attached-store';
 import { CHECK_TRAITS } from '../../../scenario/model/check-traits';
 import { ownerOf, serves, showsRecords } from '../../../scenario/model/cluster-plugins';
@@ -35,8 +34,6 @@ export interface RingSetting {
   /** Its `firstTick` is the tick by which the ring has formed. */
   readonly targets: FaultTargets;
   readonly allows: (...kinds: FaultKindName[]) => boolean;
-  /** Whether nodes may join or return after their removal, which a store need not list as tolerated. */
-  readonly allowsJoins: (...kinds: FaultKindName[]) => boolean;
 }
 
 export interface RingPlan {
@@ -113,7 +110,6 @@ export function generateRingRun(
   written: Scenario,
   random: RandomRoot,
   toleranceOf: (scenario: Scenario) => FaultTolerance,
-  areKindsNamed: boolean,
 ): Scenario | undefined {
   const { loss: _loss, ...network } = written.network;
   const { schedule: _schedule, rubric: _rubric, ...rest } = written;
@@ -126,15 +122,11 @@ export function generateRingRun(
   const scenario = withFastMembership(calm, roundTripTicksOf(calm));
   const tolerance = toleranceOf(scenario);
   const firstTick = startTick(scenario, scenario.cluster.nodes) + settleTicksOf(scenario);
-  const { customStore, membership } = scenario.cluster;
-  const isUndeclared = !areKindsNamed && storeBehind(customStore)?.tolerates === undefined;
-  const joinKinds = isUndeclared ? customProtocolOf(membership)?.tolerates : tolerance.kinds;
   const plan = type({
     scenario,
     random,
     targets: faultTargetsOf(scenario, random, tolerance, { firstTick, lastTick: Infinity }),
     allows: (...kinds) => kinds.every((kind) => tolerance.kinds?.includes(kind) !== false),
-    allowsJoins: (...kinds) => kinds.every((kind) => joinKinds?.includes(kind) !== false),
   });
   if (plan === undefined) return undefined;
   const { cluster } = scenario;

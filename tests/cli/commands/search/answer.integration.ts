@@ -43,7 +43,7 @@ test.each([
 ])('--max-time ends a search for %s with code %d', async (check, expected) => {
   a.here.write('x.yaml', `${QUIET}expect: [${check}]`);
   expireAfterFirstSeed();
-  const { code, lastLine } = await search('x.yaml', '--max-time', '1s');
+  const { code, lastLine } = await search('x.yaml', '--no-faults', '--max-time', '1s');
   expect(code).toBe(expected);
   expect(lastLine).toContain(
     'Seed 2 did not finish. Stopped at the time limit, with 999 seeds left',

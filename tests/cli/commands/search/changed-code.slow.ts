@@ -2,9 +2,10 @@ import { mkdirSync } from 'node:fs';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { sweep } from '../../../support/trials';
+import { asWritten } from '../../../support/as-written';
 
 const a = tempDirectoryPerTest();
-const search = (...args: string[]) => runCli(a.here, 'search', ...args, '--no-shrink');
+const search = (...args: string[]) => runCli(a.here, 'search', ...asWritten(args), '--no-shrink');
 const STORE = `module.exports = { name: 'mine', messages: {}, create: () => require('./node.js') };`;
 const REPLACING = `// @ringsim-replace addon ./node.js
 module.exports = { name: 'mine', async: true, create: () => require('addon') };`;

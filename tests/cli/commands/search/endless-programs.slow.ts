@@ -80,6 +80,15 @@ test('a seed that never ends does not hide the failure of a later one', () => {
   );
   plugin(`if (draw === ${third!}) process.kill(process.pid, 'SIGINT');
     if (draw === ${first!}) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`);
-  const result = a.here.run('search', 's.yaml', '--seeds', '3', '--jobs', '2', '--json');
+  const result = a.here.run(
+    'search',
+    's.yaml',
+    '--no-faults',
+    '--seeds',
+    '3',
+    '--jobs',
+    '2',
+    '--json',
+  );
   expect(result.json()).toMatchObject({ failures: [{ seed: 2 }], seedsLeft: 3 });
 });

@@ -5,6 +5,7 @@ import { tempDirectoryPerTest, withoutAnnouncements } from '../../../support/cli
 import { patchedProtocol, withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli } from '../../../support/run-cli';
 import { sweep } from '../../../support/trials';
+import { asWritten } from '../../../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -13,7 +14,7 @@ interface Report {
 }
 
 async function search(...args: string[]) {
-  const { stdout, stderr } = await runCli(a.here, 'search', '--json', ...args);
+  const { stdout, stderr } = await runCli(a.here, 'search', '--json', ...asWritten(args));
   expect(withoutAnnouncements(stderr)).toBe('');
   return (JSON.parse(stdout) as Report).failures;
 }

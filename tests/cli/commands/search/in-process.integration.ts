@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { tempDirectoryPerTest, type Result, ROOT } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
+import { asWritten } from '../../../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -18,7 +19,7 @@ const STORE = join(ROOT, 'bench/search/planted/store.yaml');
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);
-  return runCli(a.here, 'search', '--no-shrink', ...args);
+  return runCli(a.here, 'search', '--no-shrink', ...asWritten(args));
 }
 
 test('groups identical failures and prints commands for the first seed of each', async () => {
@@ -52,7 +53,7 @@ test('reports success if no seed fails', async () => {
   expect(lines).toEqual([
     'good: 3 seeds, 5 to 7; built-in protocol heartbeat, no store, 3 nodes',
     'Checked: viewsAgree',
-    'All 3 runs met the expectations. Rerun: ./Application search good.yaml --seeds 5..7',
+    'All 3 runs met the expectations. Rerun: ./Application search good.yaml --seeds 5..7 --no-faults',
   ]);
 });
 
@@ -136,8 +137,23 @@ test('--faults and --beyond generate faults for each seed', async () => {
   for (const flag of ['--faults', '--beyond']) {
     const { stdout, lastLine } = await run(flag);
     expect(stdout).toMatch(/^suspected happened in \d of 3 runs/m);
-    expect(lastLine).toContain(`search calm.yaml --seeds 1..3 ${flag}`);
+    expect(lastLine).toContain(
+      `search calm.yaml --seeds 1..3${flag === '--faults' ? '' : ` ${flag}`}`,
+    );
   }
+});
+
+test.each([
+  ['no steps', '', 'survivable'],
+  ['only a late start', 'faults: [{ at: 1s, start: n3 }]', 'survivable'],
+  ['a crash', 'faults: [{ at: 1s, start: n3 }, { at: 2s, crash: n2 }]', 'none'],
+])('without a flag, a scenario with %s gets the faults %s', async (_, steps, faults) => {
+  const later = steps === '' ? '' : ', later: [n3]';
+  a.here.write('x.yaml', `duration: 9s\ncluster: { nodes: 3${later} }\n${steps}`);
+  const args = ['x.yaml', '--seeds', '2', '--jobs', '1', '--out', 'x.json'];
+  const { lastLine } = await runCli(a.here, 'search', ...args);
+  expect(JSON.parse(a.here.read('x.json'))).toMatchObject({ search: { faults } });
+  expect(lastLine).toMatch(/search x.yaml --seeds 1..2$/);
 });
 
 test('--out with a directory writes the results and a minimal scenario for each failure', async () => {
@@ -179,6 +195,7 @@ test.each([
     'crash,loss: to select kinds of fault, use --fault-kinds',
   ],
   [['flaky.yaml', '--faults=crash'], '--faults: invalid value "crash": expected true or false'],
+  [['flaky.yaml', '--beyond', '--no-faults'], '--no-faults'],
   [['flaky.yaml', 'other.yaml'], 'other.yaml: the search command accepts only one scenario file'],
   [['--merge', 'flaky.yaml'], 'flaky.yaml: invalid JSON'],
   [['--merge', 'none.json'], 'none.json:1:1: cannot be read: no such file'],

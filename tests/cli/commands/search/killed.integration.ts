@@ -15,7 +15,16 @@ const killAfter = (runs: number) => `
 function killedSearch(runs: number, seeds: number) {
   writeProtocol(a.here, killAfter(runs));
   a.here.write('armed', '');
-  const args = ['search', 'x.yaml', '--seeds', String(seeds), '--jobs=1', '--no-shrink', '--json'];
+  const args = [
+    'search',
+    'x.yaml',
+    '--no-faults',
+    '--seeds',
+    String(seeds),
+    '--jobs=1',
+    '--no-shrink',
+    '--json',
+  ];
   const killed = a.here.run(...args, '--out', 'found');
   expect([killed.code, killed.stdout]).toEqual([null, '']);
   a.here.shell('rm armed');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest, type Result, ROOT } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
+import { asWritten } from '../../../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -17,7 +18,7 @@ expect: [viewsAgree, noFalseRemovals]
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);
-  return runCli(a.here, 'search', '--no-shrink', ...args);
+  return runCli(a.here, 'search', '--no-shrink', ...asWritten(args));
 }
 
 interface Found {
@@ -30,14 +31,23 @@ describe('with worker threads', () => {
   test('the report does not depend on the number of threads', async () => {
     const alone = await search('flaky.yaml', '--seeds', '30');
     expect(
-      a.here.run('search', 'flaky.yaml', '--seeds', '30', '--jobs', '3', '--no-shrink'),
+      a.here.run(
+        'search',
+        'flaky.yaml',
+        '--no-faults',
+        '--seeds',
+        '30',
+        '--jobs',
+        '3',
+        '--no-shrink',
+      ),
     ).toEqual(alone);
   });
 
   test('the report is the same when many seeds run on a single worker', async () => {
     const args = ['flaky.yaml', '--seeds', '100', '--jobs', '1'];
     const alone = await search(...args);
-    expect(a.here.run('search', '--no-shrink', ...args)).toEqual(alone);
+    expect(a.here.run('search', '--no-shrink', ...asWritten(args))).toEqual(alone);
   });
 
   test('Ctrl-C saves partial results, and --resume completes the search', () => {
@@ -49,7 +59,7 @@ describe('with worker threads', () => {
     }`;
     here.write('mine.js', withPeriodStatement(once));
     here.write('mine.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: beats }\n');
-    const args = ['search', 'mine.yaml', '--seeds', '60', '--protocol', './mine.js'];
+    const args = ['search', 'mine.yaml', '--no-faults', '--seeds', '60', '--protocol', './mine.js'];
     const cut = here.run(...args, '--jobs', '2', '--out', 'found.json');
     expect({ code: cut.code, stderr: cut.stderr }).toEqual({ code: 130, stderr: '' });
     const [, next = ''] =
@@ -74,7 +84,15 @@ test('an infinite loop in a built-in handler stops the search and names the hand
       timeout: 300_000,
       killSignal: 'SIGKILL',
     });
-  const { status, stdout } = run('search', 'swim.yaml', '--seeds', '7..9', '--jobs', '1');
+  const { status, stdout } = run(
+    'search',
+    'swim.yaml',
+    '--no-faults',
+    '--seeds',
+    '7..9',
+    '--jobs',
+    '1',
+  );
   expect(status).toBe(1);
   const [, where = ''] =
     /^crash, .*\(first seed: 7\): .*timed out after 1 s, in (event \d+: n\d received ping from .+)$/m.exec(
