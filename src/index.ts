@@ -19,6 +19,7 @@ export { simulation } from './api/simulation/create-simulation';
 export { type RunOptions, runScenario } from './api/run-scenario';
 export type { FaultOptions } from './search/options';
 export { type SearchOptions, searchScenario } from './api/search/search-scenario';
+export type { Searched } from './api/search/searched';
 export type { Assertion } from './search/assertion';
 export { fields } from './plugins/running/field-types';
 export { protocol, type ProtocolTimes } from './plugins/definition/protocol';

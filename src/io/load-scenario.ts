@@ -67,7 +67,7 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
   const plugins = importedPlugins(options);
   const parsed = namingWorkingDirectory([file], () => readScenarioFile(file, part, plugins));
   const { scenarioFor, drawnFor, warnings } = parsed;
-  if (protocols.length > 0 && !isYaml(file)) {
+  if (protocols.length > 0 && isCourseFile(file)) {
     const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';
     process.emitWarning(`${file}: ${problem}`, 'RingsimWarning');
   }
@@ -81,7 +81,7 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
 }
 
 /**
- * Reads and parses a `.conf` or YAML scenario file.
+ * Reads and parses a `.conf` or YAML scenario file, or derives a scenario from a plug-in's module.
  * @throws InputError if the file cannot be read or is not a valid scenario
  */
 export function readScenarioFile(
@@ -89,18 +89,30 @@ export function readScenarioFile(
   part: Part | undefined,
   plugins: Plugins = NO_PLUGINS,
 ): ParsedScenarioFile {
-  if (isYaml(file)) {
+  if (!isCourseFile(file)) {
     if (part !== undefined)
       throw new InputError('--part', `this flag applies only to .conf files, not to ${file}`);
-    return parseYamlFile(file, readYamlBytes(file), [], plugins);
+    return parseScenarioFile(file, readScenarioBytes(file), plugins);
   }
-  if (/\.[cm]?[jt]s$/.test(file))
-    throw new InputError(
-      file,
-      'this is a program: pass a YAML scenario that lists it under `apps`, or load a plug-in with --protocol or --store',
-    );
   const { scenario, warnings } = readCourseFile(file, part, plugins);
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
+}
+
+/** Reads a YAML scenario file or a plug-in's module, without parsing it. */
+export function readScenarioBytes(file: string): Uint8Array {
+  return readLimited(file, loadYamlReader().YAML_BYTES_MAX);
+}
+
+/** Parses the result of `readScenarioBytes`. A module is loaded from its file. */
+export function parseScenarioFile(
+  file: string,
+  bytes: Uint8Array,
+  plugins: Plugins,
+): ParsedScenarioFile {
+  if (isYaml(file)) return parseYamlFile(file, bytes, [], plugins);
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+  const reader = require('./plugin-scenario') as typeof import('./plugin-scenario');
+  return reader.readPluginScenario(file, plugins);
 }
 
 /**
@@ -109,7 +121,7 @@ export function readScenarioFile(
  */
 export function readYamlBytes(file: string): Uint8Array {
   if (!isYaml(file)) throw new InputError(file, 'settings can be varied only in .yaml scenarios');
-  return readLimited(file, loadYamlReader().YAML_BYTES_MAX);
+  return readScenarioBytes(file);
 }
 
 /**
@@ -155,6 +167,15 @@ export function readCourseFile(
 
 export function isYaml(file: string): boolean {
   return /\.ya?ml$/i.test(file);
+}
+
+export function isModule(file: string): boolean {
+  return /\.[cm]?[jt]s$/.test(file);
+}
+
+/** A file of the course may have any other extension. */
+export function isCourseFile(file: string): boolean {
+  return !isYaml(file) && !isModule(file);
 }
 
 /**

@@ -14,7 +14,7 @@ export interface SearchingTest {
    * not give the expected results. The error message has a minimal scenario, the cause and a
    * command that opens the viewer. An undecided search fails too. If `RINGSIM_SEED` is set, only
    * that seed runs.
-   * @param scenario the scenario, or a function that builds one for each seed
+   * @param scenario the scenario, a function that builds one for each seed, or a plug-in's definition
    * @param assertion checks a run of each seed, to which the search adds nothing but faults
    */
   search: typeof searchScenario;

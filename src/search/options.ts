@@ -7,6 +7,9 @@ import type { Scenario } from '../scenario/model/scenario';
 import { parseTime } from '../common/quantities';
 import type { FaultMode } from './saved-search';
 
+/** The number of seeds in the search of a test, or of a plug-in's module. */
+export const DEFAULT_SEEDS = 100;
+
 /** Options that add generated faults, and the checks that the scenario's settings guarantee. */
 export interface FaultOptions {
   /**

@@ -209,6 +209,7 @@ test.each([
   [['missing.yaml'], 'missing.yaml:1:1: cannot be read: no such file or directory'],
 ])('%j is rejected', async (args, problem) => {
   a.here.write('x.yaml', SMALL);
+  a.here.write('app.mjs', 'throw new Error("executed");');
   const { code, stderr } = await runCli(a.here, ...args);
   expect({ code, stderr }).toEqual({ code: 2, stderr: `${problem}\n` });
 });

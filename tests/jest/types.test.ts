@@ -45,8 +45,9 @@ describe('with the globals of @types/jest', () => {
       // @ts-expect-error -- seeds are strings
       test.seeds([1, 2]);
       test.skip.seeds(3)('t', ({ seed }) => seed, 1000);
-      // @ts-expect-error -- the seeds option is required
       test.search(SCENARIO);
+      // @ts-expect-error -- the options of `cluster` are neither a scenario nor a plug-in
+      test.search({ nodes: 3 });
       test.search(SCENARIO, { seeds: 10 });
       test.only.search(({ seed }) => (seed === '1' ? SCENARIO : SCENARIO), { seeds: ['x'] });
       test.only.seeds(['x'])('t', async ({ seed }) => Promise.resolve(seed));

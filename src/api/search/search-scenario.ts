@@ -8,6 +8,7 @@ import { resolveSeed } from '../../scenario/model/seeding';
 import type { Duration } from '../../scenario/parts/value-input-types';
 import type { Assertion } from '../../search/assertion';
 import {
+  DEFAULT_SEEDS,
   defaultFaultMode,
   faultModeOf,
   type FaultOptions,
@@ -21,12 +22,12 @@ import { watchAssertion } from './watch-assertion';
 import { requireKnownFailures } from '../../scenario/model/known-failures';
 import type { CallSite } from './format-search';
 import { SearchInTest } from './search-in-test';
-import { requireScenario } from '../require-scenario';
+import { scenariosOf, type Searched } from './searched';
 
 /** Options for `test.search` and {@link searchScenario}. */
 export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'events'> {
-  /** A list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'. */
-  readonly seeds: number | readonly string[];
+  /** A list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'. Default: 100. */
+  readonly seeds?: number | readonly string[];
   /** Whether to shrink and explain a failure, and save it in `shrunk/`. Default: true. */
   readonly shrink?: boolean;
   /** The real time after which no more seeds start, such as `'30s'`. Default: no limit. */
@@ -42,13 +43,13 @@ export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'ev
 
 /**
  * Runs the search of `test.search` at once, for `node:test` and other test runners.
- * @param scenario the scenario, or a function that builds one for each seed
+ * @param scenario the scenario, a function that builds one for each seed, or a plug-in's definition
  * @param assertion checks a further run of each seed, to which the search adds nothing but faults
  * @throws Error with the report, if the search fails or is undecided
  */
 export function searchScenario(
-  scenario: Scenario | ((context: { readonly seed: string }) => Scenario),
-  options: SearchOptions,
+  scenario: Searched,
+  options?: SearchOptions,
   assertion?: Assertion,
 ): void {
   prepareSearch(callSiteOf(searchScenario), runningScript, scenario, options, assertion).run();
@@ -65,7 +66,7 @@ export function callSiteOf(called: (...args: never[]) => void): CallSite {
 export function prepareSearch(
   site: CallSite,
   running: () => RunningTest,
-  ...[given, options, third]: Parameters<typeof searchScenario>
+  ...[given, options = {}, third]: Parameters<typeof searchScenario>
 ): SearchInTest {
   requireOptions(options, [
     'seeds',
@@ -77,7 +78,7 @@ export function prepareSearch(
     'knownFailures',
     'coverage',
   ]);
-  const { shrink = true, events, knownFailures } = options;
+  const { shrink = true, events, knownFailures, seeds: listed = DEFAULT_SEEDS } = options;
   if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
   // `test` takes a timeout here, which a search does not need.
   const assertion = typeof third === 'number' ? undefined : third;
@@ -88,14 +89,14 @@ export function prepareSearch(
     throw new InputError('assertion', 'must not be a generator, whose code would never run');
   const watched = assertion && watchAssertion(assertion, running);
   const maxMs = parseMaxTime('maxTime', options.maxTime);
-  const seeds = seedsOf(options.seeds);
+  const seeds = seedsOf(listed);
+  const build = scenariosOf(given);
   const scenarioFor = (seed: string): Scenario => {
-    const built = requireScenario(typeof given === 'function' ? given({ seed }) : given);
-    const { scenario } = resolveSeed(built, seed);
+    const { scenario } = resolveSeed(build(seed), seed);
     return knownFailures === undefined ? scenario : { ...scenario, knownFailures };
   };
   // A replay selects the test by its name, which must therefore not depend on the replayed seed.
-  const first = scenarioFor(listOf(options.seeds)[0]!);
+  const first = scenarioFor(listOf(listed)[0]!);
   requireKnownFailures(first);
   const { name, expect, expectFailure } = first;
   const { faults = defaultFaultMode(first) !== 'none' } = options;

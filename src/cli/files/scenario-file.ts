@@ -47,7 +47,7 @@ export function readScenarios(
     } = readScenarioFile(file, part, plugins);
     printWarnings(warnings);
     const name = escapeControlCharacters(
-      file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml)$/i, ''),
+      file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml|[cm]?[jt]s)$/i, ''),
     );
     const checkedFor = (seed: string) => {
       const scenario = scenarioFor(seed);

@@ -3,7 +3,7 @@
 import type { Argv } from 'yargs';
 import { FAULT_KINDS, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
-import { isYaml } from '../../io/load-scenario';
+import { isCourseFile } from '../../io/load-scenario';
 import type { FaultMode } from '../../search/saved-search';
 
 export interface FaultFlags {
@@ -37,7 +37,7 @@ export function withFaultFlags<T>(flags: Argv<T>) {
 /**
  * Returns the kind of faults to generate.
  * @param files the command's inputs
- * @throws InputError if faults are requested and the inputs are not YAML scenarios
+ * @throws InputError if faults are requested and the inputs are not YAML scenarios or modules
  */
 export function parseFaultMode(
   { faults, faultKinds, beyond }: FaultFlags,
@@ -46,7 +46,7 @@ export function parseFaultMode(
   const named = faultKinds?.split(',').map((name) => name.trim());
   const unnamed = beyond === true ? 'beyond' : faults === true ? 'survivable' : 'none';
   const mode = named === undefined ? unnamed : requireFaultKinds('--fault-kinds', named);
-  if (mode === 'none' || (files.length > 0 && files.every(isYaml))) return mode;
+  if (mode === 'none' || (files.length > 0 && !files.some(isCourseFile))) return mode;
   throw new InputError(
     formatFaultFlag(mode).trim(),
     'this flag can be used only with a .yaml scenario',

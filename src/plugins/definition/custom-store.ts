@@ -17,6 +17,7 @@ import {
   type Reject,
   type OptionsOf,
   type PluginDefinition,
+  markStore,
   noteCallSite,
   rejecter,
   requireDefinition,
@@ -154,6 +155,7 @@ export function keyValueStore<
 };
 export function keyValueStore(store: object): object {
   adaptStore(withWireMessages(store));
+  markStore(store);
   noteCallSite(store);
   noteOrigin(store, keyValueStore);
   return store;

@@ -215,3 +215,19 @@ export function noteCallSite(definition: object, value = new Error()): void {
 export function callSiteOf(definition: unknown): Error | undefined {
   return (definition as { readonly [DEFINED_AT]?: Error })[DEFINED_AT];
 }
+
+const IS_STORE = Symbol.for('ringsim.isStore');
+
+/** With `ownsNode`, a store may have the same keys as a protocol. A modified copy keeps the mark. */
+export function markStore(definition: object): object {
+  if (Reflect.get(Object(definition), 'ownsNode') === true)
+    Reflect.defineProperty(definition, IS_STORE, { value: true, enumerable: true });
+  return definition;
+}
+
+/** Tells a store from a protocol, before the definition has been validated. */
+export function kindOf(definition: unknown): 'protocol' | 'store' {
+  const has = (key: PropertyKey) => Boolean(Reflect.get(Object(definition), key));
+  const isStore = [IS_STORE, 'atomic', 'transparent', 'operations'].some(has);
+  return !isStore && ['noticeTicks', 'ownsNode'].some(has) ? 'protocol' : 'store';
+}

@@ -8,7 +8,7 @@ import { consoleOutput, withLeakGuard } from '../../simulation/leak-guard';
 import type { ActingNode, LoadedPlugin, PluginRuntime } from '../async/loader';
 import { fields } from '../running/field-types';
 import { isAsync, originOf, withWireMessages } from '../definition/async-definition';
-import type { Members } from '../definition/plugin-definition';
+import { markStore, type Members } from '../definition/plugin-definition';
 import { definitionIn } from '../definition/plugin-module';
 import { plainDefinition } from '../definition/protocol';
 import { pluginMachines } from '../running/plugin-machines';
@@ -19,7 +19,7 @@ const CONDITIONS = ['invariants', 'eventually', 'sometimes', 'assumptions'];
 const unchecked = (definition: object) => definition;
 const API = {
   fields,
-  keyValueStore: unchecked,
+  keyValueStore: markStore,
   membershipProtocol: unchecked,
   protocol: plainDefinition,
 };

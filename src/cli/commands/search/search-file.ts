@@ -6,7 +6,7 @@ import { digestOf } from '../../../history/canonical-json';
 import { InputError } from '../../../common/input-error';
 import { decodeText } from '../../../common/text-encoding';
 import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
-import { readLimited, readYamlBytes } from '../../../io/load-scenario';
+import { readLimited, readScenarioBytes } from '../../../io/load-scenario';
 import { readPluginSources } from '../../files/plugin-sources';
 import type { Scenario } from '../../../scenario/model/scenario';
 
@@ -50,7 +50,7 @@ export function digestOfFile(file: string, bytes: Uint8Array): string {
  * @throws InputError if the file has changed since the search started
  */
 export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
-  const bytes = readYamlBytes(file);
+  const bytes = readScenarioBytes(file);
   if (digestOfFile(file, bytes) === digest) return bytes;
   throw new InputError(
     file,

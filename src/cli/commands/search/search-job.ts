@@ -14,7 +14,7 @@ import { toFileObject } from '../../../scenario/formats/yaml/write';
 import { REPEATED_SEEDS, requireRepeatable } from '../../../search/repeated-run';
 import { runSeed } from '../../../search/seed-run';
 import { reimport } from '../../../io/imported-plugins';
-import { parseYamlFile } from '../../../io/load-scenario';
+import { parseScenarioFile } from '../../../io/load-scenario';
 import { projectsOf, secretsUsedBy } from '../../../io/secrets/run-secrets';
 import { isHang } from '../../../run/async/guarded-advance';
 import { muted } from '../../../run/task';
@@ -104,5 +104,5 @@ export async function parseSearchedFile({
   ...paths
 }: Omit<SearchJobData, 'firstSeed'>): Promise<ParsedScenarioFile> {
   const plugins = await loadPlugins(paths);
-  return parseYamlFile(file, bytes, [], plugins);
+  return parseScenarioFile(file, bytes, plugins);
 }

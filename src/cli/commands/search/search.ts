@@ -9,10 +9,10 @@ import {
   type SavedSearch,
   type SeedRange,
 } from '../../../search/saved-search';
-import { parseMaxTime } from '../../../search/options';
+import { DEFAULT_SEEDS, parseMaxTime } from '../../../search/options';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
+import { isCourseFile, isModule, readLimited, readScenarioBytes } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { VERSION } from '../../../common/bundle';
@@ -30,7 +30,7 @@ import { COVERAGE_FORMAT } from '../../../io/output-formats';
 export const search = command({
   name: 'search',
   words: '[files..]',
-  describe: 'Run a scenario with many seeds to find failures',
+  describe: "Run a scenario or a plug-in's module with many seeds to find failures",
   flags: searchFlags,
   modes: {
     names: { start: 'a new search', resume: '--resume', merge: '--merge' },
@@ -61,18 +61,19 @@ export const search = command({
   run: searchCommand,
 });
 
-const SEEDS = '1000';
+const SEEDS = 1000;
 
 function searchFlags(flags: Argv) {
   return withPluginFlags(flags)
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'YAML scenario file to run, or result files to combine if --merge is given',
+      describe:
+        "YAML scenario file or plug-in's module to run, or result files to combine if --merge is given",
     } as const)
     .options({
       seeds: textFlag(
-        `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS})`,
+        `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS}, or ${DEFAULT_SEEDS} for a module)`,
       ),
       jobs: JOBS_FLAG,
       faults: {
@@ -92,7 +93,7 @@ function searchFlags(flags: Argv) {
       } as const,
       'fail-fast': {
         type: 'boolean',
-        describe: 'Stop at the first seed that fails',
+        describe: 'Stop at the first seed that fails (default: only for a module)',
       } as const,
       'max-time': textFlag('Stop running seeds after this much real time, such as 30s or 5min'),
       'no-shrink': {
@@ -116,6 +117,7 @@ function searchFlags(flags: Argv) {
       ),
       json: switchFlag('Print the results as one JSON document'),
     })
+    .example('$0 search store.ts', 'Find the bugs in your own store or protocol')
     .example('$0 search testcases/loss.yaml --seeds 10000', 'Search 10,000 seeds for failures')
     .example('$0 search x.yaml --shard 3/10 --out 3.json', 'Run shard 3 of 10 and save its results')
     .example('$0 search --merge *.json', 'Report the combined results of all shards');
@@ -145,7 +147,7 @@ async function searchOrMerge(
   flags: ArgumentsCamelCase<Flags>,
   lcov: SingleOutputFile | undefined,
 ): Promise<number> {
-  const { resume, out, json, includeSecrets, failFast = false } = flags;
+  const { resume, out, json, includeSecrets } = flags;
   const shrinks = flags.noShrink !== true;
   const maxMs = parseMaxTime('--max-time', flags.maxTime);
   if (flags.merge === true) return mergeCommand(words, json, shrinks, lcov);
@@ -167,7 +169,7 @@ async function searchOrMerge(
     lcov,
     directory,
     shrinks,
-    failFast,
+    failFast: flags.failFast ?? isModule(begun.search.file),
     maxMs,
     choosesFaults:
       resume === undefined &&
@@ -179,11 +181,11 @@ async function searchOrMerge(
 
 /** Creates a search with no completed runs. */
 function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>): SavedSearch {
-  const file = requireYamlScenario(words);
-  const all = parseSeeds(flags.seeds ?? SEEDS);
+  const file = requireSearchedFile(words);
+  const all = parseSeeds(flags.seeds ?? String(isModule(file) ? DEFAULT_SEEDS : SEEDS));
   const seeds = { first: Number(all[0]), last: Number(all.at(-1)) };
   const part = flags.shard === undefined ? seeds : selectShard(seeds, flags.shard);
-  const digest = digestOfFile(file, readYamlBytes(file));
+  const digest = digestOfFile(file, readScenarioBytes(file));
   const search = {
     ringsim: VERSION,
     file,
@@ -195,20 +197,25 @@ function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>
   return { search, part, found: NO_RESULTS };
 }
 
-function requireYamlScenario(words: readonly string[]): string {
+function requireSearchedFile(words: readonly string[]): string {
   const example = `${CLI_NAME} search testcases/minority.yaml`;
   const [file = '', ...more] = requirePositionals(words, 'scenario', example);
   if (FAULT_KINDS.some((kind) => more[0]?.split(',').includes(kind)))
     throw new InputError(more[0]!, 'to select kinds of fault, use --fault-kinds');
+  if (more.length > 0 && words.every(isModule))
+    throw new InputError(
+      more[0]!,
+      'to run a store on your own protocol, pass that with --protocol',
+    );
   if (more.length > 0)
     throw new InputError(more[0]!, 'the search command accepts only one scenario file');
-  if (isYaml(file)) return file;
+  if (!isCourseFile(file)) return file;
   // Try to read the file first, so that a missing file is not reported as having the wrong
   // extension.
   readLimited(file, 0);
   throw new InputError(
     file,
-    'the search command requires a .yaml scenario; to run a .conf file with many seeds, use "grade --seeds"',
+    'the search command requires a .yaml scenario or a module; to run a .conf file with many seeds, use "grade --seeds"',
   );
 }
 

@@ -10,7 +10,7 @@ import { command, requirePositionals, collectPositionals } from '../../flags/com
 import { isHang } from '../../../run/async/guarded-advance';
 import { driveCommand, driveRun } from '../../runs/drive-command';
 import { interceptNextSignal } from '../../../os/exit-hooks';
-import { isYaml } from '../../../io/load-scenario';
+import { isCourseFile } from '../../../io/load-scenario';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
@@ -122,7 +122,7 @@ function loadScenarioInput(
 ): ShrinkInput {
   // Read the file first, so that a missing file is not reported as having the wrong extension.
   const search = searchOfFile(file, seed, mode, plugins);
-  if (!isYaml(file)) {
+  if (isCourseFile(file)) {
     throw new InputError(file, 'the shrink command requires a .yaml scenario, not a .conf file');
   }
   return { search, inputs: [file] };
