@@ -16,6 +16,7 @@ import {
 } from './generate/checks';
 import { omitsWrittenFaults } from './generate/cluster/overload';
 import { generateForRing, type GenerateOptions } from './generate/generate-scenario';
+import { generateGentleRun } from './generate/plugins/gentle-run';
 import { growth } from './generate/ring/growth';
 import { ringChanges } from './generate/ring/ring-changes';
 import { hasRingRuns } from './generate/ring/ring-run';
@@ -53,6 +54,7 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
   mainRun,
   localRun,
   ringRun,
+  gentleRun,
   asWrittenRun,
   exemptRun,
   detectorRun,
@@ -135,6 +137,19 @@ function* ringRun(seed: SearchSeed): OptionalRun {
     yield* runConfirmed({ ...seed, scenario: generated.scenario }, create),
   );
   return { ...run, result: { ...run.result, untested: undefined } };
+}
+
+/** Has only faults within what a custom protocol declares, under which it must remove no live node. */
+function* gentleRun(seed: SearchSeed): OptionalRun {
+  if (seed.mode === 'none') return undefined;
+  const scenario = generateGentleRun(seed.scenario, seed.seed, faultOptionsOf(seed.mode).kinds);
+  if (scenario === undefined) return undefined;
+  // A protocol that never adds a member leaves the check nothing to examine.
+  const requires: Requirements = () => 'noFailure';
+  const create = () => plainDirector(scenario);
+  const run = withOnlyChecks(yield* runConfirmed({ ...seed, scenario }, create, requires));
+  // The report's bounds are those under which the other checks were tested.
+  return { ...run, result: { ...run.result, untested: undefined, bounds: undefined } };
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */

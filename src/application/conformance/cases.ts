@@ -110,8 +110,10 @@ export const CASES: readonly ConformanceCase[] = [
     returns: 3,
     faults: ({ notice, blink }) => [
       { at: ms(notice), crash: { nodes: 'n3', restartAfter: ms(blink) } },
+      // Even a blink can raise a suspicion, and refuting that also announces the restart.
+      { at: ms(2 * notice), crash: { nodes: 'n4', restartAfter: ms(1) } },
     ],
-    last: ({ notice, blink }) => notice + blink,
+    last: ({ notice }) => 2 * notice + 1,
   },
   {
     name: 'restart-suspected',

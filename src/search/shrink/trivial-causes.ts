@@ -11,6 +11,7 @@ import { isConvergenceCheck, needsStore } from '../../scenario/model/check-trait
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import { isGentle } from '../../scenario/model/gentle-faults';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
 import { ASSERTION } from '../../run/failure-identity';
@@ -24,6 +25,9 @@ import { faultToleranceOf, losesData } from '../fault-tolerance';
 export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
   // Resetting `membership` would replace the user's protocol with the built-in one.
   if (pluginsIn(scenario.cluster).length < pluginsIn(than.cluster).length) return true;
+  // Only gentle faults make a false removal the protocol's own failure.
+  const forbidsRemovals = than.expect.some(({ check }) => check === 'noFalseRemovals');
+  if (forbidsRemovals && isGentle(than) && !isGentle(scenario)) return true;
   if (!than.expect.some(({ check }) => needsStore(check))) return false;
   const { workload } = than;
   const promised = [scenario, than].map((each) => {

@@ -37,7 +37,7 @@ export function withinBounds(
 }
 
 /** Most bugs need a size near the bound, but a large fault can also hide what a small one shows. */
-function sizeUpTo(draw: Stream, most: number): number {
+export function sizeUpTo(draw: Stream, most: number): number {
   return oneOf(draw, [most, draw.integer(1, most), logUniform(draw, 1, most)]);
 }
 
