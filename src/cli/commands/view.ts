@@ -30,7 +30,7 @@ import { parseSeed } from '../flags/seeds';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
-import { type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
+import { pluginPathsOf, type Plugins } from '../../scenario/builder/plugins';
 import { hasPlugins } from '../../scenario/model/under-test';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../runs/with-generated-faults';
@@ -236,14 +236,15 @@ async function runScenario(
   { seed: given, faults }: RunOptions,
 ): Promise<ViewerRun> {
   const seed = given === undefined ? written : parseSeed(given);
-  const { scenario } = await withGeneratedFaults({ scenario: scenarioFor(seed), seed }, faults);
+  const seeded = { scenario: scenarioFor(seed), seed };
+  const { scenario } = await withGeneratedFaults(seeded, faults);
   rejectUnshown(file, scenario);
   const run = await withException({ scenario, seed }).catch((error: unknown) => {
     // A run that the simulator refuses has no fingerprint, and its page shows the same refusal.
     if (error instanceof InputError && !hasPlugins(scenario.cluster)) return { scenario, seed };
     throw error;
   });
-  const paths = Object.fromEntries(pluginSourcesOf(scenario).map(({ kind, path }) => [kind, path]));
+  const paths = pluginPathsOf(seeded.scenario);
   const flags = formatFlag('seed', seed) + formatFaultFlag(faults) + formatPluginFlags(paths);
   const shrinkCommand = faults === 'none' ? undefined : `${formatCommand('shrink', file)} ${flags}`;
   return { ...run, shrinkCommand };

@@ -1,10 +1,12 @@
 /** Maps each check to its explainer. Most explain the first event that the check cites. */
 
+import { formatDuration } from '../../common/time-format';
 import { type Address, allNodes, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import type { Expectation } from '../../scenario/model/expectation';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
+import { gentleLimitsOf, isGentle } from '../../scenario/model/gentle-faults';
 import type { Scenario } from '../../scenario/model/scenario';
 import { explainAppEvent } from '../apps/explain-apps';
 import { type Evidence, explainEvent, explainWith, firstPass } from '../events/explain-event';
@@ -183,12 +185,31 @@ function* explainFalseRemoval(
   subject: Subject<Named<'noFalseRemovals'>>,
 ): Task<Explanation | undefined> {
   const { scenario, run, expectation, told } = subject;
+  if (!expectation.atMost && isGentle(scenario))
+    return withFinding(yield* byEvidence(subject), describeGentleFaults(scenario));
   // Without an allowance, the first false removal is the failure.
   if (!expectation.atMost || told !== undefined) return undefined;
   return yield* explainEvidence(
     scenario,
     yield* findFalseAlarm(run, 'falseRemovals', expectation.except),
   );
+}
+
+/** Says why the faults do not excuse the removal. */
+function describeGentleFaults(scenario: Scenario): string {
+  const { faults, tickMicros } = scenario;
+  const { toleranceTicks, clockStepTicks } = gentleLimitsOf(scenario)!;
+  const upTo = (key: string, what: string, ticks: number) =>
+    faults.some((step) => key in step)
+      ? `${what} of up to ${formatDuration(ticks, tickMicros)}`
+      : [];
+  const limits = [
+    upTo('pause', 'pauses', toleranceTicks),
+    upTo('clock', 'clock steps', clockStepTicks),
+  ].flat();
+  const rule =
+    limits.length === 0 ? '' : `, and the protocol must tolerate ${limits.join(' and ')}`;
+  return `No fault lost a message${rule}.`;
 }
 
 function* explainRingChange(subject: Subject): Task<Explanation> {

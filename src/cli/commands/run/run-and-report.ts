@@ -187,8 +187,10 @@ async function runOne(
     };
     files.commit();
     saver?.commit();
+    // A generated run may lack a plug-in that the command needs to generate it again.
+    const view = whyNoPage ? undefined : viewCommand(file, seeded.scenario, seed, part);
     if (!flags.json)
-      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? []);
+      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? [], view);
     const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
     const outcome = grade === undefined ? { expected } : { grade };
@@ -287,6 +289,7 @@ async function printReport(
   flags: ReportFlags,
   runner: Runner,
   written: readonly string[],
+  view: string | undefined,
 ): Promise<void> {
   const color = await loadColors();
   const { result, summary, unmet } = report.evaluation;
@@ -317,8 +320,7 @@ async function printReport(
       for (const cause of causes?.[i] ?? []) printProse(cause);
     }
   }
-  const { saveOptions, part, faults = 'none' } = flags;
-  const view = viewCommand(report.file, scenario, report.run.seed, part);
+  const { saveOptions, faults = 'none' } = flags;
   if (result === 'fail' && view !== undefined && saveOptions?.page === undefined && !flags.quiet) {
     printLine(`View: ${view}${formatFaultFlag(faults)}`);
   }

@@ -72,7 +72,7 @@ function isWanted({ cluster, expect, expectFailure, skipChecks, apps }: Scenario
 }
 
 /**
- * Keeps only the protocol, on a healthy network. A store cannot excuse a removal, and need not
+ * Keeps only the protocol, on a healthy network. A store has no part in a removal, and need not
  * tolerate the faults that the protocol does.
  */
 function protocolAlone(written: Scenario): Scenario | undefined {
@@ -84,6 +84,7 @@ function protocolAlone(written: Scenario): Scenario | undefined {
     network;
   const options = {
     ...{ name, tickMicros, skipChecks, nodes, starts, nodeOrder, membership },
+    ring: cluster.ring.policy,
     network: omitUndefined({
       ...{ selfMessages, refuseConnections, maxMessageBytes, limitRequests, localhost, splitReads },
       delay: {
