@@ -85,7 +85,7 @@ describe('a gentle run', () => {
       [['pauseToleranceTicks: ({ failTicks }) => failTicks,', '']],
       ['duplicate', 'reorder', 'clock'],
     ],
-  ])('has %s', (_, patches, kinds, named) => {
+  ])('has %s', (_, patches, kinds, ...[named]) => {
     expect(kindsOf(generateGentleRun(load(patches), '1', named))).toEqual(kinds);
   });
 
@@ -138,7 +138,7 @@ test.each<[string, Patch[]]>([
   ['a count that outlives a pause', KEEPS_COUNTING],
   ['a timeout on the wall clock, in an async protocol', [...WALL_CLOCK, declaring('async: true')]],
 ])('a search finds %s', (_, patches) => {
-  const { scenario, result } = runSeedSync({ scenario: load(patches), seed: '1' }, [
+  const { scenario, result } = runSeedSync({ scenario: load(patches), seed: '2' }, [
     'pause',
     'clock',
   ]);
@@ -148,19 +148,19 @@ test.each<[string, Patch[]]>([
 
 test('a failure beneath a store is replayed, explained, and shrunk to a gentle run', async () => {
   // With the default timeouts, a single one of these pauses would remove the node.
-  const timeouts = 'periodTicks: 4s, failTicks: 20s, removeTicks: 40s';
+  const timeouts = 'period: 4s, fail: 20s, remove: 40s';
   write(KEEPS_COUNTING, '', `nodes: 3, replication: { n: 3 }, membership: { ${timeouts} }`);
   a.here.write('store.ts', QUORUM);
   const flags = ['s.yaml', '--store', 'store.ts', '--fault-kinds', 'pause'];
-  const search = await runCli(a.here, 'search', ...flags, '--seeds', '1', '--jobs', '1');
-  expect(search.code).toBe(1);
+  const search = await runCli(a.here, 'search', ...flags, '--seeds', '2..2', '--jobs', '1');
+  expect(search).toMatchObject({ code: 1, stderr: '' });
   expect(search.stdout.replace(/\s+/g, ' ')).toContain('must tolerate pauses of up to 20 s');
   const [reproducer] = /shrunk\/\S+\.yaml/.exec(search.stdout)!;
   expect(isGentle(loadScenario(a.here.at(reproducer)))).toBe(true);
 
-  const replay = await runCli(a.here, 'run', ...flags, '--seed', '1');
+  const replay = await runCli(a.here, 'run', ...flags, '--seed', '2');
   expect(replay.code).toBe(1);
   expect(replay.stdout).toMatch(/^View: .* --store store\.ts/m);
-  const explained = await runCli(a.here, 'explain', ...flags, '--seed', '1');
+  const explained = await runCli(a.here, 'explain', ...flags, '--seed', '2');
   expect(explained.stdout.replace(/\s+/g, ' ')).toContain('must tolerate pauses of up to 20 s');
 });

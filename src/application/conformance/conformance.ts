@@ -6,7 +6,7 @@ import { mergeTicksOf, settleTicksOf } from '../../analysis/measures/settle-time
 import type { RawVerdict, Verdict } from '../../history/verdict';
 import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { newsTicksOf } from '../../analysis/state/restart-races';
-import { faultBoundsOf } from '../../scenario/model/cluster-plugins';
+import { largestClockStepOf } from '../../scenario/model/gentle-faults';
 import { QuietTraffic } from './quiet-traffic';
 import { KeptOnReturn, SuspicionsEnd } from './recovery-checks';
 import { type AnyProtocol, protocolOf, type Protocols } from '../../membership/protocols';
@@ -28,8 +28,6 @@ import { InputError } from '../../common/input-error';
 
 const NODES = 5;
 const MANY_NODES = 30;
-/** If a protocol declares no largest clock step, it is this many of its failure detection times. */
-const NOTICES_PER_CLOCK_STEP = 10;
 /** The fraction of messages dropped in the conformance case that tests message loss. */
 const LOSS = 0.1;
 /**
@@ -119,7 +117,7 @@ function timingOf(scenario: Scenario): {
       notice,
       settle: settleTicksOf(scenario) + mergeTicksOf(scenario),
       blink: patience > 0 ? patience / 2 : notice / BLINKS_TO_NOTICE,
-      clockStep: faultBoundsOf(scenario).clockStepTicks ?? NOTICES_PER_CLOCK_STEP * notice,
+      clockStep: largestClockStepOf(scenario),
       nodes,
     },
   };
