@@ -3,7 +3,7 @@
 import type { FaultKindName } from '../../../common/fault-kinds';
 import { omitUndefined } from '../../../common/omit-undefined';
 import { type Address, allNodes } from '../../../host/base/address';
-import { cluster as buildCluster } from '../../../scenario/builder/cluster';
+import { cluster as buildCluster, type ClusterOptions } from '../../../scenario/builder/cluster';
 import { pluginsOf } from '../../../scenario/builder/plugins';
 import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
@@ -82,23 +82,30 @@ function protocolAlone(written: Scenario): Scenario | undefined {
   const { nodes, starts, nodeOrder, membership } = cluster;
   const { selfMessages, refuseConnections, maxMessageBytes, limitRequests, localhost, splitReads } =
     network;
-  const options = {
-    ...{ name, tickMicros, skipChecks, nodes, starts, nodeOrder, membership },
-    ring: cluster.ring.policy,
-    network: omitUndefined({
-      ...{ selfMessages, refuseConnections, maxMessageBytes, limitRequests, localhost, splitReads },
-      delay: {
-        distribution: 'constant',
-        ticks: Math.min(most, Math.ceil(typicalLinkTicks(network))),
-      } as const,
-    }),
-    disk: omitUndefined({
-      ...disk,
-      latencyTicks: Math.min(most, disk.latencyTicks),
-      fsyncTicks: disk.fsyncTicks && Math.min(most, disk.fsyncTicks),
-    }),
+  const ticks = Math.min(most, Math.ceil(typicalLinkTicks(network)));
+  const kept = {
+    selfMessages,
+    refuseConnections,
+    maxMessageBytes,
+    limitRequests,
+    localhost,
+    splitReads,
   };
-  const built = buildCluster(omitUndefined(options), { ...pluginsOf(written), store: undefined });
+  const built = buildCluster(
+    {
+      ...omitUndefined({ name, tickMicros, skipChecks, starts, nodeOrder }),
+      nodes,
+      membership: membership as NonNullable<ClusterOptions['membership']>,
+      ring: cluster.ring.policy,
+      network: { ...omitUndefined(kept), delay: { distribution: 'constant', ticks } },
+      disk: {
+        ...disk,
+        latencyTicks: Math.min(most, disk.latencyTicks),
+        ...(disk.fsyncTicks !== undefined && { fsyncTicks: Math.min(most, disk.fsyncTicks) }),
+      },
+    },
+    { ...pluginsOf(written), store: undefined },
+  );
   return { ...built, ...(realistic && { realistic }) };
 }
 
