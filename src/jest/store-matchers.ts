@@ -70,7 +70,8 @@ export function toReplicate(
     const state = copies.keys.get(key);
     return state?.isWritten === true ? state.expiresAt : 0;
   };
-  const longest = longestPeriod(run, copies, () => (isShort() ? expiresAt() : 0));
+  const isUnseen = () => copies.unseenWrites.has(copies.keys.get(key)!);
+  const longest = longestPeriod(run, copies, () => (isShort() && !isUnseen() ? expiresAt() : 0));
   const state = copies.keys.get(key);
   const holders = copies.holders(key);
   const lacking = copies.liveReplicasLacking(key);
@@ -122,7 +123,8 @@ function longestPeriod(
   let tick = 0;
   const advanceTo = (next: number) => {
     const until = holdsUntil();
-    longest = Math.max(longest, Math.min(until, next) - since);
+    // Between two samples, only the second can show that the period has lasted.
+    if (tracker.isCurrent) longest = Math.max(longest, Math.min(until, next) - since);
     if (until < next) since = next;
     tick = next;
   };

@@ -26,7 +26,7 @@ export interface KeyValueMeasures {
   readonly faultImpact: FaultImpact | undefined;
   /** Undefined if the scenario has atomic operations or apps. */
   readonly staleReads: StaleReadMeasures | undefined;
-  /** Undefined for a custom store that is not transparent. */
+  /** Undefined for a custom store that is not transparent, or that had more than 250 keys on a node. */
   readonly replication?: {
     /** The time during which some key had a replica that was down or lacked its value. */
     readonly underReplicatedTicks: number;
@@ -98,7 +98,7 @@ export class KeyValueCollector {
       ...this.operations.latencies(run),
       faultImpact: this.impact.finish(run, this.faults.finish(run), this.operations.remaining(run)),
       staleReads: this.staleReads?.finish(),
-      ...(this.replication && {
+      ...(this.replication?.isExact && {
         replication: {
           ...this.replication.finish(now),
           ringChangeTicks: this.ringChanges.ticksUntil(now),
@@ -106,6 +106,8 @@ export class KeyValueCollector {
           keysMoved: copies?.sent ?? 0,
           bytesMoved: copies?.bytes ?? 0,
         },
+      }),
+      ...(this.replication && {
         balance: balanceOf(this.replication.tracker, sentByNode, now),
       }),
     };

@@ -32,6 +32,8 @@ export class UnderReplication implements EventSink {
   readonly tracker: ReplicaTracker;
   /** It shares the tracker, which is expensive. */
   readonly streamed: StreamedKeys;
+  /** False once the records of a transparent store have been unknown. The results are then wrong. */
+  isExact = true;
   private readonly copies: number;
   private readonly timeoutTicks: number;
   private readonly shortages = new Map<KeyReplication, Shortage>();
@@ -70,6 +72,7 @@ export class UnderReplication implements EventSink {
         this.sumUntil(horizon);
     }
     if (event.kind !== 'storageDamaged') this.tracker.on(event);
+    this.isExact &&= this.tracker.isCurrent;
     this.streamed.on(event);
     this.isDisturbed ||= hasKind(event, DISTURBANCES);
   }

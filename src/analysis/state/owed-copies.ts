@@ -1,17 +1,21 @@
 /**
  * Tracks what stabilization owes. Once all replicas of a key have held a write, each of its live
  * replicas is owed that write, or one that can outrank it. A purge ends the debt, and so does a fault
- * that takes down or wipes the last live holder. A holder that drops the key by itself does not.
+ * that takes down or wipes the last live holder. A holder that drops the key by itself does not,
+ * unless it may still rely on copies that faults have destroyed.
  */
 
 import type { Address } from '../../host/base/address';
 import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
+import type { Look } from '../../host/base/look';
 import type { Version } from '../../host/stored-record';
 import { NO_VERSION } from '../../hash-table/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalLinkTicks } from '../../simulation/network/delay';
 import { earlyExpiryTicks } from './early-expiry';
+import { Keepers } from './keepers';
 import { type KeyReplication, ReplicaTracker } from './replica-tracker';
+import { UnknownLosses, VIEW_CHANGES } from './unknown-losses';
 
 /** A write that all replicas of its key have held. */
 export interface OwedWrite {
@@ -20,6 +24,8 @@ export interface OwedWrite {
   readonly time: number;
   readonly event: number;
   readonly replicas: readonly Address[];
+  /** Undefined in the built-in store, whose versions make every holder certain. */
+  readonly keepers: Keepers | undefined;
 }
 
 /** The events by which a node can lose its records, or take them out of reach. */
@@ -31,8 +37,7 @@ export class OwedCopies implements EventSink {
   readonly writes = new Map<string, OwedWrite>();
   /** The keys that the latest event has changed. */
   changed: KeyReplication[] = [];
-  /** The keys that have changed while the records were unknown. */
-  private readonly unsettled = new Set<KeyReplication>();
+  private readonly losses = new UnknownLosses();
   /** The keys that each node has begun to delete from its disk. */
   private readonly removals = new Map<Address, Set<string>>();
   /** For each key, when a fault last took down or wiped one of its holders. */
@@ -43,32 +48,37 @@ export class OwedCopies implements EventSink {
   constructor(private readonly scenario: Scenario) {
     this.copies = ReplicaTracker.of(scenario);
     this.copies.onUpdate = (state) => this.changed.push(state);
-    this.kinds = [...this.copies.kinds, 'removing' as const];
+    const views = this.copies.order === undefined ? [] : VIEW_CHANGES;
+    this.kinds = [...new Set([...this.copies.kinds, ...views, 'removing' as const])];
   }
 
   on(event: ViewFor<OwedCopies>): void {
-    const { copies, writes, unsettled } = this;
+    const { copies, writes } = this;
     const isLoss = hasKind(event, LOSSES);
     const held = isLoss ? copies.heldBy(event.node).filter((each) => this.isHeld(each)) : [];
+    const unseenSince = Math.min(event.time, copies.unknownSince);
     if (this.changed.length > 0) this.changed = [];
     this.noteRemovals(event);
-    if (event.kind !== 'removing') copies.on(event);
+    if (hasKind(event, copies.kinds)) copies.on(event);
+    if (copies.order !== undefined) {
+      this.losses.on(event);
+      this.losses.add(event.node, event.time, held);
+      for (const { key } of this.changed) writes.get(key)?.keepers!.update();
+    }
     for (const state of held) {
       this.lossTimes.set(state.key, event.time);
       if (!this.isKept(state)) writes.delete(state.key);
     }
     if (event.kind === 'removing' || event.kind === 'handedOff')
       this.onHandOff(event.data.key, event.time);
-    if (event.kind === 'removing') return;
-    if (event.kind === 'invoked') this.noteTtl(event.data.key, event.time, event.data.options);
+    else if (event.kind === 'looked') this.onDrops(event.data, unseenSince);
+    else if (event.kind === 'invoked') this.noteTtl(event.data.key, event.time, event.data.options);
     for (const state of this.changed) {
       const owed = writes.get(state.key);
       if (owed && copies.covers(state.purged, owed.version)) writes.delete(state.key);
-      unsettled.add(state);
+      // The next sample reports the key again.
+      if (copies.isCurrent) this.raise(state, event.time, event.id);
     }
-    if (!copies.isCurrent) return;
-    for (const state of unsettled) this.raise(state, event.time, event.id);
-    if (unsettled.size > 0) unsettled.clear();
   }
 
   /** Returns the live replicas that lack what they are owed of a key, in ascending order. */
@@ -99,7 +109,20 @@ export class OwedCopies implements EventSink {
 
   /** A node cannot take back a removal that it began while another node still had the key. */
   private isKept({ key }: KeyReplication): boolean {
+    const keepers = this.writes.get(key)?.keepers;
+    if (keepers !== undefined) return keepers.nodes.size > 0;
     return this.holders(key).some((node) => !this.isRemoving(node, key));
+  }
+
+  /** @param since the first tick at which a node of a transparent store can have made the drops */
+  private onDrops({ changes }: Look, since: number): void {
+    // Its confirmations and its disk take time, so a node may have decided before it knew.
+    const decidedAt = since - this.scenario.cluster.store!.operationTimeoutTicks;
+    for (const { node, key, isStored } of changes) {
+      const owed = isStored ? undefined : this.writes.get(key);
+      if (owed?.keepers!.nodes.size !== 0) continue;
+      if (this.losses.count(key, node, decidedAt) >= owed.replicas.length) this.writes.delete(key);
+    }
   }
 
   /** A node's confirmation that it holds a key may arrive after that node has crashed. */
@@ -130,8 +153,9 @@ export class OwedCopies implements EventSink {
   }
 
   /** Raises the debt to the lowest version that the key's replicas hold, if all of them hold one. */
-  private raise({ key, held, purged }: KeyReplication, time: number, event: number): void {
+  private raise(state: KeyReplication, time: number, event: number): void {
     const { copies } = this;
+    const { key, held, purged } = state;
     // Nothing copies a write that a pending replica misses after it has streamed the key.
     const pending = copies.placement.pendingOf(key);
     const current = copies.replicasOf(key);
@@ -152,6 +176,8 @@ export class OwedCopies implements EventSink {
     // With vector clocks, a concurrent write does not settle the debt.
     if (copies.lowestOf([version, before]) !== before) return;
     // A tombstone can return to a node that has purged it, but is then purged again.
-    if (!copies.covers(purged, version)) this.writes.set(key, { version, time, event, replicas });
+    if (copies.covers(purged, version)) return;
+    const keepers = copies.order && new Keepers(copies.order, state, version, replicas);
+    this.writes.set(key, { version, time, event, replicas, keepers });
   }
 }

@@ -84,8 +84,13 @@ export class ReplicaTracker implements EventSink {
   hasDiverged = false;
   /** True once a fault has changed the clock of any node. */
   hasClockFaults = false;
-  /** False while the records of a transparent store are unknown, between two samples. */
-  isCurrent = true;
+  /**
+   * Between two samples of a transparent store, the tick since which its records have been unknown.
+   * They are then those of the latest sample. At all other times, it is Infinity.
+   */
+  unknownSince = Infinity;
+  /** The keys that have had a write acknowledged while the records were unknown. */
+  readonly unseenWrites = new Set<KeyReplication>();
   readonly hosts = new Hosts();
   readonly up = this.hosts.up;
   private readonly writes = new AcknowledgedWrites();
@@ -120,6 +125,10 @@ export class ReplicaTracker implements EventSink {
     readonly order?: WriteOrder,
   ) {
     this.placement = new ReplicaPlacement(replicaCount, plan);
+  }
+
+  get isCurrent(): boolean {
+    return this.unknownSince === Infinity;
   }
 
   on(event: ViewFor<ReplicaTracker>): void {
@@ -308,21 +317,30 @@ export class ReplicaTracker implements EventSink {
 
   private onLook(look: Look, { id: event, time }: EventView): void {
     const order = this.order!;
-    this.isCurrent = look.isCurrent;
+    const isSample = look.isCurrent && !this.isCurrent;
+    this.unknownSince = look.isCurrent ? Infinity : Math.min(time, this.unknownSince);
     this.placement.onLook(look);
     for (const { node, key, isStored, value } of look.changes) {
       const copies = this.getOrCreate(key);
       const tombstone = order.tombstoneVersion(key);
       const version = value === undefined ? tombstone : order.valueVersion(key, value);
       if (version === undefined) this.firstForeignValue ??= { node, key, value: value!, event };
-      // A replica has no other reason to drop a tombstone.
-      if (!isStored && copies.held.get(node) === tombstone && this.replicasOf(key).includes(node))
+      // A replica has no other reason to drop a tombstone. Between samples, a value can hide the drop.
+      const mayHaveDropped = !isStored || isSample;
+      if (
+        mayHaveDropped &&
+        copies.held.get(node) === tombstone &&
+        this.replicasOf(key).includes(node)
+      )
         copies.purged = order.tombstoneUntil(key, time);
       if (isStored) this.holdingsOf(node).store(copies, version ?? NO_VERSION);
       else this.holdingsOf(node).drop(copies);
       copies.changedAt = time;
     }
     for (const { key } of look.changes) this.update(this.keys.get(key)!, time);
+    if (!isSample) return;
+    for (const copies of this.unseenWrites) this.update(copies, time);
+    this.unseenWrites.clear();
   }
 
   private holdingsOf(node: Address): Holdings {
@@ -355,6 +373,7 @@ export class ReplicaTracker implements EventSink {
     }
     if (!write.isValue && !hasSiblings(version) && covers(version, copies.emptied))
       copies.emptied = version;
+    if (!this.isCurrent) this.unseenWrites.add(copies);
     copies.changedAt = time;
     this.update(copies, time);
   }
@@ -386,7 +405,8 @@ export class ReplicaTracker implements EventSink {
   /** Records when the key becomes under-replicated and when it recovers. */
   private update(copies: KeyReplication, time: number): void {
     const isLive = copies.isWritten && time < copies.expiresAt;
-    if (isLive && this.isUnderReplicated(copies)) copies.underReplicatedSince ??= time;
+    if (isLive && this.isCurrent && this.isUnderReplicated(copies))
+      copies.underReplicatedSince ??= time;
     else copies.underReplicatedSince = undefined;
     this.onUpdate?.(copies);
   }

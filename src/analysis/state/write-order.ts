@@ -94,6 +94,12 @@ export class WriteOrder {
     return this.attemptsAt(key, undefined).version;
   }
 
+  /** Whether a version is that of the key's tombstones, and these may stem from several deletes. */
+  isAmbiguous(key: string, version: Version): boolean {
+    const deletes = this.keys.get(key)?.get(undefined);
+    return version === deletes?.version && deletes.spans.length > 1;
+  }
+
   /** Returns the version of the key's tombstones up to a tick, which later deletes do not raise. */
   tombstoneUntil(key: string, tick: number): WriteVersion {
     const { version } = this.attemptsAt(key, undefined);

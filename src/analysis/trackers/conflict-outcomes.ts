@@ -37,6 +37,8 @@ export class ConflictOutcomes {
   private readonly keys = new Map<string, ExecutedWrite[]>();
   /** The latest record that each node has shown of each key, and the boot in which it did. */
   private readonly shown = new Map<string, { value: string | undefined; boot: number }>();
+  /** When each node last executed a delete of each key. */
+  private readonly deletes = new Map<string, number>();
   private readonly boots = new Map<Address, number>();
 
   /**
@@ -53,11 +55,13 @@ export class ConflictOutcomes {
     if (order === undefined) return;
     const { kind, node, time, id, data } = event;
     if (kind === 'started') this.boots.set(node, event.boot);
-    else if (kind === 'looked') for (const change of data.changes) this.onChange(change);
+    else if (kind === 'looked') for (const change of data.changes) this.onChange(change, time);
     else if (kind === 'crashed' || kind === 'stopped')
       for (const { executions } of [...this.keys.values()].flat())
         if (time - (executions.get(node)?.time ?? 0) < this.applyTicks) executions.delete(node);
     if (kind !== 'invoked' && kind !== 'served' && kind !== 'completed') return;
+    if (kind === 'served' && data.operation === 'delete')
+      this.deletes.set(`${node} ${data.key}`, time);
     if (data.operation !== 'put') return;
     const { key, value } = data;
     const writes = this.keys.get(key) ?? [];
@@ -85,14 +89,19 @@ export class ConflictOutcomes {
     }
   }
 
-  /** A node's choice among writes still counts after a restart, if it comes back with the same record. */
-  private onChange({ node, key, isStored, value }: RecordChange): void {
+  /**
+   * A node's choice among writes still counts after a restart, if it comes back with the same record.
+   * It may forget them in a handoff, an expiry or a purge, but a delete is just one more write.
+   */
+  private onChange({ node, key, isStored, value }: RecordChange, time: number): void {
     const id = `${node} ${key}`;
     const boot = this.boots.get(node)!;
     const before = this.shown.get(id);
     this.shown.set(id, { value, boot });
     const isLost = boot > 1 && before?.boot !== boot && before?.value !== value;
-    if (!isStored || isLost)
+    const deletedAt = this.deletes.get(id) ?? -Infinity;
+    const isDelete = before?.value !== undefined && time - deletedAt < this.applyTicks;
+    if (isLost || (!isStored && !isDelete))
       for (const { executions } of this.keys.get(key) ?? []) executions.delete(node);
   }
 

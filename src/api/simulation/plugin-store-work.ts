@@ -5,7 +5,7 @@ import { UnnoticedRestarts } from '../../analysis/state/unnoticed-restarts';
 import type { Application } from '../../application/application';
 import { quoteValue } from '../../common/quote-value';
 import { nodeName } from '../../host/base/address';
-import { type EventSink, type EventView, hasKind } from '../../host/base/events';
+import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
 import { storeBehind } from '../../plugins/running/attached-store';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -20,11 +20,11 @@ export class PluginStoreWork implements EventSink {
   constructor(private readonly scenario: Scenario) {
     this.owed = new OwedCopies(scenario);
     this.restarts = new UnnoticedRestarts(scenario.cluster);
-    this.kinds = [...this.owed.kinds, 'joined', 'returned', 'left'] as const;
+    this.kinds = this.owed.kinds;
   }
 
-  on(event: EventView): void {
-    if (hasKind(event, this.owed.kinds)) this.owed.on(event);
+  on(event: ViewFor<OwedCopies>): void {
+    this.owed.on(event);
     this.restarts.on(event);
     if (event.kind !== 'looked' || event.data.changes.length > 0) this.lastChange = event.time;
   }

@@ -1,6 +1,7 @@
 /** Records, in a replay, why a replica lacks a key: since when, who held it, and what they sent. */
 
 import { OwedCopies } from '../../analysis/state/owed-copies';
+import { VIEW_CHANGES } from '../../analysis/state/unknown-losses';
 import type { Address } from '../../host/base/address';
 import { type EventSink, type EventView, hasKind } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
@@ -54,8 +55,6 @@ export interface Shortage {
   /** What began it. Undefined if the replica merely missed a write. */
   readonly cause: Lifecycle | Rewrite | undefined;
 }
-
-const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
 
 export class CopyTrace implements EventSink {
   readonly kinds;
@@ -128,7 +127,7 @@ export class CopyTrace implements EventSink {
     if (hasKind(event, this.owed.kinds)) this.updateShortages(event);
   }
 
-  /** Only this replay looks at a transparent store after every handler. */
+  /** Finds the handler that changed the key, even in a store whose looks are samples. */
   afterHandler(id: number, node: Address, reactor: object): void {
     if (this.isDone || !(reactor instanceof CustomStoreNode)) return;
     const { key, records } = this;
@@ -139,15 +138,14 @@ export class CopyTrace implements EventSink {
     const before = records.get(node);
     if (now?.has(key) === true) records.set(node, { value });
     else records.delete(node);
-    if (before !== undefined && (before.value !== value || !records.has(node)))
-      this.rewrites.push({
-        id,
-        time: this.now,
-        node,
-        isDrop: !records.has(node),
-        before: before.value,
-        value,
-      });
+    if (before === undefined || (before.value === value && records.has(node))) return;
+    const isDrop = !records.has(node);
+    const cause = { id, time: this.now, node, isDrop, before: before.value, value };
+    this.rewrites.push(cause);
+    // The look that began the shortage came first.
+    const shortage = this.shortages.get(node);
+    if (shortage !== undefined && shortage.since.id >= id)
+      this.shortages.set(node, { ...shortage, since: cause, cause });
   }
 
   private hasRecord(sender: Address, message: Message): boolean {

@@ -26,7 +26,9 @@ export function stabilizationOf(history: History, scenario: Scenario, now: numbe
     found.values.push(keys);
   };
   const end = history.leftOut === 0 ? now : history.at(history.length - 1)!.time;
-  history.replayInto(new UnderReplication(scenario, onChange)).finish(end);
+  const replication = history.replayInto(new UnderReplication(scenario, onChange));
+  if (!replication.isExact) return { ...found, times: [], values: [] };
+  replication.finish(end);
   onChange(end, 0);
   return found;
 }

@@ -1,11 +1,14 @@
+import quorumStore from '../../../examples/quorum-store';
 import { Stabilizer } from '../../../src/hash-table/repair/stabilizer';
 import type { Document } from '../../support/random-scenarios';
 import { ringStore, STABILIZATION_BUGS } from '../../support/ring-store';
 import { Choices } from '../choices';
 import { compareWithDefinitions, requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
+import { eventsOf } from '../definition';
 import { logOf, verdictsOf } from '../logs';
 import { wildScenario } from '../wild-scenarios';
 import { changingRing } from './changing-ring';
+import { lostReplicas } from './lost-replicas';
 import { stabilizes } from './stabilizes';
 import { withTrueVersions } from './true-versions';
 
@@ -65,4 +68,28 @@ describe('a transparent store', () => {
   });
 
   requireSeen(seen, ['pass', 'fail']);
+});
+
+describe('when all replicas of a key fail', () => {
+  test.each(seedsUpTo(2))('a store that hands keys off has its true verdict, seed %s', (seed) => {
+    const random = new Choices(seed, 'lost replicas');
+    const bug = random.pick([undefined, undefined, 'ignores removals', 'ignores joins'] as const);
+    const log = logOf(lostReplicas(random, 'confirm'), seed, { store: ringStore({ bug }) });
+    const fails = stabilizes(withTrueVersions(log), { check: 'stabilizes' }) === 'fail';
+    const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
+    const line = `${bug ?? 'no bug'}: ${fails ? 'fails' : 'holds'} by definition, but got ${verdict} (${reason})`;
+    // A write with an unknown outcome can outrank any other, so it may hide an old copy.
+    const mayMiss = eventsOf(log, 'completed').some(({ data }) => data.outcome === 'unknown');
+    const isWrong = fails
+      ? bug === undefined || (verdict !== 'fail' && !mayMiss)
+      : verdict === 'fail';
+    requireNoDisagreement(isWrong ? [line] : [], seed, log.text);
+  });
+
+  test.each(seedsUpTo(2))('a store that keeps its former keys is not blamed, seed %s', (seed) => {
+    const file = lostReplicas(new Choices(seed, 'lost replicas'), 'replicated');
+    const log = logOf(file, seed, { store: quorumStore });
+    const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
+    requireNoDisagreement(verdict === 'fail' ? [reason] : [], seed, log.text);
+  });
 });

@@ -4,6 +4,7 @@
  */
 
 import { covers, isSameVersion } from '../../../src/hash-table/data/record';
+import type { EventView } from '../../../src/host/base/events';
 import type { Version } from '../../../src/host/stored-record';
 import { allOf, type Definition, eventsOf, type Log, lossChanges, memoized } from '../definition';
 import {
@@ -23,8 +24,32 @@ interface Obligation {
   readonly key: string;
   readonly version: Version;
   readonly from: number;
-  /** The tick of the purge or fault that ended it. */
+  /** The number of replicas that held it then. */
+  readonly copies: number;
+  /** The tick of the purge, fault or excused drop that ended it. */
   until: number;
+}
+
+/**
+ * The nodes that went down with a key while a user's store ran on the node that drops it, and of which
+ * that node had no news an operation timeout before the drop.
+ */
+function unknownLosses(log: Log, drop: EventView<'handedOff'>): Set<number> {
+  const decidedAt = drop.time - log.scenario.cluster.store!.operationTimeoutTicks;
+  const isOwn = ({ node, id }: EventView) => node === drop.node && id < drop.id;
+  const start = eventsOf(log, 'started').findLast(isOwn)!;
+  const news = eventsOf(log, 'joined', 'returned', 'removed', 'left').filter(isOwn);
+  const losses = eventsOf(log, 'crashed', 'stopped').filter(
+    (loss) =>
+      loss.time >= start.time &&
+      loss.id < drop.id &&
+      loss.node !== drop.node &&
+      versionOn(stateBefore(log, loss), loss.node, drop.data.key) !== undefined &&
+      !news.some(
+        ({ id, time, data }) => data.member === loss.node && id > loss.id && time < decidedAt,
+      ),
+  );
+  return new Set(losses.map(({ node }) => node));
 }
 
 const obligationsOf = memoized((log: Log): Obligation[] => {
@@ -32,6 +57,8 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
     eventsOf(log, 'started', 'crashed', 'stopped', 'recovered').map(({ id, node }) => [id, node]),
   );
   const purges = new Map(eventsOf(log, 'purged').map(({ id, data }) => [id, data]));
+  const handOffs = log.scenario.cluster.customStore ? eventsOf(log, 'handedOff') : [];
+  const drops = new Map(handOffs.map((event) => [event.id, event]));
   const isHeld = (state: State, write: Obligation) =>
     state.live.some((node) => holds(state, node, write));
   const removals = eventsOf(log, 'removing', 'handedOff', 'purged', 'crashed', 'stopped');
@@ -56,7 +83,10 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
   for (const state of statesOf(log).slice(1)) {
     const purge = purges.get(state.id);
     if (purge !== undefined) end(purge, state);
+    const drop = drops.get(state.id);
     for (const write of open()) {
+      const isLastCopy = drop?.data.key === write.key && !isKept(state, write);
+      if (isLastCopy && unknownLosses(log, drop).size >= write.copies) end(write, state);
       const node = faults.get(state.id);
       if (node === undefined) continue;
       const before = stateBefore(log, state);
@@ -75,7 +105,13 @@ const obligationsOf = memoized((log: Log): Obligation[] => {
         ([id, each]) => id <= state.id && each.key === key && covers(each.version, version),
       );
       if (isEverywhere && !isPurged && !open().some(isKnown))
-        all.push({ key, version, from: state.time, until: Infinity });
+        all.push({
+          key,
+          version,
+          from: state.time,
+          copies: new Set(replicas).size,
+          until: Infinity,
+        });
     }
   }
   return all;

@@ -80,7 +80,7 @@ export class ReplicaDeadline implements EventSink {
       if (lag === undefined || lag.time < lastFault + this.withinTicks) return [];
       const { code, description, event, time } = lag;
       const when = time + 1 < now ? `until ${formatTime(time + 1, this.tickMicros)}, ` : '';
-      return { code, key, description: when + description, event, decidedAt: now };
+      return { code, key, description: when + description, event, decidedAt: 0 };
     });
   }
 
@@ -96,7 +96,7 @@ export class ReplicaDeadline implements EventSink {
     const dueAt = (i: number) => (states[i]?.changedAt ?? Infinity) + this.withinTicks;
     while (history.from < end && dueAt(0) < end) {
       const lag = this.findLag(this.copies, key, states[0]!);
-      const time = Math.min(end, dueAt(1), lag?.until ?? end) - 1;
+      const time = Math.min(end, dueAt(1), lag?.until ?? end, this.copies.unknownSince) - 1;
       if (lag !== undefined && time >= Math.max(history.from, dueAt(0)))
         history.lag = { ...lag, event: states[0]!.writtenBy, time };
       if (dueAt(1) >= end) break;

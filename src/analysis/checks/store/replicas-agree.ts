@@ -42,7 +42,7 @@ export function replicasAgree(copies: ReplicaTracker, now: number, timing: Timin
   const found =
     problems.length === 0
       ? pass(CHECK, `the replicas of every key agree (${tally.examined} checked)`)
-      : reportPendingProblems(CHECK, now, problems);
+      : reportPendingProblems(CHECK, Math.min(now, copies.unknownSince), problems);
   return tally.conclude(
     found,
     `keys to check${copies.keys.size === 0 ? ': no key was written' : ''}`,

@@ -42,7 +42,7 @@ export function replicated(copies: ReplicaTracker, now: number, timing: Timing):
   const found =
     problems.length === 0
       ? pass(CHECK, `every key is fully replicated (${tally.examined} checked)`)
-      : reportPendingProblems(CHECK, now, problems);
+      : reportPendingProblems(CHECK, Math.min(now, copies.unknownSince), problems);
   return tally.conclude(found, 'keys to check: no key has an acknowledged value');
 }
 

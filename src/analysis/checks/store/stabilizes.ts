@@ -23,6 +23,7 @@ import {
 } from '../../measures/settle-time';
 import { faultTimeline } from '../../state/fault-timeline';
 import { OwedCopies } from '../../state/owed-copies';
+import { VIEW_CHANGES } from '../../state/unknown-losses';
 import { UnnoticedRestarts } from '../../state/unnoticed-restarts';
 import { ConflictOutcomes } from '../../trackers/conflict-outcomes';
 import { formatNodeList } from '../format-nodes';
@@ -30,7 +31,6 @@ import { lossTicksOf } from '../last-fault';
 import { Tally } from '../violations';
 
 const CHECK = 'stabilizes';
-const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
 const DISTURBANCES = [
   'started',
   'crashed',
@@ -135,7 +135,7 @@ export class Stabilizes implements EventSink {
     const verdict =
       problems.length === 0
         ? pass(CHECK, `no replica lacks a key that all replicas had (${tally.examined} checked)`)
-        : reportPendingProblems(CHECK, now, problems);
+        : reportPendingProblems(CHECK, Math.min(now, owed.copies.unknownSince), problems);
     // Unlike a run that is too short, a fault that never ends leaves nothing to explain.
     const isExcused = verdict.verdict === 'unknown' && decidedAt === Infinity;
     const reason = `${verdict.reason}, but a fault has not ended`;

@@ -72,7 +72,7 @@ function scenarioOf({ writes, records, faults = [], network = {}, padding = 0 }:
   return cluster(options as never, { store });
 }
 
-/** Returns the verdict, or the code of a failure. A search looks less often than a stepped test. */
+/** Returns the verdict, or the code of a failure. A stepped test must agree. */
 function verdictOf(story: Story): string {
   const scenario = scenarioOf(story);
   const checks = new Expectations(scenario);
@@ -100,6 +100,15 @@ const replacedBy = (second: number, value: string, faults: object[] = []) =>
   after(V1, { writes: [[second, value]], records: [[30, [2], value]], faults });
 const clockStep = (step: string) => [{ at: '1s', clock: { nodes: 'n3', step } }];
 const crash = (nodes: string | string[], more = {}) => ({ at: '30s', crash: { nodes, ...more } });
+const wipeAll = crash(['n1', 'n2', 'n3'], { restartAfter: '1s', wipe: true });
+const handedOffAt = (second: number) =>
+  after(V1, {
+    records: [
+      [10, [4], 'v1'],
+      [second, [4], NOTHING],
+    ],
+    faults: [wipeAll],
+  });
 
 test.each<[string, string, Story]>([
   ['all replicas keep a write', 'pass', V1],
@@ -131,11 +140,7 @@ test.each<[string, string, Story]>([
     'unknown',
     after(V1, { records: [[20, [1, 3], NOTHING]], faults: [{ at: '21s', crash: 'n2' }] }),
   ],
-  [
-    'a fault wipes all holders',
-    'unknown',
-    after(V1, { faults: [crash(['n1', 'n2', 'n3'], { restartAfter: '1s', wipe: true })] }),
-  ],
+  ['a fault wipes all holders', 'unknown', after(V1, { faults: [wipeAll] })],
   [
     'a fault wipes all holders but one',
     'missingCopy',
@@ -145,6 +150,55 @@ test.each<[string, string, Story]>([
     'a node crashes just after the holders have dropped the key',
     'dropped',
     after(V1, { records: [[29, ALL, NOTHING]], faults: [crash('n2')] }),
+  ],
+
+  [
+    'the only survivor has a write that may be older',
+    'unknown',
+    after(V1, { writes: [[5, 'unknown']], records: [[5, [4], 'unknown']], faults: [wipeAll] }),
+  ],
+  [
+    'the only survivor has such a write, which a replica has ranked higher',
+    'missingCopy',
+    after(V1, { writes: [[5, 'unknown']], records: [[15, [3, 4], 'unknown']], faults: [wipeAll] }),
+  ],
+  [
+    'the only survivor has a later write',
+    'missingCopy',
+    after(V1, { writes: [[20, 'v2']], records: [[20, [4], 'v2']], faults: [wipeAll] }),
+  ],
+  [
+    'the only survivor has a tombstone that may be older',
+    'unknown',
+    after(DELETED, {
+      writes: [[5, TOMBSTONE]],
+      records: [
+        [5, [4], TOMBSTONE],
+        [35, [2], 'v1'],
+      ],
+      faults: [wipeAll],
+    }),
+  ],
+  [
+    'the only survivor has the tombstone of the only delete',
+    'oldCopy',
+    after(DELETED, {
+      records: [
+        [20, [4], TOMBSTONE],
+        [35, [2], 'v1'],
+      ],
+      faults: [wipeAll],
+    }),
+  ],
+  ['a former replica drops the key before it knows of the losses', 'unknown', handedOffAt(30)],
+  ['it drops the key when it knows of them', 'dropped', handedOffAt(45)],
+  [
+    'it drops the key when fewer copies than all were lost',
+    'dropped',
+    after(handedOffAt(30), {
+      records: [[30, [3], NOTHING]],
+      faults: [crash(['n1', 'n2'], { restartAfter: '1s', wipe: true })],
+    }),
   ],
 
   ['a new replica gets no tombstone', 'pass', after(DELETED, { faults: [crash('n2')] })],
@@ -241,12 +295,28 @@ test.each<[string, string, Story]>([
     after(V1, { faults: [{ at: '20s', link: { to: 'n4', loss: '1%' } }, crash('n2')] }),
   ],
   [
-    'the copy arrives in time, in a store that is too large for frequent looks',
+    'the copy arrives in time, in a store that is too large for exact looks',
     'pass',
     after(V1, {
       padding: 2000,
       faults: [crash('n2', { restartAfter: '1s' })],
       records: [[44, [2], 'v1']],
+    }),
+  ],
+  [
+    'a new replica of such a store gets no copy',
+    'missingCopy',
+    after(V1, { padding: 300, faults: [crash('n2')] }),
+  ],
+  [
+    'a value returns to such a store after a purge that no sample saw',
+    'unknown',
+    after(DELETED, {
+      padding: 2000,
+      records: [
+        [40, ALL, NOTHING],
+        [41, ALL, 'v1'],
+      ],
     }),
   ],
 ])('if %s, the result is %s', (_, expected, story) => {
