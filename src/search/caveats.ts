@@ -60,7 +60,6 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
   };
   const forPower = caveats.some(({ kind }) => kind === 'noPowerFailures') ? FOR_POWER : '';
   return [
-    ...line('Checked on the scenario as written, without generated faults', 'asWritten'),
     ...line('Undecided on the scenario as written', 'undecidedAsWritten'),
     ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
     ...line('Steps that did not finish', 'unfinishedStep'),

@@ -16,9 +16,19 @@ function decidedChecks({ decided, broken, caveats }: SearchResults): string[] {
   return names.filter(isRequired);
 }
 
+/** Groups the checks by the kinds of fault that the search injected only in runs without them. */
 export function checkedLines(found: SearchResults): string[] {
-  const checks = decidedChecks(found);
-  return checks.length === 0 ? [] : [`Checked: ${checks.join(', ')}`];
+  const { faults = [], checks = [] } = found.tested ?? {};
+  const titleOf = (name: string) => {
+    const met = checks.find(({ check }) => check === name)?.faults ?? [];
+    const missed = faults.filter((kind) => !met.includes(kind));
+    if (missed.length === 0) return 'Checked';
+    if (met.length === 0) return 'Checked only without generated faults';
+    return `Checked, but not under ${missed.join(', ')}`;
+  };
+  return [...Map.groupBy(decidedChecks(found), titleOf)]
+    .toSorted(([a], [b]) => a.length - b.length)
+    .map(([title, names]) => `${title}: ${names.join(', ')}`);
 }
 
 /** Returns a sentence if the scenario has a store, but nothing in a passing search judged its data. */

@@ -4,48 +4,26 @@ import type { Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { APP_KINDS } from './generate/programs/redis-faults';
 import { GENERATED_KINDS } from './generate/cluster/fault-schedule';
-import { exploredLines } from './order/explored';
 import { pluralize } from '../common/pluralize';
+import type { SearchResults } from './outcomes';
 
-/** The kinds that apply to a cluster's nodes. */
-const CLUSTER_KINDS = FAULT_KINDS.filter(
-  (name) => !['reset', 'split-read', 'upgrade'].includes(name),
-);
-
-export function coverageLines({
-  faults,
-  events,
-  skipped = [],
-  explored,
-  calls,
-}: Coverage): string[] {
-  if (events.length === 0 || calls !== undefined) return [];
-  const unreached = (counts: readonly KindCount[]) =>
-    counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
-  const possible = namesOf(faults);
-  // A plug-in that owns its nodes has no built-in event, so the built-in cluster's terms mean nothing.
-  const isOwned = events.every(({ kind }) => kind === 'started');
-  const relevant = CLUSTER_KINDS.filter(
-    (name) => !isOwned || (name !== 'membership' && name !== 'load'),
-  );
-  const excluded = relevant.filter((name) => !possible.includes(name));
-  const injected = namesOf(faults.filter(({ runs }) => runs > 0));
-  const idle = isOwned ? possible.filter((name) => !injected.includes(name)) : unreached(faults);
-  // With `apps`, the last line of the report covers the faults in the cluster.
-  const inApps = faults.filter(({ kind }) => kind in APP_KINDS);
-  const hasApps = inApps.length > 0;
-  const where = explored ? ' in a timed run' : '';
+export function coverageLines({ faults, skipped = [], calls }: Coverage): string[] {
+  if (calls !== undefined) return [];
+  const idle = faults.filter(({ kind, runs }) => kind in APP_KINDS && runs === 0);
   const lists = {
-    'Faults ruled out by the scenario, `tolerates` or --fault-kinds': hasApps ? [] : excluded,
-    [`Faults that never took effect${where}`]: hasApps ? unreached(inApps) : idle,
+    'Faults that never took effect': idle.map(({ kind }) => kind),
     'Assumptions that ruled out faults': skipped.map(
       ({ kind, runs }) => `${kind} (${pluralize(runs, 'run')})`,
     ),
-    'Events that never occurred': unreached(events),
   };
-  return Object.entries(lists)
-    .flatMap(([title, names]) => (names.length === 0 ? [] : `${title}: ${names.join(', ')}`))
-    .concat(exploredLines(explored));
+  return Object.entries(lists).flatMap(([title, names]) =>
+    names.length === 0 ? [] : `${title}: ${names.join(', ')}`,
+  );
+}
+
+/** Returns the kinds that the generator can give the scenario. */
+export function possibleKinds({ faults }: Coverage): FaultKindName[] {
+  return namesOf(faults);
 }
 
 /** Returns the kinds that took effect in some run, or undefined if the search did not record that. */
@@ -62,7 +40,8 @@ function namesOf(faults: readonly KindCount[]): FaultKindName[] {
 }
 
 /** Names the kinds that took effect, separately for `apps` and the cluster. */
-export function describeInjected({ faults, events, calls }: Coverage): string {
+export function describeInjected({ coverage, tested }: SearchResults): string {
+  const { faults, events, calls } = coverage;
   const hasApps = events.some(({ kind }) => kind === 'appCalled');
   const injected = faults.filter(({ runs }) => runs > 0);
   if (injected.length === 0) {
@@ -70,10 +49,12 @@ export function describeInjected({ faults, events, calls }: Coverage): string {
       ? 'a program without mustFinish must make calls before any program with it starts'
       : calls !== undefined && faults.length === 0
         ? 'the programs must use the network or files inside withFaults, and the selected kinds must apply to them'
-        : 'run more seeds, or choose faults with --fault-kinds or under `faults` in a test';
+        : 'run more seeds, choose faults with --fault-kinds or under `faults` in a test, or pass --no-faults';
     return `The search is undecided, because it injected no fault; ${fix}.`;
   }
-  const inCluster = listKinds(namesOf(injected.filter(({ kind }) => !(kind in APP_KINDS))));
+  const inCluster = listKinds(
+    tested?.faults ?? namesOf(injected.filter(({ kind }) => !(kind in APP_KINDS))),
+  );
   if (!hasApps) return `Faults: ${inCluster}.`;
   const inApps = listKinds(namesOf(injected.filter(({ kind }) => kind in APP_KINDS)));
   return `Faults in apps: ${inApps}. Faults in the cluster: ${inCluster}.`;

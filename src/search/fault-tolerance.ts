@@ -2,7 +2,7 @@
 
 import { durableRoundTripTicks, spareRoundTripTicks } from '../analysis/state/cluster-health';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
-import { storeBehind } from '../plugins/running/attached-store';
+import { type AdaptedStore, storeBehind } from '../plugins/running/attached-store';
 import { customProtocolOf } from '../membership/protocols';
 import { rebuildSourceCount } from '../hash-table/ring/rebuild-sources';
 import { hasWal } from '../hash-table/storage/storage-options';
@@ -136,16 +136,15 @@ export function isSafe(scenario: Scenario): boolean {
   );
 }
 
-/** What a custom store must tolerate unless it has a `tolerates` list. */
-const STORE_KINDS: readonly FaultKindName[] = [
-  ...(['loss', 'delay', 'duplicate', 'reorder', 'partition'] as const),
-  ...(['pause', 'crash', 'restart', 'clock', 'membership'] as const),
-];
-const DURABLE_STORE_KINDS: readonly FaultKindName[] = [
-  ...STORE_KINDS,
-  'power-failure',
-  'slow-disk',
-];
+/** Returns what a custom store must tolerate if it has no `tolerates` list. */
+function defaultKindsOf({ ownsNode, usesDisk }: AdaptedStore): FaultKindName[] {
+  const kinds: FaultKindName[] = ['loss', 'delay', 'duplicate', 'reorder', 'partition'];
+  kinds.push('pause', 'crash', 'restart', 'clock');
+  // Without a membership protocol, a store may be written for exactly the scenario's nodes.
+  if (!ownsNode) kinds.push('membership');
+  if (usesDisk) kinds.push('power-failure', 'slow-disk');
+  return kinds;
+}
 
 /**
  * Returns the faults that can be injected without invalidating the scenario's expectations.
@@ -161,8 +160,7 @@ export function faultToleranceOf(
   const allowed = linksOf(cluster).reliable
     ? (declared ?? FAULT_KINDS).filter((kind) => kind !== 'loss' && kind !== 'duplicate')
     : declared;
-  const ofStore =
-    store && (store.tolerates ?? (store.usesDisk ? DURABLE_STORE_KINDS : STORE_KINDS));
+  const ofStore = store && (store.tolerates ?? defaultKindsOf(store));
   const kinds = named ?? ofStore?.filter((kind) => allowed?.includes(kind) !== false);
   const derived = toleranceOfSettings(scenario);
   if (kinds === undefined) return { ...derived, kinds: allowed };

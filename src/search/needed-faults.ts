@@ -6,16 +6,15 @@ import { runPasses } from '../explain/explain-run';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { drive } from '../run/drive';
-import { hasEffect } from '../scenario/model/fault-traits';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hasPrograms } from '../scenario/model/under-test';
 import { INJECTED } from '../scenario/model/step-ids';
 import type { Scenario } from '../scenario/model/scenario';
-import type { Schedule } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from '../run/failure-identity';
 import { runSeed } from './seed-run';
+import { kindsIn } from './step-kinds';
 import { usesTcp } from '../scenario/model/cluster-plugins';
 import { wholeRun } from '../run/sources/source';
 
@@ -55,51 +54,6 @@ export function neededFaults(shrunk: ShrunkFailure): NeededFaults {
     faults: FAULT_KINDS.filter((kind) => needed.has(kind)),
     untestedFaults: FAULT_KINDS.filter((kind) => present.has(kind) && !needed.has(kind)),
   };
-}
-
-/** Returns the kinds of fault that some of a scenario's steps inject. */
-export function kindsIn(
-  scenario: Scenario,
-  faults: readonly FaultStep[],
-  schedule?: Schedule,
-): FaultKindName[] {
-  const steps = [...faults, ...(schedule?.steps ?? [])].map((step) =>
-    'link' in step ? step.link : step,
-  );
-  const sets = (step: object, ...keys: string[]) => keys.some((key) => Reflect.get(step, key));
-  const has = (...keys: string[]) => steps.some((step) => sets(step, ...keys));
-  const interrupts = faults.flatMap((step) => ('interrupt' in step ? step : []));
-  const injects = (...kinds: string[]) => interrupts.some((step) => kinds.includes(step.interrupt));
-  const crashes = [
-    ...steps.filter((step) => sets(step, 'crash', 'restart')),
-    ...interrupts.filter(({ interrupt }) => interrupt === 'crash'),
-  ];
-  const plain = crashes.filter((step) => !sets(step, 'unsynced', 'wipe'));
-  const hasStarts = has('start') || scenario.faults.some((step) => 'start' in step);
-  const returns = (crash: object) =>
-    sets(crash, 'restart', 'restartAfter') || hasStarts || hasPrograms(scenario);
-  const isInjected: Partial<Record<FaultKindName, boolean>> = {
-    loss: has('loss', 'lose', 'capacity'),
-    // A schedule holds messages back, so a report counts it as a delay.
-    delay: schedule !== undefined || has('delay', 'hold', 'bandwidth') || injects('delay', 'hold'),
-    duplicate: has('duplicate'),
-    reorder: has('reorder'),
-    partition: has('partition', 'cut'),
-    pause: has('pause') || injects('pause'),
-    crash: !plain.every(returns),
-    restart: plain.some(returns) || has('stop', 'rollingRestart') || injects('terminate'),
-    'power-failure': has('unsynced'),
-    'slow-disk': has('stall', 'slowTicks', 'slowSyncTicks', 'stallTicks'),
-    'full-disk': has('full') || injects('full-disk', 'short-write'),
-    'disk-error': has('fails') || injects('disk-error'),
-    'disk-loss': has('wipe', 'rot'),
-    clock: has('clock') || injects('clock'),
-    reset: injects('reset'),
-    'split-read': injects('split-read'),
-    upgrade: has('upgrade'),
-    membership: has('leave') || faults.some((step) => hasEffect(step, 'ring')),
-  };
-  return FAULT_KINDS.filter((kind) => isInjected[kind]);
 }
 
 /** Returns the faults that the test runs itself, which shrinking cannot remove. */

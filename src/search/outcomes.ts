@@ -7,6 +7,7 @@ import type { CodeCoverage } from './code-coverage';
 import type { Coverage, KindCount } from './coverage';
 import type { Failure } from '../run/failure-identity';
 import type { PropertyReads } from './property-reads';
+import type { Tested } from './tested';
 
 /**
  * An event or a state that must occur in at least one run (`sometimes`), and the number of runs in
@@ -48,6 +49,7 @@ export interface SeedResult extends CodeCoverage {
   readonly coverage?: Coverage | undefined;
   readonly reads?: readonly PropertyReads[];
   readonly bounds?: Bounds | undefined;
+  readonly tested?: Tested | undefined;
 }
 
 /** Runs that failed the same check, or left it undecided, with the same code and site. */
@@ -80,4 +82,6 @@ export interface SearchResults extends CodeCoverage {
   readonly reads?: readonly PropertyReads[] | undefined;
   /** Undefined in the results of a release that did not measure them. */
   readonly bounds?: Bounds | undefined;
+  /** Undefined without generated faults, with apps, and in the results of formats before version 9. */
+  readonly tested?: Tested | undefined;
 }

@@ -16,6 +16,7 @@ import { type Failure, failureOf, identityKey } from '../run/failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
 import type { FailureGroup, Goal, SearchResults, SeedResult } from './outcomes';
 import { mergeReads, type PropertyReads } from './property-reads';
+import { mergeTested, type Tested } from './tested';
 import {
   hasPassed,
   isAlwaysExcused,
@@ -112,6 +113,7 @@ export function combineResults(runs: readonly SeedResult[]): SeedResult {
     ),
     untested: untestedInAll(runs.flatMap(({ untested }) => (untested ? [untested] : []))),
     bounds: runs.reduce((all, { bounds }) => mergeBounds(all, bounds), NO_BOUNDS),
+    tested: runs.map(({ tested }) => tested).reduce(mergeTested, undefined),
     coverage: runs.reduce<Coverage | undefined>(
       (all, { coverage }) => (coverage ? { ...all, ...coverage } : all),
       undefined,
@@ -173,6 +175,7 @@ export class ResultAccumulator {
   private reads: PropertyReads[] = [];
   private code: CodeCoverage = {};
   private bounds = NO_BOUNDS;
+  private tested: Tested | undefined;
 
   constructor(before: SearchResults = NO_RESULTS) {
     this.addAll(before);
@@ -200,6 +203,7 @@ export class ResultAccumulator {
       catches: result.catches,
       code: result.code,
       bounds: result.bounds ?? NO_BOUNDS,
+      tested: result.tested,
     });
   }
 
@@ -210,6 +214,7 @@ export class ResultAccumulator {
     this.passed += found.passed;
     this.unknown += unknown;
     this.bounds = mergeBounds(this.bounds, found.bounds ?? { ...NO_BOUNDS, unmeasured: runs });
+    this.tested = mergeTested(this.tested, found.tested);
     addRuns(this.failures, failures, identityKey);
     addRuns(this.undecided, undecided, identityKey);
     addRuns(this.broken, broken, ({ check }) => check);
@@ -255,6 +260,7 @@ export class ResultAccumulator {
       ...(this.reads.length > 0 && { reads: this.reads }),
       ...this.code,
       bounds: this.bounds,
+      ...(this.tested && { tested: this.tested }),
       coverage: {
         faults: [...this.faults.values()],
         events: [...this.events.values()],

@@ -26,6 +26,7 @@ import type { ConstantRead } from '../plugins/running/read-set';
 import type { PropertyReads } from './property-reads';
 import type { Crash, FailureGroup, Goal, SearchResults } from './outcomes';
 import { NO_RESULTS, ResultAccumulator } from './results';
+import type { Tested, TestedCheck } from './tested';
 import { runsIn } from '../run/result-rules';
 
 const FORMAT = 'ringsim search';
@@ -112,11 +113,9 @@ const codeCounts = object<CodeCounts>({
     }),
   ),
 });
+const faultKinds = list(oneOf(...FAULT_KINDS));
 const faultMode: ValidatorOf<FaultMode> = (value, place) => {
-  (Array.isArray(value) ? list(oneOf(...FAULT_KINDS)) : oneOf('none', 'survivable', 'beyond'))(
-    value,
-    place,
-  );
+  (Array.isArray(value) ? faultKinds : oneOf('none', 'survivable', 'beyond'))(value, place);
 };
 const validateSearchFile = object<SearchFile>({
   format: oneOf(FORMAT),
@@ -176,6 +175,12 @@ const validateSearchFile = object<SearchFile>({
         diskDelayTicks: count,
         oversized: list(object<Oversized>({ kind: text, bytes: count })),
         unmeasured: count,
+      }),
+    ),
+    tested: optional(
+      object<Tested>({
+        faults: faultKinds,
+        checks: list(object<TestedCheck>({ check: text, faults: faultKinds })),
       }),
     ),
     goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),

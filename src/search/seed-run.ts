@@ -1,6 +1,7 @@
 /** The runs that a search performs for one seed, and the checks of each. */
 
 import { usesTcp } from '../scenario/model/cluster-plugins';
+import type { Expectation } from '../scenario/model/expectation';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
@@ -28,6 +29,7 @@ import type { SeedResult } from './outcomes';
 import { combineResults, countDecided, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun } from './single-run';
+import { withChecks } from './tested';
 import { hasNothingToCheck, type Requirements } from '../run/result-rules';
 import type { Task } from '../run/task';
 
@@ -180,8 +182,10 @@ function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRu
 function* exemptRun(seed: SearchSeed): OptionalRun {
   const { scenario, mode } = seed;
   const { expect, expectFailure } = scenario;
-  const ofDetector = detectorChecksOf(scenario, mode);
-  const checks = expect.filter((each) => isExempt(each, scenario) && !ofDetector.includes(each));
+  // Under all the faults that it tolerates, a correct cluster fails them as often as a broken one.
+  const isWanted = (each: Expectation) =>
+    mode !== 'survivable' || isRequiredUnderFaults(each) !== undefined;
+  const checks = expect.filter((each) => isExempt(each, scenario) && isWanted(each));
   if (mode === 'none' || checks.length === 0) return undefined;
   // Faults that the user named, with no other listed check, can only be meant for these checks.
   const areTargeted = Array.isArray(mode) && checks.length === expect.length + expectFailure.length;
@@ -219,11 +223,18 @@ function* assertedRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun
   const scenario = { ...run.scenario, expect };
   const asserted = assert(scenario);
   const checks = asserted.checks.filter((each) => !needsLongerRun(each, seed));
+  const { tested } = run.result;
   const own: SeedResult = {
     ...seedResultOf({ unmet: checks.flatMap(({ unmet }) => unmet ?? []) }),
     failure: asserted.failure,
     decided: checks.flatMap(({ expectation, unmet }) => countDecided(expectation, +!unmet)),
     caveats: [],
+    tested:
+      tested &&
+      withChecks(
+        tested.faults,
+        checks.flatMap(({ expectation, unmet }) => (unmet ? [] : expectation.check)),
+      ),
   };
   return { ...run, scenario, asserted, result: combineResults([run.result, own]) };
 }

@@ -13,6 +13,7 @@ import type { AssertionResult } from './assertion';
 import { NO_BOUNDS } from './bounds';
 import { caveatsOf, networkCaveats } from './caveats';
 import type { CodeRecorder } from './code-coverage';
+import { injectedKinds } from './coverage-report';
 import { crashOf, NONDETERMINISM } from '../run/failure-identity';
 import type { Requirements } from '../run/result-rules';
 import { advanceTo, start, type Task } from '../run/task';
@@ -22,6 +23,7 @@ import type { SeedResult } from './outcomes';
 import { seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { stoppedRuns } from './stopped-run';
+import { testedIn } from './tested';
 import { describeUnfiredLines } from '../scenario/builder/step-lines';
 
 /** One seed of a search, with the scenario as the user wrote it. */
@@ -102,6 +104,8 @@ export function* runOnce(
   tracesReads = false,
 ): Task<SeedRun> {
   const hasFingerprint = scenario.apps !== undefined;
+  // The report of a search with apps has its own account of the faults.
+  const tracksFaults = mode !== 'none' && scenario.apps === undefined;
   let application: Application | undefined;
   try {
     application = yield* start({ scenario: run.scenario, seed }, run.sinks, { hasFingerprint });
@@ -143,11 +147,16 @@ export function* runOnce(
     const { kernel } = application;
     const oversized = [...kernel.net.oversized.values()];
     const bounds = { ...NO_BOUNDS, ...kernel.largestFaults(), oversized };
+    const coverage = run.coverage?.(application);
+    const hasLoad = coverage && injectedKinds(coverage)?.includes('load');
+    const tested = tracksFaults
+      ? testedIn(run.scenario, idleSteps, passedChecks(evaluation, requires), hasLoad)
+      : undefined;
     return {
       scenario: run.scenario,
       evaluation,
       events: kernel.log.count,
-      result: { ...result, caveats, untested, bounds, coverage: run.coverage?.(application) },
+      result: { ...result, caveats, untested, bounds, coverage, tested },
       ...(hasFingerprint && { fingerprint: record.fingerprint }),
     };
   } catch (error) {
@@ -158,6 +167,16 @@ export function* runOnce(
     const event = application?.trackHandlers().event ?? 0;
     const crash = { event, isHang: isHang?.(error) === true };
     const failure = { ...crashOf(error, crash.isHang), crash };
-    return { scenario: run.scenario, result: { failure, goals: [] }, crashTick: application?.now };
+    const tested =
+      tracksFaults && application ? testedIn(run.scenario, application.idleSteps(), []) : undefined;
+    const result = { failure, goals: [], tested };
+    return { scenario: run.scenario, result, crashTick: application?.now };
   }
+}
+
+/** Omits a check whose failure would not have failed the search. */
+function passedChecks({ expected = [] }: SearchEvaluation, requires?: Requirements): string[] {
+  return expected.flatMap(({ result, expectation: { check } }, index) =>
+    result === 'pass' && requires?.({ name: check, index }) !== 'nothing' ? check : [],
+  );
 }

@@ -98,7 +98,7 @@ export function summarizeSearch(
     ],
     warnings: failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(reads)],
     problems: problems.filter((problem) => problem !== false),
-    faults: lacksFaults || (injected && !coverage.calls) ? [describeInjected(coverage)] : [],
+    faults: lacksFaults || (injected && !coverage.calls) ? [describeInjected(found)] : [],
   };
 }
 

@@ -12,7 +12,7 @@ workload:
   keys: 10
   mix: { read: 60%, put: 30%, delete: 10% }
   retries: 0
-faults: [{ at: 10s, crash: { random: 1 } }]
+faults: [{ at: 10s, crash: n3 }]
 # A partition can make any read stale, because its sides have different rings. A search therefore
 # adds `acknowledgedWritesSurvive` and `deletesStayDeleted` only to the runs in which they must hold.
 expect:

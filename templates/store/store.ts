@@ -13,19 +13,6 @@ export default keyValueStore({
   async: true,
   // The nodes show their keys through `stored`, so a search checks stabilization.
   transparent: true,
-  // Add 'power-failure' and 'slow-disk' once the store has a disk.
-  tolerates: [
-    'loss',
-    'delay',
-    'duplicate',
-    'reorder',
-    'partition',
-    'pause',
-    'crash',
-    'restart',
-    'clock',
-    'membership',
-  ],
   maxClockStepTicks: 60_000,
   requests: { execute: { fields: { operation: fields.operation }, reply: fields.json<Reply>() } },
 

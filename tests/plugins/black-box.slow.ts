@@ -57,13 +57,15 @@ test.each([
   ['a timed run', 'run x.yaml --seed 1 --no-logs', /^exit 0/, /^exit 1.*linearizable/],
   [
     'the explorer',
-    'search x.yaml --faults --jobs 1 --fail-fast --seeds 2',
-    /^exit 0.*Explored: \d\d+ schedules/,
+    'search x.yaml --faults --jobs 1 --fail-fast --seeds 2 --out found.json',
+    /^exit 0.*Checked: linearizable/,
     /^exit 1.*linearizable.*(PUT|POST) \/.* from n\d.*Faults needed/,
   ],
 ])('%s passes a correct server, and finds a stale cache', async (_, command, passed, failed) => {
   load(CLIENTS);
   expect(await cli(command)).toMatch(passed);
+  if (command.includes('found.json'))
+    expect(a.here.read('found.json')).toMatch(/"schedules": ?\d\d/);
   load(CLIENTS, true);
   expect(await cli(command)).toMatch(failed);
 });

@@ -303,7 +303,7 @@ describe('a search', () => {
       `tolerates: ['power-failure', 'loss'], ${assumptions}, invariants: { holds: () => true }`,
     );
     const { code, text } = await search('--seeds=4');
-    expect([code, text]).toEqual([0, expect.stringContaining('never took effect: loss ')]);
+    expect([code, text]).toEqual([0, expect.stringContaining('none of these seeds: loss ')]);
     expect(text).not.toMatch(/membership|store event/);
   });
 

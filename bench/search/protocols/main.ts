@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { SavedSearch } from '../../../src/search/saved-search';
 import { firstFailingSeed } from '../failing-seed';
 import { BLIND, type Case, CHORD, TUNED, writeCase } from './cases';
 
@@ -22,7 +23,7 @@ function search(each: Case, first: number) {
   const command = [
     ...['timeout', '--foreground', '--signal=INT', LIMIT, process.execPath],
     ...[resolve('dist/ringsim.js'), 'search', 'scenario.yaml', '--faults', '--fail-fast'],
-    ...['--jobs', JOBS, '--seeds', `${first}..${first + 999_999}`],
+    ...['--out', 'search.json', '--jobs', JOBS, '--seeds', `${first}..${first + 999_999}`],
   ];
   const timed = ['-c', 'TIMEFORMAT="%U %S %R"; time "$@"', 'bash', ...command];
   const { stdout, stderr, status } = spawnSync('bash', timed, { cwd, encoding: 'utf8' });
@@ -36,7 +37,8 @@ function search(each: Case, first: number) {
     console.log(`Unexpected result: see ${cwd}/report.txt`);
     process.exitCode = 1;
   }
-  const steps = Number(/Explored: .*? (\d+) steps/.exec(report)?.[1]);
+  const { found } = JSON.parse(readFileSync(`${cwd}/search.json`, 'utf8')) as SavedSearch;
+  const steps = found.coverage.explored?.steps ?? NaN;
   const [file] = /shrunk\/\S+yaml/.exec(stdout) ?? [];
   const saved = file === undefined ? '' : readFileSync(`${cwd}/${file}`, 'utf8');
   const length = saved.match(/^ +- (\{ )?\w+:|(?<=[[,] )\{ \w+:/gm)?.length ?? 0;

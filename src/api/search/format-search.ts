@@ -10,12 +10,12 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { boundsLines } from '../../search/bounds';
 import { checkedLines, uncheckedDataLines } from '../../search/checked';
 import { ASSERTION, CRASH } from '../../run/failure-identity';
-import { exploredLines } from '../../search/order/explored';
 import { programLines } from '../../search/program-coverage';
 import type { FaultMode } from '../../search/saved-search';
 import type { SearchReport } from '../../search/search-report';
 import type { SeedRun } from '../../search/single-run';
 import { describeSubject } from '../../search/subject';
+import { untriedFaultLines } from '../../search/untried-faults';
 import type { TestReproducer } from './reproduce-in-test';
 import { appendToError, isReplay, replayCommand, shortenError } from './seeds';
 import type { RunningTest } from './test-command';
@@ -90,7 +90,7 @@ export function summaryLines(
     ...summary.knownLines,
     ...summary.notes,
     ...(isReplay() ? [] : programLines(found)),
-    ...exploredLines(found.coverage.explored),
+    ...(isReplay() ? [] : untriedFaultLines(found, first, mode)),
     ...boundsLines(found.bounds, tickMicros),
   ];
   if (found.runs < seeds.length)

@@ -90,8 +90,9 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
    */
   readonly ownsNode?: boolean;
   /**
-   * The faults that `search --faults` injects. Default: all kinds for a protocol, and `loss`,
-   * `delay` and `crash` for a store.
+   * The faults that a search injects. Default: all kinds for a protocol. A store gets `loss`, `delay`,
+   * `duplicate`, `reorder`, `partition`, `pause`, `crash`, `restart` and `clock`, without `ownsNode`
+   * also `membership`, and with a disk also `power-failure` and `slow-disk`.
    */
   readonly tolerates?: readonly FaultKindName[];
   /**

@@ -17,7 +17,7 @@ import { hasEffect, takesDown, targetOf } from '../../scenario/model/fault-trait
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { stampsWrites } from '../../scenario/parts/clients';
-import { kindsIn } from '../needed-faults';
+import { kindsIn } from '../step-kinds';
 import type { FaultMode } from '../saved-search';
 
 type Check = Expectation['check'];

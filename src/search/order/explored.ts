@@ -1,7 +1,5 @@
 /** Counts how much the schedules of a search have explored. */
 
-import { pluralize } from '../../common/pluralize';
-
 export interface Explored {
   readonly schedules: number;
   /** How many of them ran in the simulator. */
@@ -47,14 +45,4 @@ export function mergeExplored(a: Explored, b: Explored): Explored {
 export function distinctStatesOf({ states }: Explored): number {
   if (states.length < HASHES_KEPT) return states.length;
   return Number((((HASHES_KEPT - 1) * STATE_HASHES) / states.at(-1)!).toPrecision(2));
-}
-
-export function exploredLines(explored: Explored | undefined): string[] {
-  if (explored === undefined) return [];
-  const { schedules, simulated, steps, states, neverArrived } = explored;
-  const about = states.length < HASHES_KEPT ? '' : 'about ';
-  const distinct = `, ${about}${pluralize(distinctStatesOf(explored), 'distinct state')}`;
-  const counts = `Explored: ${pluralize(schedules, 'schedule')} (${simulated} in the simulator), ${pluralize(steps, 'step')}${states.length > 0 ? distinct : ''}`;
-  const missing = `Messages that never arrived in a schedule: ${neverArrived.join(', ')}`;
-  return neverArrived.length > 0 ? [counts, missing] : [counts];
 }

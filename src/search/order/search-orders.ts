@@ -8,6 +8,7 @@ import { silenceConsole } from '../../simulation/leak-guard';
 import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../../run/failure-identity';
+import { mergeTested } from '../tested';
 import { endingAt } from '../times';
 import { type Director, plainDirector, runOnce, type Seed, type SeedRun } from '../single-run';
 import type { BareCluster } from './bare-cluster';
@@ -59,7 +60,8 @@ export function* searchOrders(seed: Seed, timed: SeedRun): Task<SeedRun> {
   const caveats = [...result.caveats!, ...caveatsOf('unconfirmed', search.unconfirmed)];
   const found = run && { undecided: undefined, failure: run.result.failure };
   const bounds = mergeBounds(search.bounds, result.bounds);
-  return { ...(run ?? timed), result: { ...result, ...found, bounds, caveats, coverage } };
+  const tested = mergeTested(result.tested, run?.result.tested);
+  return { ...(run ?? timed), result: { ...result, ...found, bounds, caveats, coverage, tested } };
 }
 
 function workOf(seed: string, timed: number): number {

@@ -3,7 +3,7 @@
 import type { Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isScheduled } from '../../scenario/parts/schedule';
-import { kindsIn } from '../needed-faults';
+import { kindsIn } from '../step-kinds';
 import type { Trials } from './trials';
 
 /** Single faults get only this part of the effort, because the failure may need several. */

@@ -70,7 +70,7 @@ describe('an assertion', () => {
     const report = reportOf(converging, { seeds: 3, faults: true }, (run) => {
       expect(run.scenario.workload).toEqual(converging.workload);
     });
-    expect(report).toMatch(/^passed x: .*\nTested with: .*\nChecked: viewsAgree,[\w,\s]*$/);
+    expect(report).toMatch(/^passed x: .*\nTested with: .*\nChecked: viewsAgree,/s);
   });
 
   test('fails with its own message, a minimal scenario and the events', () => {
@@ -272,7 +272,7 @@ describe('a listed check', () => {
     const scenario = scenarioOf(`duration: 14s
 cluster: { nodes: 3, preset: production, replication: { atomic: false } }
 workload: { clients: 1, ratePerClient: 2/s, from: 11s }
-expect: [healthyQuorumServes]`);
+expect: [{ healthyQuorumServes: { underFaults: false } }]`);
     expect(reportOf(scenario, { seeds: 1, faults: ['loss'] })).toMatch(
       /^passed.*without generated faults:\s+healthyQuorumServes/s,
     );
@@ -320,9 +320,9 @@ describe('a check that is exempt from generated faults', () => {
   );
 
   describe('tells a wrong failure detector from a correct one', () => {
-    const searchProtocol = (source: string, crash: string) => {
+    const searchProtocol = (source: string, crash: string, more = '') => {
       a.here.write('mine.js', source);
-      const lines = `faults: [{ at: 20s, crash: ${crash} }]\nexpect: [failedRemoved, noFalseRemovals]`;
+      const lines = `faults: [{ at: 20s, crash: ${crash} }]\nexpect: [failedRemoved, noFalseRemovals]\n${more}`;
       a.here.write('x.yaml', `duration: 60s\nprotocol: ./mine.js\ncluster: { nodes: 5 }\n${lines}`);
       return runCli(a.here, 'search', 'x.yaml', '--faults', '--seeds', '12', '--jobs', '1');
     };
@@ -330,14 +330,16 @@ describe('a check that is exempt from generated faults', () => {
     test.each(['n3', '{ random: 1 }'])(
       'whose nodes also leave, beside crash: %s',
       async (crash) => {
-        const { stdout, lastLine } = await searchProtocol(BEATS_EXAMPLE, crash);
+        const { lastLine } = await searchProtocol(BEATS_EXAMPLE, crash);
         expect(lastLine).toContain('All 12 runs met the expectations');
-        expect(stdout).not.toMatch(/never occurred:.*left/);
+        expect(lastLine).toMatch(/Faults: .*membership/);
       },
     );
 
     test('and names the kinds with which it fails', async () => {
-      const { stdout } = await searchProtocol(BEATS_EXAMPLE.replaceAll('monotonic', 'wall'), 'n3');
+      const source = BEATS_EXAMPLE.replaceAll('monotonic', 'wall');
+      // Gentle runs would fail the search first.
+      const { stdout } = await searchProtocol(source, 'n3', 'skipChecks: [noFalseRemovals]');
       const [, seed, kinds] = /broke under.*?seed:\s+(\d+).*?--fault-kinds\s+(\S+)\)/s.exec(
         stdout,
       )!;
@@ -418,10 +420,8 @@ describe('the search of a plug-in', () => {
     return reportOf(scenario, { seeds: 2, faults: true, shrink: false });
   };
 
-  test('says how much it explored', () => {
-    expect(reportWith(() => true)).toMatch(
-      /^passed.*Explored: \d+ schedules.*schedule: goodbye$/ms,
-    );
+  test('says what it checked, and not how much it explored', () => {
+    expect(reportWith(() => true)).toMatch(/^passed(?!.*schedule).*\nChecked: invariants$/s);
   });
 
   test("keeps the lines of an invariant's exception, without their colors", () => {

@@ -5,7 +5,6 @@ import { reproducerYaml } from '../../../src/io/reproducer';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { causeOf } from '../../../src/search/cause';
 import { caveatLines } from '../../../src/search/caveats';
-import { coverageLines } from '../../../src/search/coverage-report';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { runSeedSync } from '../../support/run-seed';
@@ -118,12 +117,9 @@ describe('a plug-in that sends itself six numbers', () => {
     const log = jest.spyOn(console, 'log');
     const scenario = scenarioOf('console.log(seen)');
     const { result } = search(scenario);
-    expect(coverageLines(result.coverage!).slice(-2)).toEqual([
-      expect.stringMatching(
-        /^Explored: \d{3,} schedules \(\d in the simulator\), \d+ steps, about \d+ distinct states$/,
-      ),
-      'Messages that never arrived in a schedule: big',
-    ]);
+    const { schedules, simulated, states, neverArrived } = result.coverage!.explored!;
+    expect([schedules >= 100, simulated < 10, states.length]).toEqual([true, true, 256]);
+    expect(neverArrived).toEqual(['big']);
     expect(search(scenario).result).toEqual(result);
     expect(log).not.toHaveBeenCalled();
   });

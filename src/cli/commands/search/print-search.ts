@@ -16,7 +16,8 @@ import {
 import { skippedChecks } from '../../../search/generate/checks';
 import { programLines } from '../../../search/program-coverage';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
-import { distinctStatesOf, exploredLines } from '../../../search/order/explored';
+import { untriedFaultLines } from '../../../search/untried-faults';
+import { distinctStatesOf } from '../../../search/order/explored';
 import { formatJson } from '../../terminal/json';
 import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
@@ -55,22 +56,31 @@ export function printSearchJson(
   const undecided = summary.undecided.map((group) => ({ ...group, ...replayOnly(group, context) }));
   const groups = { failures, undecided, excuses, broken };
   const skipped = search.faults === 'none' ? [] : skippedChecks(firstScenarioOf(context));
-  const injected = injectedKinds(coverage);
+  const injected = found.tested?.faults ?? injectedKinds(coverage);
   const explored = coverage.explored && {
     ...coverage.explored,
     states: distinctStatesOf(coverage.explored),
   };
-  const tested = { decided, goals, missing, skipped, caveats, warnings, injected };
+  const tested = {
+    decided,
+    goals,
+    missing,
+    skipped,
+    caveats,
+    warnings,
+    injected,
+    checked: found.tested?.checks,
+  };
   const limits = { bounds: found.bounds, seedsLeft, unfinishedSeed };
   const all = { runs, passed, unknown, excused, ...groups, ...tested, ...limits };
   const catches = found.catches && { unusedCatches: unusedCatches(found) };
   printLine(formatJson({ ...all, ...catches, coverage: { ...coverage, explored } }));
 }
 
-/** Prints a failure while the search goes on. It uses stderr, because stdout is for the report. */
+/** Names a failure on stderr while the search goes on. The report, on stdout, will describe it. */
 export function announceFailure(failure: FailureGroup, searched: Searched): void {
   const { seed, check } = failure;
-  warn(escapeControlCharacters(`Seed ${seed} failed: ${check}: ${exampleOf(failure)}`));
+  warn(escapeControlCharacters(`Seed ${seed} failed: ${check}`));
   const { replay } = replayOnly(failure, searched);
   if (replay !== undefined) warn(`  Replay: ${replay}`);
 }
@@ -112,10 +122,11 @@ export class SearchPrinter {
     // After a failure, what the search did not test is noise.
     const hasFailed = failures.length > 0;
     for (const line of hasFailed
-      ? exploredLines(coverage.explored)
+      ? []
       : [
           ...notes,
           ...coverageLines(coverage),
+          ...(runs > 0 ? untriedFaultLines(found, scenario, search.faults) : []),
           ...programLines(found, search.seeds.first),
           ...boundsLines(found.bounds, scenario.tickMicros),
         ])

@@ -85,6 +85,20 @@ export function blackoutOf(
   ];
 }
 
+/** One run in this many has `disorderOf`. */
+const RUNS_PER_DISORDER = 3;
+const DISORDER_RATE = 0.2;
+
+/** Duplicates and reorders the store's messages throughout a run, which excuses none of its checks. */
+function disorderOf({ random, targets, allows }: RingSetting, { endTick }: RingPlan): FaultStep[] {
+  const { firstTick: at, storeMessages: messages } = targets;
+  const kinds = (['duplicate', 'reorder'] as const).filter((kind) => allows(kind));
+  const isDue = random.stream('search: disorder').below(RUNS_PER_DISORDER) === 0;
+  if (!isDue || kinds.length === 0 || messages.length === 0) return [];
+  const link = Object.fromEntries(kinds.map((kind) => [kind, DISORDER_RATE]));
+  return [{ id: 'generated disorder', at, link, messages, for: endTick - at - 1 }];
+}
+
 /** Larger clusters would take too long for the time that these runs simulate. */
 const NODES_MAX = 100;
 
@@ -122,12 +136,13 @@ export function generateRingRun(
   const scenario = withFastMembership(calm, roundTripTicksOf(calm));
   const tolerance = toleranceOf(scenario);
   const firstTick = startTick(scenario, scenario.cluster.nodes) + settleTicksOf(scenario);
-  const plan = type({
+  const setting: RingSetting = {
     scenario,
     random,
     targets: faultTargetsOf(scenario, random, tolerance, { firstTick, lastTick: Infinity }),
     allows: (...kinds) => kinds.every((kind) => tolerance.kinds?.includes(kind) !== false),
-  });
+  };
+  const plan = type(setting);
   if (plan === undefined) return undefined;
   const { cluster } = scenario;
   const added = plan.faults
@@ -141,7 +156,7 @@ export function generateRingRun(
       later: [...cluster.later, ...added],
     },
     workload: { announcements: [], operations: plan.operations },
-    faults: plan.faults,
+    faults: [...plan.faults, ...disorderOf(setting, plan)],
     durationTicks: plan.endTick,
   };
   const checks = checksOf({ ...planned, faults: [] });

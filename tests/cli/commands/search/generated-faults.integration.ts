@@ -1,7 +1,9 @@
 import { VERSION } from '../../../../src/common/bundle';
+import type { Coverage } from '../../../../src/search/coverage';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli, runCliCommand } from '../../../support/run-cli';
+import { asWritten } from '../../../support/as-written';
 
 const a = tempDirectoryPerTest();
 
@@ -53,13 +55,15 @@ test('the report names undecided checks, skipped checks and what was never reach
   expect(stdout).toContain(
     'Undecided on the scenario as written: failedRemoved, noFalseRemovals\n',
   );
-  expect(stdout).toMatch(
-    /^Faults ruled out by the scenario, `tolerates` or --fault-kinds:[^:]*power-failure/m,
-  );
   const few = await runCli(a.here, ...args.slice(0, -1), '1');
-  expect(few.stdout).toMatch(/^Faults that never took effect: [^:]*duplicates/m);
-  expect(few.stdout).toMatch(/^Events that never occurred: .*suspected/m);
-  expect(few.stdout).not.toMatch(/groupStarted/);
+  expect(few.stdout).toMatch(
+    /^Not injected, because they took effect in none [^:]*:[^:]*duplicate/m,
+  );
+  const { coverage } = (await runCli(a.here, ...args.slice(0, -1), '1', '--json')).json() as {
+    coverage: Coverage;
+  };
+  expect(coverage.events).toContainEqual({ kind: 'suspected', runs: 0 });
+  expect(coverage.events).not.toContainEqual({ kind: 'groupStarted', runs: 0 });
 });
 
 test('--fault-kinds selects the faults, also when the search is saved and replayed', async () => {
@@ -113,7 +117,7 @@ describe('a result file of format version 1', () => {
       '2/2',
       '--out',
       'new.json',
-      ...flags,
+      ...asWritten(flags),
     );
     const { format, search } = JSON.parse(a.here.read('new.json')) as {
       format: string;

@@ -38,7 +38,7 @@ test('groups identical failures and prints commands for the first seed of each',
   const commandAfter = (words: string) =>
     new RegExp(`^ {2}${words}: (.+ --seed ${seed}\\b.*)$`, 'm').exec(stdout)?.[1] ?? '';
   expect(stderr).toBe(
-    `Seed ${seed} failed: noFalseRemovals: ${line.split('): ')[1]}\n  Replay: ${commandAfter('Replay')}\n`,
+    `Seed ${seed} failed: noFalseRemovals\n  Replay: ${commandAfter('Replay')}\n`,
   );
   expect((await runCliCommand(a.here, commandAfter('Replay'))).code).toBe(1);
   const explained = await runCliCommand(a.here, commandAfter('Explain'));

@@ -40,7 +40,7 @@ test('a search that is killed in its first seed resumes to the report of a whole
 
 test('a killed search has printed its failure once, and saved the seeds after it', () => {
   const { stderr, found } = killedSearch(2, 1_000_000);
-  expect(stderr).toMatch(/^Seed 1 failed: viewsAgree: .+\n {2}Replay: .* --seed 1\n$/);
+  expect(stderr).toMatch(/^Seed 1 failed: viewsAgree\n {2}Replay: .* --seed 1\n$/);
   expect(found.failures).toMatchObject([{ check: 'viewsAgree', seed: 1, runs: found.runs }]);
   const resumed = a.here.run('search', '--resume', 'found', '--fail-fast', '--no-shrink');
   expect([resumed.code, resumed.stderr]).toEqual([1, '']);
