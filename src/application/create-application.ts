@@ -1,5 +1,6 @@
 /** Creates an `Application` that can run any scenario. */
 
+import { settleTicksOf } from '../analysis/measures/settle-time';
 import type { Catalog } from '../host/base/message';
 import { lanOf } from '../plugins/running/plugin-machines';
 import type { PluginSink } from '../plugins/running/property-monitor';
@@ -61,7 +62,12 @@ export function createApplication(
   const monitors =
     userCode && new PluginMonitors(kernel, fresh.cluster, userCode.handled, scenario.tickMicros);
   const observer = isTransparent(scenario.cluster)
-    ? new StoreObserver(kernel, monitors!, scenario.cluster.store!.operationTimeoutTicks)
+    ? new StoreObserver(
+        kernel,
+        monitors!,
+        scenario.cluster.store!.operationTimeoutTicks,
+        settleTicksOf(scenario),
+      )
     : undefined;
   if (plain.views) discardViewsOfDownNodes(kernel, plain.views);
   for (const sink of sinks) {

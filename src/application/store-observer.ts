@@ -7,8 +7,10 @@ import type { Address } from '../host/base/address';
 import type { Look, RecordChange } from '../host/base/look';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import type { Kernel } from '../simulation/kernel';
+import { PlacementComparer } from './placement-comparer';
 import type { PluginMonitors } from './plugin-monitors';
 import { RecordSnapshot } from './record-snapshot';
+import { WriteWatcher } from './write-watcher';
 
 /** A look visits every record of a node, so it follows each handler only up to this many. */
 const EXACT_RECORDS_MAX = 250;
@@ -27,13 +29,30 @@ export class StoreObserver {
   private readonly unseen = new Set<Address>();
   /** The tick of the next sample; Infinity if there is nothing new to see. */
   private sampleAt = Infinity;
+  private readonly writes = new WriteWatcher();
+  private readonly comparer: PlacementComparer;
 
-  /** @param intervalTicks the time between two samples of a cluster with few records */
+  /**
+   * @param intervalTicks the time between two samples of a cluster with few records
+   * @param settleTicks the time in which the nodes must agree on the placement of keys
+   */
   constructor(
     private readonly kernel: Kernel,
     private readonly monitors: PluginMonitors,
     private readonly intervalTicks: number,
+    settleTicks: number,
   ) {
+    this.comparer = new PlacementComparer(
+      kernel,
+      settleTicks,
+      this.storeAt.bind(this),
+      (compare) => {
+        const comparison = monitors.evaluate('`replicasOf`', compare);
+        if (comparison !== undefined) this.report({ comparison });
+      },
+    );
+    kernel.subscribe(this.comparer);
+    kernel.subscribe(this.writes);
     monitors.of('store')!.onHandled = this.onHandled.bind(this);
     kernel.beforeStartOrStop = this.beforeStartOrStop.bind(this);
   }
@@ -65,9 +84,13 @@ export class StoreObserver {
       if (unseen.size === 0) this.kernel.log.publish(BLIND);
       unseen.add(node);
     }
+    const store = this.storeAt(node)!;
+    const hasNewView = handler === 'onMembershipChange';
+    const acknowledged = this.writes.acknowledgedBy(node, store, hasNewView);
+    if (acknowledged.length > 0) this.report({ acknowledged });
     // Any handler may move keys, but placing all of them costs too much to follow each.
-    const { placesKeys } = this.storeAt(node)!;
-    if (placesKeys && handler === 'onMembershipChange') this.scheduleSample(0);
+    const { placesKeys } = store;
+    if (placesKeys && hasNewView) this.scheduleSample(0);
     else if ((placesKeys || unseen.size > 0) && !this.isSampleDue) {
       const records = this.seen.values().reduce((sum, { size }) => sum + size, 0);
       this.scheduleSample(Math.ceil((records + 1) / RECORDS_PER_INTERVAL) * this.intervalTicks);
@@ -112,6 +135,11 @@ export class StoreObserver {
     if (changes.length + placements.length + this.unseen.size === 0) return;
     this.unseen.clear();
     this.kernel.log.publish({ changes, placements, isCurrent: true });
+  }
+
+  /** Publishes a look that says nothing new about the records. */
+  private report(facts: Pick<Look, 'acknowledged' | 'comparison'>): void {
+    this.kernel.log.publish({ ...BLIND, isCurrent: this.unseen.size === 0, ...facts });
   }
 
   private placementsOf(changes: readonly RecordChange[], moved: Iterable<string>) {

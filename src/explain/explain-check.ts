@@ -8,6 +8,7 @@ import type { Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './checks/check-explainers';
 import { explainStabilization, withMissingCopy } from './checks/explain-stabilization';
+import { explainStoreRule, isStoreRule } from './checks/explain-store-rules';
 import { isConvergenceCheck, traitsOfCheck } from '../scenario/model/check-traits';
 import { isTransparent } from '../scenario/model/cluster-plugins';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
@@ -76,6 +77,7 @@ function* findSections(judged: JudgedCheck, about: Address | undefined): Task<Ex
   const isOfCopies = traitsOfCheck(check)?.reads === 'records' && isConvergenceCheck(check);
   if (check === 'stabilizes' || (isOfCopies && isTransparent(scenario.cluster)))
     return yield* explainStabilization(judged);
+  if (isStoreRule(check, scenario)) return yield* explainStoreRule(judged);
   const isTold = verdict.verdict === 'fail' && check !== 'appsPass' && hasStory(scenario, check);
   const told = isTold ? yield* tell(scenario, verdict) : undefined;
   const found = withStory(yield* explainByCheck({ ...judged, scenario, about, told }), told);

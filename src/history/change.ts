@@ -4,7 +4,13 @@ import type { EventView } from '../host/base/events';
 
 export type Change =
   | { readonly kind: 'clock'; readonly stepTicks?: number; readonly driftPpm?: number }
-  | { readonly kind: 'disk'; readonly full?: boolean; readonly rot?: string }
+  | {
+      readonly kind: 'disk';
+      readonly full?: boolean;
+      readonly rot?: string;
+      readonly slowTicks?: number;
+      readonly slowSyncTicks?: number;
+    }
   | { readonly kind: 'backup' | 'restore' | 'other' };
 
 export function decodeChange({ data: { text } }: EventView<'changed'>): Change {

@@ -9,6 +9,7 @@ import {
 import { hasWal } from '../hash-table/storage/storage-options';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { hasAtomicOperations } from '../analysis/trackers/atomic-workload';
+import { storeBehind } from '../plugins/running/attached-store';
 import { ownerOf, showsRecords } from '../scenario/model/cluster-plugins';
 import { mayReadStale } from '../scenario/parts/client-cache';
 
@@ -16,12 +17,17 @@ import { mayReadStale } from '../scenario/parts/client-cache';
 export function unconditionalChecks({ cluster, workload, expect }: Scenario): Expectation[] {
   const { store, storage, customStore } = cluster;
   if (store === undefined) return [];
+  const isBuiltIn = customStore === undefined;
+  // A store with its own consensus or routing need not have quorums, or wait for `timeoutTicks`.
+  const hasRules = storeBehind(customStore)?.isAtomic === false && ownerOf(cluster) === undefined;
   if (!showsRecords(cluster) || ownerOf(cluster) !== undefined) {
     // `linearizable` requires more, and unlike this check it is evaluated in the explorer.
     const isImplied = expect.some(({ check }) => check === 'linearizable');
-    return selectChecks({ readsWereWritten: !isImplied && !hasAtomicOperations(workload) });
+    return selectChecks({
+      readsWereWritten: !isImplied && !hasAtomicOperations(workload),
+      coordinatorsAnswer: hasRules,
+    });
   }
-  const isBuiltIn = customStore === undefined;
   const hasPlainWrites = store.atomic !== true && !hasAtomicOperations(workload);
   // Without checksums, a damaged log can bring back anything.
   const isIntact = !hasWal(storage) || storage.checksum;
@@ -29,7 +35,11 @@ export function unconditionalChecks({ cluster, workload, expect }: Scenario): Ex
     stabilizes: isIntact,
     readsWereWritten: isIntact && hasPlainWrites,
     versionsNeverFall: isIntact && isBuiltIn,
-    writesReachQuorum: hasPlainWrites && store.quorum !== 'sloppy' && !store.startsSmall,
+    writesReachQuorum: isBuiltIn
+      ? hasPlainWrites && store.quorum !== 'sloppy' && !store.startsSmall
+      : hasRules,
+    coordinatorsAnswer: hasRules,
+    placementsAgree: hasRules,
   });
 }
 

@@ -10,11 +10,14 @@ import { RING_DEFINITIONS } from './membership/ring';
 import { recovers } from './overload/recovers';
 import { DEFINITIONS as REPLICA_DEFINITIONS } from './replicas/definitions';
 import { stabilizes } from './replicas/stabilizes';
+import { STORE_RULES } from './replicas/store-rules';
 
 /** These checks are compared with models of their own. */
 const MODELED = ['linearizable', 'lemmasHold'];
 /** These checks report what the user's own code asserts. */
 const ASSERTED_BY_USER = ['invariants', 'eventually', 'appsPass', 'assertion'];
+/** The built-in store cannot fail these, so `tests/search/store-rules.integration.ts` explains them. */
+const OF_CUSTOM_STORES = ['coordinatorsAnswer', 'placementsAgree'];
 /** It cannot fail in one run, so `clients/examples.integration.ts` compares its evidence instead. */
 const COVERAGE = 'sometimes';
 
@@ -25,6 +28,7 @@ test('every check and every matcher has a definition', () => {
     ...REPLICA_DEFINITIONS,
     ...CLIENT_DEFINITIONS,
     ...MATCHER_DEFINITIONS,
+    ...STORE_RULES,
     recovers,
     stabilizes,
   });
@@ -36,6 +40,7 @@ test('every check and every matcher has a definition', () => {
 test('the explanations of every built-in check are compared with reruns', () => {
   const covered = [
     ...Object.keys({ ...CLUSTER_SEEDS, ...COSTLY_SEEDS }),
+    ...OF_CUSTOM_STORES,
     ...ASSERTED_BY_USER,
     COVERAGE,
   ];

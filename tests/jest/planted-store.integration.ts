@@ -38,7 +38,7 @@ module.exports = { default: storeWith(2), storeWith };`;
 const TEST = `const { cluster } = require('ringsim');
 const { default: planted, storeWith } = require('./store');
 const workload = { clients: 1, ratePerClient: '5/s', keys: 1, mix: { read: '50%', put: '50%' }, retries: 0 };
-const settings = { nodes: 3, duration: '5s', replication: {}, workload, expect: ['acknowledgedWritesSurvive'] };
+const settings = { nodes: 3, duration: '5s', replication: {}, workload, expect: ['acknowledgedWritesSurvive'], skipChecks: ['coordinatorsAnswer'] };
 for (const [name, store] of Object.entries({ planted, fixed: storeWith(3), variant: storeWith(0) }))
   test.search(cluster({ name, ...settings }, { store }), { seeds: 5, faults: true });`;
 

@@ -74,7 +74,7 @@ describe('checks', () => {
   });
 
   const CLIENT_VISIBLE =
-    /^(acknowledgedWritesSurvive|availability|deletesStayDeleted|linearizable|outcome|readsWereWritten|recovers)$/;
+    /^(acknowledgedWritesSurvive|availability|coordinatorsAnswer|deletesStayDeleted|linearizable|outcome|readsWereWritten|recovers)$/;
   const INTERNAL = (Object.keys(CHECK_TRAITS) as Expectation['check'][]).flatMap((check) =>
     needsStore(check) && !CLIENT_VISIBLE.test(check) ? [{ check } as Expectation] : [],
   );

@@ -43,7 +43,10 @@ export interface Variant {
 const text = fields.text(256);
 const { counter, address } = fields;
 const state = fields.oneOf('value', 'tombstone');
-const record = { fields: { key: text, value: text, state, time: counter, writer: address } };
+const expiresAt = fields.optional(fields.integer);
+const record = {
+  fields: { key: text, value: text, state, time: counter, writer: address, expiresAt },
+};
 const entry = fields.struct(record.fields);
 
 export const DECLARATIONS = {
@@ -63,9 +66,9 @@ export const DECLARATIONS = {
   records: { kept: record, dropped: record },
 };
 
-type Message = MessageOf<typeof DECLARATIONS.messages>;
+export type Message = MessageOf<typeof DECLARATIONS.messages>;
 export type Change = MessageOf<typeof DECLARATIONS.events>;
-type Entry = Omit<Change, 'kind'>;
+export type Entry = Omit<Change, 'kind'>;
 
 interface Pending {
   readonly operation: StoreOperation;
@@ -74,18 +77,18 @@ interface Pending {
 }
 
 export class RingNode {
-  private readonly entries = new Map<string, Entry>();
+  protected readonly entries = new Map<string, Entry>();
   /** For each key, the replicas that have yet to confirm a copy. */
   private readonly owed = new Map<string, Set<Address>>();
-  private readonly pending = new Map<string, Pending>();
+  protected readonly pending = new Map<string, Pending>();
   private readonly bug: Bug | undefined;
   private time = 0;
   private hasTimer = false;
   readonly replicasOf?: (key: string) => Address[];
 
   constructor(
-    private readonly host: StoreHost<Message, Change, Change>,
-    private readonly options: CustomStoreOptions,
+    protected readonly host: StoreHost<Message, Change, Change>,
+    protected readonly options: CustomStoreOptions,
     { bug, placesKeys }: Variant,
   ) {
     this.bug = bug;
@@ -109,8 +112,9 @@ export class RingNode {
 
   onOperation(operation: StoreOperation, respond: Respond): void {
     const { host, pending } = this;
-    const { type, key, value } = operation;
-    const entry = this.newEntry(key, type === 'delete' ? undefined : value);
+    const { type, key, value, ttlTicks } = operation;
+    const expiry = ttlTicks > 0 && { expiresAt: host.wallNow() + ttlTicks };
+    const entry = { ...this.newEntry(key, type === 'delete' ? undefined : value), ...expiry };
     const id = `${host.boot} ${entry.time}`;
     pending.set(id, { operation, respond, replies: [] });
     for (const node of this.place(key)) host.send(node, { kind: 'request', id, operation, entry });
@@ -165,7 +169,7 @@ export class RingNode {
     this.sendWhenDurable(from, { kind: 'reply', id, entry: found });
   }
 
-  private onReply(from: Address, id: string, entry: Entry): void {
+  protected onReply(from: Address, id: string, entry: Entry): void {
     const { operation, respond, replies } = this.pending.get(id) ?? {};
     if (!operation || !respond || !replies) return;
     if (this.bug !== 'counts a reply twice' && replies.some(([node]) => node === from)) return;
@@ -178,7 +182,7 @@ export class RingNode {
     else respond(newest.state === 'value' ? 'ok' : 'notFound', newest.value);
   }
 
-  private onConfirm(from: Address, entry: Entry): void {
+  protected onConfirm(from: Address, entry: Entry): void {
     const { key } = entry;
     const waiting = this.owed.get(key);
     if (waiting === undefined || this.isNewer(this.entries.get(key)!, entry)) return;
@@ -197,14 +201,14 @@ export class RingNode {
   }
 
   /** The sender's view may have been out of date, so a node passes on a key that is not its own. */
-  private merge(entry: Entry): void {
+  protected merge(entry: Entry): void {
     const { key } = entry;
     if (!this.isNewer(entry, this.entries.get(key))) return;
     this.keep(entry);
     if (!this.place(key).includes(this.host.self)) this.owe(key);
   }
 
-  private keep(entry: Entry): void {
+  protected keep(entry: Entry): void {
     this.entries.set(entry.key, entry);
     this.log({ kind: 'kept', ...entry });
   }
@@ -214,7 +218,7 @@ export class RingNode {
     this.host.record(change);
   }
 
-  private owe(key: string): void {
+  protected owe(key: string): void {
     const others = this.place(key).filter((node) => node !== this.host.self);
     if (others.length === 0) this.owed.delete(key);
     else this.owed.set(key, new Set(others));
@@ -222,11 +226,15 @@ export class RingNode {
   }
 
   /** Stops sending a key, and drops it unless this node is one of its replicas. */
-  private release(key: string): void {
+  protected release(key: string): void {
     this.owed.delete(key);
-    if (this.place(key).includes(this.host.self)) return;
-    this.log({ kind: 'dropped', ...this.entries.get(key)! });
-    this.entries.delete(key);
+    if (!this.place(key).includes(this.host.self)) this.drop(this.entries.get(key)!);
+  }
+
+  protected drop(entry: Entry): void {
+    this.owed.delete(entry.key);
+    this.entries.delete(entry.key);
+    this.log({ kind: 'dropped', ...entry });
   }
 
   private sendCopies(): void {

@@ -24,13 +24,15 @@ export function notApplicable(
     return undecided('needs `preset: production`');
   if (check === 'goesQuiet' && recorded !== undefined)
     return undecided('does not apply to a recording, which lacks the pending work of the nodes');
-  if (customStore === undefined || !needsStore(check)) return undefined;
   const { reads } = CHECK_TRAITS[check];
-  if (reads === 'records' && !isTransparent(cluster))
+  if (reads === 'customStore' && customStore === undefined)
+    return undecided('needs a custom store');
+  if (customStore === undefined || !needsStore(check)) return undefined;
+  if ((reads === 'records' || check === 'placementsAgree') && !isTransparent(cluster))
     return undecided(
       `cannot see the records of the custom store ${customStore.name}; give it \`transparent: true\` and \`stored()\``,
     );
-  if (reads !== 'clients' && reads !== 'records')
+  if (reads === 'ring' || reads === 'replicas')
     return undecided(
       `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`,
     );

@@ -33,7 +33,9 @@ import { StorageKeepsAcknowledged } from './store/storage-keeps-acknowledged';
 import type { RawVerdict } from '../../history/verdict';
 import { VersionsNeverFall } from './store/versions-never-fall';
 import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
-import { WritesCanReachQuorum } from './store/writes-can-reach-quorum';
+import { CoordinatorsAnswer } from './store/coordinators-answer';
+import { PlacementsAgree } from './store/placements-agree';
+import { WritesKeepHolders } from './store/writes-keep-holders';
 import { WritesReachQuorum } from './store/writes-reach-quorum';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import { CorruptRecords } from '../trackers/corrupt-records';
@@ -138,10 +140,16 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   deletesStayDeleted: freshReads,
   readsWereWritten: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new ReadsWereWritten(tickMicros))),
-  writesReachQuorum: (sinks, { cluster, tickMicros }) => {
-    const Check = cluster.customStore ? WritesCanReachQuorum : WritesReachQuorum;
-    return verdictOf(sinks.add(new Check(cluster.store?.writeQuorum ?? 0, tickMicros)));
+  writesReachQuorum: (sinks, scenario) => {
+    const { cluster, tickMicros } = scenario;
+    const check = cluster.customStore
+      ? sinks.add(new WritesKeepHolders(scenario))
+      : sinks.add(new WritesReachQuorum(cluster.store?.writeQuorum ?? 0, tickMicros));
+    return verdictOf(check);
   },
+  coordinatorsAnswer: (sinks, scenario, { withinTicks }) =>
+    verdictOf(sinks.add(new CoordinatorsAnswer(scenario, withinTicks))),
+  placementsAgree: (sinks, scenario) => verdictOf(sinks.add(new PlacementsAgree(scenario))),
   replicasAgree: replicasConverge(replicasAgree, findOldDisagreement),
   goesQuiet: (sinks, scenario, { withinTicks }) =>
     verdictOf(sinks.add(new GoesQuiet(scenario, sinks.health(scenario), withinTicks))),

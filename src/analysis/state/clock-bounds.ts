@@ -68,6 +68,15 @@ export class ClockBounds implements EventSink {
     return Math.ceil(highest);
   }
 
+  /** The sum of the most that a clock has been ahead, and that one has been behind, up to a tick. */
+  largestSkew(now: number): number {
+    if (this.periods.length === 1) return 0;
+    const offsets = this.periods.flatMap((period) =>
+      [period.from, Math.min(period.to, now)].flatMap((tick) => this.offsetsAt(period, tick)),
+    );
+    return Math.ceil(Math.max(...offsets)) - Math.floor(Math.min(...offsets));
+  }
+
   /** The first tick from `from` on at which some node can have reached the wall-clock `time`. */
   firstTickAt(time: number, from: number): number {
     return binarySearch(from, Math.max(from, time), (tick) => this.highest(from, tick) >= time);

@@ -14,6 +14,7 @@ import type { JudgedCheck } from '../trace/judge-check';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { explainStabilization } from './explain-stabilization';
+import { explainStoreRule } from './explain-store-rules';
 import { explainReplicas } from './explain-replicas';
 import { explainWholeRun } from '../events/explanation';
 import {
@@ -79,6 +80,8 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
   noLostUpdates: byEvidence,
   deletesStayDeleted: byEvidence,
   writesReachQuorum: byEvidence,
+  coordinatorsAnswer: explainStoreRule,
+  placementsAgree: explainStoreRule,
   readsAreMonotone: byEvidence,
   lemmasHold: byEvidence,
   locksAreExclusive: byEvidence,

@@ -4,10 +4,10 @@ import type { CheckOptions } from '../generated/validators';
 
 /**
  * What a check reads: aggregate counts, every node's membership view, the ring, the internals of the
- * built-in store, the records that a transparent store also shows, or only what clients observe,
- * which every custom store shows.
+ * built-in store, the records that a transparent store also shows, only what clients observe,
+ * which every custom store shows, or how the nodes of a custom store answer and place keys.
  */
-type Input = 'counts' | 'views' | 'ring' | 'replicas' | 'records' | 'clients';
+type Input = 'counts' | 'views' | 'ring' | 'replicas' | 'records' | 'clients' | 'customStore';
 
 /**
  * `safety` holds at all times, and `convergence` once the cluster has recovered from all faults. No
@@ -58,6 +58,8 @@ export const CHECK_TRAITS = {
   deletesStayDeleted: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
   readsWereWritten: row('clients', 'safety', 'effect', ['plainWrites']),
   writesReachQuorum: row('records', 'safety', 'effect', ['plainWrites']),
+  coordinatorsAnswer: row('customStore', 'safety', 'cause', []),
+  placementsAgree: row('customStore', 'safety', 'cause', []),
   replicasAgree: row('records', 'convergence', 'cause', ['antiEntropy']),
   goesQuiet: row('replicas', 'convergence', 'effect', ['readmission']),
   readsAreMonotone: row('replicas', 'safety', 'effect', ['freshReads']),

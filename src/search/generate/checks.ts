@@ -1,5 +1,6 @@
 /** Selects the checks of a run with generated faults. */
 
+import { answerTicksOf } from '../../analysis/checks/store/coordinators-answer';
 import { settleTicksOf } from '../../analysis/measures/settle-time';
 import type { FaultKindName } from '../../common/fault-kinds';
 import { canonicalJson } from '../../history/canonical-json';
@@ -35,6 +36,18 @@ export function checksOf(scenario: Scenario): Expectation[] {
   );
   const checks = [...own, ...added].filter((each) => isGuarantee(each, scenario));
   return [...goals, ...checks.map((each) => withLongerDeadline(each, scenario))];
+}
+
+/**
+ * Returns the checks of a run whose timeout may have been lowered. A store may look for expired
+ * operations at its own pace, so it keeps the time for an answer that the written scenario gives it.
+ */
+export function checksOfVaried(varied: Scenario, written: Scenario): Expectation[] {
+  return checksOf(varied).map((each) =>
+    each.check === 'coordinatorsAnswer' && answerTicksOf(varied) < answerTicksOf(written)
+      ? { withinTicks: answerTicksOf(written), ...each }
+      : each,
+  );
 }
 
 /**

@@ -17,7 +17,7 @@ import { RandomRoot } from '../../simulation/random';
 import { generateActions } from './plugins/actions';
 import { auditTickOf, generateAppFaults } from './programs/redis-faults';
 import { withGeneratedCache } from './cluster/cache';
-import { checksOf, skippedChecks, withAvailabilityChecks } from './checks';
+import { checksOf, checksOfVaried, skippedChecks, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './cluster/clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './cluster/run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './cluster/workload';
@@ -196,6 +196,7 @@ function generateForCluster(
   const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
   const prefix = prefixFor(scenario.faults);
   const actions = generateActions(scenario, steps, random, prefix, roundTripTicksOf(scenario));
+  const checks = checksOfVaried(joined, scenario);
   const mayFail = !keepsAvailability(scenario, joined, random);
   const generated: Scenario = {
     ...joined,
@@ -204,8 +205,8 @@ function generateForCluster(
     workload: withTtls(withKeys(joined, waves, random), steps, random),
     faults: [...scenario.faults, ...steps, ...actions],
     expect: mayFail
-      ? checksOf(joined).filter(({ check }) => !isAvailabilityCheck(check))
-      : withAvailabilityChecks(checksOf(joined), shape),
+      ? checks.filter(({ check }) => !isAvailabilityCheck(check))
+      : withAvailabilityChecks(checks, shape),
     expectFailure: [],
     rubric: undefined,
   };

@@ -21,14 +21,16 @@ export class OrderRun {
   readonly sinks: readonly EventSink[];
   runner: UntimedRunner | undefined;
   private readonly evaluator: RunEvaluator;
-  /** Lacks the steps. Its schedule has an end only if a check needs the cluster to converge. */
+  /** Lacks the steps. Its schedule has an end only if a check needs the cluster to run normally. */
   private planned: Scenario;
   private isViolated = false;
 
   constructor(private readonly source: ScheduleSource) {
     const { scenario, limits } = source;
-    const converges = scenario.expect.some(({ check }) => isConvergenceCheck(check));
-    const schedule = { ...source.begin(), ...(converges && { until: limits.lastTick }) };
+    const ends = scenario.expect.some(
+      ({ check }) => isConvergenceCheck(check) || check === 'coordinatorsAnswer',
+    );
+    const schedule = { ...source.begin(), ...(ends && { until: limits.lastTick }) };
     this.planned = { ...scenario, schedule };
     this.evaluator = new RunEvaluator(this.planned);
     const on = () => (this.isViolated = true);

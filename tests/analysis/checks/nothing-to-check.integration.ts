@@ -39,11 +39,19 @@ function verdictOf(file: string, check: string): string {
 
 /**
  * `outcome` always has an operation to check, a single run cannot decide `sometimes`, and only a
- * plug-in has `invariants` and `eventually`. tests/application/apps covers `appsPass`.
+ * plug-in has `invariants`, `eventually` and the rules for custom stores. tests/application/apps covers
+ * `appsPass`.
  */
 type Check = Exclude<
   Expectation['check'],
-  'outcome' | 'sometimes' | 'assertion' | 'invariants' | 'eventually' | 'appsPass'
+  | 'outcome'
+  | 'sometimes'
+  | 'assertion'
+  | 'invariants'
+  | 'eventually'
+  | 'appsPass'
+  | 'coordinatorsAnswer'
+  | 'placementsAgree'
 >;
 
 /** For each check: a scenario with nothing to check, what it lacks, and a scenario that passes. */

@@ -138,7 +138,21 @@ export const CHECKS = {
   ),
   readsWereWritten: check('Reads return only values that were written.'),
   writesReachQuorum: check(
-    'A write is acknowledged only after a quorum of distinct nodes has stored it.',
+    'A write is acknowledged only after a quorum of distinct nodes has stored it. In a transparent store, a quorum must also keep it, unless a fault destroys a copy.',
+  ),
+  coordinatorsAnswer: check(
+    'A node of a custom store that stays up answers every operation.',
+    {},
+    {
+      within: duration('Time for each answer, not counting pauses, slow disks and schedules.', {
+        min: 0,
+        implicitDefault: '10 times `replication.timeout`',
+        field: 'withinTicks',
+      }),
+    },
+  ),
+  placementsAgree: check(
+    'Whenever the cluster has been quiet, the nodes of a transparent store that have the same view return the same replicas from their own `replicasOf`.',
   ),
   stabilizes: check(
     'If all replicas of a key have held a write, then whenever the cluster has been quiet, each live replica holds that write or one that can outrank it. A purge, an expiry or a fault that takes down the last holder ends this obligation.',
