@@ -9,9 +9,8 @@ import { PLUGIN_KINDS, type Plugins, withPlugin } from '../scenario/builder/plug
 import type { ParsedScenarioFile } from '../scenario/formats/yaml/read';
 import { deriveScenario } from '../search/derived-scenario';
 
-/** Every definition needs one of these words. */
-const PLUGIN_WORDS =
-  /\b(keyValueStore|membershipProtocol|noticeTicks|onOperation|ownsNode)\b|(?<![.\w])protocol\s*[(<]/;
+/** A definition needs one of these members, or a function of ringsim's main module. */
+const PLUGIN_WORDS = /\b(noticeTicks|onOperation|ownsNode)\b|['"]ringsim['"]/;
 
 /**
  * @param given the plug-ins of the flags, such as the protocol on which a store runs

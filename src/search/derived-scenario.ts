@@ -9,10 +9,12 @@ import {
   hasPluginDisk,
   noticeTicksOf,
   ownerOf,
+  pluginBehind,
   pluginsIn,
   propertiesOf,
 } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
+import { withCases } from './case-runs';
 import { seedNumberOf } from './seed-number';
 
 /** Seeds take turns at these sizes. An even one exposes a majority that is only a half. */
@@ -35,7 +37,8 @@ const BUILT_IN = { fromMs: 5000, workMs: 20_000 };
  */
 export function deriveScenario(plugins: Plugins): (seed: string) => Scenario {
   const { store, protocol, protocols } = plugins;
-  const maxNodes = protocols.get(protocol ?? '')?.maxNodes ?? Infinity;
+  const custom = protocols.get(protocol ?? '');
+  const maxNodes = custom?.maxNodes ?? Infinity;
   const errors: InputError[] = [];
   const tryToBuild = (nodes: number): Scenario[] => {
     try {
@@ -46,7 +49,8 @@ export function deriveScenario(plugins: Plugins): (seed: string) => Scenario {
       return [];
     }
   };
-  const scenarios = SIZES[store?.isAtomic === true ? 'group' : 'ring'].flatMap(tryToBuild);
+  const isGroup = store?.isAtomic === true || (store ?? pluginBehind(custom))!.ownsNode;
+  const scenarios = SIZES[isGroup ? 'group' : 'ring'].flatMap(tryToBuild);
   for (const nodes of OTHER_SIZES) if (scenarios.length === 0) scenarios.push(...tryToBuild(nodes));
   if (scenarios.length === 0) throw errors[0]!;
   requireChecks(scenarios[0]!);
@@ -82,7 +86,7 @@ function scenarioOf(plugins: Plugins, nodes: number): Scenario {
       ...(store ? [store.isAtomic ? 'linearizable' : 'readsWereWritten'] : []),
     ],
   };
-  return timedScenario(options, undefined, plugins);
+  return withCases(timedScenario(options, undefined, plugins));
 }
 
 /** Every node of an atomic store is a replica, because its quorums must not depend on the views. */

@@ -5,6 +5,7 @@ import type { Expectation } from '../scenario/model/expectation';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
+import { casesOfSeed } from './case-runs';
 import { caveatsOf } from './caveats';
 import { CodeRecorder } from './code-coverage';
 import { detectorChecksOf, detectorKindsOf } from './detector-checks';
@@ -28,6 +29,7 @@ import { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
 import { combineResults, countDecided, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
+import { seedNumberOf } from './seed-number';
 import { plainDirector, runConfirmed, type Seed, type SeedRun } from './single-run';
 import { withChecks } from './tested';
 import { hasNothingToCheck, type Requirements } from '../run/result-rules';
@@ -79,7 +81,8 @@ export function* runSeed(
   const code = hasCode ? new CodeRecorder(given.measuresCode === true) : undefined;
   const seed = { ...given, properties, code, scenario: withNamedSplits(given) };
   const runs: SeedRun[] = [];
-  for (const perform of RUNS) {
+  const cases = casesOfSeed(given.scenario, given.seed, mode).map(caseRun);
+  for (const perform of [...RUNS, ...cases]) {
     const run = yield* perform(seed, runs);
     if (run !== undefined) runs.push(run);
     if (run?.result.failure !== undefined) break;
@@ -127,8 +130,7 @@ function* localRun(seed: SearchSeed): OptionalRun {
 function* ringRun(seed: SearchSeed): OptionalRun {
   const { scenario, mode } = seed;
   if (mode === 'none' || !hasRingRuns(scenario)) return undefined;
-  const number = /^\d+$/.test(seed.seed) ? Number(seed.seed.slice(-9)) : seed.seed.length;
-  const type = RING_RUNS[number % RING_RUNS.length]!;
+  const type = RING_RUNS[seedNumberOf(seed.seed) % RING_RUNS.length]!;
   const options = faultOptionsOf(mode);
   const generated = generateForRing(type, scenario, seed.seed, options);
   if (generated === undefined) return undefined;
@@ -245,6 +247,19 @@ function* longerRun(seed: SearchSeed, earlier: readonly SeedRun[]): OptionalRun 
     .filter((each) => needsLongerRun(each, seed))
     .map(({ expectation }) => expectation);
   return checks.length === 0 ? undefined : yield* runForChecks(seed, checks);
+}
+
+/** Runs a conformance case, whose faults and checks are its own. */
+function caseRun(scenario: Scenario): (seed: SearchSeed) => OptionalRun {
+  return function* (seed) {
+    // A node that restarts quickly need not be removed, which leaves `failedRemoved` nothing to judge.
+    const requires: Requirements = () => 'passUnlessEmpty';
+    const create = () => plainDirector(scenario);
+    const run = withOnlyChecks(yield* runConfirmed({ ...seed, scenario }, create, requires));
+    // Only one case counts suspicions, so the report would list every other kind of fault as untested.
+    const decided = run.result.decided?.filter(({ kind }) => kind !== 'falseSuspicions') ?? [];
+    return { ...run, result: { ...run.result, decided, untested: undefined, bounds: undefined } };
+  };
 }
 
 function needsLongerRun({ unmet }: MatchedCheck, { mode }: Seed): boolean {

@@ -1,5 +1,5 @@
 import 'ringsim/jest';
-import { cluster, loadScenario, simulation } from 'ringsim';
+import { cluster, simulation } from 'ringsim';
 import protocol from './protocol';
 
 test('a single node joins its own group', () => {
@@ -13,5 +13,5 @@ test.todo('five nodes all join');
 test.todo('every node removes a crashed node');
 
 // Fails, with a minimal scenario and its cause, until the protocol is complete.
-const scenario = loadScenario(`${__dirname}/scenario.yaml`, { protocol });
-test.search(scenario, { seeds: 20, faults: true });
+// `npm run search` tries many more seeds, and shows its progress.
+test.search(protocol, { seeds: 10 });

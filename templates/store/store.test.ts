@@ -1,5 +1,5 @@
 import 'ringsim/jest';
-import { cluster, loadScenario, simulation } from 'ringsim';
+import { cluster, simulation } from 'ringsim';
 import store from './store';
 
 /** Time is virtual, so a long `duration` costs nothing. `settle` waits until the cluster is quiet. */
@@ -35,5 +35,4 @@ test('keys survive while five of eight nodes crash, one at a time', () => {
 
 // Fails, with a minimal scenario and its cause, until the store is complete.
 // `npm run search` tries many more seeds, and shows its progress.
-const scenario = loadScenario(`${__dirname}/scenario.yaml`, { store });
-test.search(scenario, { seeds: 3, faults: true });
+test.search(store, { seeds: 3 });

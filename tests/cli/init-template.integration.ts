@@ -13,6 +13,9 @@ test.each([
   expect((await runCli(a.here, 'init', '--template', name)).code).toBe(0);
   // The store's skeleton puts no key on all replicas, which leaves `stabilizes` undecided.
   expect(await run()).toMatchObject({ code: name === 'store' ? 3 : 1, stderr: '' });
+  const { scripts } = JSON.parse(a.here.read('package.json')) as { scripts: { search: string } };
+  const [, ...search] = scripts.search.split(' ');
+  expect(await runCli(a.here, ...search, '--no-shrink', '--jobs', '1')).toMatchObject({ code: 1 });
   a.here.write(`${kind}.ts`, solved);
   expect(await run()).toMatchObject({ code: 0, stderr: '' });
 });

@@ -16,12 +16,11 @@ function run(command: string, source = TREE) {
 }
 
 test('the draft elects two leaders, but only with restarts', async () => {
-  const [draft, scenario, command] = BLOCKS.map(({ content }) => content);
+  const [draft, command] = BLOCKS.map(({ content }) => content);
   const search = (source: string) => {
     a.here.write('election.js', source);
-    return runCliCommand(a.here, `${command!.trim()} --jobs 1`);
+    return runCliCommand(a.here, `${command!.trim()} --jobs 1 --seeds 20`);
   };
-  a.here.write('election.yaml', scenario!);
   const { code, stdout } = await search(draft!);
   expect([code, stdout]).toEqual([1, expect.stringContaining('violated oneLeader')]);
   const correct = draft!.replace(", 'restart'", '');

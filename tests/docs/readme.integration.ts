@@ -1,6 +1,4 @@
-import { symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf, missingExcerpts, readDocument, transcriptsOf } from '../support/documents';
 import { runCliCommand } from '../support/run-cli';
 
@@ -11,7 +9,6 @@ test("the README shows the real output of a search for its store's bug", async (
   const at = BLOCKS.findIndex(({ info }) => info === 'diff');
   const [removed, added] = BLOCKS[at]!.content.split('\n').map((line) => line.slice(1));
   a.here.write('my-store.ts', readDocument('examples/quorum-store.ts').replace(removed!, added!));
-  symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
   const { command, output } = transcriptsOf(BLOCKS[at + 1]!.content)[0]!;
   const { stdout } = await runCliCommand(a.here, command);
   expect(output).toMatch(/\w/);

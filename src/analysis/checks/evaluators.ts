@@ -14,6 +14,7 @@ import type { SinkRegistry } from './sink-registry';
 import { GoesQuiet } from './store/goes-quiet';
 import { HealthyQuorumServes } from './store/healthy-quorum-serves';
 import { HealthyQuorumStaysFast } from './store/healthy-quorum-stays-fast';
+import { conforms } from './conformance/conforms';
 import { LemmasHold } from './consensus/lemmas-hold';
 import { LinearizableCheck } from './store/linearizable';
 import { LockChecks } from './store/locks';
@@ -120,6 +121,8 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     return () => noFalseRemovals(views, options, scenario.tickMicros);
   },
   newerIncarnations: (sinks) => verdictOf(sinks.add(new NewerIncarnations())),
+  conforms: (sinks, scenario, options) =>
+    conforms(sinks, scenario, viewsOf(sinks, scenario), options),
   oneRingPerEpoch: (sinks, { tickMicros }) => verdictOf(sinks.add(new OneRingPerEpoch(tickMicros))),
   ringChangesFinish: (sinks, scenario, { withinTicks, healthyOnly }) => {
     const allowed = settleTicksOf(scenario) + ringBackoffTicks(scenario) + mergeTicksOf(scenario);

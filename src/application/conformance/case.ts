@@ -21,12 +21,6 @@ export interface ProtocolTiming {
   readonly nodes: number;
 }
 
-/** When two periods without faults begin, in milliseconds. Each lasts twice the time `settle`. */
-export interface QuietPeriods {
-  readonly before: number;
-  readonly after: number;
-}
-
 export interface ConformanceCase {
   readonly name: string;
   /** The behavior under test, shown to the user. */
@@ -61,8 +55,8 @@ export interface ConformanceCase {
   readonly returns?: number;
   /** A node that resumes as soon as it is suspected, and must avoid its removal at least once. */
   readonly refutes?: { readonly node: number; readonly times: number };
-  /** The periods whose traffic must be alike. */
-  readonly quiet?: (pace: ProtocolTiming) => QuietPeriods;
+  /** Whether the first and the last three times `settle` have no faults, and must have alike traffic. */
+  readonly isQuiet?: true;
 }
 
 /** Formats a duration for a scenario file. */

@@ -3,12 +3,9 @@
 import type { RunRecord } from '../../history/run';
 import { Expectations } from '../../analysis/checks/expectations';
 import { mergeTicksOf, settleTicksOf } from '../../analysis/measures/settle-time';
-import type { RawVerdict, Verdict } from '../../history/verdict';
-import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
-import { newsTicksOf } from '../../analysis/state/restart-races';
+import { NOTHING_TO_CHECK, type Verdict } from '../../history/verdict';
+import type { CheckOptions } from '../../scenario/generated/validators';
 import { largestClockStepOf } from '../../scenario/model/gentle-faults';
-import { QuietTraffic } from './quiet-traffic';
-import { KeptOnReturn, SuspicionsEnd } from './recovery-checks';
 import { type AnyProtocol, protocolOf, type Protocols } from '../../membership/protocols';
 import type { Expectation } from '../../scenario/model/expectation';
 import { hasEffect } from '../../scenario/model/fault-traits';
@@ -16,13 +13,6 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { timedScenario } from '../../scenario/fluent/timed-scenario';
 import type { EventSink } from '../../host/base/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
-import { NewerIncarnations } from '../../analysis/checks/membership/newer-incarnations';
-import {
-  checkRestartsKnown,
-  checkSelfJoined,
-  StaysRemoved,
-  Unsuspected,
-} from './incarnation-checks';
 import { runsOnlyPlugin } from '../../scenario/model/under-test';
 import { InputError } from '../../common/input-error';
 
@@ -37,17 +27,6 @@ const LOSS = 0.1;
 const BLINKS_TO_NOTICE = 30;
 /** How long a case keeps running after the deadline for membership views to converge. */
 const MARGIN_MS = 1000;
-/** How to fix a protocol that fails one of the suite's own checks. */
-const FIXES: Readonly<Record<string, string>> = {
-  selfJoined: "In start(), call host.record({ kind: 'joined', member: host.self, incarnation })",
-  newerIncarnations: 'Remember removed members, and readmit one only with a higher incarnation',
-  presentLives: 'Raise the incarnation in each boot, and pass a higher one to host.updateView',
-  unsuspected: "Notify the peers in onLeave(), so that they pass 'left' to host.updateView",
-  keptOnReturn: 'Let a new boot or a refutation override all that peers knew about the node',
-  staysRemoved: 'Remember a removed member for as long as gossip about it may circulate',
-  suspicionsEnd: "Pass 'alive' to host.updateView when a suspected member answers",
-  quietTraffic: 'Look for a timer, a loop or a list that each failure or rejoin adds to',
-};
 
 export interface CaseResult {
   readonly result: 'pass' | 'fail' | 'unknown';
@@ -124,77 +103,61 @@ function timingOf(scenario: Scenario): {
 }
 
 function expected(
-  { removals, requires, isCalm }: ConformanceCase,
+  conformanceCase: ConformanceCase,
   promised: OptionalGuarantees,
   { faults, cluster }: Scenario,
 ): Pick<Scenario, 'expect' | 'expectFailure'> {
+  const { removals, requires, isCalm } = conformanceCase;
+  const expect: Expectation[] = [{ check: 'viewsAgree' }];
   // Expect `failedRemoved` only if a node crashes or leaves; otherwise it has nothing to check.
-  const isLeft = faults.some((step) => hasEffect(step, 'down'));
-  const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
+  if (faults.some((step) => hasEffect(step, 'down'))) expect.push({ check: 'failedRemoved' });
   // Random gossip is sometimes late, so each node may be wrong about one member.
-  const calm: Expectation[] = isCalm ? [{ check: 'falseSuspicions', atMost: cluster.nodes }] : [];
-  const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed, ...calm];
+  if (isCalm) expect.push({ check: 'falseSuspicions', atMost: cluster.nodes });
   const noRemovals: Expectation = { check: 'noFalseRemovals' };
-  const isNone = removals === 'none' && (requires === undefined || promised[requires]);
-  return {
-    expect: isNone ? [...always, noRemovals] : always,
-    expectFailure: removals === 'some' ? [noRemovals] : [],
-  };
+  if (removals === 'none' && (requires === undefined || promised[requires]))
+    expect.push(noRemovals);
+  expect.push({ check: 'newerIncarnations' });
+  for (const rule of rulesOf(conformanceCase)) expect.push({ check: 'conforms', ...rule });
+  return { expect, expectFailure: removals === 'some' ? [noRemovals] : [] };
+}
+
+function* rulesOf(conformanceCase: ConformanceCase): Generator<CheckOptions['conforms']> {
+  const { unsuspected, returns, refutes, isQuiet, isExtended, removals } = conformanceCase;
+  yield { rule: 'selfJoined' };
+  yield { rule: 'presentLives' };
+  if (unsuspected !== undefined) yield { rule: 'unsuspected', node: unsuspected };
+  if (returns !== undefined) yield { rule: 'keptOnReturn', node: returns };
+  if (refutes) yield { rule: 'keptOnReturn', node: refutes.node, atMost: refutes.times - 1 };
+  if (isQuiet) yield { rule: 'quietTraffic' };
+  if (isExtended) yield { rule: 'suspicionsEnd' };
+  // A false removal can be refuted by news that outlives its sender.
+  if (isExtended && removals === 'none') yield { rule: 'staysRemoved' };
 }
 
 /** Observes the events of a conformance case's run, and evaluates the case's checks. */
 export class CaseChecker {
   readonly sinks: readonly EventSink[];
   private readonly expectations: Expectations;
-  private readonly views = new ViewTracker();
-  private readonly checks: (EventSink & { verdict(): RawVerdict })[] = [new NewerIncarnations()];
 
-  constructor(
-    { unsuspected, returns, refutes, quiet, isExtended, removals }: ConformanceCase,
-    scenario: Scenario,
-  ) {
-    const { checks } = this;
-    const { durationTicks, tickMicros } = scenario;
-    const { pace } = timingOf(scenario);
-    if (unsuspected !== undefined) checks.push(new Unsuspected(unsuspected));
-    const newsTicks = newsTicksOf(settleTicksOf(scenario));
-    if (returns !== undefined) checks.push(new KeptOnReturn(returns, newsTicks, 0, tickMicros));
-    // One success is enough, so the time need not cover the slowest news.
-    if (refutes !== undefined)
-      checks.push(new KeptOnReturn(refutes.node, newsTicks / 2, refutes.times - 1, tickMicros));
-    if (quiet !== undefined) checks.push(new QuietTraffic(quiet(pace), pace.settle));
-    if (isExtended) checks.push(new SuspicionsEnd(durationTicks - pace.settle, tickMicros));
-    // A false removal can be refuted by news that outlives its sender.
-    if (isExtended && removals === 'none') checks.push(new StaysRemoved());
+  constructor(scenario: Scenario) {
     this.expectations = new Expectations(scenario);
-    this.sinks = [...this.expectations.sinks, this.views, ...checks];
+    this.sinks = this.expectations.sinks;
   }
 
-  /** Evaluates the case's checks on the finished run. */
+  /** Evaluates the case's checks on the finished run. A rule of `conforms` has its own name. */
   finish(run: RunRecord): CaseResult {
     // A node that restarts quickly need not be removed, which leaves `failedRemoved` nothing to judge.
-    const expected = this.expectations
-      .finish(run)
-      .filter(
-        ({ result, verdict }) =>
-          !(verdict.check === 'failedRemoved' && result === 'unknown' && verdict.examined === 0),
+    const unmet = this.expectations
+      .evaluate(run)
+      .flatMap(([each, [problem]]) =>
+        each.result === 'pass' || problem?.code === NOTHING_TO_CHECK ? [] : each,
       );
-    const failing = [
-      checkSelfJoined(this.views),
-      checkRestartsKnown(this.views),
-      ...this.checks.map((check) => check.verdict()),
-    ].filter(({ verdict }) => verdict === 'fail');
-    const results = [...expected.map(({ result }) => result), ...failing.map((v) => v.verdict)];
-    const unmet = expected.flatMap(({ result, verdict }) => (result === 'pass' ? [] : [verdict]));
+    const results = unmet.map(({ result }) => result);
     return {
-      result: results.includes('fail') ? 'fail' : (results.find((r) => r !== 'pass') ?? 'pass'),
-      unmet: [
-        ...unmet,
-        ...failing.map(({ problems: _, ...each }) => ({
-          ...each,
-          reason: `${each.reason}. ${FIXES[each.check]!}`,
-        })),
-      ],
+      result: results.includes('fail') ? 'fail' : (results[0] ?? 'pass'),
+      unmet: unmet.map(({ expectation, verdict }) =>
+        expectation.check === 'conforms' ? { ...verdict, check: expectation.rule } : verdict,
+      ),
     };
   }
 }

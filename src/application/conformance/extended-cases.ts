@@ -125,7 +125,7 @@ const CASES: readonly ConformanceCase[] = [
     what: 'quiet traffic is no higher after faults than before',
     removals: 'any',
     faults: trafficFaults,
-    quiet: (pace) => ({ before: pace.settle, after: trafficRecovery(pace) + pace.settle }),
+    isQuiet: true,
     last: (pace) => trafficRecovery(pace) + 2 * pace.settle,
   },
   {

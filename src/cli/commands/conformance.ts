@@ -185,7 +185,7 @@ async function runCase(
       });
     throw error;
   }
-  const evaluator = new CaseChecker(each, scenario);
+  const evaluator = new CaseChecker(scenario);
   const survives = (error: unknown) => error instanceof InputError && protocols !== PROTOCOLS;
   const source = simulated({ scenario, seed }, { survives });
   const { run, error } = await driveCommand(source(wholeRun(evaluator.sinks)));

@@ -56,6 +56,7 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
   failedRemoved: ({ scenario, verdict, about }) => explainViews(scenario, verdict, about),
   noFalseRemovals: explainFalseRemoval,
   newerIncarnations: explainReadmission,
+  conforms: explainRule,
   detectionTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
   disseminationTime: ({ scenario, expectation }) => explainDetectionTime(scenario, expectation),
   falseSuspicions: explainFalseSuspicion,
@@ -153,6 +154,12 @@ function* explainReadmission(subject: Subject): Task<Explanation> {
   const found = yield* explainEvidence(scenario, id, { cited, told });
   const rule = 'Only a higher incarnation may bring a member back.';
   return withFinding(found!, `The check found that ${problems[0]!.description}. ${rule}`);
+}
+
+/** The event that a rule cites, such as a restart, need not look wrong. A story begins with the reason. */
+function* explainRule(subject: Subject): Task<Explanation | undefined> {
+  if (subject.told !== undefined) return undefined;
+  return withFinding(yield* byEvidence(subject), `The check found that ${subject.verdict.reason}.`);
 }
 
 function* explainRetry(subject: Subject): Task<Explanation> {

@@ -46,6 +46,7 @@ export const CHECK_TRAITS = {
   failedRemoved: row('views', 'convergence', 'effect', []),
   noFalseRemovals: row('views', 'performance', 'effect', []),
   newerIncarnations: row('views', 'safety', 'effect', []),
+  conforms: row('views', 'performance', 'effect', []),
   oneRingPerEpoch: row('ring', 'safety', 'effect', []),
   // Ring states spread only among the members of each other's views.
   ringChangesFinish: row('ring', 'convergence', 'cause', ['readmission']),

@@ -114,6 +114,16 @@ export function* parameterProblems(
   } else if (expectation.check === 'noFalseRemovals') {
     for (const [i, node] of (expectation.except ?? []).entries())
       yield* hostProblems(['except', i], node, context);
+  } else if (expectation.check === 'conforms') {
+    const { rule, node, atMost } = expectation;
+    if ((rule === 'unsuspected' || rule === 'keptOnReturn') !== (node !== undefined))
+      yield {
+        path: [],
+        text: 'conforms needs `node` for unsuspected and keptOnReturn, and for no other rule',
+      };
+    if (atMost !== undefined && rule !== 'keptOnReturn')
+      yield { path: ['atMost'], text: 'applies only to the rule keptOnReturn; remove it' };
+    yield* hostProblems(['node'], node, context);
   } else if (expectation.check === 'detectionTime') {
     if ((expectation.firstTicks ?? expectation.allTicks) === undefined)
       yield { path: [], text: 'detectionTime needs `first` or `all`' };

@@ -55,6 +55,11 @@ export function* allPasses(trials: Trials): Task<void> {
     yield* untilStable([shorter, fewerSteps, rounderTimes], trials);
     return;
   }
+  if (trials.failure.check === 'conforms') {
+    // A rule holds only for the times and the network of its case.
+    yield* untilStable([shorter, fewerSteps], trials);
+    return;
+  }
   yield* withoutAudits(trials);
   yield* allOrNothing(trials);
   yield* oneEpisode(trials);

@@ -60,6 +60,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   failedRemoved: [IDLE, 'failure', FAILED],
   noFalseRemovals: [ALONE, 'view', IDLE],
   newerIncarnations: [ALONE, 'view', IDLE],
+  conforms: [ALONE, 'view', IDLE, '{ rule: selfJoined }'],
   falseSuspicions: [ALONE, 'nodes to suspect', IDLE, '{ atMost: 0 }'],
   detectionTime: [IDLE, 'failure', FAILED, '{ first: 40s }'],
   disseminationTime: [IDLE, 'failure', FAILED, '{ atMost: 40s }'],

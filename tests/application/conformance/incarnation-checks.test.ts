@@ -2,7 +2,7 @@ import { NewerIncarnations } from '../../../src/analysis/checks/membership/newer
 import {
   checkRestartsKnown,
   Unsuspected,
-} from '../../../src/application/conformance/incarnation-checks';
+} from '../../../src/analysis/checks/conformance/incarnation-checks';
 import { ViewTracker } from '../../../src/analysis/checks/membership/view-tracker';
 import { type EventView, createView } from '../../../src/host/base/events';
 import { feed } from '../../support/feed-event';
@@ -65,10 +65,11 @@ test('checkRestartsKnown fails until every other node learns of a restart', () =
   tell(5, 'crashed', 2);
   tell(6, 'started', 2);
   tell(7, 'joined', 2, { member: 1 });
-  expect(checkRestartsKnown(views)).toMatchObject({
+  expect(checkRestartsKnown(views, 8, 9).verdict).toBe('unknown');
+  expect(checkRestartsKnown(views, 9, 9)).toMatchObject({
     verdict: 'fail',
     reason: 'n1 never learned that n2 restarted',
   });
   tell(8, 'returned', 1, { member: 2 });
-  expect(checkRestartsKnown(views).verdict).toBe('pass');
+  expect(checkRestartsKnown(views, 9, 9).verdict).toBe('pass');
 });

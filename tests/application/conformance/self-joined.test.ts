@@ -15,7 +15,7 @@ test('a protocol that omits its own joined event is told what to record', () => 
   (compileFunction(code, ['module']) as (module: object) => void)(module);
   const { protocols } = createPlugins({ protocol: module.exports });
   const scenario = scenarioOfCase(CASES[0]!, 'beats', protocols, '1');
-  const checker = new CaseChecker(CASES[0]!, scenario);
+  const checker = new CaseChecker(scenario);
   const { unmet } = checker.finish(runWith(scenario, '1', checker.sinks));
   const fix = "its own view. In start(), call host.record({ kind: 'joined', member: host.self";
   expect(unmet.find(({ check }) => check === 'selfJoined')?.reason).toContain(fix);

@@ -20,7 +20,7 @@ export function caseResult(
   protocols: Protocols = PROTOCOLS,
 ): CaseResult {
   const scenario = scenarioOfCase(each, protocol, protocols, seed);
-  const judge = new CaseChecker(each, scenario);
+  const judge = new CaseChecker(scenario);
   const application = createApplication(scenario, seed, judge.sinks);
   application.advance();
   return judge.finish(application.run());

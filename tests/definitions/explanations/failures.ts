@@ -143,6 +143,7 @@ const RECIPES = {
       });
     },
   },
+  conforms: { sources: VIEWS, options: () => ({ rule: 'unsuspected', node: 'n2' }) },
   detectionTime: {
     sources: VIEWS,
     options: (random) => ({ [random.pick(['first', 'all'])]: random.pick(['1s', '5s', '8s']) }),

@@ -5,6 +5,7 @@ export const CLUSTER_SEEDS = {
   failedRemoved: [5],
   noFalseRemovals: [7, 118],
   newerIncarnations: [2],
+  conforms: [3],
   detectionTime: [7],
   disseminationTime: [2],
   falseSuspicions: [3],

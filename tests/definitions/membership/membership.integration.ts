@@ -21,6 +21,14 @@ function withEdit(
   return { ...log, events: log.events.with(log.events.indexOf(event), replacement) };
 }
 
+const RULES = [
+  'selfJoined',
+  'presentLives',
+  'staysRemoved',
+  'suspicionsEnd',
+  'quietTraffic',
+] as const;
+
 const counts = () => [0, 10_000] as const;
 
 describe('membership', () => {
@@ -43,6 +51,9 @@ describe('membership', () => {
       { check: 'failedRemoved', withinTicks: random.between(0, 800) },
       { check: 'noFalseRemovals', except: [random.between(1, 3)] },
       { check: 'newerIncarnations' },
+      ...RULES.map((rule) => ({ check: 'conforms', rule }) as const),
+      { check: 'conforms', rule: 'unsuspected', node: 2 },
+      { check: 'conforms', rule: 'keptOnReturn', node: 2, atMost: random.between(0, 1) },
       { check: 'detectionTime', firstTicks: random.between(1, 600), allTicks: 600 },
     ],
     thresholds: {

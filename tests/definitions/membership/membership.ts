@@ -14,6 +14,7 @@ import {
 } from '../model/cluster';
 import { converges, lastFaultOf, mergeTimeOf, settleTimeOf } from '../model/deadlines';
 import { byDeadline, type Detection, detectionsOf } from '../model/detections';
+import { conforms } from './conforms';
 
 /** The reports that a live node is down, except those that may be about its previous boot. */
 function falseReports(log: Log, ...kinds: ('suspected' | 'removed' | 'left')[]) {
@@ -131,6 +132,8 @@ export const MEMBERSHIP_DEFINITIONS = {
           }),
       ),
     ),
+
+  conforms,
 
   messageLoad(log, { atMost }) {
     const sent = eventsOf(log, 'sent').filter(({ node }) => !isClient(node)).length;

@@ -33,9 +33,6 @@ The guide is \`node_modules/ringsim/docs/guides/redis-applications.md\`, and
 \`node_modules/ringsim/examples/apps/rate-limit/fix.mjs\` has the fix.
 `;
 
-const CONFORMANCE_ROW =
-  '\n| `npm run conformance` | Runs fixed cases of joins, restarts, partitions and 30 nodes |';
-
 /** Each template's own files are in the directory of the same name under `templates`. */
 const TEMPLATES = {
   membership: pluginTemplate({
@@ -121,11 +118,9 @@ function pluginTemplate({
 }): Template {
   const flag = `--${plugin} ${plugin}.ts`;
   const scenarios = graded.map((name) => `testcases/${name}.conf`).join(' ');
-  const isProtocol = plugin === 'protocol';
   const scripts = {
-    ...(isProtocol && { conformance: `ringsim conformance ${flag}` }),
     grade: `ringsim grade ${scenarios} --seeds 5 ${flag}`,
-    search: `ringsim search ${SCENARIO} --faults --seeds 100`,
+    search: `ringsim search ${plugin}.ts`,
   };
   const readme = `# My ${plugin}
 
@@ -134,10 +129,11 @@ Complete the TODO comments in \`${plugin}.ts\`. Until you do, \`test\`, \`grade\
 | Command | Purpose |
 | --- | --- |
 | \`npm install\` | Installs ringsim, TypeScript and Jest |
+| \`npm run search\` | Searches for a bug in \`${plugin}.ts\`, and shrinks and explains it |
 | \`npm run check\` | Checks types |
 | \`npm test\` | Runs \`${plugin}.test.ts\` |
-| \`npm run grade\` | Runs the course's scenarios, which are worth 90 points |${isProtocol ? CONFORMANCE_ROW : ''}
-| \`npm run search\` | Runs \`${SCENARIO}\` with many seeds and random faults |
+| \`npm run grade\` | Runs the course's scenarios, which are worth 90 points |
+| \`npx ringsim run ${SCENARIO}\` | Runs one scenario, whose faults and checks you choose |
 
 The guide is \`node_modules/ringsim/docs/guides/${guide}\`, and
 \`node_modules/ringsim/examples/${solution}\` is a complete solution.

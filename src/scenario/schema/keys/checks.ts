@@ -89,6 +89,24 @@ export const CHECKS = {
   newerIncarnations: check(
     'A node adds a member to its view again only with a higher incarnation.',
   ),
+  conforms: check(
+    'The membership protocol follows one rule of the conformance suite.',
+    {
+      rule: word('The rule.', [
+        'selfJoined',
+        'presentLives',
+        'unsuspected',
+        'keptOnReturn',
+        'staysRemoved',
+        'suspicionsEnd',
+        'quietTraffic',
+      ]),
+    },
+    {
+      node: node('The node that `unsuspected` or `keptOnReturn` is about.'),
+      atMost: count('Number of returns that may break `keptOnReturn`.', { implicitDefault: 0 }),
+    },
+  ),
   oneRingPerEpoch: check(
     'Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring.',
   ),

@@ -1,15 +1,15 @@
-/** Membership checks that only the conformance suite uses. */
+/** The rules of `conforms` about boots and departures. */
 
 import {
-  reportProblems,
   pass,
-  type Problem,
+  type PendingProblem,
   type RawVerdict,
+  reportPendingProblems,
   reportProblem,
-} from '../../history/verdict';
-import type { ViewTracker } from '../../analysis/checks/membership/view-tracker';
-import { nodeName } from '../../host/base/address';
-import type { EventSink, ViewFor } from '../../host/base/events';
+} from '../../../history/verdict';
+import type { ViewTracker } from '../membership/view-tracker';
+import { nodeName } from '../../../host/base/address';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 
 /** Checks that a given node is never suspected. */
 export class Unsuspected implements EventSink {
@@ -71,10 +71,12 @@ export function checkSelfJoined(views: ViewTracker): RawVerdict {
   ]);
 }
 
-/** Checks that every live node eventually learns of the latest restart of each member. */
-export function checkRestartsKnown(views: ViewTracker): RawVerdict {
-  const problems: Problem[] = [];
-  const evidence: number[] = [];
+/**
+ * Checks that every live node eventually learns of the latest restart of each member.
+ * @param decidedAt the shortest run in which it must have
+ */
+export function checkRestartsKnown(views: ViewTracker, now: number, decidedAt: number): RawVerdict {
+  const problems: PendingProblem[] = [];
   for (const observer of views.up()) {
     const { view, startedAt } = views.boots.get(observer)!;
     for (const [member, since] of view) {
@@ -82,10 +84,9 @@ export function checkRestartsKnown(views: ViewTracker): RawVerdict {
       if (life === undefined || life.failedAt !== undefined) continue;
       if (since >= life.startedAt || startedAt >= life.startedAt) continue;
       const description = `${nodeName(observer)} never learned that ${nodeName(member)} restarted`;
-      problems.push({ code: 'missedRestart', description });
-      evidence.push(life.changedBy);
+      problems.push({ code: 'missedRestart', description, event: life.changedBy, decidedAt });
     }
   }
-  if (problems.length > 0) return reportProblems('presentLives', 'fail', problems, evidence);
+  if (problems.length > 0) return reportPendingProblems('presentLives', now, problems);
   return pass('presentLives', 'every node learned of every restart');
 }

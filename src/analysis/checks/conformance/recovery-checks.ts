@@ -1,9 +1,9 @@
 /** Checks of how the other nodes treat one that is running again. */
 
-import { formatTime } from '../../common/time-format';
-import { pass, type RawVerdict, reportProblem } from '../../history/verdict';
-import { type Address, nodeName } from '../../host/base/address';
-import type { EventSink, EventView, ViewFor } from '../../host/base/events';
+import { formatTime } from '../../../common/time-format';
+import { pass, type RawVerdict, reportProblem } from '../../../history/verdict';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 
 /**
  * Checks that a node which is back in time from a restart or a pause stays in the views. Unlike
@@ -81,11 +81,7 @@ export class SuspicionsEnd implements EventSink {
   /** Oldest first. */
   private open: Suspicion[] = [];
 
-  /** @param lastDue the last tick of a suspicion that must have ended by the end of the run */
-  constructor(
-    private readonly lastDue: number,
-    private readonly tickMicros: number | undefined,
-  ) {}
+  constructor(private readonly tickMicros: number | undefined) {}
 
   on({ kind, id, node, time, data }: ViewFor<SuspicionsEnd>): void {
     if (kind === 'suspected') this.open.push({ observer: node, member: data.member, time, id });
@@ -97,9 +93,10 @@ export class SuspicionsEnd implements EventSink {
       );
   }
 
-  verdict(): RawVerdict {
+  /** @param lastDue the last tick of a suspicion that must have ended by now */
+  verdict(lastDue: number): RawVerdict {
     const [oldest] = this.open;
-    if (oldest === undefined || oldest.time > this.lastDue)
+    if (oldest === undefined || oldest.time > lastDue)
       return pass('suspicionsEnd', 'every suspicion ended');
     const problem = `${nodeName(oldest.observer)} has suspected ${nodeName(oldest.member)} since ${formatTime(oldest.time, this.tickMicros)}`;
     return reportProblem('suspicionsEnd', 'fail', 'stillSuspected', problem, [oldest.id]);

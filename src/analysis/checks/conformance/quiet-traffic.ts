@@ -1,8 +1,7 @@
 /** Checks that faults leave no work behind, such as a second gossip loop or a list that only grows. */
 
-import { pass, type RawVerdict, reportProblem } from '../../history/verdict';
-import type { EventSink, ViewFor } from '../../host/base/events';
-import type { QuietPeriods } from './case';
+import { nothingToCheck, pass, type RawVerdict, reportProblem } from '../../../history/verdict';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 
 const CHECK = 'quietTraffic';
 /** The factor by which each figure may grow. Larger counters alone can lengthen a message. */
@@ -19,10 +18,16 @@ export class QuietTraffic implements EventSink {
   private readonly before = [noWork(), noWork()];
   private readonly after = [noWork(), noWork()];
 
+  private readonly starts: { readonly before: number; readonly after: number };
+
+  /** @param windowTicks the settle time, which also precedes each period */
   constructor(
-    private readonly starts: QuietPeriods,
     private readonly windowTicks: number,
-  ) {}
+    private readonly durationTicks: number,
+    private readonly tickMicros = 1000,
+  ) {
+    this.starts = { before: windowTicks, after: durationTicks - 2 * windowTicks };
+  }
 
   on(event: ViewFor<QuietTraffic>): void {
     const period = event.time < this.starts.after ? 'before' : 'after';
@@ -35,8 +40,11 @@ export class QuietTraffic implements EventSink {
     }
   }
 
-  verdict(): RawVerdict {
-    const perSecond = (count: number) => ((1000 * count) / this.windowTicks).toFixed(1);
+  verdict(lastFault: number, now: number): RawVerdict {
+    const { starts, windowTicks, durationTicks, tickMicros } = this;
+    if (now < durationTicks || starts.after < Math.max(2 * windowTicks, lastFault) + windowTicks)
+      return nothingToCheck(CHECK, 'quiet periods to compare');
+    const perSecond = (count: number) => ((1e6 * count) / tickMicros / windowTicks).toFixed(1);
     for (const figure of Object.keys(GROWTH_MAX) as (keyof Work)[]) {
       const before = Math.max(...this.before.map((work) => work[figure]));
       const after = Math.min(...this.after.map((work) => work[figure]));
