@@ -93,10 +93,10 @@ class QuorumStore implements StoreNode<Message>, TransparentNode {
   }
 
   stored(): [string, string | undefined][] {
-    return Array.from(this.entries, ([key, { state, value }]) => [
-      key,
-      state === 'present' ? value : undefined,
-    ]);
+    const pairs: [string, string | undefined][] = [];
+    for (const [key, { state, value }] of this.entries)
+      pairs.push([key, state === 'present' ? value : undefined]);
+    return pairs;
   }
 
   plant(key: string, value: string | undefined): void {
