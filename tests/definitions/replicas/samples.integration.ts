@@ -20,29 +20,37 @@ const CHECKS: readonly Expectation[] = [
 const seen = new Set<string>();
 afterEach(() => jest.restoreAllMocks());
 
-test.each(seedsUpTo(8))('a check fails on samples only if it truly fails, seed %s', (seed) => {
-  const random = new Choices(seed, 'samples');
-  const file = random.chance(75) ? changingRing(random) : lostReplicas(random, 'confirm');
-  const clients = { clients: 2, keys: 3, ratePerClient: '2/s', mix: { put: '80%', delete: '20%' } };
-  const workload = { ...(file['workload'] as object), ...random.maybe(50, clients) };
-  const bug = random.pick([
-    undefined,
-    'ignores every change',
-    random.pick(STABILIZATION_BUGS),
-  ] as const);
-  const store = ringStore({ bug, placesKeys: random.chance(30) });
-  const exact = logOf({ ...file, workload }, seed, { store });
-  jest.spyOn(RecordSnapshot.prototype, 'size', 'get').mockReturnValue(random.pick([300, 3000]));
-  const sampled = logOf({ ...file, workload }, seed, { store });
-  expect(sampled.run.fingerprint).toBe(exact.run.fingerprint);
-  const truths = verdictsOf(exact, CHECKS);
-  const lines = verdictsOf(sampled, CHECKS).flatMap(({ check, verdict, reason }, i) => {
-    seen.add(`${check}: ${verdict}`);
-    const isFalse = verdict === 'fail' && truths[i]!.verdict !== 'fail';
-    return isFalse ? `${JSON.stringify(CHECKS[i])}: ${reason}` : [];
-  });
-  requireNoDisagreement(lines, seed, exact.text);
-});
+test.each(seedsUpTo(8, [10]))(
+  'a check fails on samples only if it truly fails, seed %s',
+  (seed) => {
+    const random = new Choices(seed, 'samples');
+    const file = random.chance(75) ? changingRing(random) : lostReplicas(random, 'confirm');
+    const clients = {
+      clients: 2,
+      keys: 3,
+      ratePerClient: '2/s',
+      mix: { put: '80%', delete: '20%' },
+    };
+    const workload = { ...(file['workload'] as object), ...random.maybe(50, clients) };
+    const bug = random.pick([
+      undefined,
+      'ignores every change',
+      random.pick(STABILIZATION_BUGS),
+    ] as const);
+    const store = ringStore({ bug, placesKeys: random.chance(30) });
+    const exact = logOf({ ...file, workload }, seed, { store });
+    jest.spyOn(RecordSnapshot.prototype, 'size', 'get').mockReturnValue(random.pick([300, 3000]));
+    const sampled = logOf({ ...file, workload }, seed, { store });
+    expect(sampled.run.fingerprint).toBe(exact.run.fingerprint);
+    const truths = verdictsOf(exact, CHECKS);
+    const lines = verdictsOf(sampled, CHECKS).flatMap(({ check, verdict, reason }, i) => {
+      seen.add(`${check}: ${verdict}`);
+      const isFalse = verdict === 'fail' && truths[i]!.verdict !== 'fail';
+      return isFalse ? `${JSON.stringify(CHECKS[i])}: ${reason}` : [];
+    });
+    requireNoDisagreement(lines, seed, exact.text);
+  },
+);
 
 requireSeen(
   seen,

@@ -71,25 +71,31 @@ describe('a transparent store', () => {
 });
 
 describe('when all replicas of a key fail', () => {
-  test.each(seedsUpTo(2))('a store that hands keys off has its true verdict, seed %s', (seed) => {
-    const random = new Choices(seed, 'lost replicas');
-    const bug = random.pick([undefined, undefined, 'ignores removals', 'ignores joins'] as const);
-    const log = logOf(lostReplicas(random, 'confirm'), seed, { store: ringStore({ bug }) });
-    const fails = stabilizes(withTrueVersions(log), { check: 'stabilizes' }) === 'fail';
-    const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
-    const line = `${bug ?? 'no bug'}: ${fails ? 'fails' : 'holds'} by definition, but got ${verdict} (${reason})`;
-    // A write with an unknown outcome can outrank any other, so it may hide an old copy.
-    const mayMiss = eventsOf(log, 'completed').some(({ data }) => data.outcome === 'unknown');
-    const isWrong = fails
-      ? bug === undefined || (verdict !== 'fail' && !mayMiss)
-      : verdict === 'fail';
-    requireNoDisagreement(isWrong ? [line] : [], seed, log.text);
-  });
+  test.each(seedsUpTo(1, [36]))(
+    'a store that hands keys off has its true verdict, seed %s',
+    (seed) => {
+      const random = new Choices(seed, 'lost replicas');
+      const bug = random.pick([undefined, undefined, 'ignores removals', 'ignores joins'] as const);
+      const log = logOf(lostReplicas(random, 'confirm'), seed, { store: ringStore({ bug }) });
+      const fails = stabilizes(withTrueVersions(log), { check: 'stabilizes' }) === 'fail';
+      const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
+      const line = `${bug ?? 'no bug'}: ${fails ? 'fails' : 'holds'} by definition, but got ${verdict} (${reason})`;
+      // A write with an unknown outcome can outrank any other, so it may hide an old copy.
+      const mayMiss = eventsOf(log, 'completed').some(({ data }) => data.outcome === 'unknown');
+      const isWrong = fails
+        ? bug === undefined || (verdict !== 'fail' && !mayMiss)
+        : verdict === 'fail';
+      requireNoDisagreement(isWrong ? [line] : [], seed, log.text);
+    },
+  );
 
-  test.each(seedsUpTo(2))('a store that keeps its former keys is not blamed, seed %s', (seed) => {
-    const file = lostReplicas(new Choices(seed, 'lost replicas'), 'replicated');
-    const log = logOf(file, seed, { store: quorumStore });
-    const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
-    requireNoDisagreement(verdict === 'fail' ? [reason] : [], seed, log.text);
-  });
+  test.each(seedsUpTo(1, [126]))(
+    'a store that keeps its former keys is not blamed, seed %s',
+    (seed) => {
+      const file = lostReplicas(new Choices(seed, 'lost replicas'), 'replicated');
+      const log = logOf(file, seed, { store: quorumStore });
+      const { verdict, reason } = verdictsOf(log, [{ check: 'stabilizes' }])[0]!;
+      requireNoDisagreement(verdict === 'fail' ? [reason] : [], seed, log.text);
+    },
+  );
 });
