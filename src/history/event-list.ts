@@ -1,6 +1,7 @@
 /** Presents a packed history as a read-only array. Test frameworks accept nothing less as a list. */
 
 import { InputError } from '../common/input-error';
+import type { EventView } from '../host/base/events';
 import type { CompleteHistory } from './complete-history';
 import type { EventKind, EventOf, SimulationEvent } from './event';
 import { containsPattern } from './event-pattern';
@@ -88,10 +89,12 @@ type Predicate = (event: SimulationEvent, ...rest: Rest) => unknown;
 /**
  * Returns an array that unpacks events as they are read, and grows with the history.
  * @param onQuery receives the kinds of event that each query names, and those that it finds
+ * @param finalLook returns a look that ends each whole replay, but is not part of the history
  */
 export function eventListOf(
   source: History | CompleteHistory,
   onQuery?: (named: readonly unknown[], found: readonly unknown[]) => void,
+  finalLook?: (history: History) => EventView | undefined,
 ): EventList {
   // `indexOf` and `toContain` compare by identity, so a second read must return the same object.
   const retained = new Map<number, SimulationEvent>();
@@ -158,8 +161,13 @@ export function eventListOf(
       return found;
     },
     ofKinds: (kind: readonly EventKind[]) => having(kind).where({ kind }),
-    replayInto: ((sink, from, to) =>
-      having(sink.kinds).replayInto(sink, from, to)) satisfies History['replayInto'],
+    replayInto: ((sink, from, to) => {
+      const history = having(sink.kinds);
+      history.replayInto(sink, from, to);
+      const look = to === undefined && sink.kinds.includes('looked') && finalLook?.(history);
+      if (look) sink.on(look);
+      return sink;
+    }) satisfies History['replayInto'],
     resolveKinds: (kinds: readonly unknown[], isAbsent = false) => {
       onQuery?.(kinds, isAbsent ? [] : kinds);
       return having(kinds).resolveKinds(kinds);

@@ -98,6 +98,18 @@ describe('a store with too many keys for exact looks', () => {
     expect(sim).toReplicate('hot', { within: 3 });
   });
 
+  test('shows a matcher its current records', () => {
+    const sim = loaded(400);
+    sim.result(sim.node('n1').put('new', 'v', { quorum: 3 }));
+    expect(sim).toReplicate('new');
+    sim.inject({
+      link: { to: sim.replicasOf('k1').findLast((node) => node !== 'n1')!, cut: true },
+    });
+    sim.result(sim.node('n1').put('k1', 'missed'));
+    expect(sim).not.toReplicate('k1');
+    expect(sim).toReplicate('k1', { copies: 2 });
+  });
+
   test('is blamed for a copy that the samples keep missing', () => {
     const sim = loaded(400, 'ignores removals');
     sim.crash(sim.replicasOf('k1')[0]!);

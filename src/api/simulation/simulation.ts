@@ -30,6 +30,7 @@ import { stepValueOf, withFileKeys } from './call-arguments';
 import { describeCondition } from './conditions';
 import { failedChecks, failingChecks, uncovered, violatedInvariants } from './failed-checks';
 import { Failures } from './failures';
+import { finalSample } from './final-sample';
 import { InjectedFaults } from './injected-faults';
 import { LastingFaults } from './lasting-faults';
 import { warnOnce } from './notes';
@@ -148,7 +149,9 @@ export class Simulation implements Observation {
     this.seed = seed;
     const history = historyFor(events, scenario);
     this.failures = new Failures(strict);
-    this.events = eventListOf(history, this.failures.lookAtEvents.bind(this.failures));
+    this.events = eventListOf(history, this.failures.lookAtEvents.bind(this.failures), (kept) =>
+      finalSample(this.run.application, kept),
+    );
     this.defaultChecks = new DefaultChecks(scenario);
     const evaluator = new RunEvaluator(scenario);
     this.assessment = new Assessment(scenario, evaluator, false);

@@ -5,6 +5,7 @@ import type { Expectation } from '../../../src/scenario/model/expectation';
 import { ringStore, STABILIZATION_BUGS } from '../../support/ring-store';
 import { Choices } from '../choices';
 import { requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
+import type { Log } from '../definition';
 import { logOf, verdictsOf } from '../logs';
 import { changingRing } from './changing-ring';
 import { lostReplicas } from './lost-replicas';
@@ -42,11 +43,18 @@ test.each(seedsUpTo(8, [10]))(
     jest.spyOn(RecordSnapshot.prototype, 'size', 'get').mockReturnValue(random.pick([300, 3000]));
     const sampled = logOf({ ...file, workload }, seed, { store });
     expect(sampled.run.fingerprint).toBe(exact.run.fingerprint);
-    const truths = verdictsOf(exact, CHECKS);
-    const lines = verdictsOf(sampled, CHECKS).flatMap(({ check, verdict, reason }, i) => {
+    // A test can end between two samples.
+    const ends = [exact.end, random.between(1, exact.end)];
+    const judge = (log: Log) =>
+      ends.flatMap((end) => {
+        const events = end === log.end ? log.events : log.events.filter(({ time }) => time < end);
+        return verdictsOf({ ...log, events, end }, CHECKS);
+      });
+    const truths = judge(exact);
+    const lines = judge(sampled).flatMap(({ check, verdict, reason }, i) => {
       seen.add(`${check}: ${verdict}`);
       const isFalse = verdict === 'fail' && truths[i]!.verdict !== 'fail';
-      return isFalse ? `${JSON.stringify(CHECKS[i])}: ${reason}` : [];
+      return isFalse ? `${JSON.stringify(CHECKS[i % CHECKS.length])}: ${reason}` : [];
     });
     requireNoDisagreement(lines, seed, exact.text);
   },
