@@ -6,11 +6,13 @@ import type { EventView } from '../../src/host/base/events';
 import {
   cluster,
   keyValueStore,
+  loadScenario,
   type PluginOptions,
   simulation,
   type StoreOperation,
 } from 'ringsim';
 import asyncStore from '../support/async-ring-store';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { type Bug, ringStore } from '../support/ring-store';
 
 interface Write {
@@ -19,6 +21,7 @@ interface Write {
 }
 type Store = NonNullable<PluginOptions['store']>;
 
+const a = tempDirectoryPerTest();
 const OPTIONS = {
   nodes: 4,
   duration: '40s',
@@ -56,6 +59,43 @@ test.each<[string, Store]>([
   createApplication(scenario, '1', [{ kinds: ['looked', 'storeEvent'], on }]).advance();
   expect(recorded.size).toBeGreaterThan(50);
   expect([...recorded.difference(seen)]).toEqual([]);
+});
+
+test('a crash within a handler shows what that has stored, but not what it has dropped', () => {
+  const { here } = a;
+  here.write(
+    'store.js',
+    `const { writeFileSync } = require('node:fs');
+    module.exports = require('ringsim').keyValueStore({
+      name: 'interrupted', async: true, transparent: true, messages: {},
+      create() {
+        let records = new Map([['old', undefined]]);
+        return {
+          stored: () => records,
+          onOperation({ key, value }) {
+            records = new Map([[key, value]]);
+            writeFileSync('data', value);
+          },
+        };
+      },
+    });`,
+  );
+  here.write(
+    's.yaml',
+    `store: ./store.js
+duration: 3s
+cluster: { nodes: 1, replication: { n: 1, r: 1, w: 1 } }
+workload: { operations: [{ at: 2s, operation: put, key: new, value: v }] }
+faults: [{ at: 1s, interrupt: { with: crash, call: write, nodes: [n1] } }]`,
+  );
+  const seen: string[] = [];
+  const on = (event: EventView) => {
+    if (event.kind !== 'looked') seen.push(event.kind);
+    else for (const { key, isStored } of event.data.changes) seen.push(`${key} ${isStored}`);
+  };
+  const sink = { kinds: ['looked', 'crashed'] as const, on };
+  createApplication(loadScenario(here.at('s.yaml')), '1', [sink]).advance();
+  expect(seen).toEqual(['old true', 'new true', 'crashed']);
 });
 
 test('a look notices a pair that `stored` has changed in place', () => {
