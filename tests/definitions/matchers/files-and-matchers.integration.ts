@@ -45,6 +45,7 @@ function randomChecks(random: Choices): Check[] {
     detectionTime: { ...random.maybe(70, { first: time() }), ...random.maybe(70, { all: time() }) },
     disseminationTime: { atMost: time() },
     falseSuspicions: { atMost: random.between(0, 3) },
+    conforms: { rule: 'keptOnReturn', node: 'n2', atMost: 1 },
     outcome: { operation: 'op1', is: random.pick(['ok', 'fail', 'unknown']) },
     sometimes: {
       event: random.pick(['crashed', 'suspected', 'lost']),
