@@ -31,6 +31,7 @@ export function testedIn(
   const scheduled = kindsIn(scenario, [], schedule).filter((kind) => kind !== 'delay');
   const faults = union(kindsIn(scenario, steps), scheduled, [
     ...(steps.some((step) => startsNewNode(step, scenario)) ? (['membership'] as const) : []),
+    ...(steps.some((step) => 'slow' in step) ? (['delay'] as const) : []),
     ...(hasLoad ? (['load'] as const) : []),
   ]);
   return withChecks(faults, passed);

@@ -81,8 +81,11 @@ expect: [{ recovers: { within: 1s } }]`;
     '1',
     '--store',
     `${ROOT}/examples/quorum-store.ts`,
+    '--out',
+    'found.json',
   );
-  expect(stdout).toContain('schedules');
+  expect(a.here.read('found.json')).toMatch(/"schedules": ?[1-9]/);
+  expect(stdout).toContain('Faults: delay');
   expect(code).toBe(0);
 });
 
