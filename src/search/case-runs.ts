@@ -34,7 +34,8 @@ export function casesOfSeed(scenario: Scenario, seed: string, mode: FaultMode): 
   const all = (scenario as { readonly [CASES_OF]?: () => Scenario[] })[CASES_OF];
   if (all === undefined || mode === 'none') return [];
   return all().filter((each, index) => {
-    const work = (each.cluster.nodes ** 2 * each.durationTicks) / noticeTicksOf(each);
+    const { nodes } = each.cluster;
+    const work = (nodes * nodes * each.durationTicks) / noticeTicksOf(each);
     const period = Math.min(PERIOD_MAX, Math.ceil(work / WORK_PER_SEED));
     const turn = 1 + (index % Math.min(period, FIRST_ROUND));
     return (seedNumberOf(seed) - turn) % period === 0 && isAllowed(each, mode);

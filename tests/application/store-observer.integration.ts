@@ -45,7 +45,8 @@ test.each<[string, Store]>([
   const scenario = cluster({ ...OPTIONS, duration: '20s', workload }, { store })
     .at('2s')
     .crash({ nodes: 'n3', restartAfter: '12s' });
-  const [recorded, seen] = [new Set<string>(), new Set<string>()];
+  const recorded = new Set<string>();
+  const seen = new Set<string>();
   const on = (event: EventView) => {
     const { kind, node, cause, data } = event;
     if (kind === 'looked')

@@ -54,7 +54,8 @@ export function* explainStoreRule({ run, verdict, problems }: JudgedCheck): Task
 function* followWait(start: number, deadline: number): Task<Shown> {
   const evidence = [start];
   let handler: number | undefined;
-  let [last, now] = [0, 0];
+  let last = 0;
+  let now = 0;
   const on = ({ id, kind, cause, time }: EventView) => {
     if ((now = time) > deadline) return;
     last = id;

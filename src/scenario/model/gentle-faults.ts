@@ -104,7 +104,9 @@ function areGentle(steps: readonly (FaultStep & { at: number })[], limits: Gentl
       return kinds.includes('pause') && isOne && isSpaced && ticks <= pauseTicks;
     }
     if (!('clock' in step) || !kinds.includes('clock') || step.at < firstTick) return false;
-    const [node, ticks, before] = [onlyNodeOf(step.clock), step.stepTicks ?? 0, stepped];
+    const node = onlyNodeOf(step.clock);
+    const ticks = step.stepTicks ?? 0;
+    const before = stepped;
     if (node === undefined || step.driftPpm !== undefined) return false;
     stepped = before ? undefined : { node, ticks };
     return before

@@ -82,8 +82,10 @@ function isHeld(log: Log, ack: EventView<'completed'>, tick: number): boolean {
     const ended = ends.filter((end) => begun.some((each) => isSameRequest(each, end)));
     return ended.length < begun.length || ended.some(({ time }) => time >= from);
   };
-  const mayHaveExpired = (write: Start) =>
-    write.time + (write.data.options?.ttlTicks || Infinity) <= tick + skew;
+  const mayHaveExpired = ({ time, data }: Start) => {
+    const ttlTicks = data.options?.ttlTicks ?? 0;
+    return ttlTicks > 0 && time + ttlTicks <= tick + skew;
+  };
   if (writes.some((each) => mayHaveExpired(each) && canOutrank(contentOf(each)))) return true;
 
   const start = attempts.findLast(({ node, id }) => node === ack.node && id < ack.id)!;
@@ -110,7 +112,8 @@ function isHeld(log: Log, ack: EventView<'completed'>, tick: number): boolean {
       .filter((copy) => copy.end === 'destroyed' && copy.to <= tick && copy.to >= from)
       .some((copy) => canOutrank(copy.content) && !isRegained(copy));
   });
-  const quorum = start.data.options?.quorum || log.scenario.cluster.store!.writeQuorum;
+  const asked = start.data.options?.quorum ?? 0;
+  const quorum = asked > 0 ? asked : log.scenario.cluster.store!.writeQuorum;
   return holders.length >= Math.min(quorum, fewest);
 }
 

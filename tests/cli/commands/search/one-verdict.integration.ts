@@ -73,7 +73,8 @@ afterEach(() => jest.restoreAllMocks());
 test.each(seedsUpTo(scaledTrials(24, 4)))('all agree on seed %s', async (seed) => {
   const { here } = a;
   const random = new Choices(seed, 'one verdict');
-  const [isBroken, isLarge] = [(Number(seed) - 1) % 4 < 2, Number(seed) % 2 === 0];
+  const isBroken = (Number(seed) - 1) % 4 < 2;
+  const isLarge = Number(seed) % 2 === 0;
   const bug = Number(seed) <= 4 ? 'ignores every change' : random.pick(STABILIZATION_BUGS);
   const hasFaults = Number(seed) > 4 && random.chance(50);
   const ring = changingRing(random, { n: 3, r: 2, w: 2 });
