@@ -4,7 +4,7 @@ import { importedPlugins } from '../../io/imported-plugins';
 import { kindOf } from '../../plugins/definition/plugin-definition';
 import { definitionIn } from '../../plugins/definition/plugin-module';
 import { fields } from '../../plugins/running/field-types';
-import { PLUGIN_KINDS, type PluginKind, type PluginOptions } from '../../scenario/builder/plugins';
+import { PLUGIN_KINDS, type PluginOptions } from '../../scenario/builder/plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { requireScenario } from '../require-scenario';
 
@@ -15,8 +15,8 @@ import { requireScenario } from '../require-scenario';
 export type Searched =
   | Scenario
   | ((context: { readonly seed: string }) => Scenario)
-  | NonNullable<PluginOptions[PluginKind]>
-  | Pick<PluginOptions, PluginKind>;
+  | NonNullable<PluginOptions['protocol' | 'store']>
+  | Pick<PluginOptions, 'protocol' | 'store'>;
 
 export function scenariosOf(given: Searched): (seed: string) => Scenario {
   let derived: ((seed: string) => Scenario) | undefined;
