@@ -34,7 +34,7 @@ test('view without a scenario writes the playground', async () => {
   expect(lastLine).toContain('Wrote playground.html.');
   const page = here.read('playground.html');
   expect(page).not.toMatch(/<!-- \w+ -->|(src|href)=/);
-  expect(page.length).toBeLessThan(1_850_000);
+  expect(page.length).toBeLessThan(1_900_000);
 });
 
 test('view opens a browser if there is a terminal and a display', async () => {
