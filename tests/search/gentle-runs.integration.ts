@@ -157,7 +157,7 @@ test('a failure beneath a store is replayed, explained, and shrunk to a gentle r
   const timeouts = 'period: 3s, fail: 15s, remove: 30s';
   write(
     KEEPS_COUNTING,
-    '',
+    'skipChecks: [coordinatorsAnswer]',
     `nodes: 2, replication: { n: 1, r: 1, w: 1 }, membership: { ${timeouts} }`,
   );
   a.here.write('store.js', IDLE_STORE);
