@@ -14,7 +14,7 @@ import {
   propertiesOf,
 } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
-import { withCases } from './case-runs';
+import { withCases } from './case-scenarios';
 import { seedNumberOf } from './seed-number';
 
 /** Seeds take turns at these sizes. An even one exposes a majority that is only a half. */
