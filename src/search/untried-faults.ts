@@ -60,7 +60,7 @@ function reasonFor(
   if (mode !== 'beyond' && !isTolerated({ needs: [kind] }, tolerance))
     return 'the settings do not tolerate them (--beyond ignores that)';
   if (mode !== 'beyond' && RESTARTS.includes(kind) && lastingFaultsOf(scenario).stopsIntroducers)
-    return "the scenario's own faults may stop every introducer for good";
+    return "the scenario's own faults may permanently stop every introducer";
   if (possible.includes(kind)) return 'they took effect in none of these seeds';
   if (kind === 'crash') return 'the cluster has no node to spare';
   return isNamed ? 'they do not apply to this scenario' : undefined;

@@ -83,7 +83,7 @@ test.each<[string, () => Scenario, FaultMode?]>([
     ['duplicate', 'power-failure'],
   ],
   [
-    'may stop every introducer for good: restart',
+    'may permanently stop every introducer: restart',
     () => scenarioOf(CRASH),
     ['duplicate', 'restart'],
   ],
