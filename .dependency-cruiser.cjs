@@ -21,7 +21,10 @@ const LAYERS = [
   'explain',
   'search',
   'viewer',
-  'io',
+  'shell',
+  'watchdog',
+  'inputs',
+  'outputs',
   'charts',
   'comparison',
   'api',
@@ -29,7 +32,8 @@ const LAYERS = [
 ];
 /** The same rule for the directories of src/scenario. */
 const SCENARIO_LAYERS = [
-  'parts',
+  'values',
+  'sections',
   'generated',
   'model',
   'validate',
@@ -162,7 +166,7 @@ module.exports = {
       comment: 'Simulated and real hosts are independent implementations.',
       severity: 'error',
       from: {
-        path: '^src/(application|run|explain|search|viewer|io|api)/',
+        path: '^src/(application|run|explain|search|viewer|shell|watchdog|inputs|outputs|api)/',
         pathNot: '^src/api/client/',
       },
       to: { path: '^src/(server|api/client)/' },

@@ -63,12 +63,12 @@ dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 # were included, esbuild would wrap all its imports for lazy evaluation, which slows the start.
 # Each file is a prerequisite, so a name that matches nothing fails the build.
 NOT_IN_COURSE := scenario/formats/yaml/read runtime/compiler/compile-program plugins/loading/load-plugin \
-  cli/files/plugin-sources io/plugin-scenario
+  cli/files/plugin-sources inputs/plugin-scenario
 
 # Cached code cannot use import().
 dist/course.js: $(DEPENDENCIES) $(SOURCES) $(NOT_IN_COURSE:%=src/%.ts) Makefile package.json
 	$(BUNDLE) src/cli/course-main.ts $(CLI) \
-	  $(foreach name,$(patsubst io/%,%,$(NOT_IN_COURSE:cli/%=%)),--external:'*/$(name)' --external:'*/$(name).js') \
+	  $(foreach name,$(patsubst inputs/%,%,$(NOT_IN_COURSE:cli/%=%)),--external:'*/$(name)' --external:'*/$(name).js') \
 	  --minify --supported:dynamic-import=false $(METAFILE) --outfile=$@
 
 dist/course.js.cache: dist/course.js entry/code-cache.js scripts/build/course-cache.js

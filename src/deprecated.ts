@@ -12,7 +12,7 @@ export type { /** @deprecated */ ExpectationResult as Expected } from './history
 export type {
   /** @deprecated */ RingInput as GivenRing,
   /** @deprecated */ RingOptions as RingChoices,
-} from './scenario/parts/ring-options';
+} from './scenario/sections/ring-options';
 export type { /** @deprecated */ StorageInput as GivenStorage } from './scenario/builder/storage';
 export type {
   /** @deprecated */ RingRejectionReason as Refusal,
@@ -69,12 +69,12 @@ export type {
   /** @deprecated */ NodeSpec as NodeWord,
   /** @deprecated */ EmptySpec as NoWords,
   /** @deprecated */ TargetSpec as TargetWords,
-} from './scenario/parts/value-input-types';
+} from './scenario/values/value-input-types';
 export type {
   /** @deprecated */ IntroducerSpec as IntroducerWords,
   /** @deprecated */ MembershipSpec as MembershipWords,
   /** @deprecated */ MembershipSpecOf as MembershipWordsOf,
   /** @deprecated */ ParameterSpec as ParameterWords,
   /** @deprecated */ CustomMembershipSpec as UsersMembershipWords,
-} from './scenario/parts/membership-input-types';
+} from './scenario/sections/membership-input-types';
 export type { /** @deprecated */ EventList as History } from './history/event-list';

@@ -5,22 +5,22 @@
  * @packageDocumentation
  */
 
-import { limitHandlerTime } from './io/handler-time-limit';
+import { limitHandlerTime } from './watchdog/handler-time-limit';
 
 limitHandlerTime();
 
 export { InputError } from './common/input-error';
 export { type AnyClusterOptions, type BuildOptions, cluster, type Without } from './api/cluster';
-export { loadScenario, type LoadOptions } from './io/load-scenario';
+export { loadScenario, type LoadOptions } from './inputs/load-scenario';
 export { loadRecording, type RecordingOptions } from './api/load-recording';
 export type { RecordedRun } from './run/recorded-run';
 export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
 export { simulation } from './api/simulation/create-simulation';
 export { type RunOptions, runScenario } from './api/run-scenario';
-export type { FaultOptions } from './search/options';
+export type { FaultOptions } from './search/plan/options';
 export { type SearchOptions, searchScenario } from './api/search/search-scenario';
 export type { Searched } from './api/search/searched';
-export type { Assertion } from './search/assertion';
+export type { Assertion } from './search/runs/assertion';
 export { fields } from './plugins/running/field-types';
 export { protocol, type ProtocolTimes } from './plugins/definition/protocol';
 export type { PluginTime } from './plugins/running/plugin-time';
@@ -76,7 +76,7 @@ export type {
 } from './plugins/running/async-api';
 export type { Measurement } from './analysis/measures/custom-measures';
 export type { WithOptional } from './plugins/running/field-types';
-export type { TicksOrDuration } from './scenario/parts/ticks';
+export type { TicksOrDuration } from './scenario/values/ticks';
 export type {
   CrashOptions,
   FaultHandle,
@@ -115,13 +115,18 @@ export type {
   ResolvedOperation,
   Script,
   CourseTest,
-} from './scenario/parts/workload';
+} from './scenario/sections/workload';
 export type { ExpectationResult } from './history/verdict';
 export type { AppCall } from './history/app-call';
-export type { Schedule, ScheduleStep } from './scenario/parts/schedule';
-export type { AppOptions } from './scenario/parts/apps';
+export type { Schedule, ScheduleStep } from './scenario/sections/schedule';
+export type { AppOptions } from './scenario/sections/apps';
 export type { ClusterOptions } from './scenario/builder/cluster';
-export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';
+export type {
+  RingInput,
+  NamedRing,
+  RingOptions,
+  RingPreset,
+} from './scenario/sections/ring-options';
 export type { StorageInput } from './scenario/builder/storage';
 export type { LogFile } from './hash-table/storage/file-names';
 export type {
@@ -199,7 +204,7 @@ export type {
   TargetSpec,
   ZonesSpec,
   TimeUnit,
-} from './scenario/parts/value-input-types';
+} from './scenario/values/value-input-types';
 export type { FingerprintCheckpoint } from './host/base/fingerprint';
 export type { ClientOperation } from './history/operation';
 export type { IdleReason, IdleStep } from './application/faults/idle-steps';
@@ -311,7 +316,7 @@ export type {
 } from './history/event';
 export type { EventList } from './history/event-list';
 export type { EventFilter, EventLevel, PluginEventFilter } from './history/history';
-export type { FieldRange } from './scenario/parts/field-ranges';
+export type { FieldRange } from './scenario/values/field-ranges';
 export type {
   Action,
   StepRanges,
@@ -324,8 +329,8 @@ export type {
   Target,
   Trigger,
 } from './scenario/model/fault-plan';
-export type { ClientCacheOptions } from './scenario/parts/client-cache';
-export type { ClientsOptions, CoordinatorRole } from './scenario/parts/clients';
+export type { ClientCacheOptions } from './scenario/sections/client-cache';
+export type { ClientsOptions, CoordinatorRole } from './scenario/sections/clients';
 export type { LinkSettings } from './simulation/network/links';
 export type { Grade } from './course/grade/grade';
 export type {
@@ -334,7 +339,7 @@ export type {
   MembershipSpecOf,
   ParameterSpec,
   CustomMembershipSpec,
-} from './scenario/parts/membership-input-types';
+} from './scenario/sections/membership-input-types';
 export type { AccrualOptions } from './membership/phi/accrual';
 export type {
   MembershipInput,

@@ -1,7 +1,7 @@
 /** Prints the explorer's steps per second for SCENARIO, as a program or as a test file. */
 
 import { Session } from 'node:inspector';
-import { readScenarioFile } from '../../src/io/load-scenario';
+import { readScenarioFile } from '../../src/inputs/load-scenario';
 import { engineGaps } from '../../src/runtime/engine-gaps';
 import { Explorer } from '../../src/search/order/explorer';
 import { scheduleSourceOf } from '../../src/search/order/schedule-source';

@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { loadScenario } from '../../src/io/load-scenario';
-import { renderViewer } from '../../src/io/viewer-html';
+import { loadScenario } from '../../src/inputs/load-scenario';
+import { renderViewer } from '../../src/outputs/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
 import { formatNumber, printHeader, printRow, ROUNDS, withRanges } from '../report';
 

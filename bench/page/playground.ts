@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { readBundledScenarios } from '../../src/io/bundled-scenarios';
-import { renderPlaygroundHtml } from '../../src/io/viewer-html';
+import { readBundledScenarios } from '../../src/inputs/bundled-scenarios';
+import { renderPlaygroundHtml } from '../../src/outputs/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
 import { formatNumber, median, printHeader, printRow } from '../report';
 

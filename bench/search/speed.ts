@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createApplication } from '../../src/application/create-application';
 import { drive } from '../../src/run/drive';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
-import { GeneratedRun } from '../../src/search/generated-run';
+import { GeneratedRun } from '../../src/search/runs/generated-run';
 import { timed } from '../cpu-time';
 import { formatNumber, IS_QUICK } from '../report';
 

@@ -29,7 +29,7 @@ import { event, namingKeys, windowKeys, whenKeys } from '../../src/scenario/sche
 import { storage } from '../../src/scenario/schema/keys/storage';
 import { clients, workload } from '../../src/scenario/schema/keys/workload';
 import * as shape from '../../src/common/validators';
-import * as valueShapes from '../../src/scenario/parts/value-validators';
+import * as valueShapes from '../../src/scenario/values/value-validators';
 import { block, docstring } from './code-text';
 
 const VALUE_INPUT_TYPES = [
@@ -96,10 +96,10 @@ function inputTypesSource(): string {
     importOf(
       'type ',
       ['MembershipSpec', 'MembershipSpecOf'],
-      '../parts/membership-input-types',
+      '../sections/membership-input-types',
       text,
     ).trimEnd(),
-    importOf('type ', VALUE_INPUT_TYPES, '../parts/value-input-types', text),
+    importOf('type ', VALUE_INPUT_TYPES, '../values/value-input-types', text),
     text,
   ].join('\n');
 }
@@ -156,15 +156,15 @@ function validatorsSource(): string {
     "import type { DiskOptions } from '../../simulation/disk';",
     "import type { Delay } from '../../simulation/network/delay';",
     "import type { NetworkOptions } from '../../simulation/network/emulnet';",
-    "import type { AppOptions } from '../parts/apps';",
-    "import type { ClientsOptions } from '../parts/clients';",
-    "import type { NamedRing } from '../parts/ring-options';",
-    "import type { Schedule } from '../parts/schedule';",
-    "import type { OperationStep } from '../parts/workload';",
+    "import type { AppOptions } from '../sections/apps';",
+    "import type { ClientsOptions } from '../sections/clients';",
+    "import type { NamedRing } from '../sections/ring-options';",
+    "import type { Schedule } from '../sections/schedule';",
+    "import type { OperationStep } from '../sections/workload';",
     "import type { FieldsOf } from '../../common/validators';",
-    "import type { Target } from '../parts/target';",
+    "import type { Target } from '../values/target';",
     importOf('', Object.keys(shape), '../../common/validators', text).trimEnd(),
-    importOf('', Object.keys(valueShapes), '../parts/value-validators', text),
+    importOf('', Object.keys(valueShapes), '../values/value-validators', text),
     text,
   ].join('\n');
 }

@@ -12,7 +12,7 @@ import {
 import { dirname, join, posix } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { gfmHeadingId } from 'marked-gfm-heading-id';
-import { renderPlaygroundHtml } from '../../src/io/viewer-html.js';
+import { renderPlaygroundHtml } from '../../src/outputs/viewer-html.js';
 
 const SITE = 'dist/site';
 const PLAYGROUND = 'playground.html';

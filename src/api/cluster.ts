@@ -13,8 +13,8 @@ import {
 } from '../scenario/fluent/input-types';
 import { PLUGIN_OPTIONS, type PluginOptions, type Plugins } from '../scenario/builder/plugins';
 import { seedOf, withSeeding } from '../scenario/model/seeding';
-import { programLoader } from '../io/app-programs';
-import { importedPlugins } from '../io/imported-plugins';
+import { programLoader } from '../inputs/app-programs';
+import { importedPlugins } from '../inputs/imported-plugins';
 import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
 import { fileKeysOf } from '../scenario/formats/yaml/error-mapping';

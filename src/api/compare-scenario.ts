@@ -4,8 +4,8 @@ import { InputError, InputErrors } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
 import { requireInteger } from '../common/validators';
 import type { ComparisonRow } from '../comparison/json-rows';
-import { importedPlugins } from '../io/imported-plugins';
-import { namingWorkingDirectory } from '../io/working-directory';
+import { importedPlugins } from '../inputs/imported-plugins';
+import { namingWorkingDirectory } from '../inputs/working-directory';
 import { PLUGIN_OPTIONS, type PluginOptions } from '../scenario/builder/plugins';
 
 /** Options for {@link compareScenario}. Each has the meaning of the flag of the same name. */

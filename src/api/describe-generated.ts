@@ -4,6 +4,6 @@ import type { Scenario } from '../scenario/model/scenario';
 
 export function describeGenerated(written: Scenario, generated: Scenario): string[] {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
-  const changes = require('../search/changes') as typeof import('../search/changes');
+  const changes = require('../search/report/changes') as typeof import('../search/report/changes');
   return changes.generationLines(written, generated);
 }

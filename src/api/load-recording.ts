@@ -9,8 +9,8 @@ import { Survey } from '../recording/merge/survey';
 import type { Recording } from '../recording/recording';
 import { Replayer } from '../recording/replayer';
 import type { EventLevel } from '../history/history';
-import { openRecordings } from '../io/recording-files';
-import { namingWorkingDirectory } from '../io/working-directory';
+import { openRecordings } from '../inputs/recording-files';
+import { namingWorkingDirectory } from '../inputs/working-directory';
 
 /** Options for {@link loadRecording}. */
 export interface RecordingOptions {

@@ -11,8 +11,8 @@ import { drive } from '../run/drive';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/checks';
-import { faultModeOf, type FaultOptions } from '../search/options';
-import { runSeed } from '../search/seed-run';
+import { faultModeOf, type FaultOptions } from '../search/plan/options';
+import { runSeed } from '../search/runs/seed-run';
 import { describeGenerated } from './describe-generated';
 import { requireScenario } from './require-scenario';
 

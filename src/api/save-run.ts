@@ -6,12 +6,12 @@ import { rejectExtraArgument } from '../common/options';
 import { EventLogWriter } from '../history/event-log';
 import { replayScenario } from '../history/replay-scenario';
 import { createSavedRun, EVENTS_FILE, RUN_BYTES_MAX, RUN_FILE } from '../history/saved-run';
-import { withPathsFrom } from '../io/app-programs';
+import { withPathsFrom } from '../inputs/app-programs';
 import { Failures } from './simulation/failures';
-import { EVENTS_FORMAT, SAVED_RUN_FORMAT } from '../io/output-formats';
-import { requireMayOverwrite, writeOutput } from '../io/overwrite-rule';
-import { outputMode, secretsUsedBy, testIncludesSecrets } from '../io/secrets/run-secrets';
-import { withholdRun } from '../io/secrets/withheld';
+import { EVENTS_FORMAT, SAVED_RUN_FORMAT } from '../outputs/output-formats';
+import { requireMayOverwrite, writeOutput } from '../outputs/overwrite-rule';
+import { outputMode, secretsUsedBy, testIncludesSecrets } from '../outputs/secrets/run-secrets';
+import { withholdRun } from '../outputs/secrets/withheld';
 
 /**
  * Saves a finished run as `run --save` does, with the operations and faults that the test added. The

@@ -2,7 +2,7 @@
 
 import type { Observation } from '../application/run';
 import { replayUntil } from '../history/replay-scenario';
-import { expecting, recordedViewerRun, renderViewer, whyNotShown } from '../io/viewer-html';
+import { expecting, recordedViewerRun, renderViewer, whyNotShown } from '../outputs/viewer-html';
 import { drive } from '../run/drive';
 import type { RecordedRun } from '../run/recorded-run';
 import { simulated } from '../run/sources/simulated';
@@ -13,9 +13,9 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { ReactorError } from '../simulation/execution-context';
 import { callingTest, seedVariable } from './search/seeds';
 import { type RunningTest, testCommand, testRunner } from './search/test-command';
-import { PAGE_FORMAT } from '../io/output-formats';
-import { writeOutput } from '../io/overwrite-rule';
-import { outputMode, SECRETS_VARIABLE, testIncludesSecrets } from '../io/secrets/run-secrets';
+import { PAGE_FORMAT } from '../outputs/output-formats';
+import { writeOutput } from '../outputs/overwrite-rule';
+import { outputMode, SECRETS_VARIABLE, testIncludesSecrets } from '../outputs/secrets/run-secrets';
 
 /**
  * The environment variable that requests an explanation. Its value is `yes`, an event id, or the

@@ -1,7 +1,7 @@
 import type { Address } from '../host/base/address';
 import { Node } from '../node/node';
 import type { Kernel } from '../simulation/kernel';
-import type { Deployment } from './production/deployment';
+import type { Deployment } from './simulated-server/deployment';
 
 /**
  * Returns the `Node` that runs on a machine. There is none while the machine is down, before a

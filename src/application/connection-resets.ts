@@ -8,12 +8,12 @@
 import { type Address, isClient } from '../host/base/address';
 import type { EventSink, ViewFor } from '../host/base/events';
 import { StoreClient } from '../node/client/store-client';
-import { COORDINATOR } from '../scenario/parts/clients';
+import { COORDINATOR } from '../scenario/sections/clients';
 import type { Kernel } from '../simulation/kernel';
 import { type Delay, delayOf, typicalTicks } from '../simulation/network/delay';
 import type { Stream } from '../simulation/random';
-import type { Deployment } from './production/deployment';
-import type { Resets } from './production/server-reactor';
+import type { Deployment } from './simulated-server/deployment';
+import type { Resets } from './simulated-server/server-reactor';
 
 export class ConnectionResets implements EventSink, Resets {
   readonly kinds = ['crashed', 'stopped', 'clientCrashed', 'dropped'] as const;

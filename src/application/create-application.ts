@@ -9,9 +9,9 @@ import { isTransparent, serves } from '../scenario/model/cluster-plugins';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hostNamesOf, workloadClientsOf } from '../scenario/model/machines';
 import type { Scenario } from '../scenario/model/scenario';
-import { type ClientsOptions, clientsOf } from '../scenario/parts/clients';
-import { isUntimed } from '../scenario/parts/schedule';
-import { zonesWithClients } from '../scenario/parts/zones';
+import { type ClientsOptions, clientsOf } from '../scenario/sections/clients';
+import { isUntimed } from '../scenario/sections/schedule';
+import { zonesWithClients } from '../scenario/sections/zones';
 import { Kernel } from '../simulation/kernel';
 import { Application, type ApplicationOptions, type RunParts } from './application';
 import { Apps } from './apps/apps';
@@ -29,7 +29,7 @@ import {
   startNodes,
 } from './plain-cluster';
 import { PluginMonitors } from './plugin-monitors';
-import { Deployment } from './production/deployment';
+import { Deployment } from './simulated-server/deployment';
 import type { ScheduleRunner, ScheduleTarget } from './schedule/schedule-target';
 import { TimedRunner } from './schedule/timed-runner';
 import { UntimedRunner } from './schedule/untimed-runner';

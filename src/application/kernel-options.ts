@@ -24,7 +24,7 @@ import { LinkGuarantees } from '../simulation/network/link-guarantees';
 import type { RunParts } from './application';
 import { withSocketMessages } from './apps/app-network';
 import type { PlainCluster } from './plain-cluster';
-import { tcpMessages } from './production/tcp';
+import { tcpMessages } from './simulated-server/tcp';
 import { clientReactor } from './workload/client-reactors';
 import { PaddingDigest } from './workload/values';
 

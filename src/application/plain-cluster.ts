@@ -13,7 +13,7 @@ import { Node, nodeMessages, type NodeOptions } from '../node/node';
 import { appEvents } from '../scenario/model/app-events';
 import { ringPlan, type Scenario, startingNodes, startTick } from '../scenario/model/scenario';
 import { networkOf } from '../scenario/model/realistic';
-import { COORDINATOR } from '../scenario/parts/clients';
+import { COORDINATOR } from '../scenario/sections/clients';
 import type { Kernel, KernelOptions } from '../simulation/kernel';
 import type { ApplicationOptions } from './application';
 import type { InjectorContext } from './faults/injector';

@@ -7,7 +7,7 @@ import { DEFAULT_TICK_MICROS } from '../plugins/running/plugin-time';
 import type { CallFaults, Lan, LanDriver } from '../runtime/machine/lan';
 import type { Kernel } from '../simulation/kernel';
 import type { Scenario } from '../scenario/model/scenario';
-import { isUntimed } from '../scenario/parts/schedule';
+import { isUntimed } from '../scenario/sections/schedule';
 
 /** The shortest retransmission timeout of Linux, at a millisecond per tick. */
 const RETRANSMIT_TICKS = 200;

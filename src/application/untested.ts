@@ -5,7 +5,7 @@ import type { PropertyKind } from '../plugins/running/blind-properties';
 import { hasEffect } from '../scenario/model/fault-traits';
 import { requiresCoverage, type Scenario } from '../scenario/model/scenario';
 import { isGenerated, withoutRepetition } from '../scenario/model/step-ids';
-import { stepId } from '../scenario/parts/schedule';
+import { stepId } from '../scenario/sections/schedule';
 import type { Application } from './application';
 
 /** A fault step that had no effect, or a property that read only missing fields. */

@@ -1,7 +1,7 @@
 /** Runs the CLI with the given arguments and returns its exit code. */
 
 import { InputErrors } from '../common/input-error';
-import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
+import { limitHandlerTime, LIMITS_MS } from '../watchdog/handler-time-limit';
 import { runForExitCode } from './exit-code';
 import { parseArguments } from './parse-arguments';
 import { CLI_NAME } from './terminal/cli-name';

@@ -4,7 +4,7 @@
  * the production preset and apps.
  */
 
-import { DEFAULT_SEED } from '../io/default-seed';
+import { DEFAULT_SEED } from '../inputs/default-seed';
 import { driveCourse } from '../run/async/drive-course';
 import { CourseEvaluator } from '../run/course-evaluator';
 import type { CourseScenario } from '../scenario/model/scenario';

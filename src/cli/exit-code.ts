@@ -1,7 +1,7 @@
 /** Reports the errors of a command and maps them to exit codes. */
 
 import { InputError, escapeControlCharacters } from '../common/input-error';
-import { detectShell } from '../io/detect-shell';
+import { detectShell } from '../shell/detect-shell';
 import { warn } from './terminal/terminal';
 
 const BAD_INPUT = 2;

@@ -1,6 +1,6 @@
 /** Entry point of worker threads; lists the kinds of work that they can do. */
 
-import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
+import { limitHandlerTime, LIMITS_MS } from '../watchdog/handler-time-limit';
 import { compareJob } from './commands/compare/comparison-runs';
 import { searchJob } from './commands/search/search-job';
 import { trialJob } from './runs/trial-job';

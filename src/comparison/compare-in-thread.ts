@@ -1,6 +1,6 @@
 /** Runs a whole comparison synchronously, for the library. */
 
-import { parseYamlFile, readYamlBytes } from '../io/load-scenario';
+import { parseYamlFile, readYamlBytes } from '../inputs/load-scenario';
 import { drive } from '../run/drive';
 import type { Plugins } from '../scenario/builder/plugins';
 import { measureRun } from './compared-run';

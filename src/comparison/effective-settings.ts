@@ -12,7 +12,7 @@ import { toFileObject } from '../scenario/formats/yaml/write';
 import { workloadClientsOf } from '../scenario/model/machines';
 import { failoverOf, isPreloaded, networkOf } from '../scenario/model/realistic';
 import type { Scenario } from '../scenario/model/scenario';
-import { stampsWrites } from '../scenario/parts/clients';
+import { stampsWrites } from '../scenario/sections/clients';
 
 /** Values as a scenario file would give them, by their paths, such as `faults[0].at`. */
 export type EffectiveSettings = Map<string, string>;

@@ -11,7 +11,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { EventSink, ViewFor } from '../host/base/events';
 import { isPreload } from '../hash-table/messages/request-numbers';
 import { padsValues } from '../scenario/model/machines';
-import { abbreviatePadding } from '../scenario/parts/value-padding';
+import { abbreviatePadding } from '../scenario/values/value-padding';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';

@@ -3,7 +3,7 @@
 import type { FaultStep, Target } from '../scenario/model/fault-plan';
 import { hasEffect, targetOf } from '../scenario/model/fault-traits';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
-import { expectedOperationCount } from '../scenario/parts/clients';
+import { expectedOperationCount } from '../scenario/sections/clients';
 
 /** Typical size in bytes of a log line that reports a join or a removal. */
 const CHANGE_BYTES = 56;

@@ -3,7 +3,7 @@
 import type { FaultStep, ReplicaRank } from '../scenario/model/fault-plan';
 import type { OperationName } from '../hash-table/messages/store-messages';
 import type { Stream } from '../simulation/random';
-import type { CourseTest, OperationStep, Script } from '../scenario/parts/workload';
+import type { CourseTest, OperationStep, Script } from '../scenario/sections/workload';
 
 /** The ticks at which the course's inserts and tests run. */
 export const COURSE_TIMES = { insert: 100, t1: 150, t2: 175, t3part1: 225, t3part2: 275, t4: 285 };

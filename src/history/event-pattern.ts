@@ -11,7 +11,7 @@ import { nodeName, parseAddress } from '../host/base/address';
 import { ByteReader, ByteWriter, type Field, plainValue } from '../host/base/fields';
 import type { Catalog } from '../host/base/message';
 import type { Scenario } from '../scenario/model/scenario';
-import { ticksOf } from '../scenario/parts/ticks';
+import { ticksOf } from '../scenario/values/ticks';
 import { describeMissingHost } from '../scenario/validate/hosts';
 import { NODE_FIELDS } from './event';
 import { eventFieldsOf } from '../scenario/model/event-fields';

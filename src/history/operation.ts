@@ -7,7 +7,7 @@ import { type Address, nodeName, type NodeName } from '../host/base/address';
 import type { StoreCompletedEvent, Outcome } from '../hash-table/messages/store-events';
 import type { OperationName, Reason } from '../hash-table/messages/store-messages';
 import type { EventSink, ViewFor, EventName, EventView } from '../host/base/events';
-import type { ResolvedOperation } from '../scenario/parts/workload';
+import type { ResolvedOperation } from '../scenario/sections/workload';
 import type { EventList } from './event-list';
 import type { History } from './history';
 

@@ -6,8 +6,8 @@ import { isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hasPrograms } from '../scenario/model/under-test';
 import type { Scenario } from '../scenario/model/scenario';
-import type { OperationStep } from '../scenario/parts/workload';
-import { isScheduled } from '../scenario/parts/schedule';
+import type { OperationStep } from '../scenario/sections/workload';
+import { isScheduled } from '../scenario/sections/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { INJECTED, isExecutionOf } from '../scenario/model/step-ids';
 

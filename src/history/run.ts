@@ -7,7 +7,7 @@ import type { ResolvedFault } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 import type { NetworkCounts } from '../simulation/network/emulnet';
 import type { FingerprintCheckpoint } from '../host/base/fingerprint';
-import type { Announcement, ResolvedOperation } from '../scenario/parts/workload';
+import type { Announcement, ResolvedOperation } from '../scenario/sections/workload';
 
 /** The format version. Increase it with every change that affects readers. */
 export const RUN_VERSION = 4;

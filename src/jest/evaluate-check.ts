@@ -1,6 +1,6 @@
 /** Evaluates a scenario check against a finished or unfinished run. */
 
-import type { MatchedCheck } from '../search/assertion';
+import type { MatchedCheck } from '../search/runs/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
 import type { CheckToExplain } from '../explain/explain-run';
 import { type Address, parseAddress } from '../host/base/address';
@@ -13,7 +13,7 @@ import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded } from '../api/view-run';
 import type { ObservedRun } from './observation';
 import { parsePercentage, parseRate } from '../common/quantities';
-import { ticksOf } from '../scenario/parts/ticks';
+import { ticksOf } from '../scenario/values/ticks';
 import { requireOptions } from '../api/require-options';
 import { isInSearch } from '../api/search/watch-assertion';
 import { replayUntil } from '../history/replay-scenario';

@@ -19,7 +19,7 @@ import {
 import { type By, formatSeen, ObserverSelection } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { evaluateCheck, findCheckToExplain } from './evaluate-check';
-import type { TicksOrDuration } from '../scenario/parts/ticks';
+import type { TicksOrDuration } from '../scenario/values/ticks';
 import { isRecord, requireOptions } from '../api/require-options';
 import { asRecorded } from '../api/view-run';
 

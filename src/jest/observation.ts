@@ -4,7 +4,7 @@ import type { ViewedRun } from '../api/view-run';
 import type { Pattern } from '../history/event-pattern';
 import { type Address, nodeName, parseAddress } from '../host/base/address';
 import { formatTime, formatDuration } from '../common/time-format';
-import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
+import { ticksOf, type TicksOrDuration } from '../scenario/values/ticks';
 
 /** The simulation run that a matcher inspects. It may be finished or still in progress. */
 export interface ObservedRun extends ViewedRun {

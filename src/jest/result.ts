@@ -6,7 +6,7 @@ import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
 import { explanationLines } from './explanation';
 import type { Expectation } from '../scenario/model/expectation';
-import { matcherLogOf } from '../search/assertion';
+import { matcherLogOf } from '../search/runs/assertion';
 import { evaluateCheck } from './evaluate-check';
 import { callingTest } from '../api/search/seeds';
 import { CallSites } from '../api/simulation/call-sites';

@@ -24,7 +24,7 @@ import {
 import { isEmpty, buildResult } from './result';
 import { notApplicable } from '../analysis/checks/applicability';
 import { NEEDS_STORE } from '../scenario/validate/assertions';
-import type { TicksOrDuration } from '../scenario/parts/ticks';
+import type { TicksOrDuration } from '../scenario/values/ticks';
 import { requireOptions } from '../api/require-options';
 import { quoteValue } from '../common/quote-value';
 

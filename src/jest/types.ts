@@ -11,7 +11,7 @@ import type { ExpectedOutcome, Replication } from './store-matchers';
 import type { OperationHandle } from '../api/simulation/operations';
 import type { CheckSpec } from '../scenario/generated/input-types';
 import type { CheckOptions } from '../scenario/generated/validators';
-import type { TicksOrDuration } from '../scenario/parts/ticks';
+import type { TicksOrDuration } from '../scenario/values/ticks';
 
 /** The name that scenario files use for a time parameter. */
 export type TimeKey<K> = K extends `${infer Name}Ticks`

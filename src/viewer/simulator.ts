@@ -17,7 +17,7 @@ import type { RunRecord } from '../history/run';
 import { type Address, isClient, nodeName, parseAddress } from '../host/base/address';
 import { escapeControlCharacters } from '../common/input-error';
 import { addressesOf, type Scenario } from '../scenario/model/scenario';
-import { nodeZonesOf } from '../scenario/parts/zones';
+import { nodeZonesOf } from '../scenario/sections/zones';
 import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../run/history-window';
 import { queueLengths } from './data/queue-lengths';

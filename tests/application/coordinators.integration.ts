@@ -9,8 +9,8 @@ import { clientAddress } from '../../src/host/base/address';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 import { InputError } from '../../src/common/input-error';
 import type { EventView } from '../../src/host/base/events';
-import type { ClientsOptions } from '../../src/scenario/parts/clients';
-import type { OperationStep } from '../../src/scenario/parts/workload';
+import type { ClientsOptions } from '../../src/scenario/sections/clients';
+import type { OperationStep } from '../../src/scenario/sections/workload';
 import { ROOT } from '../support/cli-program';
 import { scenarioOf } from '../support/yaml-files';
 

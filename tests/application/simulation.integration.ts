@@ -1,7 +1,7 @@
 import '../../src/jest';
 import { cluster, InputError, runScenario, searchScenario, simulation } from '../../src/index';
 import type { ClusterOptions, Run, Scenario, SimulatedNode, Simulation } from '../../src/index';
-import type { OperationStep } from '../../src/scenario/parts/workload';
+import type { OperationStep } from '../../src/scenario/sections/workload';
 
 const STORE = cluster({ nodes: 10, store: true, durationTicks: 250 });
 const MEMBERSHIP = cluster({ nodes: 4, durationTicks: 60 });

@@ -1,6 +1,6 @@
 import { runCli, runCliCommand } from '../support/run-cli';
 import { createApplication } from '../../src/application/create-application';
-import { limitHandlerTime } from '../../src/io/handler-time-limit';
+import { limitHandlerTime } from '../../src/watchdog/handler-time-limit';
 import { loadPlugins } from '../../src/cli/files/plugin-modules';
 import { driveCommand } from '../../src/cli/runs/drive-command';
 import { advance } from '../../src/run/task';

@@ -4,7 +4,7 @@ import { chmodSync, globSync, mkdirSync, statSync } from 'node:fs';
 import { saveRun } from '../../src/api/save-run';
 import { runScenario } from '../../src/api/run-scenario';
 import { viewLines } from '../../src/api/view-run';
-import { loadScenario } from '../../src/io/load-scenario';
+import { loadScenario } from '../../src/inputs/load-scenario';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 

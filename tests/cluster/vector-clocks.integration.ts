@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Client as GrpcClient, credentials, type MethodDefinition, status } from '@grpc/grpc-js';
 import { KvSession } from '../../src/cli/commands/kv/kv-session';
 import { type Client, connect } from '../../src/api/client';
-import { PROTO_FILE } from '../../src/io/bundled-proto';
+import { PROTO_FILE } from '../../src/inputs/bundled-proto';
 import { loadDefinitions } from '../../src/server/grpc/messages';
 import { TempDirectory } from '../support/cli-program';
 import { stopClusters, startCluster } from '../support/cluster-command';

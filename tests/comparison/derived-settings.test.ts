@@ -1,7 +1,7 @@
 import schema from '../../scenario.schema.json';
 import { findDerivedSettings } from '../../src/comparison/derived-settings';
 import { expandVariants } from '../../src/comparison/variants';
-import { parseYamlFile } from '../../src/io/load-scenario';
+import { parseYamlFile } from '../../src/inputs/load-scenario';
 import { NO_PLUGINS } from '../../src/scenario/builder/plugins';
 
 const FILE = new TextEncoder().encode(`duration: 8s

@@ -5,7 +5,7 @@ import {
   COURSE_TESTS,
   type CourseTest,
   type OperationStep,
-} from '../../src/scenario/parts/workload';
+} from '../../src/scenario/sections/workload';
 import { range } from '../support/course-logs';
 import { confOf } from '../support/course-runs';
 import { scaledTrials } from '../support/trials';

@@ -7,7 +7,7 @@ import { EVENT_LEVELS } from '../../src/history/history';
 import type { Verdict } from '../../src/history/verdict';
 import type { EventView, PackedEvent } from '../../src/host/base/events';
 import type { PluginOptions } from '../../src/index';
-import { importedPlugins } from '../../src/io/imported-plugins';
+import { importedPlugins } from '../../src/inputs/imported-plugins';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Document } from '../support/random-scenarios';

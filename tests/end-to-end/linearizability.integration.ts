@@ -1,7 +1,7 @@
 /** Checks the statements about linearizability in docs/reference/limits.md. */
 
 import { runAsWritten } from '../../src/api/simulation/create-simulation';
-import { guaranteedChecks } from '../../src/search/guaranteed-checks';
+import { guaranteedChecks } from '../../src/search/plan/guaranteed-checks';
 import { scenarioOf } from '../support/yaml-files';
 
 const CONTENDED = `duration: 5s

@@ -1,6 +1,6 @@
 /** A process that cannot load the Lua engine. */
 
-import { runProgram } from '../../src/application/production/run-program';
+import { runProgram } from '../../src/application/simulated-server/run-program';
 import { readLuaBinary } from '../../src/lua/binary';
 import { encodeProcedure } from '../../src/node/redis/procedures/procedure-encoding';
 import { UnsupportedError } from '../../src/simulation/execution-context';

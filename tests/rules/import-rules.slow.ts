@@ -42,10 +42,10 @@ const CLEAN: Tree = {
   'src/server/serve.ts': `import 'node:net';\n${USES('../host/host')}`,
   'src/application/application.ts':
     "export { x } from '../course/log';\nexport { y } from '../node/node';\n",
-  'src/io/files.ts': `import 'node:fs';\n${USES('../application/application')}`,
+  'src/inputs/files.ts': `import 'node:fs';\n${USES('../application/application')}`,
   'src/cli/main.ts':
-    "import 'chalk';\nimport '../server/serve';\nexport { y } from '../io/files';\n",
-  'src/index.ts': "export { y } from './io/files';\n",
+    "import 'chalk';\nimport '../server/serve';\nexport { y } from '../inputs/files';\n",
+  'src/index.ts': "export { y } from './inputs/files';\n",
 };
 
 /** Each case adds files that violate exactly one rule. */
@@ -121,9 +121,9 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
     'imports-of-course: src/course/i.ts -> src/cli/main.ts',
   ],
   [
-    'io imports cli',
-    { 'src/io/i.ts': "export { y } from '../cli/main';\n" },
-    'imports-of-io: src/io/i.ts -> src/cli/main.ts',
+    'inputs imports cli',
+    { 'src/inputs/i.ts': "export { y } from '../cli/main';\n" },
+    'imports-of-inputs: src/inputs/i.ts -> src/cli/main.ts',
   ],
   [
     'the jest matchers import cli',

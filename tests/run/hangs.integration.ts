@@ -2,7 +2,7 @@
 
 import { withRunLimits } from '../../src/application/run-limits';
 import { loadScenario, searchScenario } from '../../src/index';
-import { LIMITS_MS } from '../../src/io/handler-time-limit';
+import { LIMITS_MS } from '../../src/watchdog/handler-time-limit';
 import { HANDLER_MS } from '../../src/search/shrink/trials';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';

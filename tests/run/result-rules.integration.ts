@@ -3,9 +3,9 @@
 import seedrandom from 'seedrandom';
 import type { UnmetExpectation } from '../../src/run/run-evaluator';
 import type { ExpectationResult } from '../../src/history/verdict';
-import { combineResults, ResultAccumulator, seedResultOf } from '../../src/search/results';
-import { readSearch, searchFile } from '../../src/search/saved-search';
-import { summarizeSearch } from '../../src/search/summary';
+import { combineResults, ResultAccumulator, seedResultOf } from '../../src/search/results/results';
+import { readSearch, searchFile } from '../../src/search/results/saved-search';
+import { summarizeSearch } from '../../src/search/report/summary';
 import {
   type Extent,
   judgeSearch,

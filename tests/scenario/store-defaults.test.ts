@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readSavedRun } from '../../src/history/saved-run';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
-import { isSafe } from '../../src/search/fault-tolerance';
+import { isSafe } from '../../src/search/plan/fault-tolerance';
 import { verdictsOf } from '../support/anomalies';
 import { ROOT } from '../support/cli-program';
 import { shrinkFailure } from '../support/shrink-helpers';

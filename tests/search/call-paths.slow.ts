@@ -4,7 +4,7 @@ import { type AppSpec, cluster, type ProgramOptions } from '../../src';
 import { runAsWritten } from '../../src/api/simulation/create-simulation';
 import { withAnchors } from '../../src/scenario/builder/step-lines';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { causeOf } from '../../src/search/cause';
+import { causeOf } from '../../src/search/report/cause';
 import { casesOf } from '../../src/search/generate/programs/cases';
 import { proberOf } from '../../src/search/generate/programs/probe';
 import { targetsOf } from '../../src/search/generate/programs/targets';

@@ -1,9 +1,9 @@
 import { estimatedLogBytes } from '../../src/course/log-size';
 import type { ResolvedFault } from '../../src/scenario/model/fault-plan';
-import { exceedsTolerance, faultToleranceOf } from '../../src/search/fault-tolerance';
+import { exceedsTolerance, faultToleranceOf } from '../../src/search/plan/fault-tolerance';
 import { checksOf, skippedChecks } from '../../src/search/generate/checks';
 import { faultTargetsOf } from '../../src/search/generate/cluster/fault-targets';
-import { lastingFaultsOf } from '../../src/search/lasting-faults';
+import { lastingFaultsOf } from '../../src/search/plan/lasting-faults';
 import { guaranteesLess, trivialCauses } from '../../src/search/shrink/trivial-causes';
 import { RandomRoot } from '../../src/simulation/random';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';

@@ -1,7 +1,7 @@
 import type { NodeName } from '../../src/host/base/address';
 import type { Property, RunContext } from '../../src/plugins/running/plugin-api';
 import { ReadSet } from '../../src/plugins/running/read-set';
-import { mergeReads, vacuityWarnings } from '../../src/search/property-reads';
+import { mergeReads, vacuityWarnings } from '../../src/search/coverage/property-reads';
 import { traceReads } from '../../src/plugins/running/trace-reads';
 
 function stateAt(step: number) {

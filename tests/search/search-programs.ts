@@ -2,8 +2,8 @@
 
 import type { FaultKindName } from '../../src/common/fault-kinds';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { programLines } from '../../src/search/program-coverage';
-import { ResultAccumulator } from '../../src/search/results';
+import { programLines } from '../../src/search/coverage/program-coverage';
+import { ResultAccumulator } from '../../src/search/results/results';
 import { client, server } from '../support/programs';
 import { runSeedSync } from '../support/run-seed';
 

@@ -1,12 +1,12 @@
 /** A search says under which faults it tested each check, and what it did not inject. */
 
 import { cluster, fields, keyValueStore, type PluginOptions, type Scenario } from '../../src/index';
-import { checkedLines } from '../../src/search/checked';
-import { describeInjected } from '../../src/search/coverage-report';
-import { ResultAccumulator } from '../../src/search/results';
-import type { FaultMode } from '../../src/search/saved-search';
-import { testedIn } from '../../src/search/tested';
-import { untriedFaultLines } from '../../src/search/untried-faults';
+import { checkedLines } from '../../src/search/coverage/checked';
+import { describeInjected } from '../../src/search/coverage/coverage-report';
+import { ResultAccumulator } from '../../src/search/results/results';
+import type { FaultMode } from '../../src/search/results/saved-search';
+import { testedIn } from '../../src/search/coverage/tested';
+import { untriedFaultLines } from '../../src/search/coverage/untried-faults';
 import { ringStore } from '../support/ring-store';
 import { runSeedSync } from '../support/run-seed';
 import { scenarioOf } from '../support/yaml-files';

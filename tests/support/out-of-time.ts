@@ -1,4 +1,4 @@
-import { ResultAccumulator } from '../../src/search/results';
+import { ResultAccumulator } from '../../src/search/results/results';
 
 /** Makes `--max-time` of the next search in this process expire when its first seed has ended. */
 export function expireAfterFirstSeed(): void {

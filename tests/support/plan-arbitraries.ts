@@ -1,7 +1,7 @@
 /** fast-check arbitraries for fault plans on five nodes over 60 ticks. */
 
 import * as fc from 'fast-check';
-import { numberIn } from '../../src/scenario/parts/field-ranges';
+import { numberIn } from '../../src/scenario/values/field-ranges';
 import type { Action, FaultStep, Target, Trigger } from '../../src/scenario/model/fault-plan';
 import type { LinkSettings } from '../../src/simulation/network/links';
 

@@ -1,7 +1,7 @@
 import type { Application } from '../../src/application/application';
 import { createApplication } from '../../src/application/create-application';
 import { cluster } from '../../src/api/cluster';
-import type { Discovery } from '../../src/application/production/deployment';
+import type { Discovery } from '../../src/application/simulated-server/deployment';
 import type { Address } from '../../src/host/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';

@@ -5,7 +5,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../src/application/production/run-program';
+import { runProgram } from '../../src/application/simulated-server/run-program';
 import { type NodeInput, NodeRequests } from '../../src/node/cluster/boundary';
 import { peerMessages } from '../../src/node/cluster/catalogs';
 import type { ClusterHost } from '../../src/node/cluster/cluster-host';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createApplication } from '../../../src/application/create-application';
 import { isAnswered } from '../../../src/history/operation-span';
 import { requestKey, type RequestKey } from '../../../src/history/request-key';
-import { loadScenario } from '../../../src/io/load-scenario';
+import { loadScenario } from '../../../src/inputs/load-scenario';
 import {
   CONNECTIONS,
   DEADLINE_MS,

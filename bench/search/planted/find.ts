@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { crashOf, type Failure } from '../../../src/run/failure-identity';
 import { turnOf } from '../../../src/search/generate/cluster/rounds';
 import { RandomRoot } from '../../../src/simulation/random';
-import { seedResultOf } from '../../../src/search/results';
+import { seedResultOf } from '../../../src/search/results/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../../tests/support/audit-explanation';
 import { runGenerated } from '../../../tests/search/run-generated';

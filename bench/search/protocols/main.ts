@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { SavedSearch } from '../../../src/search/saved-search';
+import type { SavedSearch } from '../../../src/search/results/saved-search';
 import { firstFailingSeed } from '../failing-seed';
 import { BLIND, type Case, CHORD, TUNED, writeCase } from './cases';
 

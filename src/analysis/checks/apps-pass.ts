@@ -29,7 +29,7 @@ import {
 import { appMachines, hostNamesOf } from '../../scenario/model/machines';
 import { hasPrograms } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
-import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
+import { mustFinish, restartDelayOf } from '../../scenario/sections/apps';
 import { type ClientFailure, HalfOpenExcuse } from './apps/half-open-excuse';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';

@@ -8,7 +8,7 @@ import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-rea
 import { overdueAtEndOf } from '../measures/overdue';
 import { AvailabilityCheck } from './store/availability';
 import { withForgottenRequests } from '../trackers/forgotten-requests';
-import { COMMAND_KINDS } from '../../scenario/parts/clients';
+import { COMMAND_KINDS } from '../../scenario/sections/clients';
 import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
 import { GoesQuiet } from './store/goes-quiet';

@@ -21,7 +21,7 @@ import { Deadlines } from '../state/deadlines';
 import { faultTimeline } from '../state/fault-timeline';
 import { formatTime } from '../../common/time-format';
 import { Hosts } from '../state/hosts';
-import { abbreviatePadding } from '../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../scenario/values/value-padding';
 
 const CHECK = 'eventually';
 

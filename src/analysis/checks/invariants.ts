@@ -13,7 +13,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { propertiesOf } from '../../scenario/model/cluster-plugins';
 import { hasBuiltInInvariants, hasPlugins } from '../../scenario/model/under-test';
 import { formatTime } from '../../common/time-format';
-import { abbreviatePadding } from '../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../scenario/values/value-padding';
 
 const CHECK = 'invariants';
 

@@ -9,7 +9,7 @@ import type { OperationEnd } from '../../history/operation-span';
 import { requestKey, type RequestKey } from '../../history/request-key';
 import type { Address } from '../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
-import type { ResolvedOperation } from '../../scenario/parts/workload';
+import type { ResolvedOperation } from '../../scenario/sections/workload';
 import type { PendingOperation } from './overdue';
 
 type Result = Pick<OperationEnd, 'outcome' | 'reason'>;

@@ -6,7 +6,7 @@ import type { EventName, EventSink, EventView } from '../../host/base/events';
 import { CLIENT_RETRY } from '../../node/client/retry-loop';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { ClientsOptions } from '../../scenario/sections/clients';
 import type { UnfinishedService } from '../../simulation/cpu';
 
 /** The operations of the workload's clients, from their first request until `workload.to`. */

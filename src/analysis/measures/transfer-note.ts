@@ -2,7 +2,7 @@
 
 import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
-import { type ClientsOptions, writesIntegers } from '../../scenario/parts/clients';
+import { type ClientsOptions, writesIntegers } from '../../scenario/sections/clients';
 import type { SentCount } from './message-load';
 
 const LIMIT = 'add a step such as { at: 0s, link: { bandwidth: 100MB } }';

@@ -5,7 +5,7 @@ import type { EventList } from '../../history/event-list';
 import { nodeName, type NodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
-import { defaultReplicas } from '../../scenario/parts/ring-options';
+import { defaultReplicas } from '../../scenario/sections/ring-options';
 import { ReplicaPlacement } from './replica-placement';
 
 /** Returns the key's replicas, primary first. See `Simulation.replicasOf`. */

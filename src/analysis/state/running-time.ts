@@ -6,7 +6,7 @@
 import { decodeChange } from '../../history/change';
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import type { Schedule } from '../../scenario/parts/schedule';
+import type { Schedule } from '../../scenario/sections/schedule';
 
 /** A node's condition from a tick on. */
 interface Condition {

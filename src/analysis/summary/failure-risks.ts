@@ -3,7 +3,7 @@
 import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import { type Address, allNodes } from '../../host/base/address';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
-import { defaultReplicas } from '../../scenario/parts/ring-options';
+import { defaultReplicas } from '../../scenario/sections/ring-options';
 import { tokenRangeShares } from './ring-load';
 
 /** What happens if owners that are chosen at random fail at once. Chances are from 0 to 1. */

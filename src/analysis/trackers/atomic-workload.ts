@@ -2,7 +2,7 @@
 
 import { ATOMIC_OPERATIONS, isAtomicOperation } from '../../hash-table/messages/store-messages';
 import type { Scenario } from '../../scenario/model/scenario';
-import { COMMAND_KINDS } from '../../scenario/parts/clients';
+import { COMMAND_KINDS } from '../../scenario/sections/clients';
 
 export function hasAtomicOperations(workload: Scenario['workload']): boolean {
   if ('course' in workload) return false;

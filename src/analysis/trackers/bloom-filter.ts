@@ -5,7 +5,7 @@
  */
 
 import { murmur3 } from '../../host/base/murmur3';
-import { abbreviatePadding } from '../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../scenario/values/value-padding';
 
 /** Filter size in bits (8 MiB). */
 const BITS = 0x400_0000;

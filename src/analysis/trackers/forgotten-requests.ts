@@ -8,7 +8,7 @@
 import { requestKey, type RequestKey } from '../../history/request-key';
 import { type EventSink, type EventView, type EventName, createView } from '../../host/base/events';
 import type { StoreAskedEvent } from '../../hash-table/messages/store-events';
-import { type ClientsOptions, isGrpcClient } from '../../scenario/parts/clients';
+import { type ClientsOptions, isGrpcClient } from '../../scenario/sections/clients';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ClockCorrections } from '../state/clock-corrections';
 

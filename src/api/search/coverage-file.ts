@@ -3,10 +3,10 @@
 import { resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
-import { type CodeCoverage, mergeCoverage } from '../../search/code-coverage';
-import { formatLcov, validateCoverage } from '../../search/lcov';
-import { COVERAGE_FORMAT } from '../../io/output-formats';
-import { requireMayOverwrite, writeOutput } from '../../io/overwrite-rule';
+import { type CodeCoverage, mergeCoverage } from '../../search/coverage/code-coverage';
+import { formatLcov, validateCoverage } from '../../search/coverage/lcov';
+import { COVERAGE_FORMAT } from '../../outputs/output-formats';
+import { requireMayOverwrite, writeOutput } from '../../outputs/overwrite-rule';
 
 /** The searches of a test file often share their options, so those that name one file add up. */
 const totals = new Map<string, CodeCoverage>();

@@ -7,14 +7,14 @@ import { formatHeadline } from '../../explain/format/describe-event';
 import { hasStory } from '../../explain/story/story';
 import { WIDTH, wrapLine } from '../../analysis/wrap-line';
 import { siteOf, siteOfStack } from '../../common/failure-site';
-import { callerOf } from '../../io/imported-plugins';
+import { callerOf } from '../../inputs/imported-plugins';
 import { InputError } from '../../common/input-error';
 import { runToEnd } from '../../run/run-to-end';
 import type { EventKind } from '../../history/event';
 import type { Run } from '../../application/run';
 import { loadPlugin } from '../../plugins/loading/load-plugin';
-import { createReproducer, type Reproducer } from '../../io/reproducer';
-import { PACKAGE_RUNNER } from '../../io/package-runner';
+import { createReproducer, type Reproducer } from '../../outputs/reproducer';
+import { PACKAGE_RUNNER } from '../../shell/package-runner';
 import type { ProgressBar, Task } from '../../run/task';
 import {
   attachPlugins,
@@ -24,11 +24,11 @@ import {
 } from '../../scenario/builder/plugins';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { AssertionFailure } from '../../search/assertion';
-import { causeOf } from '../../search/cause';
-import type { FailedRun } from '../../search/search-report';
+import type { AssertionFailure } from '../../search/runs/assertion';
+import { causeOf } from '../../search/report/cause';
+import type { FailedRun } from '../../search/report/search-report';
 import { SEARCH_EFFORT } from '../../search/shrink/effort';
-import { type ExplainedFailure, shrinkAndExplain } from '../../search/explain-shrunk';
+import { type ExplainedFailure, shrinkAndExplain } from '../../search/report/explain-shrunk';
 import { type AssertedRun, shrinkAssertion } from '../../search/shrink/shrink-assertion';
 import { MESSAGE_LINES_MAX } from './seeds';
 import { asReproducer } from '../../search/shrink/shrink';

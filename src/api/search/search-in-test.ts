@@ -7,20 +7,20 @@ import { drive } from '../../run/drive';
 import { muted, type Task } from '../../run/task';
 import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
-import { type AssertionResult, evaluateAssertion } from '../../search/assertion';
-import { reimport } from '../../io/imported-plugins';
-import { describeNeeded } from '../../io/reproducer-text';
-import { REPEATED_SEEDS, requireRepeatable } from '../../search/repeated-run';
-import { type FinishedSeed, runSeeds } from '../../search/seed-loop';
-import type { FaultMode } from '../../search/saved-search';
+import { type AssertionResult, evaluateAssertion } from '../../search/runs/assertion';
+import { reimport } from '../../inputs/imported-plugins';
+import { describeNeeded } from '../../outputs/reproducer-text';
+import { REPEATED_SEEDS, requireRepeatable } from '../../search/runs/repeated-run';
+import { type FinishedSeed, runSeeds } from '../../search/results/seed-loop';
+import type { FaultMode } from '../../search/results/saved-search';
 import {
   type FailedRun,
   reportSearch,
   type Reproducing,
   type SearchReport,
-} from '../../search/search-report';
-import { runSeed } from '../../search/seed-run';
-import type { SeedRun } from '../../search/single-run';
+} from '../../search/report/search-report';
+import { runSeed } from '../../search/runs/seed-run';
+import type { SeedRun } from '../../search/runs/single-run';
 import type { CoverageFile } from './coverage-file';
 import { type CallSite, errorAt, failureError, summaryLines } from './format-search';
 import { replaySeed } from './replay-seed';

@@ -5,15 +5,15 @@ import { InputError } from '../../common/input-error';
 import type { SimulationOptions } from '../simulation/simulation';
 import type { Scenario } from '../../scenario/model/scenario';
 import { resolveSeed } from '../../scenario/model/seeding';
-import type { Duration } from '../../scenario/parts/value-input-types';
-import type { Assertion } from '../../search/assertion';
+import type { Duration } from '../../scenario/values/value-input-types';
+import type { Assertion } from '../../search/runs/assertion';
 import {
   DEFAULT_SEEDS,
   defaultFaultMode,
   faultModeOf,
   type FaultOptions,
   parseMaxTime,
-} from '../../search/options';
+} from '../../search/plan/options';
 import { CoverageFile } from './coverage-file';
 import { requireOptions } from '../require-options';
 import { listOf, seedsOf } from './seeds';

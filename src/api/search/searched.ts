@@ -1,6 +1,6 @@
 /** Turns the first argument of a search into the scenario of each seed. */
 
-import { importedPlugins } from '../../io/imported-plugins';
+import { importedPlugins } from '../../inputs/imported-plugins';
 import { kindOf } from '../../plugins/definition/plugin-definition';
 import { definitionIn } from '../../plugins/definition/plugin-module';
 import { fields } from '../../plugins/running/field-types';
@@ -28,13 +28,13 @@ export function scenariosOf(given: Searched): (seed: string) => Scenario {
     const plugins = pluginsIn(built, given);
     if (plugins === undefined) return requireScenario(built as Scenario);
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
-    const { deriveScenario } = require('../../search/derived-scenario') as Deriver;
+    const { deriveScenario } = require('../../search/plan/derived-scenario') as Deriver;
     derived = deriveScenario(importedPlugins(plugins));
     return derived(seed);
   };
 }
 
-type Deriver = typeof import('../../search/derived-scenario');
+type Deriver = typeof import('../../search/plan/derived-scenario');
 
 function pluginsIn(built: unknown, given: unknown): PluginOptions | undefined {
   const definition = definitionIn(built);

@@ -3,7 +3,7 @@
 import { sep } from 'node:path';
 import { inspect } from 'node:util';
 import { OWN_DIRECTORY } from '../../common/bundle';
-import { detectShell } from '../../io/detect-shell';
+import { detectShell } from '../../shell/detect-shell';
 import type { Task } from '../../run/task';
 import { callWithSeed } from '../simulation/test-seed';
 import { type RunningTest, testCommand } from './test-command';

@@ -1,9 +1,9 @@
 /** Builds the jest or vitest command that reruns a single test. */
 
 import { relative } from 'node:path';
-import { detectShell } from '../../io/detect-shell';
-import { PACKAGE_RUNNER } from '../../io/package-runner';
-import { type Shell, quoteShellArg, withEnvironment } from '../../io/shell-quote';
+import { detectShell } from '../../shell/detect-shell';
+import { PACKAGE_RUNNER } from '../../shell/package-runner';
+import { type Shell, quoteShellArg, withEnvironment } from '../../shell/shell-quote';
 import { configurationFlags } from './runner-flags';
 
 /** What remains of 80 columns after the test runner's indentation and a label. */

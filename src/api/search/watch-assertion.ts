@@ -1,7 +1,7 @@
 /** Detects the assertion of a search that passes without checking anything. */
 
 import type { EmptyAssertion } from '../../run/result-rules';
-import type { Assertion } from '../../search/assertion';
+import type { Assertion } from '../../search/runs/assertion';
 import type { RunningTest } from './test-command';
 
 /** Set while a search calls its assertion. A list of operations, unlike a run, has no link to it. */

@@ -4,7 +4,7 @@ import { InputError } from '../../common/input-error';
 import { type ClientOperation, scriptedOperation, type Timed } from '../../history/operation';
 import { nodeName } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import type { OperationStep, ResolvedOperation } from '../../scenario/parts/workload';
+import type { OperationStep, ResolvedOperation } from '../../scenario/sections/workload';
 import {
   type OperationQuorum,
   requireQuorumIntersection,

@@ -10,7 +10,7 @@ import { formatDuration } from '../../common/time-format';
 import { nodeName } from '../../host/base/address';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
-import { ticksOf, type TicksOrDuration } from '../../scenario/parts/ticks';
+import { ticksOf, type TicksOrDuration } from '../../scenario/values/ticks';
 import { type ViewedRun, viewLines } from '../view-run';
 import { CallSites } from './call-sites';
 import { describeFalse, findMistake, holds } from './conditions';

@@ -8,7 +8,7 @@ import { DATAGRAM, SEGMENT } from '../../plugins/running/socket-fields';
 import { ipOf } from '../../runtime/machine/addresses';
 import { Lan, type LanDriver } from '../../runtime/machine/lan';
 import { type LanContext, SimulatedLan } from '../simulated-lan';
-import type { AppMachine } from '../../scenario/parts/apps';
+import type { AppMachine } from '../../scenario/sections/apps';
 
 const MESSAGES = {
   [SEGMENT_KIND]: { number: 177, fields: SEGMENT, [IS_REQUEST]: true },

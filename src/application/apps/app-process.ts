@@ -26,15 +26,15 @@ import {
   isProgram,
   isServer,
   restartDelayOf,
-} from '../../scenario/parts/apps';
+} from '../../scenario/sections/apps';
 import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
-import { type ActionTimer, runOn } from '../production/action-timer';
+import { type ActionTimer, runOn } from '../simulated-server/action-timer';
 import { AppSocket, type SocketOwner, type UnansweredCall } from './app-socket';
 import type { Assertions } from './assertions';
 import type { Call, Hit, Interrupts } from '../faults/interrupts';
 import type { ClusterAddresses } from './cluster-addresses';
-import type { Segment } from '../production/tcp';
+import type { Segment } from '../simulated-server/tcp';
 import type { Datagram } from '../../host/base/segment';
 import { programDisk } from '../../plugins/running/program-disk';
 import type { FaultWindow } from '../faults/fault-window';

@@ -2,7 +2,7 @@
 
 import type { ProjectFiles } from '../../runtime/process-types';
 import { programOf, versionsOf } from '../../scenario/builder/programs';
-import { type AppOptions, isProgram } from '../../scenario/parts/apps';
+import { type AppOptions, isProgram } from '../../scenario/sections/apps';
 
 /** The disk of an app that is neither a server nor a client has only its working directory. */
 const NO_PROJECT = { known: { '/': 'app/', '/app/': '' }, read: undefined };

@@ -14,15 +14,15 @@ import {
   type RecordedAppEvent,
 } from '../../scenario/model/app-events';
 import type { Call, Hit } from '../faults/interrupts';
-import { refusalIn } from '../production/refusals';
+import { refusalIn } from '../simulated-server/refusals';
 import {
   displayText,
   formatReply,
   type Frame,
   FrameReader,
   wordsOf,
-} from '../production/resp-frames';
-import type { Endpoint } from '../production/tcp';
+} from '../simulated-server/resp-frames';
+import type { Endpoint } from '../simulated-server/tcp';
 
 /** Carries the messages of `ringsim/client`, which reports its calls itself. */
 const LIBRARY_COMMAND = 'RINGSIM';

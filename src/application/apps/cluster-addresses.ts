@@ -4,8 +4,8 @@ import { type Address, isClient, nodeName, parseAddress } from '../../host/base/
 import { addressOf } from '../../host/base/contact';
 import type { Kernel } from '../../simulation/kernel';
 import type { Stream } from '../../simulation/random';
-import type { Deployment } from '../production/deployment';
-import { type Endpoint, Tcp } from '../production/tcp';
+import type { Deployment } from '../simulated-server/deployment';
+import { type Endpoint, Tcp } from '../simulated-server/tcp';
 
 const BALANCER = { host: 'cluster', port: 6379 };
 

@@ -1,6 +1,6 @@
 /** A conformance case: a fault schedule that applies to any membership protocol. */
 
-import type { NodeSpec } from '../../scenario/parts/value-input-types';
+import type { NodeSpec } from '../../scenario/values/value-input-types';
 import type { StepSpec } from '../../scenario/fluent/input-types';
 import type { NetworkSpec } from '../../scenario/generated/input-types';
 

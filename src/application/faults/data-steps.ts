@@ -16,10 +16,10 @@ import type { ReplicatedStore } from '../../hash-table/replicated-store';
 import type { Address } from '../../host/base/address';
 import type { StoredRecord, Version } from '../../host/stored-record';
 import type { Faults } from '../../scenario/generated/validators';
-import { COORDINATOR } from '../../scenario/parts/clients';
+import { COORDINATOR } from '../../scenario/sections/clients';
 import type { Kernel } from '../../simulation/kernel';
 import { builtInNodeAt } from '../built-in-node';
-import type { Deployment } from '../production/deployment';
+import type { Deployment } from '../simulated-server/deployment';
 import type { StoreObserver } from '../store-observer';
 
 interface PlantedWrite {

@@ -5,7 +5,7 @@ import type { Address } from '../../host/base/address';
 import type { Target } from '../../scenario/model/fault-plan';
 import type { ActionWith } from '../../scenario/model/fault-traits';
 import type { Kernel } from '../../simulation/kernel';
-import type { Deployment } from '../production/deployment';
+import type { Deployment } from '../simulated-server/deployment';
 
 /** How often the operator reads the log of a node outside the ring. */
 const OPERATOR_TICKS = 1000;

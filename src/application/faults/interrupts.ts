@@ -9,7 +9,7 @@ import { formatSite, NEAR_CALLERS, pathOf, type SourceSite } from '../../runtime
 import type { Interrupt } from '../../scenario/model/fault-plan';
 import { callsOf, isBeforeCall, isDiskError, methodOf } from '../../scenario/model/interrupts';
 import { Aborted } from '../../simulation/execution-context';
-import { type AppOptions, mustFinish } from '../../scenario/parts/apps';
+import { type AppOptions, mustFinish } from '../../scenario/sections/apps';
 import type { Kernel } from '../../simulation/kernel';
 import type { AppInterrupted } from '../../scenario/model/app-events';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -5,7 +5,7 @@ import { type Address, isClient } from '../../host/base/address';
 import type { StopProblem } from '../../node/cluster/health';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Action } from '../../scenario/model/fault-plan';
-import type { Zones } from '../../scenario/parts/zones';
+import type { Zones } from '../../scenario/sections/zones';
 import type { Kernel } from '../../simulation/kernel';
 import type { Progress } from './idle-steps';
 

@@ -10,7 +10,7 @@ import { isAutomatic, isSegment, messageName } from '../../host/base/segment';
 import { customProtocolOf, protocolOf } from '../../membership/protocols';
 import { linksOf } from '../../scenario/model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
-import type { Schedule } from '../../scenario/parts/schedule';
+import type { Schedule } from '../../scenario/sections/schedule';
 import type { StorageOperation } from '../../simulation/disk';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deferred } from '../../simulation/machine';

@@ -11,8 +11,8 @@ import {
   type Schedule,
   type TimedStep,
   toOperation,
-} from '../../scenario/parts/schedule';
-import type { OperationStep } from '../../scenario/parts/workload';
+} from '../../scenario/sections/schedule';
+import type { OperationStep } from '../../scenario/sections/workload';
 import type { Kernel } from '../../simulation/kernel';
 import type { IdleStep } from '../faults/idle-steps';
 

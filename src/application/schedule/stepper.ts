@@ -14,7 +14,7 @@ import {
   type Schedule,
   type Step,
   stepsOf,
-} from '../../scenario/parts/schedule';
+} from '../../scenario/sections/schedule';
 import { typicalLinkTicks } from '../../simulation/network/delay';
 import { Stream } from '../../simulation/random';
 import type { IdleReason } from '../faults/idle-steps';

@@ -6,7 +6,7 @@ import {
   type Delivery,
   stepId,
   type TimedStep,
-} from '../../scenario/parts/schedule';
+} from '../../scenario/sections/schedule';
 import type { IdleReason, IdleStep } from '../faults/idle-steps';
 import { HeldEvents, type HeldMessage } from './held-events';
 import { inject, reportImpliedFaults, type ScheduleTarget } from './schedule-target';

@@ -5,7 +5,7 @@ import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
 import { isSegment } from '../../host/base/segment';
 import type { Host } from '../../host/host';
-import { nodeOfStep, type Schedule, type Step, stepId } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Schedule, type Step, stepId } from '../../scenario/sections/schedule';
 import { PROGRAM_FILE } from '../../simulation/disk';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deferred } from '../../simulation/machine';

@@ -4,7 +4,7 @@ import { type Address, clientNumber } from '../../host/base/address';
 import type { Faults } from '../../scenario/generated/validators';
 import { DEFAULT_BURST_KEYS } from '../../scenario/model/fault-plan';
 import type { Kernel } from '../../simulation/kernel';
-import type { Deployment } from '../production/deployment';
+import type { Deployment } from '../simulated-server/deployment';
 import type { ClientOperation } from '../../node/client/client-events';
 import { changeOf } from '../../hash-table/data/change';
 

@@ -11,19 +11,19 @@ import {
 import { StoreClient } from '../../node/client/store-client';
 import type { Host, Reactor } from '../../host/host';
 import { hasHybridTime } from '../../hash-table/clock/hybrid-clock';
-import { cacheOf } from '../../scenario/parts/client-cache';
+import { cacheOf } from '../../scenario/sections/client-cache';
 import {
   type ClientsOptions,
   COORDINATOR,
   type CoordinatorRole,
   isGrpcClient,
   stampsWrites,
-} from '../../scenario/parts/clients';
+} from '../../scenario/sections/clients';
 import type { ConnectionResets } from '../connection-resets';
 import { shuffle } from './shuffle';
-import type { Deployment } from '../production/deployment';
-import { LibraryClient } from '../production/library-client';
-import { zoneOfClient, type Zones } from '../../scenario/parts/zones';
+import type { Deployment } from '../simulated-server/deployment';
+import { LibraryClient } from '../simulated-server/library-client';
+import { zoneOfClient, type Zones } from '../../scenario/sections/zones';
 
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;

@@ -17,21 +17,21 @@ import {
 import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
-import { isWithoutValue } from '../../scenario/parts/workload';
+import { isWithoutValue } from '../../scenario/sections/workload';
 import { isBurstRequest } from './burst-runner';
 import {
   type ClientsOptions,
   COMMAND_KINDS,
   type CommandKind,
   writesIntegers,
-} from '../../scenario/parts/clients';
+} from '../../scenario/sections/clients';
 import type { ClientOperation } from '../../node/client/client-events';
 import type { Change } from '../../hash-table/data/change';
 import { generateCommand, LOCK_KEY } from './commands';
 import { type KeyChooser, keyChooser } from './key-chooser';
 import type { Preloader } from './preloader';
 import { ValuePadder } from './values';
-import { WATCH_COMMAND } from '../production/procedures';
+import { WATCH_COMMAND } from '../simulated-server/procedures';
 
 const RANDOM_RANGE = 0x1_0000_0000;
 const ATOMIC_KINDS = [...ATOMIC_OPERATIONS, ...COMMAND_KINDS];

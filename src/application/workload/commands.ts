@@ -3,14 +3,14 @@
 import { extendLockChange, lockChange, unlockChange } from '../../hash-table/data/atomic-changes';
 import { type Change, changeOf } from '../../hash-table/data/change';
 import type { AtomicCommand } from '../../hash-table/messages/store-events';
-import type { CommandKind } from '../../scenario/parts/clients';
+import type { CommandKind } from '../../scenario/sections/clients';
 import {
   commandOfTemplate,
   type ProcedureArguments,
   SCRIPTS,
   TRANSACTIONS,
   WATCH_COMMAND,
-} from '../production/procedures';
+} from '../simulated-server/procedures';
 
 export const LOCK_KEY = 'lock';
 /** Short enough for many keys to expire in a run. The production preset has ticks of 1 ms. */

@@ -1,6 +1,6 @@
 /** Chooses the key of each generated operation. */
 
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { ClientsOptions } from '../../scenario/sections/clients';
 import type { RandomRoot } from '../../simulation/random';
 import { binarySearch } from '../../common/binary-search';
 import { shuffle } from './shuffle';

@@ -18,10 +18,10 @@ import type { EventView } from '../../host/base/events';
 import type { StoredRecord } from '../../host/stored-record';
 import type { Node } from '../../node/node';
 import { type Scenario, startingNodes, startTick } from '../../scenario/model/scenario';
-import { type ClientsOptions, COORDINATOR } from '../../scenario/parts/clients';
+import { type ClientsOptions, COORDINATOR } from '../../scenario/sections/clients';
 import type { Kernel } from '../../simulation/kernel';
 import { builtInNodeAt } from '../built-in-node';
-import type { Deployment } from '../production/deployment';
+import type { Deployment } from '../simulated-server/deployment';
 import { murmur3 } from '../../host/base/murmur3';
 import { ValuePadder } from './values';
 

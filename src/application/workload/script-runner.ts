@@ -7,7 +7,7 @@ import type { HybridTime, StoredRecord } from '../../host/stored-record';
 import type { StoreCompletedEvent } from '../../hash-table/messages/store-events';
 import type { Operation } from '../../hash-table/messages/store-messages';
 import type { Kernel } from '../../simulation/kernel';
-import type { OperationStep, ResolvedOperation, Script } from '../../scenario/parts/workload';
+import type { OperationStep, ResolvedOperation, Script } from '../../scenario/sections/workload';
 
 /**
  * The client number recorded for operations that the scenario lists explicitly. No simulated client

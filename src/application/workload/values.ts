@@ -4,8 +4,8 @@
  */
 
 import { Digest } from '../../host/base/fields';
-import { type ClientsOptions, valueSizeOf } from '../../scenario/parts/clients';
-import { PADDING } from '../../scenario/parts/value-padding';
+import { type ClientsOptions, valueSizeOf } from '../../scenario/sections/clients';
+import { PADDING } from '../../scenario/values/value-padding';
 import type { KeyedRandom, RandomRoot } from '../../simulation/random';
 
 /** The part of a value that makes it unique is shorter than this. */

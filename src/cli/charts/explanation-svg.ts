@@ -19,7 +19,7 @@ import { sequenceOf } from '../../viewer/worker/sequence';
 import { type Content, element, type Markup } from '../../charts/markup';
 import { type TickLength, timeOf } from '../../explain/format/times';
 import { formatLine } from '../../explain/render/format-explanation';
-import { readViewerAsset } from '../../io/viewer-html';
+import { readViewerAsset } from '../../outputs/viewer-html';
 
 const WIDTH = 800;
 const MARGIN = 24;

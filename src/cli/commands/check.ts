@@ -9,14 +9,14 @@ import { formatConflict } from '../../analysis/linearizability/format-conflict';
 import type { HistoryOperation } from '../../analysis/linearizability/model';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText } from '../../common/text-encoding';
-import { parseEdnValue } from '../../io/history-file/edn';
-import { MODEL_NAMES } from '../../io/history-file/file-models';
+import { parseEdnValue } from '../../inputs/history-file/edn';
+import { MODEL_NAMES } from '../../inputs/history-file/file-models';
 import {
   FAILED_CAS_RULES,
   type HistoryOptions,
   readHistory,
-} from '../../io/history-file/read-history';
-import { readLimited } from '../../io/load-scenario';
+} from '../../inputs/history-file/read-history';
+import { readLimited } from '../../inputs/load-scenario';
 import { parseIntegerFlag } from '../flags/integer-flag';
 import { CLI_NAME } from '../terminal/cli-name';
 import { formatJson } from '../terminal/json';

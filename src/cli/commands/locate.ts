@@ -9,7 +9,7 @@ import { KEY_BYTES_MAX } from '../../hash-table/data/record';
 import { utf8Length } from '../../host/base/utf8';
 import { type Placement, placements } from '../../analysis/summary/placement';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import { defaultReplicas } from '../../scenario/parts/ring-options';
+import { defaultReplicas } from '../../scenario/sections/ring-options';
 import { isCourseScenario, ringPlan } from '../../scenario/model/scenario';
 import { allNodes } from '../../host/base/address';
 import { command, requirePositionals, collectPositionals } from '../flags/command';

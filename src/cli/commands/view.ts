@@ -10,7 +10,7 @@ import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, collectPositionals } from '../flags/command';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
-import { renderViewer, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
+import { renderViewer, renderPlaygroundHtml, whyNotShown } from '../../outputs/viewer-html';
 import { CLI_NAME } from '../terminal/cli-name';
 import {
   explainDivergence,
@@ -25,7 +25,7 @@ import {
   readScenarios,
   type ScenarioFile,
 } from '../files/scenario-file';
-import { DEFAULT_SEED } from '../../io/default-seed';
+import { DEFAULT_SEED } from '../../inputs/default-seed';
 import { parseSeed } from '../flags/seeds';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
@@ -34,7 +34,7 @@ import { pluginPathsOf, type Plugins } from '../../scenario/builder/plugins';
 import { hasPlugins } from '../../scenario/model/under-test';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../runs/with-generated-faults';
-import type { FaultMode } from '../../search/saved-search';
+import type { FaultMode } from '../../search/results/saved-search';
 import { ONLY_STEPS_FLAG, withOnlySteps } from '../runs/only-steps';
 import { withException } from '../runs/viewer-exception';
 import { areRecordings, rejectOtherDirectories } from './recordings/arguments';
@@ -42,8 +42,8 @@ import { MOMENT_FORMS } from './recordings/moments';
 import { loadRecordedWindow } from './recordings/view-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
 import { INCLUDE_SECRETS_FLAG } from '../flags/secrets-flag';
-import { outputMode } from '../../io/secrets/run-secrets';
-import { PAGE_FORMAT } from '../../io/output-formats';
+import { outputMode } from '../../outputs/secrets/run-secrets';
+import { PAGE_FORMAT } from '../../outputs/output-formats';
 import { requireWritable } from '../files/output-files';
 
 export const view = command({

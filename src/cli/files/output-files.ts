@@ -25,7 +25,7 @@ import { InputError } from '../../common/input-error';
 import { onExit } from '../../os/exit-hooks';
 import { requireUtf8Name, unwritable } from '../../common/system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
-import { mayOverwrite, type OutputFormat, requireMayOverwrite } from '../../io/overwrite-rule';
+import { mayOverwrite, type OutputFormat, requireMayOverwrite } from '../../outputs/overwrite-rule';
 
 /** Number of characters to buffer for each file before writing them to disk. */
 const CHUNK = 1 << 16;

@@ -16,7 +16,7 @@ import {
   EVENTS_FORMAT,
   SAVED_RUN_FORMAT,
   STATS_LOG_FORMAT,
-} from '../../io/output-formats';
+} from '../../outputs/output-formats';
 
 export interface RunDirectory {
   readonly path: string;

@@ -9,7 +9,7 @@ import { unreadable } from '../../common/system-error';
 import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
 import { hasPlugins } from '../../scenario/model/under-test';
 import { changedVersions, mapApps, withPrograms } from '../../scenario/builder/programs';
-import { programLoader } from '../../io/app-programs';
+import { programLoader } from '../../inputs/app-programs';
 import { VERSION } from '../../common/bundle';
 import { warn } from '../terminal/terminal';
 import { pluginDigestOf } from './plugin-sources';

@@ -2,18 +2,18 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { quoteShellArg } from '../../io/shell-quote';
+import { quoteShellArg } from '../../shell/shell-quote';
 import type { NamedScenario, Part } from '../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { requireMemory } from '../process/memory-check';
-import { readCourseFile, readScenarioFile } from '../../io/load-scenario';
+import { readCourseFile, readScenarioFile } from '../../inputs/load-scenario';
 import { findViewerLimit } from '../../viewer/viewer-limits';
 import { CLI_NAME } from '../terminal/cli-name';
 import { RUN_FILE } from '../../history/saved-run';
 import { warn } from '../terminal/terminal';
-import { DEFAULT_SEED } from '../../io/default-seed';
-import { detectShell } from '../../io/detect-shell';
+import { DEFAULT_SEED } from '../../inputs/default-seed';
+import { detectShell } from '../../shell/detect-shell';
 import {
   NO_PLUGINS,
   PLUGIN_KINDS,

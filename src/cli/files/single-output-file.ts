@@ -2,7 +2,7 @@
 
 import { basename, dirname } from 'node:path';
 import { OutputFiles } from './output-files';
-import type { OutputFormat } from '../../io/overwrite-rule';
+import type { OutputFormat } from '../../outputs/overwrite-rule';
 
 export class SingleOutputFile {
   private readonly name: string;

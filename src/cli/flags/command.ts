@@ -3,7 +3,7 @@
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { PARTS } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
-import { expandScenarioPattern } from '../../io/bundled-scenarios';
+import { expandScenarioPattern } from '../../inputs/bundled-scenarios';
 import { CLI_NAME } from '../terminal/cli-name';
 import { readDeclarations } from './declared-flags';
 import { switchFlag } from './flag-types';

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { isYaml, loadYamlReader, readLimited } from '../../io/load-scenario';
+import { isYaml, loadYamlReader, readLimited } from '../../inputs/load-scenario';
 import type { ClusterSettings } from '../../server/config/settings';
 
 /** Reads a file that may be a scenario. Returns its settings only if it is a config file. */

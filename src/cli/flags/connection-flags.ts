@@ -2,8 +2,8 @@
 
 import type { Argv } from 'yargs';
 import { InputError } from '../../common/input-error';
-import { detectShell } from '../../io/detect-shell';
-import { quoteShellArg } from '../../io/shell-quote';
+import { detectShell } from '../../shell/detect-shell';
+import { quoteShellArg } from '../../shell/shell-quote';
 import {
   type ClientCredentials,
   ConnectionError,

@@ -5,7 +5,7 @@
 
 import { InputError } from '../../common/input-error';
 import type { Certificates, Contact } from '../../server/net/tls';
-import { readLimited } from '../../io/load-scenario';
+import { readLimited } from '../../inputs/load-scenario';
 import { TlsFiles, type TlsFlags } from '../../server/net/tls-files';
 
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];

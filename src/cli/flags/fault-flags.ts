@@ -3,8 +3,8 @@
 import type { Argv } from 'yargs';
 import { FAULT_KINDS, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
-import { isCourseFile } from '../../io/load-scenario';
-import type { FaultMode } from '../../search/saved-search';
+import { isCourseFile } from '../../inputs/load-scenario';
+import type { FaultMode } from '../../search/results/saved-search';
 
 export interface FaultFlags {
   readonly faults?: boolean | undefined;

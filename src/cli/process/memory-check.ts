@@ -7,7 +7,7 @@ import { formatTime } from '../../common/time-format';
 import { estimatedMemory, type MemoryEstimate } from '../../scenario/model/memory-estimate';
 import type { Scenario } from '../../scenario/model/scenario';
 import { workloadClientsOf } from '../../scenario/model/machines';
-import { valueSizeOf } from '../../scenario/parts/clients';
+import { valueSizeOf } from '../../scenario/sections/clients';
 
 /** Memory limits in bytes. */
 export interface MemoryLimits {

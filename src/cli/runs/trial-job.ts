@@ -2,7 +2,7 @@
 
 import { runLimits } from '../../application/run-limits';
 import type { RunRecord } from '../../history/run';
-import { programLoader } from '../../io/app-programs';
+import { programLoader } from '../../inputs/app-programs';
 import type { TrialRequest } from '../../run/task';
 import { type Trial, withLimitsOf } from '../../run/trial';
 import { workMeter } from '../../runtime/work-meter';

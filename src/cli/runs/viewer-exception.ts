@@ -3,11 +3,11 @@
 import { fileURLToPath } from 'node:url';
 import { escapeControlCharacters } from '../../common/input-error';
 import { HANDLER_KINDS } from '../../application/last-handled';
-import { expecting } from '../../io/viewer-html';
+import { expecting } from '../../outputs/viewer-html';
 import type { EventView } from '../../host/base/events';
 import type { SourceSite } from '../../runtime/process-types';
 import type { ViewerRun } from '../../viewer/worker/protocol';
-import { endingAt } from '../../search/times';
+import { endingAt } from '../../search/shrink/times';
 import { printProse } from '../terminal/terminal';
 import { isHang } from '../../run/async/guarded-advance';
 import { driveRun } from './drive-command';

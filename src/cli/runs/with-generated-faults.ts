@@ -2,9 +2,9 @@
 
 import { isHang } from '../../run/async/guarded-advance';
 import { muted } from '../../run/task';
-import type { FaultMode } from '../../search/saved-search';
+import type { FaultMode } from '../../search/results/saved-search';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import type { SeedRun } from '../../search/single-run';
+import type { SeedRun } from '../../search/runs/single-run';
 import { warn } from '../terminal/terminal';
 import { driveCommand } from './drive-command';
 
@@ -20,9 +20,9 @@ export async function withGeneratedFaults(
 ): Promise<SeededScenario & Pick<SeedRun, 'crashTick'>> {
   if (mode === 'none') return seeded;
   // Loaded on demand, to keep the generator out of the startup time of other runs.
-  const { runSeed } = await import('../../search/seed-run.js');
+  const { runSeed } = await import('../../search/runs/seed-run.js');
   const { scenario, crashTick } = await driveCommand(muted(runSeed(seeded, mode, { isHang })));
-  const { generationLines } = await import('../../search/changes.js');
+  const { generationLines } = await import('../../search/report/changes.js');
   if (!isQuiet) for (const line of generationLines(seeded.scenario, scenario)) warn(line);
   return { scenario, seed: seeded.seed, crashTick };
 }

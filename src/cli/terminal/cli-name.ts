@@ -1,9 +1,9 @@
 /** The CLI's name in the command lines that ringsim prints. */
 
 import { posix, win32 } from 'node:path';
-import { type Shell, quoteShellArg } from '../../io/shell-quote';
-import { detectShell } from '../../io/detect-shell';
-import { PACKAGE_RUNNER } from '../../io/package-runner';
+import { type Shell, quoteShellArg } from '../../shell/shell-quote';
+import { detectShell } from '../../shell/detect-shell';
+import { PACKAGE_RUNNER } from '../../shell/package-runner';
 
 /** How the CLI was started. */
 export interface Invocation {

@@ -2,7 +2,7 @@
 
 import { wordsOf, wrapWords } from '../../common/word-wrap';
 import { CLI_NAME } from './cli-name';
-import { detectShell } from '../../io/detect-shell';
+import { detectShell } from '../../shell/detect-shell';
 
 /**
  * Matches a line's indentation and, if present, a leading label that is followed by two or more

@@ -2,7 +2,7 @@
 
 import type { LogEntry } from '../dbg-log';
 import type { Rubric } from '../../scenario/model/scenario';
-import { COURSE_TESTS, type CourseTest } from '../../scenario/parts/workload';
+import { COURSE_TESTS, type CourseTest } from '../../scenario/sections/workload';
 
 /** The scenarios that ship with the course. All have ten nodes. */
 export const COURSE_RUBRICS = {

@@ -4,7 +4,7 @@ import type { LogEntry } from '../dbg-log';
 import type { Rubric } from '../../scenario/model/scenario';
 import { MembershipGrader } from './membership-rubric';
 import type { RubricRow } from './rubric-row';
-import type { CourseTest } from '../../scenario/parts/workload';
+import type { CourseTest } from '../../scenario/sections/workload';
 import { createRows, deleteRows } from './create-delete-tests';
 import { failureRows } from './read-update-tests';
 import { StoreLines } from './store-lines';

@@ -1,7 +1,7 @@
 /** Collects the log lines that the store rubric examines, within a memory budget. */
 
 import type { LogEntry } from '../dbg-log';
-import type { CourseTest } from '../../scenario/parts/workload';
+import type { CourseTest } from '../../scenario/sections/workload';
 import { GradingBudget } from './grading-budget';
 import { formatLogLine, type LineSample } from './line-sample';
 

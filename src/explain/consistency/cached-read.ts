@@ -4,8 +4,8 @@ import { clientNumber, nodeName } from '../../host/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
 import { LEASE_TICKS } from '../../node/client/cache/subscriptions';
 import { type EventSink, type EventView, type ViewFor, hasKind } from '../../host/base/events';
-import { cacheOf } from '../../scenario/parts/client-cache';
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import { cacheOf } from '../../scenario/sections/client-cache';
+import type { ClientsOptions } from '../../scenario/sections/clients';
 import {
   InvalidationTracker,
   type TrackedEntry,

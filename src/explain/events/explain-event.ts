@@ -10,7 +10,7 @@ import { SiblingTracker } from '../../analysis/trackers/sibling-tracker';
 import { StaleReadDetector } from '../../analysis/trackers/stale-read-detector';
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
-import { mayReadStale } from '../../scenario/parts/client-cache';
+import { mayReadStale } from '../../scenario/sections/client-cache';
 import type { Problem } from '../../history/verdict';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../host/base/events';

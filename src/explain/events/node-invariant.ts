@@ -3,7 +3,7 @@
  * lists what the node last did with the key or member in question, and with the invariant's mechanism.
  */
 
-import type { Mechanism } from '../../application/production/audit/mechanisms';
+import type { Mechanism } from '../../application/simulated-server/audit/mechanisms';
 import { groupsOf } from '../../common/group-by';
 import { quoteValue } from '../../common/quote-value';
 import {

@@ -1,7 +1,7 @@
 /** Selects the explainer for each kind of event. */
 
-import { MECHANISMS } from '../../application/production/audit/mechanisms';
-import type { Violation } from '../../application/production/audit/violation';
+import { MECHANISMS } from '../../application/simulated-server/audit/mechanisms';
+import type { Violation } from '../../application/simulated-server/audit/violation';
 import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../../history/event';
 import { asHeartbeat } from '../../membership/protocols';
 import type { Scenario } from '../../scenario/model/scenario';

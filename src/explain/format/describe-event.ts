@@ -19,7 +19,7 @@ import { pluralize } from '../../common/pluralize';
 import { describeMove, describeRejection } from '../../analysis/summary/describe-ring-change';
 import { isPlanted, isPreload } from '../../hash-table/messages/request-numbers';
 import { quoteValue } from '../../common/quote-value';
-import { abbreviatePadding } from '../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../scenario/values/value-padding';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {

@@ -3,7 +3,7 @@
 import { joinWithAnd } from '../../common/join-with-and';
 import type { SimulationEvent } from '../../history/event';
 import { nodeName } from '../../host/base/address';
-import { nodeOfStep, stepId, stepsOf } from '../../scenario/parts/schedule';
+import { nodeOfStep, stepId, stepsOf } from '../../scenario/sections/schedule';
 import { nameOfMessage } from '../format/message-fields';
 import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
 import { timeOf } from '../format/times';

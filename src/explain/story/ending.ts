@@ -12,7 +12,7 @@ import { PropertyReader } from './property-reader';
 import type { Targets } from './select-calls';
 import { anchorsOf, isLiveness, StuckWatcher } from './stuck';
 import type { Failure, Read, Story } from '../model/story';
-import { abbreviatePadding } from '../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../scenario/values/value-padding';
 
 export const PROPERTIES = ['invariants', 'eventually'];
 const ANCHORS_MAX = 12;

@@ -3,7 +3,7 @@
 import { nodeName } from '../../host/base/address';
 import { cluster } from '../../scenario/builder/cluster';
 import type { Scenario } from '../../scenario/model/scenario';
-import { zonesByName } from '../../scenario/parts/zones';
+import { zonesByName } from '../../scenario/sections/zones';
 import type { Clock } from './boots';
 import type { Survey } from './survey';
 

@@ -3,7 +3,7 @@
 import { type CompiledProgram, mapReplacements } from '../../runtime/process-types';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
-import type { AppOptions } from '../parts/apps';
+import type { AppOptions } from '../sections/apps';
 
 /** Registered, because `jest.resetModules` loads a second copy of the library. */
 const PROGRAM = Symbol.for('ringsim.program');

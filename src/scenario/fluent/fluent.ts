@@ -2,7 +2,7 @@
 
 import type { Scenario } from '../model/scenario';
 import type { EventSpec } from './input-types';
-import type { Duration, TargetSpec } from '../parts/value-input-types';
+import type { Duration, TargetSpec } from '../values/value-input-types';
 import type { ActionSpec, EverySpec, NamingSpec, WhenSpec } from '../generated/input-types';
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import type { Expectation } from '../model/expectation';
-import type { Duration } from '../parts/value-input-types';
+import type { Duration } from '../values/value-input-types';
 import type {
   ActionSpec,
   AppSpec,

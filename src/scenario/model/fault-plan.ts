@@ -6,13 +6,13 @@
 import { omitUndefined } from '../../common/omit-undefined';
 import type { Address } from '../../host/base/address';
 import type { EventPattern } from './event-pattern';
-import type { Target } from '../parts/target';
-import { targets } from '../parts/value-validators';
-import type { FieldRange } from '../parts/field-ranges';
+import type { Target } from '../values/target';
+import { targets } from '../values/value-validators';
+import type { FieldRange } from '../values/field-ranges';
 import type { Faults } from '../generated/validators';
 
 export type { EventPattern } from './event-pattern';
-export { REPLICA_RANKS, type ReplicaRank, type Target } from '../parts/target';
+export { REPLICA_RANKS, type ReplicaRank, type Target } from '../values/target';
 
 /** Determines when a fault step runs. */
 export type Trigger =

@@ -2,8 +2,8 @@
 
 import { pluralize } from '../../common/pluralize';
 import { type Address, nodeName } from '../../host/base/address';
-import { type AppMachine, isServer, placeApps } from '../parts/apps';
-import { clientsOf, type ClientsOptions, valueSizeOf } from '../parts/clients';
+import { type AppMachine, isServer, placeApps } from '../sections/apps';
+import { clientsOf, type ClientsOptions, valueSizeOf } from '../sections/clients';
 import type { Scenario } from './scenario';
 
 /** The options of the clients that generate load, if there are any. */

@@ -3,7 +3,7 @@
 import { protocolOf } from '../../membership/protocols';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import { isPreloaded } from './realistic';
-import { distinctAmong, expectedOperationCount, valueSizeOf } from '../parts/clients';
+import { distinctAmong, expectedOperationCount, valueSizeOf } from '../sections/clients';
 import { runsOnlyPlugin } from './under-test';
 import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';

@@ -1,7 +1,7 @@
 /** The values that `realistic` gives to the settings that a scenario leaves unset. */
 
 import type { NetworkOptions } from '../../simulation/network/emulnet';
-import { type ClientsOptions, distinctAmong, expectedOperationCount } from '../parts/clients';
+import { type ClientsOptions, distinctAmong, expectedOperationCount } from '../sections/clients';
 import { workloadClientsOf } from './machines';
 import type { Scenario } from './scenario';
 import { hasPrograms } from './under-test';

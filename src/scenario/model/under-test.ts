@@ -7,7 +7,7 @@
  *   own system. Any other app only uses the built-in store.
  */
 
-import { isProgram } from '../parts/apps';
+import { isProgram } from '../sections/apps';
 import { ownerOf, pluginsIn, type Selection } from './cluster-plugins';
 import type { Scenario } from './scenario';
 

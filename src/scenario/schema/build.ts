@@ -4,20 +4,20 @@
  */
 
 import type { MembershipInput } from '../../membership/protocols';
-import { clientsOf } from '../parts/clients';
+import { clientsOf } from '../sections/clients';
 import { cluster, type ClusterOptions } from '../builder/cluster';
 import { withPrograms } from '../builder/programs';
 import { InputError } from '../../common/input-error';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
-import { type AppOptions, isProgram, placeApps } from '../parts/apps';
-import { resolveZones, zonesWithClients } from '../parts/zones';
+import { type AppOptions, isProgram, placeApps } from '../sections/apps';
+import { resolveZones, zonesWithClients } from '../sections/zones';
 import { apps as appKeys } from './keys/apps';
 import { cluster as clusterKeys } from './keys/cluster';
 import { disk as diskKeys } from './keys/disk';
 import { buildMembership } from './keys/membership';
 import { network as networkKeys } from './keys/network';
 import { schedule as scheduleKeys } from './keys/schedule';
-import type { Schedule } from '../parts/schedule';
+import type { Schedule } from '../sections/schedule';
 import { workload as workloadKeys } from './keys/workload';
 import type { Scenario } from '../model/scenario';
 import { hasPlugins } from '../model/under-test';

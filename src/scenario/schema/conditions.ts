@@ -13,7 +13,7 @@ import { usesTcp } from '../model/cluster-plugins';
 import { hasAsyncPlugin, hasUserCode } from '../model/under-test';
 import { workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
-import { type ClientsOptions, writesIntegers } from '../parts/clients';
+import { type ClientsOptions, writesIntegers } from '../sections/clients';
 import type { Problem } from './core/tree';
 
 /** The settings that a scenario shares with the config file of a real node. */

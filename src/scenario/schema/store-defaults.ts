@@ -6,7 +6,7 @@
 import type { ClusterOptions } from '../builder/cluster';
 import { workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
-import type { RingOptions } from '../parts/ring-options';
+import type { RingOptions } from '../sections/ring-options';
 
 /** Leaves out the defaults that the given settings rule out. */
 export function withSafeStore(options: ClusterOptions): ClusterOptions {

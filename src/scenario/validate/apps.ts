@@ -7,7 +7,7 @@ import { CLIENTS_MAX } from '../../host/base/address';
 import { appMachines, workloadClientsOf } from '../model/machines';
 import { hasClient, hasPlugins } from '../model/under-test';
 import type { Scenario } from '../model/scenario';
-import { APP_VARIABLES, expandVariables, isProgram, isServer } from '../parts/apps';
+import { APP_VARIABLES, expandVariables, isProgram, isServer } from '../sections/apps';
 import { requireInteger } from '../../common/validators';
 import { TICKS_MAX } from '../../common/quantities';
 import { requireInterrupt } from './interrupts';

@@ -1,7 +1,7 @@
 /** Basic assertions on scenario values, whether they come from code or from a file. */
 
 import { type Address, isClient, nodeName } from '../../host/base/address';
-import type { AppMachine } from '../parts/apps';
+import type { AppMachine } from '../sections/apps';
 import { type ErrorLocation, fieldAt, withDetail } from '../../common/field-location';
 import { formatChoices, InputError } from '../../common/input-error';
 import { type FieldsOf, requireInteger, type Validator } from '../../common/validators';

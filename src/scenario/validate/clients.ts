@@ -1,4 +1,4 @@
-import { type ClientsOptions, COMMAND_KINDS } from '../parts/clients';
+import { type ClientsOptions, COMMAND_KINDS } from '../sections/clients';
 import { fieldAt } from '../../common/field-location';
 import { InputError, quoteInput } from '../../common/input-error';
 import { requireBetween, NEEDS_STORE, requireFields } from './assertions';

@@ -5,7 +5,7 @@ import { cpu as fields } from '../generated/validators';
 import { linksOf } from '../model/cluster-plugins';
 import { hasPrograms } from '../model/under-test';
 import type { Scenario } from '../model/scenario';
-import { SERVICE_TICKS_MAX } from '../parts/cluster-limits';
+import { SERVICE_TICKS_MAX } from '../sections/cluster-limits';
 import { requireBetween, requireFields } from './assertions';
 
 /** @throws InputError if `cluster.cpu` is invalid, or cannot apply to the scenario */

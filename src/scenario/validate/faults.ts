@@ -6,10 +6,10 @@ import {
   isPerOccurrence,
   numberIn,
   withNumbers,
-} from '../parts/field-ranges';
+} from '../values/field-ranges';
 import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
-import { isServer } from '../parts/apps';
-import type { Zones } from '../parts/zones';
+import { isServer } from '../sections/apps';
+import type { Zones } from '../sections/zones';
 import { hasEffect, isHealable, isSeries, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepOf } from '../model/step-ids';
 import { type Address, isClient, nodeName } from '../../host/base/address';

@@ -6,7 +6,7 @@ import { isAtomicOperation } from '../../hash-table/messages/store-messages';
 import type { StoreOptions } from '../../hash-table/store/store-options';
 import { byteLength } from '../../host/base/value-encoding';
 import { utf8Length } from '../../host/base/utf8';
-import { isWithoutValue, type OperationStep, TTL_NOT_APPLICABLE } from '../parts/workload';
+import { isWithoutValue, type OperationStep, TTL_NOT_APPLICABLE } from '../sections/workload';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';
 import { NEEDS_STORE, requireNodes } from './assertions';

@@ -4,7 +4,7 @@ import type { StoreOptions } from '../../hash-table/store/store-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireFields } from './assertions';
-import { COURSE_REPLICAS } from '../parts/ring-options';
+import { COURSE_REPLICAS } from '../sections/ring-options';
 import { ring as fields } from '../generated/validators';
 
 interface RingOfCluster {

@@ -3,7 +3,7 @@
  * of `Scenario` has no validator.
  */
 
-import type { FieldRange } from '../parts/field-ranges';
+import type { FieldRange } from '../values/field-ranges';
 import type { ResolvedFault } from '../model/fault-plan';
 import type { Parameter } from '../../membership/core/parameters';
 import { InputError, quoteInput } from '../../common/input-error';
@@ -13,10 +13,10 @@ import type {
   LsmOptions,
   MemoryOptions,
 } from '../../hash-table/storage/storage-options';
-import type { AppOptions } from '../parts/apps';
-import type { ClientsOptions } from '../parts/clients';
+import type { AppOptions } from '../sections/apps';
+import type { ClientsOptions } from '../sections/clients';
 import type { Expectation } from '../model/expectation';
-import type { Announcement, ResolvedOperation, Script } from '../parts/workload';
+import type { Announcement, ResolvedOperation, Script } from '../sections/workload';
 import type { Scenario } from '../model/scenario';
 import {
   dynamic,

@@ -11,7 +11,7 @@ import {
   type ScheduleStep,
   type Step,
   toOperation,
-} from '../parts/schedule';
+} from '../sections/schedule';
 import { NEEDS_STORE, requireNodes } from './assertions';
 import { requireActionName } from './faults';
 import { requireOperation } from './operations';

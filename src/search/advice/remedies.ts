@@ -16,9 +16,9 @@ import type { Expectation } from '../../scenario/model/expectation';
 import { hasEffect, takesDown, targetOf } from '../../scenario/model/fault-traits';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
-import { stampsWrites } from '../../scenario/parts/clients';
-import { kindsIn } from '../step-kinds';
-import type { FaultMode } from '../saved-search';
+import { stampsWrites } from '../../scenario/sections/clients';
+import { kindsIn } from '../plan/step-kinds';
+import type { FaultMode } from '../results/saved-search';
 
 type Check = Expectation['check'];
 /** Keys of a scenario file, such as `cluster.replication.r`, with their values. */

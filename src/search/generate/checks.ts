@@ -14,9 +14,9 @@ import {
 import { type Scenario, withoutSkipped } from '../../scenario/model/scenario';
 import { triggersOf } from './cluster/overload';
 import { promisesAvailability, type RunShape } from './cluster/run-shape';
-import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
-import { guaranteedChecks, selectChecks, unconditionalChecks } from '../guaranteed-checks';
-import { lastingFaultsOf } from '../lasting-faults';
+import { isGuarantee, isSafe, losesData } from '../plan/fault-tolerance';
+import { guaranteedChecks, selectChecks, unconditionalChecks } from '../plan/guaranteed-checks';
+import { lastingFaultsOf } from '../plan/lasting-faults';
 import { hasBuiltInInvariants, hasPlugins, runsOnlyPlugin } from '../../scenario/model/under-test';
 
 /**

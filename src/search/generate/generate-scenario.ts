@@ -49,8 +49,8 @@ import {
   faultToleranceOf,
   isTolerated,
   maxLostNodes,
-} from '../fault-tolerance';
-import { lastingFaultsOf, stopsProtocolNodes } from '../lasting-faults';
+} from '../plan/fault-tolerance';
+import { lastingFaultsOf, stopsProtocolNodes } from '../plan/lasting-faults';
 import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { generateRingRun, type RingRunType } from './ring/ring-run';
 import { generateProgramFaults, type ProgramFaults } from './programs/program-faults';

@@ -11,7 +11,7 @@ import type { Message } from '../../host/base/message';
 import { isSegment, type Segment } from '../../host/base/segment';
 import type { RunContext } from '../../plugins/running/plugin-api';
 import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monitor';
-import { nodeOfStep, type Schedule, type Step } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Schedule, type Step } from '../../scenario/sections/schedule';
 import { lanOf } from '../../plugins/running/plugin-machines';
 import type { Lan } from '../../runtime/machine/lan';
 import { crashOf, type FailureIdentity } from '../../run/failure-identity';

@@ -9,7 +9,7 @@ import type { Operation } from '../../hash-table/messages/store-messages';
 import type { AdaptedStore } from '../../plugins/running/attached-store';
 import { resultFieldsOf, toStoreOperation } from '../../plugins/running/operation-events';
 import type { AtomicResult, StoreNode } from '../../plugins/running/store-api';
-import type { Invocation } from '../../scenario/parts/schedule';
+import type { Invocation } from '../../scenario/sections/schedule';
 import type { FailureIdentity } from '../../run/failure-identity';
 import type { BareSetup } from './bare-setup';
 

@@ -8,8 +8,8 @@
  */
 
 import type { Scenario } from '../../scenario/model/scenario';
-import type { Schedule } from '../../scenario/parts/schedule';
-import type { PropertyCoverage } from '../property-coverage';
+import type { Schedule } from '../../scenario/sections/schedule';
+import type { PropertyCoverage } from '../coverage/property-coverage';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';
 import type { ScheduleSource } from './schedule-source';

@@ -6,10 +6,10 @@ import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages
 import { actionsOf, noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import { pluginMessagesOf, type Scenario, startTick } from '../../scenario/model/scenario';
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { ClientsOptions } from '../../scenario/sections/clients';
 import type { RandomRoot } from '../../simulation/random';
-import { assumptionsRestrictOrder } from '../assumption-scope';
-import { type FaultTolerance, isTolerated } from '../fault-tolerance';
+import { assumptionsRestrictOrder } from '../runs/assumption-scope';
+import { type FaultTolerance, isTolerated } from '../plan/fault-tolerance';
 import { faultTargetsOf } from '../generate/cluster/fault-targets';
 import { withGeneratedWorkload } from '../generate/cluster/workload';
 

@@ -1,7 +1,7 @@
 /** The strategies that choose the order of messages. Each finds bugs that the other is slow to find. */
 
 import type { Pending } from '../../application/schedule/stepper';
-import { nodeOfStep, type Step } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Step } from '../../scenario/sections/schedule';
 import { Strategy } from './strategy';
 import { isSegmentKind } from '../../host/base/segment';
 

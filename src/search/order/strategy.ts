@@ -2,8 +2,8 @@
 
 import type { Pending, Stepper, StepSource } from '../../application/schedule/stepper';
 import type { Address } from '../../host/base/address';
-import { nodeOfStep, type Step } from '../../scenario/parts/schedule';
-import { isWithoutValue } from '../../scenario/parts/workload';
+import { nodeOfStep, type Step } from '../../scenario/sections/schedule';
+import { isWithoutValue } from '../../scenario/sections/workload';
 import type { Stream } from '../../simulation/random';
 import type { OrderLimits } from './order-limits';
 

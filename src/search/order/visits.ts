@@ -1,7 +1,7 @@
 /** Counts how often the explorer has seen each hash, and keeps a short way back to it. */
 
 import type { Stepper } from '../../application/schedule/stepper';
-import type { Schedule, Step } from '../../scenario/parts/schedule';
+import type { Schedule, Step } from '../../scenario/sections/schedule';
 import type { Stream } from '../../simulation/random';
 import { oneOf } from '../generate/random-choice';
 

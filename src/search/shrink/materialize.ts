@@ -9,7 +9,7 @@ import type { RunRecord } from '../../history/run';
 import { replayScenario } from '../../history/replay-scenario';
 import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { OperationStep } from '../../scenario/parts/workload';
+import type { OperationStep } from '../../scenario/sections/workload';
 import { isExecutionOf } from '../../scenario/model/step-ids';
 import { isPlanted, isPreload } from '../../hash-table/messages/request-numbers';
 

@@ -1,15 +1,15 @@
 /** The passes that remove steps, operations and nodes from a scenario, shorten it and round its times. */
 
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { ClientsOptions } from '../../scenario/sections/clients';
 import { isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
-import { mustFinish } from '../../scenario/parts/apps';
+import { mustFinish } from '../../scenario/sections/apps';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
 import { padsValues, workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
-import type { Script } from '../../scenario/parts/workload';
+import type { Script } from '../../scenario/sections/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
 import { minimize, bisect } from '../../common/delta-debugging';
 import { drive } from '../../run/drive';
@@ -17,7 +17,7 @@ import { reduceSteps } from '../../run/reduce';
 import type { Task } from '../../run/task';
 import { runTrial } from '../../run/trial';
 import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
-import { endingAt, roundingUnitsOf, type TimeField, unevenTimes, withRoundTimes } from '../times';
+import { endingAt, roundingUnitsOf, type TimeField, unevenTimes, withRoundTimes } from './times';
 import type { Trials } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import {

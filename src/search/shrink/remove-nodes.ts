@@ -3,9 +3,9 @@
 import { type Address, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import type { NodeZone } from '../../hash-table/ring/placement/zones';
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { ClientsOptions } from '../../scenario/sections/clients';
 import type { Scenario } from '../../scenario/model/scenario';
-import { nodeZonesOf, zonesByName } from '../../scenario/parts/zones';
+import { nodeZonesOf, zonesByName } from '../../scenario/sections/zones';
 
 /** Scenario fields that hold an address or a list of addresses. */
 const ADDRESS_FIELDS = [

@@ -4,12 +4,12 @@ import { bisect } from '../../common/delta-debugging';
 import { repeatUserCode } from '../../application/run-limits';
 import type { Task } from '../../run/task';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import { isUntimed, type ScheduleStep, stepId } from '../../scenario/parts/schedule';
+import { isUntimed, type ScheduleStep, stepId } from '../../scenario/sections/schedule';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
 import { canRunBare } from '../order/bare-setup';
 import { BareShrinker } from '../order/bare-shrinker';
-import { endingAt } from '../times';
+import { endingAt } from './times';
 import { HANDLER_MS, type Trials } from './trials';
 
 /** A message and its reply, or a stall and its sync, can often go only together. */

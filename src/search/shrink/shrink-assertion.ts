@@ -14,7 +14,7 @@ import {
   type AssertionFailure,
   type AssertionResult,
   evaluateAssertion,
-} from '../assertion';
+} from '../runs/assertion';
 import { crashOf, identityKey } from '../../run/failure-identity';
 import { SEARCH_EFFORT } from './effort';
 import { watchSelection } from './selection';

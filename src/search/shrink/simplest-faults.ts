@@ -2,8 +2,8 @@
 
 import type { Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { isScheduled } from '../../scenario/parts/schedule';
-import { kindsIn } from '../step-kinds';
+import { isScheduled } from '../../scenario/sections/schedule';
+import { kindsIn } from '../plan/step-kinds';
 import type { Trials } from './trials';
 
 /** Single faults get only this part of the effort, because the failure may need several. */

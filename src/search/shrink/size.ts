@@ -1,8 +1,8 @@
 /** Counts the parts of a scenario that shrinking removes. */
 
 import type { Scenario } from '../../scenario/model/scenario';
-import { expectedOperationCount } from '../../scenario/parts/clients';
-import type { Script } from '../../scenario/parts/workload';
+import { expectedOperationCount } from '../../scenario/sections/clients';
+import type { Script } from '../../scenario/sections/workload';
 
 interface Counts {
   readonly steps: number;

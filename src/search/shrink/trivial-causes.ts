@@ -13,10 +13,10 @@ import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { isGentle } from '../../scenario/model/gentle-faults';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { ResolvedOperation } from '../../scenario/parts/workload';
+import type { ResolvedOperation } from '../../scenario/sections/workload';
 import { ASSERTION } from '../../run/failure-identity';
-import { guaranteedChecks } from '../guaranteed-checks';
-import { faultToleranceOf, losesData } from '../fault-tolerance';
+import { guaranteedChecks } from '../plan/guaranteed-checks';
+import { faultToleranceOf, losesData } from '../plan/fault-tolerance';
 
 /**
  * Whether a shrunk scenario has weaker settings than the scenario `than`: they tolerate fewer

@@ -2,7 +2,7 @@
  * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
  */
 
-import { COORDINATOR } from '../../scenario/parts/clients';
+import { COORDINATOR } from '../../scenario/sections/clients';
 import { type EventView, type EventName, hasKind, eventKey } from '../../host/base/events';
 import { isSegment, messageName } from '../../host/base/segment';
 import type { History } from '../../history/history';

@@ -2,7 +2,7 @@
 
 import { type Completion, completeFromList } from '@codemirror/autocomplete';
 import type { ConfKey } from '../../scenario/formats/conf/read';
-import { COURSE_TESTS } from '../../scenario/parts/workload';
+import { COURSE_TESTS } from '../../scenario/sections/workload';
 
 const KEYS: Readonly<Record<ConfKey, string>> = {
   MAX_NNB: 'Number of nodes, 1 to 1000.',

@@ -8,8 +8,8 @@ import { clientAddress } from '../../../src/host/base/address';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';
-import type { ClientsOptions } from '../../../src/scenario/parts/clients';
-import type { OperationStep, Script } from '../../../src/scenario/parts/workload';
+import type { ClientsOptions } from '../../../src/scenario/sections/clients';
+import type { OperationStep, Script } from '../../../src/scenario/sections/workload';
 import { scaledTrials } from '../../support/trials';
 
 const DURATION = 400;

@@ -22,7 +22,7 @@ import type { ReplicaRequest } from '../../../src/hash-table/messages/store-mess
 import { RangeStreamer } from '../../../src/hash-table/streaming/range-streamer';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
-import type { ClientsOptions } from '../../../src/scenario/parts/clients';
+import type { ClientsOptions } from '../../../src/scenario/sections/clients';
 import { patchMethod } from '../../support/patch-method';
 import { sweep } from '../../support/trials';
 import { BlockingRepairs } from '../../../src/hash-table/requests/eventual/blocking-repair';

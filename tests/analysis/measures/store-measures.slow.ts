@@ -13,7 +13,7 @@ import { MeasureCollector } from '../../../src/analysis/measures/measures';
 import { NodeConditions } from '../../../src/analysis/state/node-conditions';
 import { RingProgress } from '../../../src/analysis/state/ring-progress';
 import type { StoreMeasures } from '../../../src/analysis/measures/store-measures';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 import { storeRows } from '../../../src/analysis/summary/store-rows';
 import { feed } from '../../support/feed-event';
 

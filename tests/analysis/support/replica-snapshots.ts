@@ -8,7 +8,7 @@ import type { Version } from '../../../src/host/stored-record';
 import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
 import { allNodes } from '../../../src/host/base/address';
 import { RandomRoot } from '../../../src/simulation/random';
-import type { ClientsOptions } from '../../../src/scenario/parts/clients';
+import type { ClientsOptions } from '../../../src/scenario/sections/clients';
 
 const DURATION = 400;
 const LAST_STEP = 300;

@@ -13,7 +13,7 @@ import {
 } from '../../../src/index';
 import { searchScenario } from '../../../src/api/search/search-scenario';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
-import { readSearch } from '../../../src/search/saved-search';
+import { readSearch } from '../../../src/search/results/saved-search';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { BEATS_EXAMPLE } from '../../support/examples';
 import { runCli, runCliCommand } from '../../support/run-cli';

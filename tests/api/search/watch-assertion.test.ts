@@ -2,7 +2,7 @@ import assert from 'node:assert';
 import '../../../src/jest';
 import { cluster, registerModel } from '../../../src/index';
 import { searchingTest } from '../../../src/jest/test-search';
-import type { Assertion } from '../../../src/search/assertion';
+import type { Assertion } from '../../../src/search/runs/assertion';
 import { scenarioOf } from '../../support/yaml-files';
 
 const search = searchingTest(

@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { LIMITS_MS } from '../../../src/io/handler-time-limit';
+import { LIMITS_MS } from '../../../src/watchdog/handler-time-limit';
 import { IOREDIS, linkPackages } from '../../support/app-runs';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';

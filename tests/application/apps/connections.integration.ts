@@ -1,5 +1,5 @@
 import { type ActionSpec, runScenario, type Run, type StepSpec } from '../../../src';
-import { FrameReader, formatReply } from '../../../src/application/production/resp-frames';
+import { FrameReader, formatReply } from '../../../src/application/simulated-server/resp-frames';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { app, IOREDIS, outputOf, runApps, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server } from '../../support/programs';

@@ -6,9 +6,9 @@ import { type AppSpec, cluster } from '../../../src';
 import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { inject } from '../../../src/api/check';
 import { replayScenario } from '../../../src/history/replay-scenario';
-import { ResultAccumulator } from '../../../src/search/results';
+import { ResultAccumulator } from '../../../src/search/results/results';
 import { runSeedSync } from '../../support/run-seed';
-import { type SearchSummary, summarizeSearch } from '../../../src/search/summary';
+import { type SearchSummary, summarizeSearch } from '../../../src/search/report/summary';
 import { outputOf, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server, STORE } from '../../support/programs';
 

@@ -1,9 +1,9 @@
 /** `knownFailures` hides the failures that it names, and no others. */
 
 import { type AppSpec, cluster } from '../../../src';
-import { ResultAccumulator } from '../../../src/search/results';
+import { ResultAccumulator } from '../../../src/search/results/results';
 import { runSeedSync } from '../../support/run-seed';
-import { summarizeSearch } from '../../../src/search/summary';
+import { summarizeSearch } from '../../../src/search/report/summary';
 import { verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server } from '../../support/programs';
 

@@ -1,4 +1,4 @@
-import { limitHandlerTime } from '../../../src/io/handler-time-limit';
+import { limitHandlerTime } from '../../../src/watchdog/handler-time-limit';
 import { app, install, runApps } from '../../support/app-runs';
 
 test('the library stops a runaway regular expression, and restores the built-in objects', () => {

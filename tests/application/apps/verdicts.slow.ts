@@ -1,8 +1,8 @@
 /** Most cases share one program and select their code by argument, because compiling is slow. */
 
 import { cluster, type ScenarioSpec } from '../../../src';
-import { ResultAccumulator, seedResultOf } from '../../../src/search/results';
-import { summarizeSearch } from '../../../src/search/summary';
+import { ResultAccumulator, seedResultOf } from '../../../src/search/results/results';
+import { summarizeSearch } from '../../../src/search/report/summary';
 import { runGenerated } from '../../search/run-generated';
 import { app, IOREDIS, outputOf, runApps, verdictOf } from '../../support/app-runs';
 

@@ -1,7 +1,7 @@
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { range } from '../../support/course-logs';
 import { faultRun, NEVER_SUSPECT } from '../../support/fault-runs';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 import type { EventView } from '../../../src/host/base/events';
 
 const LAST = 79;

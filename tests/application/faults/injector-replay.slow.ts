@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import type { FaultStep, ResolvedFault } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 import { asPlan, FaultRun, faultRun } from '../../support/fault-runs';
 import { plan, PLAN_KEYS, PLAN_NODES, PLAN_TICKS, quietPlan } from '../../support/plan-arbitraries';
 import { scaledTrials } from '../../support/trials';

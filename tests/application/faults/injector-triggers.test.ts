@@ -1,5 +1,5 @@
 import type { FaultStep, Trigger } from '../../../src/scenario/model/fault-plan';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 import { faultRun } from '../../support/fault-runs';
 
 const MOVE = { clock: { nodes: [5] }, stepTicks: 1 } as const;

@@ -6,7 +6,7 @@ import type { LogOptions } from '../../../src/hash-table/storage/storage-options
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { EventView } from '../../../src/host/base/events';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 
 const ALL = { nodes: [1, 2, 3] };
 const KINDS = [

@@ -16,7 +16,7 @@ import type {
   Reason,
 } from '../../../src/hash-table/messages/store-messages';
 import { Kernel } from '../../../src/simulation/kernel';
-import { type ClientsOptions, clientsOf } from '../../../src/scenario/parts/clients';
+import { type ClientsOptions, clientsOf } from '../../../src/scenario/sections/clients';
 import { ClientRunner } from '../../../src/application/workload/client-runner';
 import {
   clientReactor,

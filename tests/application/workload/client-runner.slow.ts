@@ -1,7 +1,7 @@
 import { clientAddress } from '../../../src/host/base/address';
 import { range } from '../../support/course-logs';
 import { type Attempt, ClientRun, type Respond } from '../support/client-runs';
-import type { ClientsOptions } from '../../../src/scenario/parts/clients';
+import type { ClientsOptions } from '../../../src/scenario/sections/clients';
 
 const WHOLE = 100_000;
 /** Network ticks for one request and its response. */

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createApplication } from '../../../src/application/create-application';
 import { RunEvaluator } from '../../../src/run/run-evaluator';
 import { generateCommand } from '../../../src/application/workload/commands';
-import { SCRIPTS, TRANSACTIONS } from '../../../src/application/production/procedures';
+import { SCRIPTS, TRANSACTIONS } from '../../../src/application/simulated-server/procedures';
 import {
   ACTIONS,
   type Change,
@@ -14,8 +14,8 @@ import {
 } from '../../../src/hash-table/data/change';
 import type { StoreAnsweredEvent } from '../../../src/hash-table/messages/store-events';
 import { ClientSession } from '../../../src/node/redis/commands/client-session';
-import { COMMAND_KINDS } from '../../../src/scenario/parts/clients';
-import type { Script } from '../../../src/scenario/parts/workload';
+import { COMMAND_KINDS } from '../../../src/scenario/sections/clients';
+import type { Script } from '../../../src/scenario/sections/workload';
 import { RandomRoot } from '../../../src/simulation/random';
 import { pinnedScenarioOf } from '../../support/pinned-settings';
 

@@ -2,7 +2,7 @@ import '../../../src/jest';
 import { runScenario } from '../../../src/index';
 import type { Operation } from '../../../src/hash-table/messages/store-messages';
 import type { CourseScenario } from '../../../src/scenario/model/scenario';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 import { range } from '../../support/course-logs';
 import { confOf, eventsOf, recorded } from '../../support/course-runs';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ServerReactor } from '../../../src/application/production/server-reactor';
+import { ServerReactor } from '../../../src/application/simulated-server/server-reactor';
 import type { Cause } from '../../../src/explain/cause/cause-finder';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';

@@ -2,9 +2,9 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { loadScenario, runScenario, saveRun } from '../../../src';
 import { SingleOutputFile } from '../../../src/cli/files/single-output-file';
-import { COVERAGE_FORMAT, PAGE_FORMAT } from '../../../src/io/output-formats';
-import { mayOverwrite } from '../../../src/io/overwrite-rule';
-import { formatLcov } from '../../../src/search/lcov';
+import { COVERAGE_FORMAT, PAGE_FORMAT } from '../../../src/outputs/output-formats';
+import { mayOverwrite } from '../../../src/outputs/overwrite-rule';
+import { formatLcov } from '../../../src/search/coverage/lcov';
 import { LOGS, QUICK, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 

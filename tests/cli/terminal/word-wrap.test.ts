@@ -1,7 +1,7 @@
 import '../../support/set-cli-name';
 import { spawnSync } from 'node:child_process';
 import { wrapTerminalLine } from '../../../src/cli/terminal/word-wrap';
-import { quoteShellArg } from '../../../src/io/shell-quote';
+import { quoteShellArg } from '../../../src/shell/shell-quote';
 
 const width = (text: string) => text.length;
 

@@ -1,6 +1,6 @@
 import { StoreGrader } from '../../../src/course/grade/grade';
 import type { LogEntry } from '../../../src/course/dbg-log';
-import type { CourseTest } from '../../../src/scenario/parts/workload';
+import type { CourseTest } from '../../../src/scenario/sections/workload';
 import {
   added,
   changed,

@@ -1,7 +1,7 @@
 /** "Policies" in docs/operations/cache.md. */
 
 import { covers } from '../../../src/hash-table/data/record';
-import { cacheOf } from '../../../src/scenario/parts/client-cache';
+import { cacheOf } from '../../../src/scenario/sections/client-cache';
 import { allOf, type Answer, eventsOf, type Log, passIf } from '../definition';
 import { expiryTolerance } from '../model/clocks';
 import {

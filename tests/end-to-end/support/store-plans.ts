@@ -13,7 +13,7 @@ import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import { DISK_ERRORS, type DiskError } from '../../../src/simulation/disk';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { guaranteedChecks } from '../../../src/search/guaranteed-checks';
+import { guaranteedChecks } from '../../../src/search/plan/guaranteed-checks';
 import { maxClockSkew } from '../../../src/search/generate/cluster/clock-skew';
 import type { StorageInput } from '../../../src/scenario/builder/storage';
 import { FaultBudget } from './fault-budget';

@@ -1,5 +1,5 @@
 import { cluster, type AppSpec, type ScenarioSpec } from '../../../src';
-import { causeOf } from '../../../src/search/cause';
+import { causeOf } from '../../../src/search/report/cause';
 import { app, IOREDIS } from '../../support/app-runs';
 import { explainedCheck, unwrap } from '../../support/explained-runs';
 

@@ -1,7 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type AppSpec, cluster, type ProgramOptions } from '../../../src';
-import { causeOf } from '../../../src/search/cause';
+import { causeOf } from '../../../src/search/report/cause';
 import { install } from '../../support/app-runs';
 import { unwrap } from '../../support/explained-runs';
 import { client, runPrograms, server } from '../../support/programs';

@@ -7,7 +7,7 @@ import { fields, keyValueStore, membershipProtocol } from '../../../src/index';
 import { loadImported } from '../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
-import { causeOf } from '../../../src/search/cause';
+import { causeOf } from '../../../src/search/report/cause';
 import { explained, explainedCheck, unwrap } from '../../support/explained-runs';
 import { runWith } from '../../support/random-plans';
 

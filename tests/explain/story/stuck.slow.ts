@@ -6,7 +6,7 @@ import { judgeCheck } from '../../../src/explain/trace/judge-check';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { storyOfCheck } from '../../../src/explain/story-of-check';
 import { explanationOf, runPasses } from '../../../src/explain/explain-run';
-import { loadScenario } from '../../../src/io/load-scenario';
+import { loadScenario } from '../../../src/inputs/load-scenario';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { unwrap } from '../../support/explained-runs';
 

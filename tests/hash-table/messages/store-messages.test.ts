@@ -15,7 +15,7 @@ import {
   STREAM_HEADER_BYTES,
   STREAM_LIST_BYTES,
 } from '../../../src/hash-table/messages/store-messages';
-import { REPLICAS_MAX } from '../../../src/scenario/parts/cluster-limits';
+import { REPLICAS_MAX } from '../../../src/scenario/sections/cluster-limits';
 import { range } from '../../support/course-logs';
 import { anyText, storeMessage } from '../../support/protocol-arbitraries';
 

@@ -1,6 +1,6 @@
 /** `--join` with DNS names and port ranges, in the simulator. */
 
-import type { Discovery } from '../../../src/application/production/deployment';
+import type { Discovery } from '../../../src/application/simulated-server/deployment';
 import type { Address } from '../../../src/host/base/address';
 import type { JoinTarget } from '../../../src/node/cluster/cluster-host';
 import { addressOf } from '../../../src/host/base/contact';

@@ -3,7 +3,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { join } from 'node:path';
-import { limitHandlerTime } from '../../../src/io/handler-time-limit';
+import { limitHandlerTime } from '../../../src/watchdog/handler-time-limit';
 import { withTimeLimit } from '../../../src/simulation/time-limit';
 import { APPLICATION, ROOT, TempDirectory } from '../../support/cli-program';
 import { debug } from '../../support/debugger';

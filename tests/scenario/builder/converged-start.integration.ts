@@ -1,7 +1,7 @@
 /** Clusters that start converged. */
 
 import { RunChecks } from '../../../src/analysis/checks/run-checks';
-import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../src/scenario/sections/workload';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import { runToEnd } from '../../../src/run/run-to-end';
 import { runAsWritten as runInLibrary } from '../../../src/api/simulation/create-simulation';

@@ -1,6 +1,6 @@
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { InputError } from '../../../src/common/input-error';
-import type { ClientsOptions } from '../../../src/scenario/parts/clients';
+import type { ClientsOptions } from '../../../src/scenario/sections/clients';
 
 const CLIENTS: ClientsOptions = {
   count: 3,

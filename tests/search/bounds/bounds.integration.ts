@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { loadScenario, runScenario, searchScenario } from 'ringsim';
 import { eventualTimesOf } from '../../../src/scenario/model/cluster-plugins';
-import type { Bounds } from '../../../src/search/bounds';
+import type { Bounds } from '../../../src/search/coverage/bounds';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';

@@ -1,6 +1,6 @@
 import { runToEnd } from '../../../src/run/run-to-end';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
-import { seedResultOf } from '../../../src/search/results';
+import { seedResultOf } from '../../../src/search/results/results';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { sweep, trialSeeds } from '../../support/trials';
 import { scenarioOf, SHIPPED_CURES, SHIPPED_YAML } from '../../support/yaml-files';

@@ -4,7 +4,7 @@ import { drive } from '../../../src/run/drive';
 import { runToEnd } from '../../../src/run/run-to-end';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { generate } from '../../../src/search/generate/generate-scenario';
-import { GeneratedRun } from '../../../src/search/generated-run';
+import { GeneratedRun } from '../../../src/search/runs/generated-run';
 import { scenarioOf } from '../../support/yaml-files';
 import { pinnedScenarioOf } from '../../support/pinned-settings';
 

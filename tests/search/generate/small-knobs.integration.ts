@@ -1,6 +1,6 @@
 import { KNOBS } from '../../../src/node/cluster/knobs';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { changeLines } from '../../../src/search/changes';
+import { changeLines } from '../../../src/search/report/changes';
 import { withSmallKnobs } from '../../../src/search/generate/cluster/small-knobs';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { minimalYaml, settingsOf } from '../../../src/search/shrink/default-settings';

@@ -1,4 +1,4 @@
-import type { Script } from '../../../src/scenario/parts/workload';
+import type { Script } from '../../../src/scenario/sections/workload';
 import { withGeneratedWorkload } from '../../../src/search/generate/cluster/workload';
 import { RandomRoot } from '../../../src/simulation/random';
 import { scenarioOf } from '../../support/yaml-files';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { loadScenario, runScenario } from 'ringsim';
 import { withRunLimits } from '../../../src/application/run-limits';
-import { reproducerYaml } from '../../../src/io/reproducer';
+import { reproducerYaml } from '../../../src/outputs/reproducer';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { causeOf } from '../../../src/search/cause';
-import { caveatLines } from '../../../src/search/caveats';
+import { causeOf } from '../../../src/search/report/cause';
+import { caveatLines } from '../../../src/search/coverage/caveats';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { runSeedSync } from '../../support/run-seed';

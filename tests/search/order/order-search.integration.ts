@@ -12,7 +12,7 @@ import { createApplication } from '../../../src/application/create-application';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { OrderRun } from '../../../src/search/order/order-run';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
-import { caveatLines } from '../../../src/search/caveats';
+import { caveatLines } from '../../../src/search/coverage/caveats';
 import { runSeedSync } from '../../support/run-seed';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';

@@ -1,11 +1,11 @@
 import { loadScenario } from '../../../src';
 import { reproduceFailure } from '../../../src/cli/commands/search/reproduce-failure';
-import { describeNeeded } from '../../../src/io/reproducer-text';
+import { describeNeeded } from '../../../src/outputs/reproducer-text';
 import { drive } from '../../../src/run/drive';
 import { workMeter } from '../../../src/runtime/work-meter';
 import { toFileObject } from '../../../src/scenario/formats/yaml/write';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { neededFaults } from '../../../src/search/needed-faults';
+import { neededFaults } from '../../../src/search/report/needed-faults';
 import { Effort } from '../../../src/search/shrink/effort';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';

@@ -1,4 +1,4 @@
-import { loadScenario } from '../../../src/io/load-scenario';
+import { loadScenario } from '../../../src/inputs/load-scenario';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';
 import { cluster, membershipProtocol } from '../../../src/index';

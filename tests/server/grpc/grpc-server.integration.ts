@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import { status } from '@grpc/grpc-js';
-import { PROTO_FILE } from '../../../src/io/bundled-proto';
+import { PROTO_FILE } from '../../../src/inputs/bundled-proto';
 import { GrpcServer } from '../../../src/server/grpc/grpc-server';
 import { freePort } from '../../support/free-port';
 

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ActiveNode } from '../../../src/node/cluster/active-node';
-import { PROTO_FILE } from '../../../src/io/bundled-proto';
+import { PROTO_FILE } from '../../../src/inputs/bundled-proto';
 import { defaultSettings, readSettings } from '../../../src/server/config/settings';
 import { Lane } from '../../../src/node/cluster/client-service/admission-control';
 import type { RunningNode, ServeOptions } from '../../../src/server/running-node';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { readPem } from '../../../src/cli/flags/credentials';
 import { TlsFiles } from '../../../src/server/net/tls-files';
-import { PROTO_FILE } from '../../../src/io/bundled-proto';
+import { PROTO_FILE } from '../../../src/inputs/bundled-proto';
 import { RespClient } from '../../../src/server/client/resp-client';
 import { Metrics } from '../../../src/server/metrics/metrics';
 import { Dialer } from '../../../src/server/net/dialer';

@@ -1,7 +1,7 @@
 /** Reads the simulator's own state after each of its steps, without the help of any event. */
 
 import { createApplication } from '../../../src/application/create-application';
-import { ServerReactor } from '../../../src/application/production/server-reactor';
+import { ServerReactor } from '../../../src/application/simulated-server/server-reactor';
 import type { QuorumCall } from '../../../src/hash-table/requests/quorum-call';
 import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import { allNodes, nodeName } from '../../../src/host/base/address';

@@ -1,5 +1,5 @@
 import { runAsWritten } from '../../../src/api/simulation/create-simulation';
-import { loadScenario } from '../../../src/io/load-scenario';
+import { loadScenario } from '../../../src/inputs/load-scenario';
 import { ClusterState } from '../../../src/viewer/data/cluster-state';
 import { buildColumns, indexAfter, findInFlight } from '../../../src/viewer/data/event-columns';
 import { findHighlight } from '../../../src/viewer/data/causal-highlight';

@@ -1,4 +1,4 @@
-import { loadScenario } from '../../../src/io/load-scenario';
+import { loadScenario } from '../../../src/inputs/load-scenario';
 import { runAsWritten } from '../../../src/api/simulation/create-simulation';
 import { Simulation } from '../../../src/api/simulation/simulation';
 import { buildColumns } from '../../../src/viewer/data/event-columns';

@@ -1,4 +1,4 @@
-import { loadScenario } from '../../../src/io/load-scenario';
+import { loadScenario } from '../../../src/inputs/load-scenario';
 import { simulation } from '../../../src/api/simulation/create-simulation';
 import { clientAddress } from '../../../src/host/base/address';
 import { NodeInspector } from '../../../src/viewer/worker/node-inspector';

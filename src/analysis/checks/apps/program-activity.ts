@@ -6,7 +6,7 @@ import { matchesGlob } from '../../../node/redis/commands/glob';
 import { ARGS_MAX, type RecordedAppEvent } from '../../../scenario/model/app-events';
 import { appMachines } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { isProgram } from '../../../scenario/parts/apps';
+import { isProgram } from '../../../scenario/sections/apps';
 import { accessOf } from './call-access';
 
 /** Commands that access no data, such as the health check of an idle program. */

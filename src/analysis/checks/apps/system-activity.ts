@@ -12,7 +12,7 @@ import { appMachines } from '../../../scenario/model/machines';
 import { hasClient } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { isGenerated } from '../../../scenario/model/step-ids';
-import { type AppMachine, isServer } from '../../../scenario/parts/apps';
+import { type AppMachine, isServer } from '../../../scenario/sections/apps';
 
 export class SystemActivity {
   private readonly machines: readonly AppMachine[];

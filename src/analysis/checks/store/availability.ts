@@ -15,7 +15,7 @@ import { type RawVerdict, pass, reportProblem } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import { formatTime } from '../../../common/time-format';
 import type { OverdueTest, PendingOperation } from '../../measures/overdue';
-import type { ResolvedOperation } from '../../../scenario/parts/workload';
+import type { ResolvedOperation } from '../../../scenario/sections/workload';
 import { OperationTracker, type TrackedOperation } from '../../measures/operation-tracker';
 import { Tally } from '../violations';
 

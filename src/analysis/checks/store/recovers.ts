@@ -13,7 +13,7 @@ import type { EventSink, ViewFor } from '../../../host/base/events';
 import { hasTargets } from '../../../scenario/model/fault-traits';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { ClientsOptions } from '../../../scenario/parts/clients';
+import type { ClientsOptions } from '../../../scenario/sections/clients';
 import { overdueAtEndOf, type PendingOperation } from '../../measures/overdue';
 import { faultTimeline } from '../../state/fault-timeline';
 import { lossTicksOf } from '../last-fault';

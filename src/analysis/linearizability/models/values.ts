@@ -1,7 +1,7 @@
 /** Helpers shared by the built-in models. */
 
 import { InputError } from '../../../common/input-error';
-import { abbreviatePadding } from '../../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../../scenario/values/value-padding';
 
 /** Longer values are shortened in the middle, because appended values differ at the end. */
 const VALUE_LENGTH_MAX = 60;

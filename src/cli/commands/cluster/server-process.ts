@@ -8,8 +8,8 @@ import { ConnectionError, RespClient } from '../../../server/client/resp-client'
 import { HOST } from './cluster-plan';
 import { describeSystemError } from '../../../common/system-error';
 import { CLI_NAME } from '../../terminal/cli-name';
-import { quoteShellArg } from '../../../io/shell-quote';
-import { detectShell } from '../../../io/detect-shell';
+import { quoteShellArg } from '../../../shell/shell-quote';
+import { detectShell } from '../../../shell/detect-shell';
 
 /** Interval between readiness probes. */
 const POLL_MS = 50;

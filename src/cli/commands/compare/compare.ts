@@ -28,10 +28,10 @@ import { formatJson } from '../../terminal/json';
 import { untestedInAll } from '../../../application/untested';
 import { exitCodeOf } from '../../../run/result-rules';
 import { type RunEvaluation, describeFailedRuns } from '../../../run/run-evaluator';
-import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
+import { readYamlBytes, parseYamlFile } from '../../../inputs/load-scenario';
 import { loadPlugins } from '../../files/plugin-modules';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { readViewerAsset } from '../../../io/viewer-html';
+import { readViewerAsset } from '../../../outputs/viewer-html';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
@@ -41,7 +41,7 @@ import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { pluginPathsOf } from '../../../scenario/builder/plugins';
 import { textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
-import { PAGE_FORMAT, RUNS_FORMAT, SVG_FORMAT } from '../../../io/output-formats';
+import { PAGE_FORMAT, RUNS_FORMAT, SVG_FORMAT } from '../../../outputs/output-formats';
 
 export const compare = command({
   name: 'compare',

@@ -6,7 +6,7 @@ import { comparedPlugins } from '../../../comparison/comparison';
 import type { Variant } from '../../../comparison/variants';
 import { driveCommand } from '../../runs/drive-command';
 import { type ComparedRun, measureRun } from '../../../comparison/compared-run';
-import { parseYamlFile } from '../../../io/load-scenario';
+import { parseYamlFile } from '../../../inputs/load-scenario';
 import { Progress } from '../../terminal/terminal';
 import { runTasks, type WorkerJob } from '../../runs/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';

@@ -1,6 +1,6 @@
 /** Generates bash and zsh completion scripts from the commands' declarations. */
 
-import { quoteShellArg } from '../../../io/shell-quote';
+import { quoteShellArg } from '../../../shell/shell-quote';
 import type { Command } from '../../flags/command';
 import { readDeclarations, type DeclaredOption, flagNames } from '../../flags/declared-flags';
 

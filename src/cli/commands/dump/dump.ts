@@ -30,7 +30,7 @@ import { readTable } from '../../files/read-table';
 import { reportFailure } from './report';
 import { pluralize } from '../../../common/pluralize';
 import { textFlag } from '../../flags/flag-types';
-import { DUMP_FORMAT } from '../../../io/output-formats';
+import { DUMP_FORMAT } from '../../../outputs/output-formats';
 
 export const dump = command({
   name: 'dump',

@@ -1,7 +1,7 @@
 /** `explain` for recordings: follows a reply, or any other event, across the nodes of a real cluster. */
 
 import { InputError } from '../../../common/input-error';
-import { openRecordings } from '../../../io/recording-files';
+import { openRecordings } from '../../../inputs/recording-files';
 import { recorded } from '../../../run/sources/recorded';
 import { formatCommand } from '../../files/scenario-file';
 import { PRIVATE_FILE } from '../../../server/host/file-modes';
@@ -13,7 +13,7 @@ import { selectReply } from '../recordings/select-reply';
 import { printReport, type ReportStyle, writeDiagram } from './print-report';
 import { parseEventId, reportCheck, reportEvent } from './reports';
 import { type ExplainRequest, runPasses } from './request';
-import { SVG_FORMAT } from '../../../io/output-formats';
+import { SVG_FORMAT } from '../../../outputs/output-formats';
 
 type Selection = Readonly<Record<'event' | 'check' | 'key' | 'at', string | undefined>>;
 type Output = Pick<ReportStyle, 'isJson' | 'isFull'> & { readonly svg: string | undefined };

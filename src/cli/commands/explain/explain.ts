@@ -15,7 +15,7 @@ import { SingleOutputFile } from '../../files/single-output-file';
 import { isSavedRunPath, type SavedRunFile, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
 import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
-import { DEFAULT_SEED } from '../../../io/default-seed';
+import { DEFAULT_SEED } from '../../../inputs/default-seed';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { SeededScenario } from '../../../scenario/model/seeding';
@@ -29,8 +29,8 @@ import { ONLY_STEPS_FLAG, withOnlySteps } from '../../runs/only-steps';
 import type { ExplainRequest } from './request';
 import { parseEventId, type Report, reportCheck, reportEvent, reportFirstProblem } from './reports';
 import { switchFlag, textFlag } from '../../flags/flag-types';
-import { SVG_FORMAT } from '../../../io/output-formats';
-import { outputMode } from '../../../io/secrets/run-secrets';
+import { SVG_FORMAT } from '../../../outputs/output-formats';
+import { outputMode } from '../../../outputs/secrets/run-secrets';
 
 export const explain = command({
   name: 'explain',

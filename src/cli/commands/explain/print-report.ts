@@ -1,6 +1,6 @@
 /** Prints a report of `explain` as text or as JSON, and writes its diagram. */
 
-import { outputMode, secretsUsedBy } from '../../../io/secrets/run-secrets';
+import { outputMode, secretsUsedBy } from '../../../outputs/secrets/run-secrets';
 import { wrapLine } from '../../../analysis/wrap-line';
 import { cutSentence, formatBrief, SCREEN_LINES } from '../../../explain/render/brief';
 import { formatExplanation, sectionsAsData } from '../../../explain/render/format-explanation';

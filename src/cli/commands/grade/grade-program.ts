@@ -8,7 +8,7 @@ import { InputError, escapeControlCharacters } from '../../../common/input-error
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { StudentProgram, RUN_LIMITS } from '../../../course/submissions/student-program';
 import { formatJson } from '../../terminal/json';
-import { readCourseFile } from '../../../io/load-scenario';
+import { readCourseFile } from '../../../inputs/load-scenario';
 import type { ProcessLimits } from '../../../os/process-group';
 import { printProgramReport, buildProgramReport } from './program-report';
 import { runRoundRobin, ScenarioRuns } from '../../../course/submissions/program-runs';

@@ -15,7 +15,7 @@ import {
   withScenarioFlags,
   collectPositionals,
 } from '../../flags/command';
-import { readCourseFile } from '../../../io/load-scenario';
+import { readCourseFile } from '../../../inputs/load-scenario';
 import { gradeLogCommand } from './grade-log';
 import { gradeProgramCommand } from './grade-program';
 import { formatJson } from '../../terminal/json';

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { PACKAGE_RUNNER } from '../../../io/package-runner';
+import { PACKAGE_RUNNER } from '../../../shell/package-runner';
 import { command, collectPositionals } from '../../flags/command';
 import { OutputFiles } from '../../files/output-files';
 import { CLI_NAME } from '../../terminal/cli-name';

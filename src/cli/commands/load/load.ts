@@ -10,7 +10,7 @@ import {
   type LoadResult,
 } from '../../../server/client/load-generator';
 import { type Connector, connectResp } from '../../../server/client/load-connection';
-import { PROTO_FILE } from '../../../io/bundled-proto';
+import { PROTO_FILE } from '../../../inputs/bundled-proto';
 import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
 import { GRPC_PORT_OFFSET } from '../cluster/cluster-plan';
 import { command, requireNoPositionals } from '../../flags/command';
@@ -20,7 +20,7 @@ import {
   withCredentialFlags,
   withHostFlag,
 } from '../../flags/connection-flags';
-import { DEFAULT_SEED } from '../../../io/default-seed';
+import { DEFAULT_SEED } from '../../../inputs/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { type Column, formatTable } from '../../terminal/table';
 import { printLine, printProse, Progress } from '../../terminal/terminal';

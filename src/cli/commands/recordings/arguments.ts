@@ -1,7 +1,7 @@
 /** The arguments of commands that accept recordings as well as other input. */
 
 import { InputError } from '../../../common/input-error';
-import { isRecordingPath } from '../../../io/recording-files';
+import { isRecordingPath } from '../../../inputs/recording-files';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { lacksRunFile } from '../../files/saved-run-file';
 

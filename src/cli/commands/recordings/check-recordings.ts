@@ -5,7 +5,7 @@ import { formatTimeline } from '../../../analysis/linearizability/format-conflic
 import { escapeControlCharacters } from '../../../common/input-error';
 import { exitCodeOf } from '../../../run/result-rules';
 import { finalizeVerdict } from '../../../history/verdict';
-import { openRecordings } from '../../../io/recording-files';
+import { openRecordings } from '../../../inputs/recording-files';
 import { Playback } from '../../../recording/merge/playback';
 import { formatCommand } from '../../files/scenario-file';
 import { formatJson } from '../../terminal/json';

@@ -1,7 +1,7 @@
 /** Reads a cluster's recordings for a command, with a progress bar. */
 
 import { escapeControlCharacters } from '../../../common/input-error';
-import type { OpenedRecordings } from '../../../io/recording-files';
+import type { OpenedRecordings } from '../../../inputs/recording-files';
 import { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { Survey } from '../../../recording/merge/survey';
 import { readRecordings } from '../../../run/sources/recorded';

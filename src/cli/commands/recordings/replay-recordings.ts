@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../common/time-format';
 import { escapeControlCharacters } from '../../../common/input-error';
-import { openRecordings } from '../../../io/recording-files';
+import { openRecordings } from '../../../inputs/recording-files';
 import { describeDifference } from '../../../recording/describe-difference';
 import { Coverage } from '../../../recording/merge/coverage';
 import { describeEnding, type Recording } from '../../../recording/recording';

@@ -4,7 +4,7 @@ import { describeEventWithTime } from '../../../explain/format/describe-event';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import { openRecordings } from '../../../io/recording-files';
+import { openRecordings } from '../../../inputs/recording-files';
 import type { EventView } from '../../../host/base/events';
 import { describeDifference } from '../../../recording/describe-difference';
 import { type Origin, Playback } from '../../../recording/merge/playback';

@@ -2,8 +2,8 @@
 
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { formatTime } from '../../../common/time-format';
-import { openRecordings } from '../../../io/recording-files';
-import { recordedViewerRun } from '../../../io/viewer-html';
+import { openRecordings } from '../../../inputs/recording-files';
+import { recordedViewerRun } from '../../../outputs/viewer-html';
 import { cutWindow } from '../../../run/history-window';
 import { recorded } from '../../../run/sources/recorded';
 import { analyze } from '../../../run/sources/source';

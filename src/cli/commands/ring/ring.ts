@@ -13,12 +13,12 @@ import {
 } from '../../../analysis/summary/ring-load';
 import { failureRisks } from '../../../analysis/summary/failure-risks';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { defaultReplicas } from '../../../scenario/parts/ring-options';
+import { defaultReplicas } from '../../../scenario/sections/ring-options';
 import { ringPlan } from '../../../scenario/model/scenario';
 import { command, requirePositionals } from '../../flags/command';
 import { formatJson } from '../../terminal/json';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { readViewerAsset } from '../../../io/viewer-html';
+import { readViewerAsset } from '../../../outputs/viewer-html';
 import { renderRingReport } from './ring-report';
 import { CLI_NAME } from '../../terminal/cli-name';
 import {
@@ -31,7 +31,7 @@ import { readRingScenario } from '../../files/scenario-file';
 import { printLine } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { switchFlag, textFlag } from '../../flags/flag-types';
-import { PAGE_FORMAT } from '../../../io/output-formats';
+import { PAGE_FORMAT } from '../../../outputs/output-formats';
 
 const KEYS_MAX = 10_000_000;
 /** Maximum number of tokens that the HTML page can draw. */

@@ -6,7 +6,7 @@ import { formatCsv } from '../../terminal/csv';
 import type { Cell } from '../../terminal/table';
 import { padsValues } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { abbreviatePadding } from '../../../scenario/parts/value-padding';
+import { abbreviatePadding } from '../../../scenario/values/value-padding';
 
 const FIELDS = [
   'id',

@@ -11,13 +11,13 @@ import type { EventSink } from '../../../host/base/events';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
-import { withPathsFrom } from '../../../io/app-programs';
+import { withPathsFrom } from '../../../inputs/app-programs';
 import { OperationsCsv } from './operations-csv';
 import { VERSION } from '../../../common/bundle';
-import { EVENTS_FORMAT, OPERATIONS_FORMAT, PAGE_FORMAT } from '../../../io/output-formats';
-import { withholdRun } from '../../../io/secrets/withheld';
+import { EVENTS_FORMAT, OPERATIONS_FORMAT, PAGE_FORMAT } from '../../../outputs/output-formats';
+import { withholdRun } from '../../../outputs/secrets/withheld';
 import { warn } from '../../terminal/terminal';
-import type { OutputFormat } from '../../../io/overwrite-rule';
+import type { OutputFormat } from '../../../outputs/overwrite-rule';
 
 export interface SaveOptions {
   /** The file given to `--events`. */
@@ -98,7 +98,7 @@ export class RunSaver {
     const { lines, checks, seeded } = this;
     const { page, level, includeSecrets } = this.options;
     if (this.pageFile !== undefined) {
-      const { expecting, renderViewer } = await import('../../../io/viewer-html.js');
+      const { expecting, renderViewer } = await import('../../../outputs/viewer-html.js');
       const { html } = renderViewer([expecting(seeded, run)], includeSecrets);
       this.pageFile.write(basename(page!), html);
     }
@@ -107,7 +107,7 @@ export class RunSaver {
     this.flush();
     if (lines === undefined && this.flagFiles.length === 0) return;
     const { describeSecrets, outputMode, secretsUsedBy } =
-      await import('../../../io/secrets/run-secrets.js');
+      await import('../../../outputs/secrets/run-secrets.js');
     const secrets = secretsUsedBy(seeded.scenario);
     const mode = outputMode(includeSecrets || secrets.length > 0, this.inputs);
     for (const files of [this.directory, ...this.flagFiles]) files.setMode(mode);

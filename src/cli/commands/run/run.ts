@@ -6,7 +6,7 @@ import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { tuneForRun } from '../../process/tune-engine';
-import { isHeapFull } from '../../../io/heap-limit';
+import { isHeapFull } from '../../../watchdog/heap-limit';
 import { describeFullHeap, requireMemory } from '../../process/memory-check';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
@@ -14,7 +14,7 @@ import { RunEvaluator } from '../../../run/run-evaluator';
 import { type ReportFlags, runAndReport } from './run-and-report';
 import { type SaveOptions, RunSaver } from './run-saver';
 import { readScenarios } from '../../files/scenario-file';
-import { DEFAULT_SEED } from '../../../io/default-seed';
+import { DEFAULT_SEED } from '../../../inputs/default-seed';
 import { muted } from '../../../run/task';
 import { parseSeed, parseSeeds } from '../../flags/seeds';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
@@ -23,7 +23,7 @@ import { hasPlugins } from '../../../scenario/model/under-test';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { warn } from '../../terminal/terminal';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
-import type { FaultMode } from '../../../search/saved-search';
+import type { FaultMode } from '../../../search/results/saved-search';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { INCLUDE_SECRETS_FLAG } from '../../flags/secrets-flag';
 
@@ -191,7 +191,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
       if (!hasPlugins(seeded.scenario.cluster)) return [];
       const { hasStory } = await import('../../../explain/story/story.js');
       if (!hasStory(seeded.scenario, check)) return [];
-      const { causeOf } = await import('../../../search/cause.js');
+      const { causeOf } = await import('../../../search/report/cause.js');
       return causeOf(seeded, { check, linesTaken });
     },
     drive: (task, bar) => driveCommand(task, { bar }),

@@ -2,29 +2,29 @@
 
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { boundsLines } from '../../../search/bounds';
-import { checkedLines, uncheckedDataLines } from '../../../search/checked';
-import { unusedCatches } from '../../../search/code-coverage';
-import type { FailureGroup } from '../../../search/outcomes';
-import { formatShare } from '../../../search/summary';
+import { boundsLines } from '../../../search/coverage/bounds';
+import { checkedLines, uncheckedDataLines } from '../../../search/coverage/checked';
+import { unusedCatches } from '../../../search/coverage/code-coverage';
+import type { FailureGroup } from '../../../search/results/outcomes';
+import { formatShare } from '../../../search/report/summary';
 import {
   countOf,
   hasOtherGenerator,
   type MergedSearch,
   type SeedRange,
-} from '../../../search/saved-search';
+} from '../../../search/results/saved-search';
 import { skippedChecks } from '../../../search/generate/checks';
-import { programLines } from '../../../search/program-coverage';
-import { coverageLines, injectedKinds } from '../../../search/coverage-report';
-import { untriedFaultLines } from '../../../search/untried-faults';
+import { programLines } from '../../../search/coverage/program-coverage';
+import { coverageLines, injectedKinds } from '../../../search/coverage/coverage-report';
+import { untriedFaultLines } from '../../../search/coverage/untried-faults';
 import { distinctStatesOf } from '../../../search/order/explored';
 import { formatJson } from '../../terminal/json';
-import type { Reproducer } from '../../../io/reproducer';
+import type { Reproducer } from '../../../outputs/reproducer';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, print, printLine, printProse, warn } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
-import { describeNeeded, reproducerLines } from '../../../io/reproducer-text';
-import type { SearchReport } from '../../../search/search-report';
+import { describeNeeded, reproducerLines } from '../../../outputs/reproducer-text';
+import type { SearchReport } from '../../../search/report/search-report';
 import { buildCommands, type Commands, replayOnly, type Searched } from './search-commands';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */

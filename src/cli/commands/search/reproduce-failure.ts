@@ -6,12 +6,12 @@ import {
   type Reproducer,
   reproducerYaml,
   saveReproducer,
-} from '../../../io/reproducer';
-import { changeLines } from '../../../search/changes';
-import { UNCLASSIFIED } from '../../../search/saved-search';
-import type { FailedRun } from '../../../search/search-report';
+} from '../../../outputs/reproducer';
+import { changeLines } from '../../../search/report/changes';
+import { UNCLASSIFIED } from '../../../search/results/saved-search';
+import type { FailedRun } from '../../../search/report/search-report';
 import { SEARCH_EFFORT } from '../../../search/shrink/effort';
-import { shrinkAndExplain } from '../../../search/explain-shrunk';
+import { shrinkAndExplain } from '../../../search/report/explain-shrunk';
 import { formatCommand } from '../../files/scenario-file';
 import { warn } from '../../terminal/terminal';
 import { driveCommand } from '../../runs/drive-command';

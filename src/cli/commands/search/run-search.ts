@@ -1,8 +1,8 @@
 /** Runs the seeds of `search` on worker threads, or merges its shards, and saves the results. */
 
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
-import type { SearchResults } from '../../../search/outcomes';
-import { defaultFaultMode } from '../../../search/options';
+import type { SearchResults } from '../../../search/results/outcomes';
+import { defaultFaultMode } from '../../../search/plan/options';
 import {
   countOf,
   faultFieldsOf,
@@ -10,9 +10,9 @@ import {
   mergeShards,
   type SavedSearch,
   type SeedRange,
-} from '../../../search/saved-search';
-import { formatLcov, validateCoverage } from '../../../search/lcov';
-import { describeSubject } from '../../../search/subject';
+} from '../../../search/results/saved-search';
+import { formatLcov, validateCoverage } from '../../../search/coverage/lcov';
+import { describeSubject } from '../../../search/report/subject';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
 import { hasPlugins } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -36,7 +36,11 @@ import {
 import { printLine } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
 import { wait } from '../../../run/task';
-import { type FinishedSeed, runSeeds, type SearchProgress } from '../../../search/seed-loop';
+import {
+  type FinishedSeed,
+  runSeeds,
+  type SearchProgress,
+} from '../../../search/results/seed-loop';
 import { driveCommand } from '../../runs/drive-command';
 import { formatSearchCommand, type Searched } from './search-commands';
 import { shrinkAndPrint } from './shrink-and-print';

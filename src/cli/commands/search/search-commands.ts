@@ -1,10 +1,14 @@
 /** The commands that the report of `search` suggests. */
 
 import type { Scenario } from '../../../scenario/model/scenario';
-import { defaultFaultMode } from '../../../search/options';
-import type { FailureGroup } from '../../../search/outcomes';
+import { defaultFaultMode } from '../../../search/plan/options';
+import type { FailureGroup } from '../../../search/results/outcomes';
 import { NONDETERMINISM } from '../../../run/failure-identity';
-import { hasOtherGenerator, type Search, type SeedRange } from '../../../search/saved-search';
+import {
+  hasOtherGenerator,
+  type Search,
+  type SeedRange,
+} from '../../../search/results/saved-search';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import {
   formatCommand,
@@ -13,7 +17,7 @@ import {
   viewCommand,
   formatPluginFlags,
 } from '../../files/scenario-file';
-import type { Reproducer } from '../../../io/reproducer';
+import type { Reproducer } from '../../../outputs/reproducer';
 
 /** `explain` would keep the cause of every event of a runaway run in memory. */
 const EXPLAINED_MAX = 10_000_000;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { digestOf } from '../../../history/canonical-json';
 import { InputError } from '../../../common/input-error';
 import { decodeText } from '../../../common/text-encoding';
-import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
-import { readLimited, readScenarioBytes } from '../../../io/load-scenario';
+import { readSearch, type SavedSearch, type Search } from '../../../search/results/saved-search';
+import { readLimited, readScenarioBytes } from '../../../inputs/load-scenario';
 import { readPluginSources } from '../../files/plugin-sources';
 import type { Scenario } from '../../../scenario/model/scenario';
 

@@ -1,12 +1,12 @@
 /** Keeps the result file of a running search up to date, so that a killed search can be resumed. */
 
-import type { SearchResults } from '../../../search/outcomes';
-import { type SavedSearch, searchFile } from '../../../search/saved-search';
+import type { SearchResults } from '../../../search/results/outcomes';
+import { type SavedSearch, searchFile } from '../../../search/results/saved-search';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { formatJson } from '../../terminal/json';
-import { SEARCH_FORMAT } from '../../../io/output-formats';
-import { describeSecrets, outputMode } from '../../../io/secrets/run-secrets';
-import { withholdSearch } from '../../../io/secrets/withheld';
+import { SEARCH_FORMAT } from '../../../outputs/output-formats';
+import { describeSecrets, outputMode } from '../../../outputs/secrets/run-secrets';
+import { withholdSearch } from '../../../outputs/secrets/withheld';
 import { warn } from '../../terminal/terminal';
 
 const INTERVAL_SECONDS_MIN = 1;

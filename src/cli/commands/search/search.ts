@@ -2,17 +2,22 @@
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, quoteInput } from '../../../common/input-error';
-import { NO_RESULTS } from '../../../search/results';
+import { NO_RESULTS } from '../../../search/results/results';
 import {
   faultFieldsOf,
   hasOtherGenerator,
   type SavedSearch,
   type SeedRange,
-} from '../../../search/saved-search';
-import { DEFAULT_SEEDS, parseMaxTime } from '../../../search/options';
+} from '../../../search/results/saved-search';
+import { DEFAULT_SEEDS, parseMaxTime } from '../../../search/plan/options';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
-import { isCourseFile, isModule, readLimited, readScenarioBytes } from '../../../io/load-scenario';
+import {
+  isCourseFile,
+  isModule,
+  readLimited,
+  readScenarioBytes,
+} from '../../../inputs/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { VERSION } from '../../../common/bundle';
@@ -25,7 +30,7 @@ import { switchFlag, textFlag } from '../../flags/flag-types';
 import { INCLUDE_SECRETS_FLAG } from '../../flags/secrets-flag';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
 import { mergeCommand, searchSeeds } from './run-search';
-import { COVERAGE_FORMAT } from '../../../io/output-formats';
+import { COVERAGE_FORMAT } from '../../../outputs/output-formats';
 
 export const search = command({
   name: 'search',

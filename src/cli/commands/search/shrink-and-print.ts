@@ -1,14 +1,14 @@
 /** Obtains the report of `search`, and passes it to a printer. */
 
 import { join } from 'node:path';
-import type { Reproducer } from '../../../io/reproducer';
+import type { Reproducer } from '../../../outputs/reproducer';
 import { isHang } from '../../../run/async/guarded-advance';
 import { exitCodeOf, type Extent } from '../../../run/result-rules';
 import { wait } from '../../../run/task';
-import type { SearchResults } from '../../../search/outcomes';
-import type { Findings } from '../../../search/seed-loop';
-import { countOf, hasOtherGenerator } from '../../../search/saved-search';
-import { reportSearch, type Reproducing } from '../../../search/search-report';
+import type { SearchResults } from '../../../search/results/outcomes';
+import type { Findings } from '../../../search/results/seed-loop';
+import { countOf, hasOtherGenerator } from '../../../search/results/saved-search';
+import { reportSearch, type Reproducing } from '../../../search/report/search-report';
 import { driveCommand } from '../../runs/drive-command';
 import {
   PRINTED_MAX,

@@ -21,9 +21,9 @@ import { killIfStuck } from '../../../server/process/watchdog';
 import { readServerCredentials, rejectPasswordWithRemoval } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
 import { redisCliCommand, ServeLog } from './serve-log';
-import { PROTO_FILE } from '../../../io/bundled-proto';
-import { quoteShellArg } from '../../../io/shell-quote';
-import { detectShell } from '../../../io/detect-shell';
+import { PROTO_FILE } from '../../../inputs/bundled-proto';
+import { quoteShellArg } from '../../../shell/shell-quote';
+import { detectShell } from '../../../shell/detect-shell';
 import { ZONE_NAME, ZONE_NAME_RULE } from '../../../hash-table/ring/placement/zones';
 import { DRAIN_TICKS } from '../../../node/cluster/drain';
 

@@ -9,14 +9,14 @@ import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../run/failure-identity';
-import type { ShrunkFailure } from '../../../search/needed-faults';
-import type { ExplainedFailure } from '../../../search/explain-shrunk';
+import type { ShrunkFailure } from '../../../search/report/needed-faults';
+import type { ExplainedFailure } from '../../../search/report/explain-shrunk';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';
 import { OutputFiles, type Outputs, requireWritable } from '../../files/output-files';
-import { renderViewer, whyNotShown } from '../../../io/viewer-html';
-import { describeSecrets, outputMode, secretsUsedBy } from '../../../io/secrets/run-secrets';
+import { renderViewer, whyNotShown } from '../../../outputs/viewer-html';
+import { describeSecrets, outputMode, secretsUsedBy } from '../../../outputs/secrets/run-secrets';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
@@ -29,7 +29,7 @@ import {
   REPRODUCER_FORMAT,
   SVG_FORMAT,
   TEST_FORMAT,
-} from '../../../io/output-formats';
+} from '../../../outputs/output-formats';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';
@@ -129,7 +129,7 @@ async function explainFailure(
 ): Promise<(readonly [name: string, content: string])[]> {
   const title = escapeControlCharacters(`${formatTitle(seeded.scenario)}, seed ${seeded.seed}`);
   if (check === 'crash') {
-    const { causeOf } = await import('../../../search/cause.js');
+    const { causeOf } = await import('../../../search/report/cause.js');
     return [[EXPLANATION, wrapText([title, '', ...causeOf(seeded)])]];
   }
   const found = await driveCommand(muted(analyzeRun(seeded, explainCheck(seeded.scenario, check))));

@@ -10,11 +10,11 @@ import { command, requirePositionals, collectPositionals } from '../../flags/com
 import { isHang } from '../../../run/async/guarded-advance';
 import { driveCommand, driveRun } from '../../runs/drive-command';
 import { interceptNextSignal } from '../../../os/exit-hooks';
-import { isCourseFile } from '../../../io/load-scenario';
+import { isCourseFile } from '../../../inputs/load-scenario';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
-import { DEFAULT_SEED } from '../../../io/default-seed';
+import { DEFAULT_SEED } from '../../../inputs/default-seed';
 import { ShrinkDirectory } from './shrink-directory';
 import { print, printLine, printProse } from '../../terminal/terminal';
 import { withPluginFlags } from '../../flags/plugin-flags';
@@ -29,12 +29,12 @@ import {
   type UserSearch,
 } from '../../runs/user-search';
 import { formatExplanation } from '../../../explain/render/format-explanation';
-import type { FaultMode } from '../../../search/saved-search';
+import type { FaultMode } from '../../../search/results/saved-search';
 import { JOBS_FLAG, parseJobs } from '../../flags/jobs-flag';
 import { hasStory } from '../../../explain/story/story';
-import { neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
+import { neededFaults, type ShrunkFailure } from '../../../search/report/needed-faults';
 import { pluralize } from '../../../common/pluralize';
-import { describeNeeded, SHOWN_MAX } from '../../../io/reproducer-text';
+import { describeNeeded, SHOWN_MAX } from '../../../outputs/reproducer-text';
 import { muted, wait } from '../../../run/task';
 import type { SeededScenario } from '../../../scenario/model/seeding';
 import { hasUserCode } from '../../../scenario/model/under-test';
@@ -154,7 +154,7 @@ async function shrinkAndReport(
     );
   }
   const signal = interceptNextSignal();
-  const { describeTimeouts, reproducerYaml } = await import('../../../io/reproducer.js');
+  const { describeTimeouts, reproducerYaml } = await import('../../../outputs/reproducer.js');
   const unshrunk: ShrunkFailure = { ...seeded, isMinimal: false, neededSteps: [] };
   const shrinker = await import('../../../search/shrink/shrink.js');
   const shrunk =
@@ -168,7 +168,7 @@ async function shrinkAndReport(
   const { again } = await directory.write({ ...shrunk, advice }, failure, text);
   const isOfPlugin = hasStory(scenario, failure.check);
   if (isOfPlugin && shrunk.isUrgent !== true) {
-    const { causeOf } = await import('../../../search/cause.js');
+    const { causeOf } = await import('../../../search/report/cause.js');
     print(`\n${causeOf(shrunk, { check: failure.check }).join('\n')}\n\n`);
   } else if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   if (advice.length > 0) print(`${advice.join('\n')}\n\n`);

@@ -3,7 +3,7 @@
 import { oneOf, optional } from '../../../common/validators';
 import { closest, distance } from 'fastest-levenshtein';
 import type { FaultStep } from '../../model/fault-plan';
-import { COURSE_TESTS, type CourseTest } from '../../parts/workload';
+import { COURSE_TESTS, type CourseTest } from '../../sections/workload';
 import { cluster, type ClusterOptions } from '../../builder/cluster';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { CourseScenario, Rubric, Scenario } from '../../model/scenario';

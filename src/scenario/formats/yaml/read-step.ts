@@ -6,7 +6,7 @@ import type { Action } from '../../model/fault-plan';
 import { kindOf } from '../../model/fault-traits';
 import { appMachines, clientMachines, workloadClientsOf } from '../../model/machines';
 import type { Scenario } from '../../model/scenario';
-import { isProgram } from '../../parts/apps';
+import { isProgram } from '../../sections/apps';
 import { buildAction } from '../../schema/actions';
 import type { Problem } from '../../schema/core/tree';
 import { formatKeyPath, seededSampler, ValueResolver } from '../../schema/core/value-resolver';
@@ -15,7 +15,7 @@ import { stepSchema } from '../../schema/step-schema';
 import { toFileProblem } from './error-mapping';
 import { treeOf } from './plain-tree';
 import { withHostNames } from './programs';
-import { zonesWithClients } from '../../parts/zones';
+import { zonesWithClients } from '../../sections/zones';
 
 const TIMING_KEYS = ['at', 'every', 'when', 'during', 'from', 'to', 'after', 'times'];
 

@@ -1,6 +1,6 @@
 /** Validates a parsed scenario file and turns it into a function from seed to `Scenario`. */
 
-import { isPerOccurrence, rangesBetween, withNumbers } from '../../parts/field-ranges';
+import { isPerOccurrence, rangesBetween, withNumbers } from '../../values/field-ranges';
 import type { FaultStep } from '../../model/fault-plan';
 import { validateScenario } from '../../builder/cluster';
 import { InputError, InputErrors } from '../../../common/input-error';

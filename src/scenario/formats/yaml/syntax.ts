@@ -4,7 +4,7 @@
  */
 
 import type { ErrorCode, YAMLError } from 'yaml';
-import { describeUnusualSpace, UNUSUAL_SPACE } from '../../parts/unusual-spaces';
+import { describeUnusualSpace, UNUSUAL_SPACE } from '../../values/unusual-spaces';
 
 interface SyntaxProblem {
   readonly offset: number;

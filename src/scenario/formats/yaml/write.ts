@@ -1,7 +1,7 @@
 /** Serializes a `Scenario` to YAML that reads back as an equal scenario. */
 
 import { Document, visit } from 'yaml';
-import { withNumbers } from '../../parts/field-ranges';
+import { withNumbers } from '../../values/field-ranges';
 import type { FaultStep } from '../../model/fault-plan';
 import { nodeName } from '../../../host/base/address';
 import { apps as appKeys } from '../../schema/keys/apps';
@@ -10,7 +10,7 @@ import { disk as diskKeys } from '../../schema/keys/disk';
 import { writeMembership } from '../../schema/keys/membership';
 import { network as networkKeys } from '../../schema/keys/network';
 import { schedule as scheduleKeys } from '../../schema/keys/schedule';
-import type { Schedule } from '../../parts/schedule';
+import type { Schedule } from '../../sections/schedule';
 import { workload as workloadKeys } from '../../schema/keys/workload';
 import { propertiesOf } from '../../model/cluster-plugins';
 import { hostNamesOf, workloadClientsOf } from '../../model/machines';

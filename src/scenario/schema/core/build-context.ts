@@ -1,7 +1,7 @@
 import type { Address } from '../../../host/base/address';
 import type { Hosts } from '../../validate/assertions';
-import type { RingPreset } from '../../parts/ring-options';
-import type { Zones } from '../../parts/zones';
+import type { RingPreset } from '../../sections/ring-options';
+import type { Zones } from '../../sections/zones';
 import type { Path } from './tree';
 import type { ValueResolver } from './value-resolver';
 

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { quoteInput } from '../../../common/input-error';
-import { describeUnusualSpace } from '../../parts/unusual-spaces';
+import { describeUnusualSpace } from '../../values/unusual-spaces';
 import { isLeaf, type Leaf, type Path } from './tree';
 import { type KeyOptions, type ValueKind, documentedDefault, type ScalarValue } from './value-kind';
 

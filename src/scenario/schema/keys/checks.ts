@@ -1,6 +1,6 @@
 /** The checks available under `expect` and `expectFailure`, with their parameters. */
 
-import { REPLICAS_MAX } from '../../parts/cluster-limits';
+import { REPLICAS_MAX } from '../../sections/cluster-limits';
 import { count, duration, flag, host, rate, share, text, word } from '../core/scalar-kinds';
 import type { ValueKind } from '../core/value-kind';
 import { type KeyKinds, list, map } from '../core/container-kinds';

@@ -1,7 +1,7 @@
 /** The `cluster` section of a scenario file. */
 
 import type { Protocols } from '../../../membership/protocols';
-import { NODES_MAX } from '../../parts/cluster-limits';
+import { NODES_MAX } from '../../sections/cluster-limits';
 import { count, duration, node, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
 import { cpu } from './cpu';

@@ -1,7 +1,7 @@
 /** The `cluster.cpu` section of a scenario file. */
 
 import { QUEUE_DEFAULT } from '../../../simulation/cpu';
-import { SERVICE_TICKS_MAX } from '../../parts/cluster-limits';
+import { SERVICE_TICKS_MAX } from '../../sections/cluster-limits';
 import { map } from '../core/container-kinds';
 import { count, flag, mean } from '../core/scalar-kinds';
 

@@ -38,7 +38,7 @@ import {
   TARGET_OR_ALL,
   targetOrAll,
 } from './target';
-import { LOAD_FACTOR_MAX } from '../../parts/cluster-limits';
+import { LOAD_FACTOR_MAX } from '../../sections/cluster-limits';
 import { INTERRUPTS } from '../../model/app-events';
 import { CALL_NAMES } from '../../../runtime/machine/system-calls';
 

@@ -3,8 +3,8 @@
 import { KEY_BYTES_MAX } from '../../../hash-table/data/record';
 import { ALL_OPERATIONS } from '../../../hash-table/messages/store-messages';
 import { quoteInput } from '../../../common/input-error';
-import { isWithoutValue, TTL_NOT_APPLICABLE } from '../../parts/workload';
-import { REPLICAS_MAX } from '../../parts/cluster-limits';
+import { isWithoutValue, TTL_NOT_APPLICABLE } from '../../sections/workload';
+import { REPLICAS_MAX } from '../../sections/cluster-limits';
 import { UniqueIds } from '../core/unique-ids';
 import { count, duration, moment, node, text, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';

@@ -1,7 +1,7 @@
 /** The `replication` section, which configures the key-value store. */
 
-import { COURSE_STORE, REPLICAS_MAX } from '../../parts/cluster-limits';
-import { defaultReplicas } from '../../parts/ring-options';
+import { COURSE_STORE, REPLICAS_MAX } from '../../sections/cluster-limits';
+import { defaultReplicas } from '../../sections/ring-options';
 import { mapDefined } from '../../../common/omit-undefined';
 import { count, duration, flag, size, word } from '../core/scalar-kinds';
 import { isShorthand, map, withShorthand } from '../core/container-kinds';

@@ -1,7 +1,7 @@
 /** The `ring` key, which configures key placement. */
 
 import { TOKENS_MAX } from '../../../hash-table/ring/placement/ring-settings';
-import { RING_PRESETS } from '../../parts/ring-options';
+import { RING_PRESETS } from '../../sections/ring-options';
 import type { BuildContext } from '../core/build-context';
 import { count, onOff, word } from '../core/scalar-kinds';
 import { withShorthand, map } from '../core/container-kinds';

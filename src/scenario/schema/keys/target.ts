@@ -3,8 +3,8 @@
 import * as z from 'zod';
 import { type Address, allNodes } from '../../../host/base/address';
 import { RING_SIZE } from '../../../hash-table/ring/placement/course-hash';
-import { NODES_MAX, REPLICAS_MAX } from '../../parts/cluster-limits';
-import { REPLICA_RANKS, type Target } from '../../parts/target';
+import { NODES_MAX, REPLICAS_MAX } from '../../sections/cluster-limits';
+import { REPLICA_RANKS, type Target } from '../../values/target';
 import type { Path } from '../core/tree';
 import { withDescription, list, map, type ExclusiveKeys } from '../core/zod-containers';
 import { quoteInput } from '../../../common/input-error';
@@ -13,7 +13,7 @@ import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context
 import type { Located, ValueResolver } from '../core/value-resolver';
 import type { KeyOptions, MapForm, ValueKind } from '../core/value-kind';
 import { count, flag, node, nodeOr, text, word, writeAddress } from '../core/scalar-kinds';
-import { isServer } from '../../parts/apps';
+import { isServer } from '../../sections/apps';
 import { isShorthand, list as listOf } from '../core/container-kinds';
 
 const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);

@@ -1,9 +1,9 @@
 /** The `workload` section of a scenario file. */
 
 import { formatInterval } from '../../../common/quantities';
-import type { ClientsOptions } from '../../parts/clients';
+import type { ClientsOptions } from '../../sections/clients';
 import type { Scenario } from '../../model/scenario';
-import { COURSE_TESTS, type Script } from '../../parts/workload';
+import { COURSE_TESTS, type Script } from '../../sections/workload';
 import { omitUndefined, mapDefined } from '../../../common/omit-undefined';
 import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
 import type { Path } from '../core/tree';

@@ -1,7 +1,7 @@
 /** The `cluster.zones` key of a scenario file. */
 
 import * as z from 'zod';
-import { ZONE_COUNT_MAX, type Zones } from '../../parts/zones';
+import { ZONE_COUNT_MAX, type Zones } from '../../sections/zones';
 import { list } from '../core/container-kinds';
 import { count, node } from '../core/scalar-kinds';
 import type { ValueKind } from '../core/value-kind';

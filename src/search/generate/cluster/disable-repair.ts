@@ -6,8 +6,8 @@
 import type { Scenario } from '../../../scenario/model/scenario';
 import { hasBuiltInInvariants } from '../../../scenario/model/under-test';
 import type { RandomRoot } from '../../../simulation/random';
-import { isSafe } from '../../fault-tolerance';
-import { guaranteedChecks } from '../../guaranteed-checks';
+import { isSafe } from '../../plan/fault-tolerance';
+import { guaranteedChecks } from '../../plan/guaranteed-checks';
 import { oneOf } from '../random-choice';
 
 const ALL = ['hints', 'antiEntropy', 'readRepair'] as const;

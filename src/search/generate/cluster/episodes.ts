@@ -8,8 +8,12 @@ import type { Address } from '../../../host/base/address';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../../hash-table/messages/store-messages';
 import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
 import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
-import type { ClientsOptions } from '../../../scenario/parts/clients';
-import { isWithoutValue, type OperationStep, type Script } from '../../../scenario/parts/workload';
+import type { ClientsOptions } from '../../../scenario/sections/clients';
+import {
+  isWithoutValue,
+  type OperationStep,
+  type Script,
+} from '../../../scenario/sections/workload';
 import type { RandomRoot, Stream } from '../../../simulation/random';
 import type { FaultTargets, Period } from '../fault-kind';
 import { roundTripTicksOf } from './fault-targets';

@@ -40,7 +40,7 @@ import {
   SINGLE_FAULT_LOADS,
   SINGLE_FAULTS,
 } from './serving-kinds';
-import { type FaultTolerance, isTolerated } from '../../fault-tolerance';
+import { type FaultTolerance, isTolerated } from '../../plan/fault-tolerance';
 import { CALL_KINDS, withRestart } from '../plugins/call-kinds';
 
 const KINDS: FaultKinds = {

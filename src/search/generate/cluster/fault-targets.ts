@@ -19,12 +19,12 @@ import {
   startingNodes,
 } from '../../../scenario/model/scenario';
 import { hasEffect, takesDown } from '../../../scenario/model/fault-traits';
-import { clientsOf } from '../../../scenario/parts/clients';
-import type { Script } from '../../../scenario/parts/workload';
+import { clientsOf } from '../../../scenario/sections/clients';
+import type { Script } from '../../../scenario/sections/workload';
 import { typicalLinkTicks } from '../../../simulation/network/delay';
 import type { RandomRoot } from '../../../simulation/random';
-import type { FaultTolerance } from '../../fault-tolerance';
-import { lastingFaultsOf } from '../../lasting-faults';
+import type { FaultTolerance } from '../../plan/fault-tolerance';
+import { lastingFaultsOf } from '../../plan/lasting-faults';
 import { survivesClockJumps } from './clock-jump';
 import type { FaultTargets } from '../fault-kind';
 import { probeOf, timeoutScaleOf } from '../plugins/probe';

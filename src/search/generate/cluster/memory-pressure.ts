@@ -3,7 +3,7 @@
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { padsValues } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { Script } from '../../../scenario/parts/workload';
+import type { Script } from '../../../scenario/sections/workload';
 import type { RandomRoot } from '../../../simulation/random';
 import type { FaultKind } from '../fault-kind';
 import { someOf } from '../random-choice';

@@ -4,9 +4,9 @@
  */
 
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
-import { expectedOperationCount } from '../../../scenario/parts/clients';
-import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
-import type { OperationStep, Script } from '../../../scenario/parts/workload';
+import { expectedOperationCount } from '../../../scenario/sections/clients';
+import { numberIn, withNumbers } from '../../../scenario/values/field-ranges';
+import type { OperationStep, Script } from '../../../scenario/sections/workload';
 import type { RandomRoot } from '../../../simulation/random';
 import type { Period } from '../fault-kind';
 import { roundTripTicksOf } from './fault-targets';

@@ -6,9 +6,9 @@ import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { healableIds } from '../../../scenario/model/step-ids';
-import type { Script } from '../../../scenario/parts/workload';
+import type { Script } from '../../../scenario/sections/workload';
 import type { RandomRoot } from '../../../simulation/random';
-import { endingAt } from '../../times';
+import { endingAt } from '../../shrink/times';
 import { type FaultKinds, someNodes } from '../fault-kind';
 import { logUniform, oneOf } from '../random-choice';
 

@@ -7,7 +7,7 @@
 
 import type { Scenario } from '../../../scenario/model/scenario';
 import { hasBuiltInInvariants } from '../../../scenario/model/under-test';
-import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
+import { numberIn, withNumbers } from '../../../scenario/values/field-ranges';
 import type { RandomRoot, Stream } from '../../../simulation/random';
 import { type FaultKinds, type FaultTargets, type Period, TICKS_MIN } from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';

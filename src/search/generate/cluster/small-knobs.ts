@@ -5,7 +5,7 @@ import { KNOBS } from '../../../node/cluster/knobs';
 import { workloadClientsOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { hasBuiltInInvariants } from '../../../scenario/model/under-test';
-import { valueSizeOf } from '../../../scenario/parts/clients';
+import { valueSizeOf } from '../../../scenario/sections/clients';
 import type { RandomRoot } from '../../../simulation/random';
 import { logUniform, oneOf } from '../random-choice';
 

@@ -4,7 +4,7 @@ import { FAILOVER_FACTOR, ROUND_TRIPS_PER_TIMEOUT } from '../../../analysis/stat
 import { hasWal } from '../../../hash-table/storage/storage-options';
 import { type MembershipOptions, parameterOf } from '../../../membership/core/parameters';
 import { protocolOf } from '../../../membership/protocols';
-import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
+import { numberIn, withNumbers } from '../../../scenario/values/field-ranges';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { hasUserCode } from '../../../scenario/model/under-test';
 import { COURSE_MESSAGE_BYTES } from '../../../simulation/network/emulnet';

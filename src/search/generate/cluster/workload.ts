@@ -5,7 +5,7 @@ import {
   type ClientsOptions,
   COMMAND_KINDS,
   expectedOperationCount,
-} from '../../../scenario/parts/clients';
+} from '../../../scenario/sections/clients';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { testsBuiltInNode } from '../../../scenario/model/under-test';
 import type { RandomRoot } from '../../../simulation/random';

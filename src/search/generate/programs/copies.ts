@@ -4,7 +4,7 @@ import type { Address } from '../../../host/base/address';
 import type { Target } from '../../../scenario/model/fault-plan';
 import { appMachines } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { isServer } from '../../../scenario/parts/apps';
+import { isServer } from '../../../scenario/sections/apps';
 
 /** Returns all copies of a server, including itself. Any other machine has only itself. */
 export function copiesOf(scenario: Scenario, host: Address): Address[] {

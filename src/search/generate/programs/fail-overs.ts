@@ -5,7 +5,7 @@ import type { Address } from '../../../host/base/address';
 import type { Target } from '../../../scenario/model/fault-plan';
 import { appMachines } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { isServer } from '../../../scenario/parts/apps';
+import { isServer } from '../../../scenario/sections/apps';
 import type { Stream } from '../../../simulation/random';
 import { oneOf } from '../random-choice';
 import type { Case } from './cases';

@@ -9,7 +9,7 @@ import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { appMachines } from '../../../scenario/model/machines';
 import { hasClient } from '../../../scenario/model/under-test';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { restartDelayOf } from '../../../scenario/parts/apps';
+import { restartDelayOf } from '../../../scenario/sections/apps';
 import {
   type CallLine,
   CallLines,

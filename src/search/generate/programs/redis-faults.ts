@@ -5,7 +5,7 @@ import { programOf } from '../../../scenario/builder/programs';
 import type { FaultStep, Interrupt } from '../../../scenario/model/fault-plan';
 import { appMachines } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { AppOptions } from '../../../scenario/parts/apps';
+import type { AppOptions } from '../../../scenario/sections/apps';
 import type { RandomRoot, Stream } from '../../../simulation/random';
 import type { GeneratedFaults } from '../cluster/fault-schedule';
 import { logUniform, oneOf, someOf } from '../random-choice';

@@ -3,7 +3,7 @@
 import { type Address, allNodes } from '../../../host/base/address';
 import { appMachines } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { mustFinish } from '../../../scenario/parts/apps';
+import { mustFinish } from '../../../scenario/sections/apps';
 import type { ProgramProbe } from './probe';
 import { mayHandleSigterm } from './redis-faults';
 

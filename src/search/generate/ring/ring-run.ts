@@ -13,14 +13,14 @@ import { ownerOf, serves, showsRecords } from '../../../scenario/model/cluster-p
 import type { Expectation } from '../../../scenario/model/expectation';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { type Scenario, startingNodes, startTick } from '../../../scenario/model/scenario';
-import type { OperationStep } from '../../../scenario/parts/workload';
+import type { OperationStep } from '../../../scenario/sections/workload';
 import type { RandomRoot } from '../../../simulation/random';
 import {
   type FaultTolerance,
   hasOverlappingQuorums,
   isGuarantee,
   syncsItsLog,
-} from '../../fault-tolerance';
+} from '../../plan/fault-tolerance';
 import { checksOf } from '../checks';
 import { faultTargetsOf, roundTripTicksOf } from '../cluster/fault-targets';
 import { withFastMembership } from '../cluster/small-limits';

@@ -2,7 +2,7 @@
 
 import { serves } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { OperationStep } from '../../../scenario/parts/workload';
+import type { OperationStep } from '../../../scenario/sections/workload';
 import type { Stream } from '../../../simulation/random';
 import { oneOf, someOf } from '../random-choice';
 

@@ -12,7 +12,7 @@ import { KeyState } from '../../../../src/hash-table/requests/linearizable/key-s
 import type { KeyCommand } from '../../../../src/hash-table/requests/linearizable/messages';
 import { Round } from '../../../../src/hash-table/requests/linearizable/round';
 import type { QuorumCall } from '../../../../src/hash-table/requests/quorum-call';
-import { guaranteedChecks } from '../../../../src/search/guaranteed-checks';
+import { guaranteedChecks } from '../../../../src/search/plan/guaranteed-checks';
 import { failureIn } from '../../../../src/search/shrink/trials';
 import { verdictsOf } from '../../../support/anomalies';
 import { auditCheck } from '../../../support/audit-explanation';

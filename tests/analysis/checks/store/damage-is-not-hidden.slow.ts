@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import { IdentityRecord } from '../../../../src/hash-table/store/identity-record';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
-import type { SearchEvaluation } from '../../../../src/search/generated-run';
+import type { SearchEvaluation } from '../../../../src/search/runs/generated-run';
 import { runGenerated } from '../../../search/run-generated';
 import { ROOT } from '../../../support/cli-program';
 import { patchMethod } from '../../../support/patch-method';

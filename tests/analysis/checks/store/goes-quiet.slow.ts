@@ -6,7 +6,7 @@ import { ExpiryScheduler } from '../../../../src/hash-table/replica/expiry';
 import { RingConsensus } from '../../../../src/hash-table/ring/consensus/ring-consensus';
 import { Recovery } from '../../../../src/hash-table/store/recovery';
 import { StreamSessions } from '../../../../src/hash-table/streaming/sessions';
-import { EventCoverage } from '../../../../src/search/coverage';
+import { EventCoverage } from '../../../../src/search/coverage/coverage';
 import { generateScenario } from '../../../../src/search/generate/generate-scenario';
 import { auditCheck } from '../../../support/audit-explanation';
 import { ROOT } from '../../../support/cli-program';

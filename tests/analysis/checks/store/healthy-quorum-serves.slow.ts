@@ -1,7 +1,7 @@
 import { runScenario } from '../../../../src';
 import { ClusterClient } from '../../../../src/node/client/cluster-client';
 import { failure } from '../../../../src/hash-table/requests/command';
-import { Deployment } from '../../../../src/application/production/deployment';
+import { Deployment } from '../../../../src/application/simulated-server/deployment';
 import { QuorumCalls } from '../../../../src/hash-table/requests/quorum-call';
 import { LoneRounds } from '../../../../src/analysis/trackers/lone-rounds';
 import { Round } from '../../../../src/hash-table/requests/linearizable/round';

@@ -2,7 +2,7 @@ import type { FaultStep } from '../../../../src/scenario/model/fault-plan';
 import type { Expectation } from '../../../../src/scenario/model/expectation';
 import { runAsWritten } from '../../../../src/api/simulation/create-simulation';
 import { cluster } from '../../../../src/scenario/builder/cluster';
-import type { OperationStep } from '../../../../src/scenario/parts/workload';
+import type { OperationStep } from '../../../../src/scenario/sections/workload';
 
 type Outcome = Omit<Extract<Expectation, { check: 'outcome' }>, 'check'>;
 

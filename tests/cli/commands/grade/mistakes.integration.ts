@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import '../../../../src/jest';
 import { loadScenario, runScenario } from '../../../../src/index';
-import { LIMITS_MS } from '../../../../src/io/handler-time-limit';
+import { LIMITS_MS } from '../../../../src/watchdog/handler-time-limit';
 import type quorumStore from '../../../../examples/quorum-store';
 import { loadPlugin } from '../../../../src/plugins/loading/load-plugin';
 import { runCli, runCliCommand } from '../../../support/run-cli';

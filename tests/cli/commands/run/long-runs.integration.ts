@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import * as heapLimit from '../../../../src/io/heap-limit';
+import * as heapLimit from '../../../../src/watchdog/heap-limit';
 import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../../../support/cli-program';
 import { runCli } from '../../../support/run-cli';
 

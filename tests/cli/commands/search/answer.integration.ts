@@ -1,4 +1,4 @@
-import type { Reproducer } from '../../../../src/io/reproducer';
+import type { Reproducer } from '../../../../src/outputs/reproducer';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { expireAfterFirstSeed } from '../../../support/out-of-time';
 import { runCli, runCliCommand } from '../../../support/run-cli';

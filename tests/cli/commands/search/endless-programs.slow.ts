@@ -1,4 +1,4 @@
-import { LIMITS_MS } from '../../../../src/io/handler-time-limit';
+import { LIMITS_MS } from '../../../../src/watchdog/handler-time-limit';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { runCli } from '../../../support/run-cli';
 

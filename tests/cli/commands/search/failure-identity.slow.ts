@@ -1,6 +1,6 @@
-import type { Reproducer } from '../../../../src/io/reproducer';
-import type { FailureGroup } from '../../../../src/search/outcomes';
-import type { SavedSearch } from '../../../../src/search/saved-search';
+import type { Reproducer } from '../../../../src/outputs/reproducer';
+import type { FailureGroup } from '../../../../src/search/results/outcomes';
+import type { SavedSearch } from '../../../../src/search/results/saved-search';
 import { tempDirectoryPerTest, withoutAnnouncements } from '../../../support/cli-program';
 import { patchedProtocol, withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli } from '../../../support/run-cli';

@@ -1,5 +1,5 @@
 import { VERSION } from '../../../../src/common/bundle';
-import type { Coverage } from '../../../../src/search/coverage';
+import type { Coverage } from '../../../../src/search/coverage/coverage';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli, runCliCommand } from '../../../support/run-cli';

@@ -1,6 +1,6 @@
 import { SearchSaver } from '../../../../src/cli/commands/search/search-saver';
 import { readSearchFile } from '../../../../src/cli/commands/search/search-file';
-import { NO_RESULTS } from '../../../../src/search/results';
+import { NO_RESULTS } from '../../../../src/search/results/results';
 import { writeProtocol } from '../../../run/lonely-protocol';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createContext, runInContext } from 'node:vm';
 import { loadScenario, searchScenario, simulation } from 'ringsim';
 import type { ExpectationResult } from '../../../../src/history/verdict';
-import { readViewerAsset } from '../../../../src/io/viewer-html';
+import { readViewerAsset } from '../../../../src/outputs/viewer-html';
 import type { ViewerOutcome, ViewerRun } from '../../../../src/viewer/worker/protocol';
 import { Choices } from '../../../definitions/choices';
 import { requireSeen, seedsUpTo } from '../../../definitions/compare';

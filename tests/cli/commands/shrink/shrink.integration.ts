@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { SVG_FORMAT } from '../../../../src/io/output-formats';
+import { SVG_FORMAT } from '../../../../src/outputs/output-formats';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 

@@ -3,7 +3,7 @@ import type { FaultStep } from '../../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
-import type { Script } from '../../../../src/scenario/parts/workload';
+import type { Script } from '../../../../src/scenario/sections/workload';
 import { scaledTrials } from '../../../support/trials';
 import {
   MINIMAL_SCENARIO,

@@ -1,0 +1,73 @@
+/** Summarizes why a scenario fails. */
+
+import { explainJudged } from '../../explain/explain-failure';
+import { judgeCheck, type JudgedCheck } from '../../explain/trace/judge-check';
+import { formatBrief } from '../../explain/render/brief';
+import { formatStory } from '../../explain/render/format-story';
+import { crashOf, hasStory, storyOf } from '../../explain/story/story';
+import { storyOfCheck } from '../../explain/story-of-check';
+import { wrapLine } from '../../analysis/wrap-line';
+import type { Application } from '../../application/application';
+import { runPasses } from '../../explain/explain-run';
+import { escapeControlCharacters } from '../../common/input-error';
+import { FEW_STEPS } from '../../run/reduce';
+import { drive } from '../../run/drive';
+import { simulated } from '../../run/sources/simulated';
+import { wholeRun } from '../../run/sources/source';
+import type { SeededScenario } from '../../scenario/model/seeding';
+import { withoutConsole } from '../../simulation/leak-guard';
+import { CRASH } from '../../run/failure-identity';
+
+const EXPLANATION_LINES = { min: 28, max: 35 };
+const FRAMES_MAX = 3;
+/** With the usual lines around the longest story, a report has at most 45. */
+const STORY_LINES = { min: 12, max: 30, ofPrograms: 36 };
+
+/**
+ * @param check the check that fails; by default, the run crashes
+ * @param linesTaken the lines that the report has beyond the usual ones
+ */
+export function causeOf(
+  seeded: SeededScenario,
+  { check = CRASH, linesTaken = 0 } = {},
+): readonly string[] {
+  const room = check === 'appsPass' ? STORY_LINES.ofPrograms : STORY_LINES.max;
+  const linesMax = Math.max(STORY_LINES.min, room - linesTaken);
+  return withoutConsole(() => {
+    if (check === CRASH) return exceptionOf(seeded, linesMax);
+    const { scenario } = seeded;
+    const all = runPasses(seeded, judgeCheck(scenario, check));
+    const failed = all.find(({ verdict }) => verdict.verdict === 'fail');
+    if (!hasStory(scenario, check))
+      return all[0] ? explanationOf(seeded, failed ?? all[0], linesTaken) : [];
+    return failed ? formatStory(runPasses(seeded, storyOfCheck(failed)), scenario, linesMax) : [];
+  });
+}
+
+function explanationOf(seeded: SeededScenario, judged: JudgedCheck, linesTaken: number): string[] {
+  const { scenario } = seeded;
+  // The shrinker has already spent its effort on a scenario that still has many steps.
+  const reruns = scenario.faults.length <= FEW_STEPS;
+  const { explanation } = runPasses(seeded, explainJudged(judged, { reruns }));
+  return formatBrief(
+    explanation,
+    scenario,
+    Math.max(EXPLANATION_LINES.min, EXPLANATION_LINES.max - linesTaken),
+  );
+}
+
+function exceptionOf(seeded: SeededScenario, linesMax: number): readonly string[] {
+  const { scenario } = seeded;
+  const onStart = (application: Application) => application.trackHandlers();
+  const played = drive(simulated(seeded, { onStart, survives: () => true })(wholeRun()));
+  if (!('error' in played)) return [];
+  const error = played.error as Error;
+  if (hasStory(scenario, CRASH)) {
+    const passes = storyOf(scenario, crashOf(error, played.application.trackHandlers().event));
+    return formatStory(runPasses(seeded, passes, true), scenario, linesMax);
+  }
+  const frames = (error.cause as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];
+  // Jest would take a line that starts with "at" for the end of the message.
+  const calls = frames.slice(0, FRAMES_MAX).map((frame) => `  in ${frame}`);
+  return [...wrapLine(`The run crashed: ${error.message}`), ...calls].map(escapeControlCharacters);
+}
