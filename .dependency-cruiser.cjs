@@ -187,13 +187,13 @@ module.exports = {
     {
       name: 'library-does-not-import-cli',
       severity: 'error',
-      from: { path: '^src/(jest/|deprecated\\.ts$|index\\.ts$)' },
+      from: { path: '^src/(jest/|index\\.ts$)' },
       to: { path: '^src/cli/' },
     },
     {
       name: 'library-does-not-import-jest',
       severity: 'error',
-      from: { path: '^src/(deprecated|index)\\.ts$' },
+      from: { path: '^src/index\\.ts$' },
       to: { path: '^src/jest/' },
     },
     {

@@ -10,11 +10,10 @@ import { limitHandlerTime } from './watchdog/handler-time-limit';
 limitHandlerTime();
 
 export { InputError } from './common/input-error';
-export { type AnyClusterOptions, type BuildOptions, cluster, type Without } from './api/cluster';
+export { type BuildOptions, cluster } from './api/cluster';
 export { loadScenario, type LoadOptions } from './inputs/load-scenario';
 export { loadRecording, type RecordingOptions } from './api/load-recording';
 export type { RecordedRun } from './run/recorded-run';
-export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
 export { simulation } from './api/simulation/create-simulation';
 export { type RunOptions, runScenario } from './api/run-scenario';
 export type { FaultOptions } from './search/plan/options';
@@ -120,7 +119,6 @@ export type { ExpectationResult } from './history/verdict';
 export type { AppCall } from './history/app-call';
 export type { Schedule, ScheduleStep } from './scenario/sections/schedule';
 export type { AppOptions } from './scenario/sections/apps';
-export type { ClusterOptions } from './scenario/builder/cluster';
 export type {
   RingInput,
   NamedRing,
@@ -165,9 +163,7 @@ export type {
   PartitionSpec,
   ScenarioSpec,
   StepSpec,
-  TimedMark,
   ProgramOptions,
-  TimedOptions,
   TriggerSpec,
   WithinSpec,
 } from './scenario/fluent/input-types';
@@ -427,5 +423,3 @@ export type { ClockState } from './hash-table/clock/clock-messages';
 export type { MemoryStatus } from './hash-table/replica/memory-budget';
 export type { TableStatus } from './hash-table/storage/storage';
 export type { Table, TableChange, TableFailure, TableOperation, TableRow } from './host/table';
-
-export * from './deprecated';

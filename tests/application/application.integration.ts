@@ -1,6 +1,6 @@
 import '../../src/jest';
 import { createApplication } from '../../src/application/create-application';
-import { cluster, type EventLevel, type Run, runScenario as runWhole } from '../../src/index';
+import { type EventLevel, type Run, runScenario as runWhole } from '../../src/index';
 import type { Message } from '../../src/host/base/message';
 import { runToEnd } from '../../src/run/run-to-end';
 import type { Scenario } from '../../src/scenario/model/scenario';
@@ -13,6 +13,7 @@ import {
   replay,
   shipped,
 } from '../support/course-runs';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const SEED = '20';
 
@@ -187,7 +188,7 @@ test('a shorter run is a prefix of a longer one', () => {
 });
 
 test('a node that a fault step starts early is not started again', () => {
-  const scenario = cluster({
+  const scenario = clusterInTicks({
     nodes: 8,
     durationTicks: 50,
     faults: [{ id: 'early', at: 0, start: { nodes: [8] } }],

@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { cluster, type FluentScenario, InputError } from '../../src/index';
 import { cluster as inTicks } from '../../src/scenario/builder/cluster';
 import type { Steps } from '../../src/scenario/fluent/fluent';
-import type { StepSpec, TimedOptions } from '../../src/scenario/fluent/input-types';
+import type { StepSpec, ScenarioSpec } from '../../src/scenario/fluent/input-types';
 import { FAULTS } from '../../src/scenario/schema/keys/faults';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { PLAN_NODES, PLAN_TICKS, plan } from '../support/plan-arbitraries';
@@ -11,7 +11,7 @@ import { scaledTrials } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
 
 /** Converts a scenario file to options for `cluster`. */
-function optionsOf(text: string): TimedOptions & { faults: StepSpec[] } {
+function optionsOf(text: string): ScenarioSpec & { faults: StepSpec[] } {
   // Keep every scalar as a string, so that 007 is not read as a number.
   const { cluster: inside, ...beside } = parse(text, { schema: 'failsafe' }) as { cluster: object };
   return { faults: [], ...beside, ...inside } as never;
@@ -323,7 +323,7 @@ duration: 60s
 cluster: { nodes: 5, membership: { fail: 1s..20s } }
 network: { latency: 1ms..200ms }
 faults: [{ at: 5s..50s, crash: n3 }]`;
-  const options: TimedOptions = {
+  const options: ScenarioSpec = {
     name: 'x',
     duration: '60s',
     nodes: 5,
@@ -372,12 +372,9 @@ test('adding a step returns a new scenario and does not modify the original', ()
   expect(other.faults[1]).toEqual(cut.faults[1]);
 });
 
-test('a tick-based scenario stays plain data, with non-enumerable builder methods', () => {
-  const options = { nodes: 10, store: true, durationTicks: 300 };
-  const built = cluster(options);
-  expect(built).toStrictEqual(inTicks(options));
+test('a scenario stays plain data, with non-enumerable builder methods', () => {
+  const built = inTicks({ nodes: 5 });
   const fluent = cluster({ nodes: 5 });
-  expect(fluent).toStrictEqual(inTicks({ nodes: 5 }));
   const cut = fluent.at('1s').partition(['n1', 'n2']);
   for (const each of [fluent, cut]) {
     expect(Object.keys(each)).toEqual(Object.keys(built));
@@ -385,8 +382,10 @@ test('a tick-based scenario stays plain data, with non-enumerable builder method
     expect(structuredClone(each)).toEqual(each);
     expect(Object.getPrototypeOf(each)).toBe(Object.prototype);
   }
-  expect(fluent.durationTicks).toBe(700);
-  expect(cut.durationTicks).toBe(60_000);
+});
+
+test('omitting `duration` changes no other default', () => {
+  expect(cluster({ nodes: 5 })).toStrictEqual(cluster({ nodes: 5, duration: '60s' }));
 });
 
 test('`name` and `ring` are kept when a step is added', () => {
@@ -397,35 +396,23 @@ test('`name` and `ring` are kept when a step is added', () => {
 const five = () => wild({ nodes: 5 });
 const cut = () => five()['at']!('10s')['partition']!(['n1', 'n2']);
 const TIME = 'a duration such as 15s or 2.5ms, or a range such as 5s..10s';
-const MIXED = 'tick-based options cannot be combined with at, every or when; use';
+const USE = '`cluster` takes the keys of a scenario file; use';
 
 test.each<[string, () => unknown, string[]]>([
   [
-    'tick-based options with `at`',
-    () => wild({ nodes: 5, store: true, durationTicks: 9, faults: [] })['at']!('1s'),
+    'the fields of a built scenario',
+    () => wild({ nodes: 5, store: true, durationTicks: 9, nodeOrder: 'falling', tickMicros: 1 }),
     [
-      `store: ${MIXED} replication: {} instead`,
-      `durationTicks: ${MIXED} duration: '60s' instead`,
-      `faults: ${MIXED} \`duration\` and scenario-file keys instead`,
+      `store: ${USE} replication: {}`,
+      `durationTicks: ${USE} duration: '60s', or tick: 'course' and duration: '700 ticks'`,
+      `nodeOrder: ${USE} order`,
+      `tickMicros: ${USE} tick: '1ms'`,
     ],
   ],
   [
-    'tick-based options with `every`',
-    () => wild({ nodes: 5, nodeOrder: 'falling' })['every']!('1s'),
-    [`nodeOrder: ${MIXED} order instead`],
-  ],
-  [
-    'tick-based options with `when`',
-    () => wild({ nodes: 5, tickMicros: 1 })['when']!('crashed'),
-    [`tickMicros: ${MIXED} tick: '1ms' instead`],
-  ],
-  [
-    'a tick-based option among scenario-file options',
+    'such a field beside another mistake',
     () => wild({ nodes: 5, duration: '60s', store: true, expect: ['viewAgree'] }),
-    [
-      'store: tick-based options cannot be combined with scenario-file options such as `duration`; use replication: {} instead',
-      'expect[0]: cannot be "viewAgree": did you mean viewsAgree?',
-    ],
+    [`store: ${USE} replication: {}`, 'expect[0]: cannot be "viewAgree": did you mean viewsAgree?'],
   ],
   [
     'unknown keys',
@@ -538,19 +525,9 @@ test.each<[string, () => unknown, string[]]>([
     ['seed: must be a string or an integer'],
   ],
   [
-    'an unknown check',
-    () => wild({ nodes: 5, expect: [{ check: 'viewAgree' }] }),
-    ['expect[0].check: cannot be "viewAgree": expected viewsAgree, failedRemoved'],
-  ],
-  [
-    'scenario-file checks among tick-based options',
-    () => wild({ nodes: 5, expectFailure: ['viewsAgree'] }),
-    ['expectFailure[0]: cannot be "viewsAgree": expected an object'],
-  ],
-  [
     'checks that are not a list',
     () => wild({ nodes: 5, expect: 'viewsAgree' }),
-    ['expect: cannot be "viewsAgree": expected a list'],
+    ['expect: expected a list'],
   ],
 ])('rejects %s', (_, build, problems) => {
   let message = '';
@@ -577,7 +554,7 @@ test('truncates a long list of errors', () => {
   expect(() => wild({ nodes: 5, duration: '60s', faults })).toThrow('\ncluster: 10 more problems');
 });
 
-test('zod is loaded only when scenario-file syntax is used, and yaml never', () => {
+test('zod is loaded only when a scenario is built, and yaml never', () => {
   const loaded: string[] = [];
   for (const name of ['yaml', 'zod']) {
     jest.doMock(name, () => {
@@ -588,10 +565,9 @@ test('zod is loaded only when scenario-file syntax is used, and yaml never', () 
   jest.isolateModules(() => {
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- an import is not isolated
     const library = require('../../src/index') as typeof import('../../src/index');
-    const scenario = library.cluster({ nodes: 5 });
-    library.runScenario(library.cluster({ nodes: 5, store: true, durationTicks: 5 }));
+    library.runScenario(inTicks({ nodes: 5, store: true, durationTicks: 5 }));
     expect(loaded).toEqual([]);
-    scenario.at('1s');
+    library.cluster({ nodes: 5 });
     expect(loaded).toEqual(['zod']);
   });
 });

@@ -5,16 +5,10 @@
 
 import '../../src/jest';
 import * as fc from 'fast-check';
-import {
-  cluster,
-  type ClusterOptions,
-  type Delay,
-  InputError,
-  type Run,
-  simulation,
-  type Simulation,
-} from '../../src/index';
+import { type Delay, InputError, type Run, simulation, type Simulation } from '../../src/index';
 import { scaledTrials } from '../support/trials';
+import type { ClusterOptions } from '../../src/scenario/builder/cluster';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const DURATION = 140;
 
@@ -104,7 +98,7 @@ function execute(sim: Simulation, call: Call): void {
 }
 
 function steered(options: ClusterOptions, seed: string, plan: readonly Call[]) {
-  const sim = simulation(cluster(options), { seed });
+  const sim = simulation(clusterInTicks(options), { seed });
   const refused = plan.map((call) => {
     try {
       execute(sim, call);

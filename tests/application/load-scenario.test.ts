@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { InputError, loadScenario, readConf } from '../../src/index';
+import { InputError, loadScenario } from '../../src/index';
+import { readConf } from '../../src/scenario/formats/conf/read';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { shipped } from '../support/course-runs';
 

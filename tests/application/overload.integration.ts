@@ -3,6 +3,7 @@ import { cluster, runScenario } from '../../src/index';
 import '../../src/jest';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const STORE = { nodes: 3, duration: '8s', membership: 'swim', replication: {} } as const;
 const LOAD = { clients: 2, ratePerClient: '10/s', from: '1s' } as const;
@@ -138,5 +139,7 @@ test.each([
 });
 
 test('options in ticks are validated too', () => {
-  expect(() => cluster({ nodes: 3, cpu: { perMessageTicks: -1 } })).toThrow('perMessageTicks');
+  expect(() => clusterInTicks({ nodes: 3, cpu: { perMessageTicks: -1 } })).toThrow(
+    'perMessageTicks',
+  );
 });

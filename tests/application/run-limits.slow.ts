@@ -2,13 +2,14 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createApplication } from '../../src/application/create-application';
 import { withRunLimits } from '../../src/application/run-limits';
-import { cluster, loadScenario, runScenario, searchScenario, simulation } from '../../src/index';
+import { loadScenario, runScenario, searchScenario, simulation } from '../../src/index';
 import { HANDLER_MS } from '../../src/search/shrink/trials';
 import { runSeedSync } from '../support/run-seed';
 import { withLeakGuard } from '../../src/simulation/leak-guard';
 import { timeLimit, type withTimeLimit } from '../../src/simulation/time-limit';
 import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../support/cli-program';
 import { shrinkSync } from '../support/shrink-helpers';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 const LOOP = 'for (;;);';
@@ -65,7 +66,7 @@ test('a search stops an assertion that hangs, even during a replay', () => {
       for (;;);
     });
   const search = () => {
-    searchScenario(cluster({ nodes: 1 }), { seeds: 1, faults: false }, assertion);
+    searchScenario(clusterInTicks({ nodes: 1 }), { seeds: 1, faults: false }, assertion);
   };
   expect(() => {
     withRunLimits(100, Infinity, search);

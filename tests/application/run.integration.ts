@@ -1,9 +1,10 @@
 import '../../src/jest';
 import { createApplication } from '../../src/application/create-application';
-import { cluster, loadScenario, runScenario, type Scenario, simulation } from '../../src/index';
+import { loadScenario, runScenario, type Scenario, simulation } from '../../src/index';
 import { DBG_LOG_HEAD, dbgLogLine } from '../../src/course/dbg-log';
 import { recorded, shipped } from '../support/course-runs';
 import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 
@@ -53,13 +54,13 @@ test('the log does not depend on the event level', () => {
 });
 
 test('a scenario without a rubric has a log but no grade', () => {
-  const run = runScenario(cluster({ nodes: 3, durationTicks: 30 }));
+  const run = runScenario(clusterInTicks({ nodes: 3, durationTicks: 30 }));
   expect(run.grade).toBeUndefined();
   expect(run.dbgLog()).toMatch(/^131\n\n 1\.0\.0\.0:0 \[0\] APP\n/);
 });
 
 describe('as JSON', () => {
-  const scenario = cluster({
+  const scenario = clusterInTicks({
     nodes: 5,
     store: true,
     durationTicks: 150,
@@ -94,7 +95,7 @@ describe('as JSON', () => {
 
 test('checks are undecided if the run ends too early', () => {
   const verdicts = (durationTicks: number) => {
-    const sim = simulation(cluster({ nodes: 6, store: true, durationTicks }));
+    const sim = simulation(clusterInTicks({ nodes: 6, store: true, durationTicks }));
     sim.runUntil(30).node('n1').create('k', 'v');
     sim.runUntil(60);
     for (const node of ['n2', 'n3', 'n4', 'n5']) sim.crash(node);
@@ -109,7 +110,7 @@ test('checks are undecided if the run ends too early', () => {
 });
 
 test('viewsAgree fails if the nodes never form a cluster', () => {
-  const isolated = cluster({
+  const isolated = clusterInTicks({
     nodes: 3,
     durationTicks: 200,
     network: { loss: { probability: 1, firstTick: 0, lastTick: 200 } },
@@ -128,7 +129,7 @@ test('viewsAgree fails if the nodes never form a cluster', () => {
 });
 
 test('a run snapshot does not change when the application advances', () => {
-  const application = createApplication(cluster({ nodes: 3, durationTicks: 30 }), '1');
+  const application = createApplication(clusterInTicks({ nodes: 3, durationTicks: 30 }), '1');
   application.advanceTo(10);
   const before = application.run();
   const text = JSON.stringify(before);

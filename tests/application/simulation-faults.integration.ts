@@ -3,6 +3,7 @@
 import '../../src/jest';
 import { cluster, runScenario, type Simulation, simulation } from 'ringsim';
 import store from '../../examples/raft-store';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const RAFT = cluster({ nodes: 3, duration: '4s', replication: {} }, { store });
 
@@ -188,7 +189,9 @@ describe('a matcher', () => {
 
   test('rejects a duration that it cannot convert, or that is given twice', () => {
     expect(() => {
-      expect(runScenario(cluster({ nodes: 2, durationTicks: 9 }))).viewsAgree({ within: '1s' });
+      expect(runScenario(clusterInTicks({ nodes: 2, durationTicks: 9 }))).viewsAgree({
+        within: '1s',
+      });
     }).toThrow('needs a tick length');
     expect(() => {
       expect(run).viewsAgree({ within: '1s', withinTicks: 5 });

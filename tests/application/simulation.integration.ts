@@ -1,10 +1,12 @@
 import '../../src/jest';
-import { cluster, InputError, runScenario, searchScenario, simulation } from '../../src/index';
-import type { ClusterOptions, Run, Scenario, SimulatedNode, Simulation } from '../../src/index';
+import { InputError, runScenario, searchScenario, simulation } from '../../src/index';
+import type { Run, Scenario, SimulatedNode, Simulation } from '../../src/index';
 import type { OperationStep } from '../../src/scenario/sections/workload';
+import type { ClusterOptions } from '../../src/scenario/builder/cluster';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
-const STORE = cluster({ nodes: 10, store: true, durationTicks: 250 });
-const MEMBERSHIP = cluster({ nodes: 4, durationTicks: 60 });
+const STORE = clusterInTicks({ nodes: 10, store: true, durationTicks: 250 });
+const MEMBERSHIP = clusterInTicks({ nodes: 4, durationTicks: 60 });
 
 type Step =
   | { readonly at: number; readonly crash: number }
@@ -60,7 +62,7 @@ function scripted(options: ClusterOptions, steps: readonly Step[]): Scenario {
   const faults = named.flatMap((step) =>
     'crash' in step ? [{ ...step, crash: { nodes: [step.crash] } }] : [],
   );
-  return cluster({ ...options, faults, workload: { announcements: [], operations } });
+  return clusterInTicks({ ...options, faults, workload: { announcements: [], operations } });
 }
 
 test('the README example', () => {
@@ -80,7 +82,7 @@ describe('a run driven by API calls equals a scenario with the same steps', () =
   test.seeds(3)('with a store', ({ seed }) => {
     const options = { nodes: 10, store: true, durationTicks: 250 };
     const bySteps = runScenario(scripted(options, STEPS), { seed });
-    expect(outcome(steered(cluster(options), seed, STEPS))).toEqual(outcome(bySteps));
+    expect(outcome(steered(clusterInTicks(options), seed, STEPS))).toEqual(outcome(bySteps));
   });
 
   test.seeds(2)('with message loss, slow links and disks, and falling node order', ({ seed }) => {
@@ -95,7 +97,7 @@ describe('a run driven by API calls equals a scenario with the same steps', () =
       },
       disk: { latencyTicks: 1 },
     };
-    const byCode = outcome(steered(cluster(options), seed, STEPS));
+    const byCode = outcome(steered(clusterInTicks(options), seed, STEPS));
     expect(byCode).toEqual(outcome(runScenario(scripted(options, STEPS), { seed })));
   });
 
@@ -192,7 +194,7 @@ test('the outcome is unknown if the coordinator crashes mid-operation', () => {
 
 describe('per-operation options', () => {
   const strict = { nodes: 10, durationTicks: 250, store: { quorum: 'strict' } } as const;
-  const at = (tick: number) => simulation(cluster(strict)).runUntil(tick);
+  const at = (tick: number) => simulation(clusterInTicks(strict)).runUntil(tick);
 
   test('quorum and TTL apply to the operation', () => {
     const sim = at(50);
@@ -208,7 +210,7 @@ describe('per-operation options', () => {
     // The recorded plan replays the run.
     const operations = run.plan.operations.map(({ request: _, ...step }) => step as OperationStep);
     const workload = { announcements: [], operations };
-    const again = runScenario(cluster({ ...strict, workload }));
+    const again = runScenario(clusterInTicks({ ...strict, workload }));
     expect(again.fingerprint).toBe(run.fingerprint);
   });
 
@@ -236,7 +238,7 @@ describe('per-operation options', () => {
 
   test('with strict quorums, per-operation quorums must intersect', () => {
     const store = { replicas: 3, readQuorum: 3, writeQuorum: 3, quorum: 'strict' } as const;
-    const sim = simulation(cluster({ ...strict, store })).runUntil(50);
+    const sim = simulation(clusterInTicks({ ...strict, store })).runUntil(50);
     sim.node('n3').put('k', 'v', { quorum: 1 });
     expect(() => sim.node('n3').read('k', { quorum: 2 })).toThrow('1 <= 3');
     sim.runUntil(60);
@@ -274,7 +276,9 @@ describe('generated step ids', () => {
     ];
     const faults = [{ id: 'step 4', at: 40, crash: { nodes: [2] } }];
     const workload = { announcements: [], operations };
-    const sim = simulation(cluster({ nodes: 4, store: true, durationTicks: 60, workload, faults }));
+    const sim = simulation(
+      clusterInTicks({ nodes: 4, store: true, durationTicks: 60, workload, faults }),
+    );
     sim.runUntil(20);
     expect(sim.node('n1').create('b', 'v').id).toBe('step 2');
     sim.crash('n4');
@@ -295,7 +299,7 @@ describe('finish', () => {
   });
 
   test('works for a one-tick scenario', () => {
-    const run = runScenario(cluster({ nodes: 1, durationTicks: 1 }));
+    const run = runScenario(clusterInTicks({ nodes: 1, durationTicks: 1 }));
     expect(run.now).toBe(1);
     expect(run).toHaveJoined('n1');
   });
@@ -467,7 +471,7 @@ test('seeds are strings, so 7 and 007 differ; the default is 1', () => {
 
 test.seeds(1)('interleaved simulations do not affect each other', ({ seed }) => {
   const alone = outcome(steered(STORE, seed, STEPS));
-  const other = simulation(cluster({ nodes: 7, store: true, durationTicks: 250 }), {
+  const other = simulation(clusterInTicks({ nodes: 7, store: true, durationTicks: 250 }), {
     seed: 'else',
   });
   const sim = simulation(STORE, { seed });

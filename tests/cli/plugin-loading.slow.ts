@@ -191,7 +191,7 @@ describe.each([
       'jest.config.json': '{ "transformIgnorePatterns": ["dist", "node_modules"] }',
       'vitest.config.mjs': 'export default { test: { server: { deps: { external: [/entry/] } } } }',
       [`x.test.${extension}`]: `${imports}
-        const run = (nodes, protocol) => ringsim.runScenario(ringsim.cluster({ nodes }, { protocol }));
+        const run = (nodes, protocol) => ringsim.runScenario(ringsim.cluster({ nodes, duration: '700ms' }, { protocol }));
         const globals = () => [Error, Object, Reflect, Math, Date, Function.prototype, Array.prototype]
           .map((each) => Object.getOwnPropertyNames(each).map((key) => [key, Object.getOwnPropertyDescriptor(each, key)]))
           .concat([Object.keys(globalThis).filter((key) => !key.startsWith('__zod')), Promise, console.log, setTimeout, process.nextTick, process.eventNames()]);
@@ -199,7 +199,7 @@ describe.each([
           const before = globals();
           ringsim.runScenario(ringsim.loadScenario('ts.yaml'));
           run(1, imported);
-          expect(() => ringsim.searchScenario(ringsim.cluster({ nodes: 2 }, { protocol: imported }), { seeds: 1, faults: false, shrink: false }, () => {})).toThrow('reading');
+          expect(() => ringsim.searchScenario(ringsim.cluster({ nodes: 2, duration: '700ms' }, { protocol: imported }), { seeds: 1, faults: false, shrink: false }, () => {})).toThrow('reading');
           expect(() => run(2, { ...imported, name: 'copy' })).toThrow('reading');
           for (const other of [make(), { ...imported, create() {} }])
             expect(() => run(1, other)).toThrow('at the top level of its own module');

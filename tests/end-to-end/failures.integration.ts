@@ -1,14 +1,15 @@
 /** Cluster guarantees under node failures, checked over many seeds. */
 
 import '../../src/jest';
-import { cluster, simulation } from '../../src/index';
+import { simulation } from '../../src/index';
 import { scaledTrials } from '../support/trials';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const SEEDS = scaledTrials(20);
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 300 };
 
 test.seeds(SEEDS)('every node removes the failed nodes and no others', ({ seed }) => {
-  const sim = simulation(cluster({ nodes: 10, durationTicks: 200 }), { seed });
+  const sim = simulation(clusterInTicks({ nodes: 10, durationTicks: 200 }), { seed });
   sim.runUntil(100).crash('n4');
   sim.runUntil(103).crash('n1');
   const run = sim.finish();
@@ -20,9 +21,12 @@ test.seeds(SEEDS)('every node removes the failed nodes and no others', ({ seed }
 });
 
 test.seeds(SEEDS)('only the failed node is removed under 10% message loss', ({ seed }) => {
-  const sim = simulation(cluster({ nodes: 10, durationTicks: 200, network: { loss: LOSS } }), {
-    seed,
-  });
+  const sim = simulation(
+    clusterInTicks({ nodes: 10, durationTicks: 200, network: { loss: LOSS } }),
+    {
+      seed,
+    },
+  );
   sim.runUntil(100).crash('n4');
   const run = sim.finish();
   expect(run).toHaveRemoved('n4', { by: 'all', within: 35 });
@@ -30,7 +34,7 @@ test.seeds(SEEDS)('only the failed node is removed under 10% message loss', ({ s
 });
 
 test.seeds(SEEDS)('a value survives the failure of each of its replicas in turn', ({ seed }) => {
-  const sim = simulation(cluster({ nodes: 10, store: true, durationTicks: 300 }), { seed });
+  const sim = simulation(clusterInTicks({ nodes: 10, store: true, durationTicks: 300 }), { seed });
   sim.runUntil(50);
   const create = sim.node('n9').create('key', 'value');
   const crashed: string[] = [];

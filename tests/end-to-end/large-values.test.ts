@@ -1,6 +1,7 @@
 /** Binary values of the maximum size, on a network with a much smaller message limit. */
 
-import { cluster, type FaultStep, InputError, simulation } from '../../src/index';
+import { type FaultStep, InputError, simulation } from '../../src/index';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const MEGABYTE = 1024 * 1024;
 
@@ -8,7 +9,7 @@ const MEGABYTE = 1024 * 1024;
 const BYTES = Array.from({ length: 256 }, (_, code) => String.fromCharCode(code)).join('');
 const LARGEST = BYTES.repeat(MEGABYTE / 256);
 
-const scenario = cluster({
+const scenario = clusterInTicks({
   nodes: 4,
   durationTicks: 300,
   store: { replicas: 3, readQuorum: 2, writeQuorum: 2 },

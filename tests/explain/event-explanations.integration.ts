@@ -1,7 +1,8 @@
-import { cluster, type EventKind, runScenario, type Scenario } from '../../src/index';
+import { type EventKind, runScenario, type Scenario } from '../../src/index';
 import { EVERY_ACTION } from '../support/every-action';
 import { explained } from '../support/explained-runs';
 import { expectEveryKindToFit } from './screen-fit';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 /** Returns the ID of the first event with this kind and these fields. */
 function idOf(scenario: Scenario, seed: string, kind: EventKind, fields: object): number {
@@ -24,7 +25,7 @@ function textIn(lines: readonly string[]): string {
 
 /** With this seed, `lossy` has a false removal. */
 const SEED = '1';
-const lossy = cluster({
+const lossy = clusterInTicks({
   name: 'most messages are lost',
   nodes: 10,
   durationTicks: 200,
@@ -58,7 +59,7 @@ test('a removal after a crash names the step that crashed the member', () => {
     { id: 'another', at: 40, crash: { nodes: [2] }, restartAfter: 3 },
     { id: 'the crash', at: 60, crash: { nodes: [2] } },
   ];
-  const scenario = cluster({ nodes: 5, durationTicks: 120, faults });
+  const scenario = clusterInTicks({ nodes: 5, durationTicks: 120, faults });
   const id = idOf(scenario, '1', 'removed', { member: 'n2' });
   const text = textOf(scenario, '1', id);
   expect(text).toMatch(/n2 crashed at tick 60 \(event \d+, step "the crash"\)\./);
@@ -73,7 +74,7 @@ test('a removal after a crash names the step that crashed the member', () => {
 test('a removal across a partition names the partition and counts the blocked messages', () => {
   const groups = [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }];
   const faults = [{ id: 'split', at: 60, partition: groups }];
-  const scenario = cluster({ nodes: 5, durationTicks: 120, faults });
+  const scenario = clusterInTicks({ nodes: 5, durationTicks: 120, faults });
   const id = idOf(scenario, '1', 'removed', { node: 'n1', member: 'n4' });
   const text = textOf(scenario, '1', id);
   expect(text).toMatch(
@@ -87,7 +88,7 @@ test('a removal across a partition names the partition and counts the blocked me
 
 describe('an operation', () => {
   const store = (faults: Scenario['faults'], lost = false): Scenario =>
-    cluster({
+    clusterInTicks({
       nodes: 5,
       durationTicks: 120,
       store: true,
@@ -146,7 +147,7 @@ test('a client operation with an unknown outcome lists every attempt', () => {
     lastTick: 60,
   } as const;
   const groups = [{ nodes: [1] }, { nodes: [2] }, { nodes: [3] }];
-  const scenario = cluster({
+  const scenario = clusterInTicks({
     nodes: 3,
     durationTicks: 150,
     store: true,
@@ -203,7 +204,7 @@ describe('an undelivered message', () => {
     { id: 'crash', at: 90, crash: { nodes: [3] } },
   ];
   const network = { loss: { probability: 0.5, firstTick: 20, lastTick: 59 } };
-  const scenario = cluster({ nodes: 3, durationTicks: 120, faults, network });
+  const scenario = clusterInTicks({ nodes: 3, durationTicks: 120, faults, network });
 
   function lineOf(kind: 'lost' | 'dropped', from: number, link: object): string {
     const { events } = runScenario(scenario, { seed: '1', events: 'messages' });
@@ -235,7 +236,7 @@ describe('an undelivered message', () => {
 
   test('is matched to a lose step by its send order within the tick', () => {
     const operation = { at: 80, operation: 'read', key: 'k', value: '', coordinator: 1 } as const;
-    const two = cluster({
+    const two = clusterInTicks({
       nodes: 3,
       durationTicks: 90,
       store: true,
@@ -284,7 +285,7 @@ describe('an undelivered message', () => {
 const DELAY = { distribution: 'constant', ticks: 15 } as const;
 
 test('active faults exclude healed faults, unrelated links and the explained event itself', () => {
-  const scenario = cluster({
+  const scenario = clusterInTicks({
     nodes: 4,
     durationTicks: 120,
     faults: [

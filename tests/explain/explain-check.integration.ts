@@ -1,5 +1,6 @@
-import { cluster, runScenario, type Scenario } from '../../src/index';
+import { runScenario, type Scenario } from '../../src/index';
 import { explainedCheck } from '../support/explained-runs';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const create = { operation: 'create', key: 'k', value: 'v', coordinator: 1 } as const;
 
@@ -8,7 +9,7 @@ function scenarioOf(faults: Scenario['faults'], expect: Scenario['expect']): Sce
     { id: 'first', at: 50, ...create },
     { id: 'second', at: 55, ...create },
   ];
-  return cluster({
+  return clusterInTicks({
     nodes: 4,
     durationTicks: 120,
     store: true,

@@ -1,6 +1,6 @@
 /** Explanations of violated store invariants. */
 
-import { cluster, type Scenario } from '../../src/index';
+import type { Scenario } from '../../src/index';
 import type { FileOperation } from '../../src/host/host';
 import { WalStorage } from '../../src/hash-table/storage/wal-storage';
 import { LastWriteWins } from '../../src/hash-table/conflicts/last-write-wins';
@@ -9,6 +9,7 @@ import { patchMethod } from '../support/patch-method';
 import { ANOMALIES } from '../support/anomalies';
 import { explainedCheck } from '../support/explained-runs';
 import { scenarioOf } from '../support/yaml-files';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 type Operations = Extract<Scenario['workload'], { operations: unknown }>['operations'];
 type Check = Scenario['expect'][number]['check'];
@@ -45,7 +46,7 @@ interface Setting {
 
 /** Returns the explanation of a failed check, with wrapped lines joined. */
 function textOf(check: Check, { operations, faults = [], storage }: Setting): string {
-  const scenario = cluster({
+  const scenario = clusterInTicks({
     nodes: 3,
     durationTicks: 400,
     faults,

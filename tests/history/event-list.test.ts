@@ -3,10 +3,11 @@ import { inspect } from 'node:util';
 import { CompleteHistory } from '../../src/history/complete-history';
 import { eventListOf, RETAINED_MAX } from '../../src/history/event-list';
 import { History } from '../../src/history/history';
-import { cluster, type MemberEvent, runScenario, type SimulationEvent } from '../../src/index';
+import { type MemberEvent, runScenario, type SimulationEvent } from '../../src/index';
 import { createView } from '../../src/host/base/events';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
-const SCENARIO = cluster({
+const SCENARIO = clusterInTicks({
   nodes: 3,
   durationTicks: 100,
   tickMicros: 1000,

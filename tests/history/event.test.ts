@@ -1,10 +1,11 @@
-import { cluster, runScenario, type SimulationEvent } from '../../src/index';
+import { runScenario, type SimulationEvent } from '../../src/index';
 import { toSimulationEvent } from '../../src/history/event';
 import { type EventView, createView } from '../../src/host/base/events';
 import { eventsOf } from '../support/course-runs';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 /** The network is small and lossy, so that some messages are dropped or lost. */
-const SCENARIO = cluster({
+const SCENARIO = clusterInTicks({
   nodes: 8,
   store: true,
   durationTicks: 150,

@@ -1,5 +1,4 @@
 import {
-  cluster,
   type EventKind,
   type EventLevel,
   InputError,
@@ -10,8 +9,9 @@ import {
 } from '../../src/index';
 import { History } from '../../src/history/history';
 import { HistoryBuilder } from '../support/history-builder';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
-const SCENARIO = cluster({
+const SCENARIO = clusterInTicks({
   nodes: 6,
   store: true,
   durationTicks: 120,

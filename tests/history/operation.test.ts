@@ -1,7 +1,8 @@
 import { type ClientOperation, cluster, runScenario, simulation } from '../../src/index';
 import { shipped } from '../support/course-runs';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
-const SCENARIO = cluster({ nodes: 6, store: true, durationTicks: 120 });
+const SCENARIO = clusterInTicks({ nodes: 6, store: true, durationTicks: 120 });
 
 test('operations are listed in invocation order with their outcomes', () => {
   const sim = simulation(SCENARIO).runUntil(30);
@@ -112,7 +113,7 @@ describe('workload client operations', () => {
     lastTick: 100,
   } as const;
   const workload = { announcements: [], operations: [], clients };
-  const scenario = cluster({ nodes: 6, store: true, durationTicks: 120, workload });
+  const scenario = clusterInTicks({ nodes: 6, store: true, durationTicks: 120, workload });
 
   test('are listed alongside scripted operations with the same request numbers', () => {
     const sim = simulation(scenario);

@@ -1,8 +1,9 @@
 import '../../src/jest';
 import { cluster, runScenario, simulation } from '../../src/index';
 import { messageOf } from './support/observations';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
-const STORE = cluster({ nodes: 5, store: true, durationTicks: 200 });
+const STORE = clusterInTicks({ nodes: 5, store: true, durationTicks: 200 });
 
 function written() {
   const sim = simulation(STORE).runUntil(50);
@@ -71,7 +72,9 @@ test('an undecided check fails with and without `not`', () => {
 test("a violated invariant is reported with the check's message", () => {
   const store = { readQuorum: 1, writeQuorum: 1 };
   const faults = [{ id: 'p', at: 55, partition: [{ nodes: [1, 2] }, { nodes: [3] }] }];
-  const run = simulation(cluster({ nodes: 3, store, faults, durationTicks: 200 })).runUntil(50);
+  const run = simulation(clusterInTicks({ nodes: 3, store, faults, durationTicks: 200 })).runUntil(
+    50,
+  );
   run.node('n1').create('k', 'v');
   run.runUntil(60).node('n1').update('k', 'w');
   // The partition keeps the write from n3, which forms a read quorum by itself.
@@ -106,7 +109,7 @@ test('rejects a misspelled parameter', () => {
 
 function crashed(membership: { readonly failTicks?: number; readonly removeTicks?: number } = {}) {
   const faults = [{ id: 'c', at: 60, crash: { nodes: [3] } }];
-  return runScenario(cluster({ nodes: 5, durationTicks: 200, membership, faults }));
+  return runScenario(clusterInTicks({ nodes: 5, durationTicks: 200, membership, faults }));
 }
 
 test('detectionTime', () => {
@@ -125,7 +128,7 @@ test('disseminationTime', () => {
 
 test('falseSuspicions', () => {
   const pause = [{ id: 'p', at: 60, pause: { nodes: [3] }, for: 14 }];
-  const scenario = cluster({ nodes: 5, durationTicks: 200, faults: pause });
+  const scenario = clusterInTicks({ nodes: 5, durationTicks: 200, faults: pause });
   const late = { ...scenario.cluster.membership, failTicks: 19 };
   const patient = { ...scenario, cluster: { ...scenario.cluster, membership: late } };
   expect(runScenario(patient)).falseSuspicions({ atMost: 0 });

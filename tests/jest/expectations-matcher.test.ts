@@ -1,8 +1,11 @@
 import '../../src/jest';
-import { cluster, type ClusterOptions, readConf, runScenario, simulation } from '../../src/index';
+import { runScenario, simulation } from '../../src/index';
+import { readConf } from '../../src/scenario/formats/conf/read';
+import type { ClusterOptions } from '../../src/scenario/builder/cluster';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const scenarioWith = (lists: Pick<ClusterOptions, 'expect' | 'expectFailure'>) =>
-  cluster({
+  clusterInTicks({
     nodes: 3,
     store: true,
     durationTicks: 100,

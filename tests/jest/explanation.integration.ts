@@ -1,7 +1,8 @@
 import '../../src/jest';
-import { cluster, runScenario, type Scenario, simulation } from '../../src/index';
+import { runScenario, type Scenario, simulation } from '../../src/index';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { messageOf } from './support/observations';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const VARIABLE = 'RINGSIM_EXPLAIN';
 const a = tempDirectoryPerTest();
@@ -29,7 +30,7 @@ function lastLines(assert: () => void, count: number): string[] {
   throw new Error('the assertion passed');
 }
 
-const STORE = cluster({ nodes: 5, store: true, durationTicks: 200 });
+const STORE = clusterInTicks({ nodes: 5, store: true, durationTicks: 200 });
 const APART: Scenario = {
   ...STORE,
   faults: [{ id: 'p', at: 50, partition: [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }], for: 40 }],
@@ -128,7 +129,7 @@ test('each matcher explains the relevant event or check', () => {
 
 test('explains a node that never joined, in any name format', () => {
   const network = { loss: { probability: 1, firstTick: 0, lastTick: 9 } };
-  const run = runScenario(cluster({ nodes: 3, durationTicks: 9, network }));
+  const run = runScenario(clusterInTicks({ nodes: 3, durationTicks: 9, network }));
   for (const name of ['n2', '2:0']) {
     const explanation = explanationOf(() => {
       expect(run).toHaveJoined(name);

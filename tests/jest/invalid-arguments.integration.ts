@@ -9,16 +9,16 @@ import {
   cluster,
   loadRecording,
   loadScenario,
-  readConf,
   registerModel,
   runScenario,
   simulation,
 } from '../../src/index';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 import { ROOT } from '../support/cli-program';
 import { BASES } from '../support/random-scenarios';
 import { scenarioOf } from '../support/yaml-files';
 
-const STORE = cluster({ nodes: 4, store: true, durationTicks: 150 });
+const STORE = clusterInTicks({ nodes: 4, store: true, durationTicks: 150 });
 const sim = simulation(STORE, { events: 'messages' }).runUntil(30);
 const put = sim.node('n1').put('k', 'v');
 const miss = sim.node('n1').read('none');
@@ -202,21 +202,9 @@ test.each<[() => unknown, string]>([
   [() => run.events.where('crashed' as never), 'the filter must be an object'],
   [() => loadScenario('testcases/read.conf', { protocl: {} } as never), 'did you mean protocol?'],
   [() => loadRecording('none', { event: 'messages' } as never), 'did you mean events?'],
-  [() => readConf('a.conf', new Uint8Array(), 'stor' as never), 'part: cannot be "stor"'],
   [() => cluster({ nodes: 3 }, { events: 'messages' } as never), 'unknown option "events"'],
-  [() => cluster({ nodes: 3, fault: [] } as never), 'unknown option "fault", did you mean faults?'],
-  [() => cluster({ nodes: 3, store: { w: 1 } } as never), 'store.w: unknown field'],
-  [() => cluster({ nodes: 3, network: { latency: '5ms' } } as never), 'latency: unknown field'],
-  [() => cluster({ nodes: 3, workload: { clients: 3 } } as never), 'workload: needs exactly one'],
-  [
-    () =>
-      cluster({
-        nodes: 3,
-        faults: [{ id: 'c', at: 5, crash: { nodes: [1] }, restart: 5 }],
-      } as never),
-    'restart: unknown field',
-  ],
-  [() => cluster({ nodes: 3, expect: [{ check: 'sometimes', kind: 'x' }] }), 'unknown event "x"'],
+  [() => cluster({ nodes: 3, fault: [] } as never), 'did you mean faults?'],
+  [() => cluster({ nodes: 3, store: { w: 1 } } as never), 'use replication: {}'],
   [() => withExtra(cluster({ nodes: 3 }).at('1s'), 'crash', 'n1'), 'too many arguments'],
   [() => withExtra(simulation(STORE).runUntil(9), 'crash', 'n1'), 'unknown option'],
   [() => withExtra(simulation(STORE).runUntil(9).node('n1'), 'increment', 'k', 1), 'too many'],

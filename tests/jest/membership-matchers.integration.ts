@@ -1,6 +1,7 @@
 import '../../src/jest';
 import { cluster, runScenario, simulation } from '../../src/index';
 import { history, messageOf, observation } from './support/observations';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 /**
  * n1, n2 and n3 know each other from tick 1. n4 starts at tick 50, and n1 sees it join at tick 52.
@@ -384,7 +385,16 @@ describe('invalid runs are rejected, with and without `not`', () => {
     'toHaveOutcome',
     'toHaveEventsInOrder',
   ] as const;
-  const nothings = [undefined, null, 5, 'run', {}, [], { events: [] }, cluster({ nodes: 3 })];
+  const nothings = [
+    undefined,
+    null,
+    5,
+    'run',
+    {},
+    [],
+    { events: [] },
+    clusterInTicks({ nodes: 3 }),
+  ];
 
   test.each(matchers)('%s rejects a value that is not a run', (matcher) => {
     for (const received of nothings) {
@@ -478,7 +488,7 @@ test.each(INVALID_OPTIONS)('%p is rejected, with and without `not`', (options, p
 });
 
 test('matchers accept an unfinished simulation', () => {
-  const sim = simulation(cluster({ nodes: 3, name: 'mine' }), { seed: 'é' });
+  const sim = simulation(clusterInTicks({ nodes: 3, name: 'mine' }), { seed: 'é' });
   expect(
     messageOf(() => {
       expect(sim).toHaveJoined();
@@ -516,7 +526,7 @@ test.each([
   [{ tickMicros: 1000 }, ['within 2 ms', 'at 100 ms', ' ms)', 'seed 1, 1.5 s']],
   [{}, ['within 2 ticks', 'at tick 100', '(tick 1', 'seed 1, tick 1500']],
 ])('matcher messages use the time unit of a scenario with %j', (unit, texts) => {
-  const scenario = cluster({ nodes: 3, durationTicks: 1500, ...unit });
+  const scenario = clusterInTicks({ nodes: 3, durationTicks: 1500, ...unit });
   const running = simulation(scenario, { seed: '1' }).runUntil(100);
   running.crash('n2');
   const message = messageOf(() => {

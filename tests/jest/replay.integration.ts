@@ -11,10 +11,10 @@ const ODD_FILE = 'an odd (name) + [id].test.js';
 const FILES = {
   'loss.test.js': `
 const { cluster, runScenario } = require(${LIBRARY});
-const network = { loss: { probability: 1, firstTick: 0, lastTick: 9 } };
+const network = { loss: '100%' };
 test.seeds(['1', 'seven', '3'])('all join', ({ seed }) => {
   const lossy = seed === 'seven' ? { network } : {};
-  const run = runScenario(cluster({ nodes: 3, durationTicks: 9, ...lossy }), { seed });
+  const run = runScenario(cluster({ nodes: 3, tick: 'course', duration: '9 ticks', ...lossy }), { seed });
   expect(run).toHaveJoined();
 });
 `,

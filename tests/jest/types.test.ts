@@ -4,10 +4,11 @@
  */
 
 import { describe as describeOf, expect as expectOf, jest as jestOf } from '@jest/globals';
-import { cluster, runScenario, simulation } from '../../src/index';
+import { runScenario, simulation } from '../../src/index';
 import { test as testOf } from '../../src/jest/index';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
-const SCENARIO = cluster({ nodes: 3, store: true, durationTicks: 60 });
+const SCENARIO = clusterInTicks({ nodes: 3, store: true, durationTicks: 60 });
 const sim = simulation(SCENARIO, { seed: '7' });
 sim.runUntil(20);
 const create = sim.node('n1').create('k', 'v');

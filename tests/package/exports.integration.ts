@@ -1,4 +1,4 @@
-/** A released name must stay. After you add one, update the snapshot with `jest -u`. */
+/** Removing a name is a break. After you change the exports, update the snapshot with `jest -u`. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -20,7 +20,7 @@ afterAll(() => {
 /** Checks only that the matchers load and work. Their own tests cover them in full. */
 const JEST_BODY = `
 test('n4 is removed', () => {
-  const sim = simulation(cluster({ nodes: 5, durationTicks: 150 })).runUntil(60);
+  const sim = simulation(cluster({ nodes: 5, tick: 'course', duration: '150 ticks' })).runUntil(60);
   sim.crash('n4');
   const run = sim.finish();
   expect(run).toHaveRemoved('n4', { by: 'all', within: 30 });
@@ -28,7 +28,7 @@ test('n4 is removed', () => {
   expect(() => expect(run).toHaveRemoved('n1')).toThrow('n1 did not fail');
 });
 test.seeds(3)('all join', ({ seed }) => {
-  expect(runScenario(cluster({ nodes: 4, durationTicks: 50 }), { seed })).toHaveJoined();
+  expect(runScenario(cluster({ nodes: 4, tick: 'course', duration: '50 ticks' }), { seed })).toHaveJoined();
 });
 `;
 

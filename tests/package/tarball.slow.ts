@@ -193,7 +193,7 @@ test('npx ringsim gives the same run as node Application', () => {
 });
 
 const EXAMPLE = `
-const sim = simulation(cluster({ nodes: 5, store: true, durationTicks: 120 }), { seed: '7' });
+const sim = simulation(cluster({ nodes: 5, replication: {}, tick: 'course', duration: '120 ticks' }), { seed: '7' });
 sim.runUntil(60);
 sim.node('n3').create('k', 'v');
 sim.crash('n4');
@@ -367,7 +367,7 @@ test("vitest runs the testing guide's example and the replay command of a failur
     import { cluster, runScenario } from 'ringsim';
     describe.concurrent('in > a group', () => {
       test.seeds(3)("it's (odd)", ({ seed }) => {
-        const run = runScenario(cluster({ nodes: 3, durationTicks: seed === '2' ? 1 : 50 }), { seed });
+        const run = runScenario(cluster({ nodes: 3, tick: 'course', duration: seed === '2' ? '1 tick' : '50 ticks' }), { seed });
         expect(run).toHaveJoined();
       });
       test.seeds(3)('another', () => undefined);

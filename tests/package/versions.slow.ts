@@ -31,13 +31,13 @@ test.seeds(1)('the events', ({ seed }) => {
 });`;
 
 const TYPES = `
-import { cluster, type History, runScenario } from 'ringsim';
+import { cluster, type EventList, runScenario } from 'ringsim';
 export * as check from 'ringsim/check';
 export * as client from 'ringsim/client';
 ${TESTS}
 test.only.seeds(1)('x', ({ seed }) => {${TYPED_MATCHERS}});
 const base = { duration: '20s', nodes: 3 } as const;
-const events: History = runScenario(cluster({ ...base, expect: ['viewsAgree'] }), { seed: 42 }).events;
+const events: EventList = runScenario(cluster({ ...base, expect: ['viewsAgree'] }), { seed: 42 }).events;
 for (const node of ['n1', 'n2']) events.where({ node });`;
 
 const projects = {} as Record<'oldest' | 'newest', InstalledPackage>;

@@ -1,10 +1,11 @@
 import { createSocket } from 'node:dgram';
 import { mkdirSync } from 'node:fs';
-import { cluster, loadScenario, runScenario } from '../../src';
+import { loadScenario, runScenario } from '../../src';
 import { searchScenario } from '../../src/api/search/search-scenario';
 import { Explorer } from '../../src/search/order/explorer';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 const RESTART = 'faults: [{ at: 50ms, crash: { nodes: n1, restartAfter: 10ms } }]';
@@ -276,7 +277,7 @@ describe('without `async: true`', () => {
       messages: {},
       create: () => socket.bind(0, '127.0.0.1'),
     };
-    expect(() => runScenario(cluster({ nodes: 1 }, { protocol }))).toThrow(
+    expect(() => runScenario(clusterInTicks({ nodes: 1 }, { protocol }))).toThrow(
       'dgram.Socket.prototype.bind was used',
     );
     socket.close();

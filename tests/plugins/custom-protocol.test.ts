@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { cluster, fields, loadScenario, membershipProtocol, runScenario } from '../../src/index';
 import { explained } from '../support/explained-runs';
-import type { Host, Membership, MembershipListener, UsersProtocol } from '../../src/index';
+import type { Host, Membership, MembershipListener, CustomProtocol } from '../../src/index';
 import { tempDirectoryPerTest } from '../support/cli-program';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 
@@ -47,8 +48,7 @@ class Lonely implements Membership {
   }
 }
 
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released names must keep compiling
-const definition: UsersProtocol<LonelyOptions> = {
+const definition: CustomProtocol<LonelyOptions> = {
   name: 'lonely',
   messages: { alone: { number: 224, fields: {} } },
   parameters: {
@@ -67,7 +67,10 @@ const lonely = membershipProtocol(definition);
 const protocols = [lonely];
 
 test('a custom protocol can be selected in tick-based or scenario-file options', () => {
-  const inTicks = cluster({ nodes: 2, membership: { protocol: lonely.name } }, { protocols });
+  const inTicks = clusterInTicks(
+    { nodes: 2, membership: { protocol: lonely.name } },
+    { protocols },
+  );
   expect(inTicks.cluster.membership).toMatchObject({ protocol: 'lonely', periodTicks: 5 });
   const membership = { protocol: lonely.name, period: '20ms' };
   const inWords = cluster({ nodes: 2, duration: '1s', membership }, { protocols });
@@ -89,7 +92,10 @@ test('a custom protocol can be selected in a scenario file', () => {
 test("events and explanations use the protocol's message names", () => {
   const membership = { protocol: lonely.name };
   const faults = [{ id: 'cut', at: 7, link: { loss: 1 } }];
-  const scenario = cluster({ nodes: 2, durationTicks: 20, membership, faults }, { protocols });
+  const scenario = clusterInTicks(
+    { nodes: 2, durationTicks: 20, membership, faults },
+    { protocols },
+  );
   const { events } = runScenario(scenario, { events: 'messages' });
   expect(new Set(events.where({ kind: 'sent' }).map(({ type }) => type))).toEqual(
     new Set(['alone']),
@@ -102,14 +108,14 @@ test("events and explanations use the protocol's message names", () => {
 
 test('rejects an unregistered protocol, an unknown parameter and a duplicate or invalid name', () => {
   const membership = { protocol: lonely.name };
-  expect(() => cluster({ nodes: 2, membership })).toThrow(
+  expect(() => clusterInTicks({ nodes: 2, membership })).toThrow(
     'membership.protocol: unknown protocol "lonely", expected one of heartbeat, swim, lifeguard, phi',
   );
   const perod = { ...membership, perodTicks: 3 };
-  expect(() => cluster({ nodes: 2, membership: perod }, { protocols })).toThrow(
+  expect(() => clusterInTicks({ nodes: 2, membership: perod }, { protocols })).toThrow(
     'membership.perodTicks: lonely has no such parameter, did you mean periodTicks?',
   );
-  expect(() => cluster({ nodes: 2 }, { protocols: [lonely, lonely] })).toThrow(
+  expect(() => clusterInTicks({ nodes: 2 }, { protocols: [lonely, lonely] })).toThrow(
     'protocol.name: a protocol named lonely already exists',
   );
   expect(() => membershipProtocol({ ...definition, name: 'no name' })).toThrow(

@@ -9,6 +9,7 @@ import {
   type StoreHost,
 } from 'ringsim';
 import { catalogOf } from '../../src/plugins/running/declarations';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 /** Sends `x` twice in a message and, if asked, stores it. Returns the values that arrive. */
 function send(type: Field<unknown>, x: unknown, { isStored = false } = {}): unknown[] {
@@ -24,7 +25,7 @@ function send(type: Field<unknown>, x: unknown, { isStored = false } = {}): unkn
       return { onOperation: jest.fn(), onMessage: (_, message) => received.push(message.x) };
     },
   });
-  runScenario(cluster({ nodes: 1, store: true, durationTicks: 5 }, { store }));
+  runScenario(clusterInTicks({ nodes: 1, store: true, durationTicks: 5 }, { store }));
   return received;
 }
 
@@ -102,7 +103,7 @@ describe('mistakes in a plug-in', () => {
       return new Idle();
     };
     const store = { name: 'test', messages, create, ...members };
-    return runScenario(cluster({ nodes: 2, store: true, durationTicks: 5 }, { store }));
+    return runScenario(clusterInTicks({ nodes: 2, store: true, durationTicks: 5 }, { store }));
   }
 
   test.each([

@@ -16,6 +16,7 @@ import { clusterNodeMessages } from '../../src/node/cluster/catalogs';
 import { CHECK_TRAITS, needsStore } from '../../src/scenario/model/check-traits';
 import { scaledTrials } from '../support/trials';
 import { Catalog } from '../../src/host/base/message';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const PARTS = {
   membership: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
@@ -116,7 +117,7 @@ test('a store sees membership changes and can cancel its timers', () => {
     },
   });
   const faults = [{ id: 'crash', at: 100, crash: { nodes: [2] }, restartAfter: 100 }];
-  runScenario(cluster({ nodes: 3, store: true, faults }, { store: watching }));
+  runScenario(clusterInTicks({ nodes: 3, store: true, faults }, { store: watching }));
   expect(seen).toEqual([
     { joined: [], removed: [2], members: 2 },
     { joined: [2], removed: [], members: 3 },
@@ -135,7 +136,7 @@ test('a store is created before a custom protocol adds its own node to the view'
       return { onOperation: jest.fn(), onMessage: jest.fn() };
     },
   });
-  runScenario(cluster({ nodes: 1, store: true }, { store: watching, protocol }));
+  runScenario(clusterInTicks({ nodes: 1, store: true }, { store: watching, protocol }));
   expect(seen).toEqual([
     [undefined, []],
     ['alive', [1]],
@@ -165,7 +166,9 @@ test.each<[StoreNode['onOperation'], string]>([
   ],
   [jest.fn().mockReturnValue(Promise.resolve()), 'onOperation returned a promise'],
 ])('a violation of the interface stops the run: %#', (onOperation, problem) => {
-  const sim = simulation(cluster({ nodes: 1, store: true }, { store: storeWith(onOperation) }));
+  const sim = simulation(
+    clusterInTicks({ nodes: 1, store: true }, { store: storeWith(onOperation) }),
+  );
   sim.runUntil(10).node('n1').read('k');
   expect(() => sim.finish()).toThrow(problem);
 });
@@ -209,7 +212,7 @@ describe('messages', () => {
     const names = [...clusterNodeMessages.kinds().map(({ name }) => name), 'table'];
     for (const kind of names) {
       const { sender, received } = sending(kind);
-      const scenario = cluster(
+      const scenario = clusterInTicks(
         { nodes: 2, store: true, durationTicks: 9 },
         { protocol, store: sender },
       );

@@ -79,7 +79,7 @@ describe('guarantees', () => {
     const { membership } = cluster({ nodes: 2 }, { protocol }).cluster;
     const adapted = protocolOf(membership);
     expect([adapted.patienceTicks?.(membership, 2), adapted.lossStood]).toEqual([7, 0.25]);
-    expect(() => cluster({ nodes: 2, network: { maxMessageBytes: 99 } }, { protocol })).toThrow(
+    expect(() => cluster({ nodes: 2, network: { maxMessageSize: '99B' } }, { protocol })).toThrow(
       '100',
     );
   });

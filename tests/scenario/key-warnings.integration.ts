@@ -47,12 +47,12 @@ test('validate warns about the config file of a real node', async () => {
   expect(stderr).toContain('c.yaml:1:41: cluster.membership.pause: is ignored');
 });
 
-test('cluster() warns once, with times in units or in ticks', () => {
+test('cluster() warns once', () => {
   const warn = jest.spyOn(process, 'emitWarning').mockImplementation();
   cluster({ nodes: 3, duration: '9s', disk: { fsync: '1ms' } })
     .at('1s')
     .crash('n1');
-  cluster({ nodes: 3, store: { forgetUnheard: true } });
+  cluster({ nodes: 3, replication: { forgetUnheard: true } });
   expect(warn.mock.calls).toEqual([
     [expect.stringMatching(/^disk\.fsync: is ignored/), 'RingsimWarning'],
     [expect.stringMatching(/^replication\.forgetUnheard: is ignored/), 'RingsimWarning'],

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { cluster, searchScenario } from '../../src';
 import { tempDirectoryPerTest, type TempDirectory } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const temp = tempDirectoryPerTest();
 
@@ -90,7 +91,7 @@ test('the searches of a test file add up in one file', () => {
   expect(info).toHaveBeenLastCalledWith(expect.stringMatching(/never ran:\s+\S*server\.js:11/));
   info.mockRestore();
   expect(() => {
-    searchScenario(cluster({ nodes: 1 }), { seeds: 1, faults: true, coverage });
+    searchScenario(clusterInTicks({ nodes: 1 }), { seeds: 1, faults: true, coverage });
   }).toThrow('measures only the files of `apps`');
   expect(() => {
     searchScenario(cluster({ apps }), { seeds: 1, coverage: here.at('server.js') });

@@ -98,38 +98,9 @@ export interface ScenarioSpec extends ClusterSpec {
   readonly addEventually?: boolean;
 }
 
-/**
- * Keys that exist only in scenario file syntax. If the options have one of them, `cluster` reads
- * the options in that syntax instead of in ticks.
- */
-export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset' | 'realistic';
-export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
-  'duration',
-  'tick',
-  'replication',
-  'order',
-  'preset',
-  'realistic',
-];
-
-/**
- * Options for `cluster` in scenario file syntax. At least one of `duration`, `tick`, `replication`,
- * `order`, `preset` and `realistic` is required, so that `cluster` can recognize the syntax.
- */
-export type TimedOptions = ScenarioSpec &
-  { [K in TimedMark]: Required<Pick<ScenarioSpec, K>> }[TimedMark];
-
 /** Options for a scenario whose `apps` have a server or a client, and which needs no nodes. */
 export interface ProgramOptions extends Partial<Omit<ScenarioSpec, 'faults'>> {
   readonly apps: readonly AppSpec[];
   /** Fault steps. They may name a program wherever a `StepSpec` names a node. */
   readonly faults?: readonly (StepSpec | Readonly<Record<string, unknown>>)[];
 }
-
-/** Maps each tick-based option to its equivalent in scenario file syntax, for error messages. */
-export const FILE_SYNTAX_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
-  ['durationTicks', "duration: '60s'"],
-  ['tickMicros', "tick: '1ms'"],
-  ['store', 'replication: {}'],
-  ['nodeOrder', 'order'],
-]);

@@ -11,7 +11,6 @@ import { rejectExtraArgument } from '../../common/options';
 import { withSeeding } from '../model/seeding';
 import { CLUSTER_KEYS } from '../schema/keys/cluster';
 import { duration } from '../schema/core/scalar-kinds';
-import { FILE_SYNTAX_EQUIVALENTS } from './input-types';
 import { type ActionWith, FAULT_NAMES, type KindOf } from '../model/fault-traits';
 import type { Path, Problem, Tree } from '../schema/core/tree';
 import { describeUnknownKey } from '../schema/core/zod-containers';
@@ -86,10 +85,18 @@ export function timedScenario(
   );
 }
 
+/** The keys that stand for these fields of a built `Scenario`. */
+const KEYS_OF_FIELDS: ReadonlyMap<string, string> = new Map([
+  ['durationTicks', "duration: '60s', or tick: 'course' and duration: '700 ticks'"],
+  ['tickMicros', "tick: '1ms'"],
+  ['store', 'replication: {}'],
+  ['nodeOrder', 'order'],
+]);
+
 function unknownOption(key: string): string {
-  const instead = FILE_SYNTAX_EQUIVALENTS.get(key);
+  const instead = KEYS_OF_FIELDS.get(key);
   if (instead === undefined) return describeUnknownKey(key, [...CLUSTER_KEYS, ...TOP_LEVEL_KEYS]);
-  return `tick-based options cannot be combined with scenario-file options such as \`duration\`; use ${instead} instead`;
+  return `\`cluster\` takes the keys of a scenario file; use ${instead}`;
 }
 
 function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {

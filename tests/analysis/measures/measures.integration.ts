@@ -1,11 +1,12 @@
 /** Checks the measures of whole runs against their events. */
 
-import { cluster, runScenario } from '../../../src/index';
+import { runScenario } from '../../../src/index';
 import { RUN_METRICS } from '../../../src/analysis/measures/run-metrics';
 import type { Measures } from '../../../src/analysis/measures/measures';
 import { predictMetrics } from '../../../src/analysis/measures/predicted-metrics';
 import { measureRows } from '../../../src/analysis/summary/measure-rows';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const crash = (id: string, at: number, ...nodes: number[]): FaultStep => ({
   id,
@@ -16,7 +17,7 @@ const crash = (id: string, at: number, ...nodes: number[]): FaultStep => ({
 function run(faults: readonly FaultStep[], nodes = 10) {
   // A long timeout avoids chance suspicions.
   const membership = { failTicks: 12 };
-  const scenario = cluster({ nodes, durationTicks: 300, membership, faults });
+  const scenario = clusterInTicks({ nodes, durationTicks: 300, membership, faults });
   return runScenario(scenario, { events: 'messages' });
 }
 
@@ -82,17 +83,19 @@ test('a node that restarts before detection has no detection time', () => {
 });
 
 test('a single node has no predictions', () => {
-  expect(predictMetrics(cluster({ nodes: 1 }))).toEqual({});
+  expect(predictMetrics(clusterInTicks({ nodes: 1 }))).toEqual({});
 });
 
 test.each(['heartbeat', 'swim', 'phi'] as const)(
   'with %s and a store, detection is predicted but message load is not',
   (protocol) => {
-    const { messages, ...others } = predictMetrics(cluster({ nodes: 5, membership: { protocol } }));
-    expect(messages).toBeDefined();
-    expect(predictMetrics(cluster({ nodes: 5, membership: { protocol }, store: true }))).toEqual(
-      others,
+    const { messages, ...others } = predictMetrics(
+      clusterInTicks({ nodes: 5, membership: { protocol } }),
     );
+    expect(messages).toBeDefined();
+    expect(
+      predictMetrics(clusterInTicks({ nodes: 5, membership: { protocol }, store: true })),
+    ).toEqual(others);
   },
 );
 
@@ -146,7 +149,7 @@ describe('in a summary', () => {
 
   test('the anti-entropy cost excludes the resulting repairs', () => {
     const antiEntropy = { kind: 'merkle', everyTicks: 10 } as const;
-    const scenario = cluster({ nodes: 4, durationTicks: 200, store: { antiEntropy } });
+    const scenario = clusterInTicks({ nodes: 4, durationTicks: 200, store: { antiEntropy } });
     const { measures } = runScenario(scenario);
     const sent = measures.load.kinds.filter(({ kind }) => kind.startsWith('sync'));
     const messages = sent.reduce((sum, each) => sum + each.sent, 0);

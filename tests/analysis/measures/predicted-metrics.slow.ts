@@ -1,6 +1,6 @@
 /** Compares theoretical predictions with the medians of many seeded runs. */
 
-import { cluster, runScenario, type TimedOptions } from '../../../src/index';
+import { cluster, runScenario, type ScenarioSpec } from '../../../src/index';
 import { RUN_METRICS } from '../../../src/analysis/measures/run-metrics';
 import type { Measures } from '../../../src/analysis/measures/measures';
 import { medianInterval } from '../../../src/analysis/measures/confidence-intervals';
@@ -13,7 +13,7 @@ function figures(measures: Measures): Record<string, number | undefined> {
 
 test('heartbeat medians fall within the predicted ranges', () => {
   // The crash time is random within one period.
-  const options: TimedOptions = {
+  const options: ScenarioSpec = {
     nodes: 32,
     duration: '90s',
     faults: [{ at: '40s..41s', crash: 'n4' }],
@@ -42,7 +42,7 @@ test.each([
 ] as const)(
   'the prediction for %s overlaps the confidence interval of the median',
   (membership, names, seeds) => {
-    const options: TimedOptions = {
+    const options: ScenarioSpec = {
       nodes: 10,
       duration: '60s',
       membership,

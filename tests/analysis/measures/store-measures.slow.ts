@@ -1,12 +1,6 @@
 /** Store measures and their summary rows. */
 
-import {
-  cluster,
-  type ClusterOptions,
-  runScenario,
-  simulation,
-  type TimedOptions,
-} from '../../../src/index';
+import { cluster, runScenario, simulation, type ScenarioSpec } from '../../../src/index';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { HintCounter } from '../../../src/analysis/measures/hint-counts';
 import { MeasureCollector } from '../../../src/analysis/measures/measures';
@@ -16,11 +10,13 @@ import type { StoreMeasures } from '../../../src/analysis/measures/store-measure
 import type { OperationStep } from '../../../src/scenario/sections/workload';
 import { storeRows } from '../../../src/analysis/summary/store-rows';
 import { feed } from '../../support/feed-event';
+import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const STORE: Partial<ClusterOptions> = { store: true, ring: 'operator', durationTicks: 300 };
 
 function measured(options: Partial<ClusterOptions>): StoreMeasures {
-  return runScenario(cluster({ nodes: 3, ...STORE, ...options })).measures.store!;
+  return runScenario(clusterInTicks({ nodes: 3, ...STORE, ...options })).measures.store!;
 }
 
 function writes(...times: number[]): NonNullable<ClusterOptions['workload']> {
@@ -145,7 +141,7 @@ describe('hints', () => {
   test.each(['5ms', '300ms'] as const)(
     'left at the end match those on the nodes, with an fsync latency of %s',
     (fsync) => {
-      const options: TimedOptions = {
+      const options: ScenarioSpec = {
         nodes: 5,
         duration: '40s',
         membership: 'swim',
@@ -199,7 +195,7 @@ test('nodes still joining the ring at the end are recorded', () => {
 });
 
 test('an old ring version from a lagging node does not reopen a completed ring change', () => {
-  const settings = cluster({
+  const settings = clusterInTicks({
     nodes: 4,
     later: [4],
     store: true,
@@ -220,12 +216,12 @@ test('an old ring version from a lagging node does not reopen a completed ring c
 });
 
 test('store measures are not collected without a store', () => {
-  const scenario = cluster({ nodes: 3, durationTicks: 20 });
+  const scenario = clusterInTicks({ nodes: 3, durationTicks: 20 });
   expect(runScenario(scenario).measures).not.toHaveProperty('store');
   expect(new MeasureCollector(scenario).sinks.flatMap(({ kinds }) => kinds)).not.toContain(
     'hinted',
   );
-  const ofStore = new MeasureCollector(cluster({ nodes: 3, ...STORE }));
+  const ofStore = new MeasureCollector(clusterInTicks({ nodes: 3, ...STORE }));
   expect(ofStore.sinks.flatMap(({ kinds }) => kinds)).toContain('hinted');
 });
 

@@ -1,10 +1,10 @@
 /** `ReplicaTracker` sees only events. Its state must match what the nodes actually store. */
 
 import '../../../src/jest';
-import type { ClusterOptions } from '../../../src/index';
 import { busyScenario, RETRYING_CLIENTS, replicaSnapshots } from '../support/replica-snapshots';
 import { scaledTrials, sweep } from '../../support/trials';
 import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../../support/yaml-files';
+import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
 
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 400 };
 const JITTER = { delay: { distribution: 'uniform', minTicks: 1, maxTicks: 6 } } as const;

@@ -3,12 +3,14 @@
 import type { Application } from '../../../src/application/application';
 import { createApplication } from '../../../src/application/create-application';
 import { ReplicaTracker } from '../../../src/analysis/state/replica-tracker';
-import { cluster, type ClusterOptions, type FaultStep } from '../../../src/index';
+import type { FaultStep } from '../../../src/index';
 import type { Version } from '../../../src/host/stored-record';
 import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
 import { allNodes } from '../../../src/host/base/address';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { ClientsOptions } from '../../../src/scenario/sections/clients';
+import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const DURATION = 400;
 const LAST_STEP = 300;
@@ -90,7 +92,7 @@ export function busyScenario(seed: string, options: Partial<ClusterOptions>): Sc
     if (comes === 0) return step;
     return { ...step, restartAfter: 1 + draw.below(80), wipe: comes === 2 };
   });
-  return cluster({
+  return clusterInTicks({
     nodes,
     store: true,
     durationTicks: DURATION,

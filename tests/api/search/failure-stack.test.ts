@@ -1,4 +1,5 @@
-import { cluster, searchScenario } from '../../../src/index';
+import { searchScenario } from '../../../src/index';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 test("the stack of a failed assertion has none of the search's frames", () => {
   const assertion = () => {
@@ -7,7 +8,7 @@ test("the stack of a failed assertion has none of the search's frames", () => {
   let stack = '';
   try {
     searchScenario(
-      cluster({ nodes: 1, durationTicks: 10 }),
+      clusterInTicks({ nodes: 1, durationTicks: 10 }),
       { seeds: 1, faults: false, shrink: false },
       assertion,
     );

@@ -20,6 +20,7 @@ import { runCli, runCliCommand } from '../../support/run-cli';
 import { sweep } from '../../support/trials';
 import { scenarioOf } from '../../support/yaml-files';
 import { pinnedScenarioOf } from '../../support/pinned-settings';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 const THREE = 'duration: 40s\ncluster: { nodes: 3 }\n';
@@ -74,7 +75,7 @@ describe('an assertion', () => {
   });
 
   test('fails with its own message, a minimal scenario and the events', () => {
-    const report = reportOf(cluster({ nodes: 3, durationTicks: 200 }), PARTITIONS, (run) => {
+    const report = reportOf(clusterInTicks({ nodes: 3, durationTicks: 200 }), PARTITIONS, (run) => {
       expect(removals(run)).toHaveLength(0);
     });
     expect(report).toMatch(/Expected length.*Minimal scenario.*Replay: RINGSIM_SEED=/s);

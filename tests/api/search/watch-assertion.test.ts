@@ -1,16 +1,17 @@
 import assert from 'node:assert';
 import '../../../src/jest';
-import { cluster, registerModel } from '../../../src/index';
+import { registerModel } from '../../../src/index';
 import { searchingTest } from '../../../src/jest/test-search';
 import type { Assertion } from '../../../src/search/runs/assertion';
 import { scenarioOf } from '../../support/yaml-files';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const search = searchingTest(
   (_, body) => body(),
   () => expect.getState(),
 );
 const searchWith = (assertion: Assertion) => () => {
-  search(cluster({ nodes: 1, durationTicks: 10 }), { seeds: 2, shrink: false }, assertion);
+  search(clusterInTicks({ nodes: 1, durationTicks: 10 }), { seeds: 2, shrink: false }, assertion);
 };
 
 test.each<Assertion>([
@@ -70,7 +71,11 @@ test('only a search that fails satisfies test.failing', () => {
     true,
   );
   const withResult = (result: unknown) => () => {
-    failing(cluster({ nodes: 1, durationTicks: 10 }), { seeds: 1, shrink: false }, () => result);
+    failing(
+      clusterInTicks({ nodes: 1, durationTicks: 10 }),
+      { seeds: 1, shrink: false },
+      () => result,
+    );
   };
   expect(withResult(false)).toThrow('the assertion failed');
   expect(withResult([])).not.toThrow();

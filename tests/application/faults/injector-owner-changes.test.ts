@@ -1,4 +1,3 @@
-import { cluster } from '../../../src/index';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { describeEvent } from '../../../src/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
@@ -7,6 +6,7 @@ import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
 import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
 import { asPlan, faultRun, type FaultRun } from '../../support/fault-runs';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const RING: Partial<ClusterOptions> = {
   nodes: 5,
@@ -136,7 +136,7 @@ test('ring events list the pending and queued owner changes', () => {
     { ring: { policy: 'operator', hash: 'murmur3', tokens: 20, pending: 'inflate' } },
   );
   expect(ends(run)).toEqual(['4 nodes 3: ?5 ?2']);
-  const scenario = cluster({ nodes: 5, later: [5] });
+  const scenario = clusterInTicks({ nodes: 5, later: [5] });
   const said = run.of('command', 'moveRefused', 'ringChanged').map((view) => {
     return describeEvent(toSimulationEvent(view), { faults: run.resolved, scenario });
   });

@@ -1,12 +1,13 @@
 /** Explanations of divergent replicas. */
 
-import { cluster, type Scenario } from '../../../src/index';
+import type { Scenario } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 type Steps = Scenario['faults'];
-type Store = Exclude<Parameters<typeof cluster>[0]['store'], boolean | undefined>;
+type Store = Exclude<Parameters<typeof clusterInTicks>[0]['store'], boolean | undefined>;
 type Operations = Extract<Scenario['workload'], { operations: unknown }>['operations'];
 
 const CREATE: Operations[number] = {
@@ -29,7 +30,7 @@ const DELETE: Operations[number] = { ...CREATE, id: 'd', at: 65, operation: 'del
 const CUT: Steps = [{ id: 'cut', at: 60, partition: [{ nodes: [1, 2] }, { nodes: [3] }] }];
 
 function linesOf(operations: Operations, faults: Steps, store: Partial<Store> = {}): string[] {
-  const scenario = cluster({
+  const scenario = clusterInTicks({
     nodes: 3,
     durationTicks: 300,
     faults,

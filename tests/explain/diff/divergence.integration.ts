@@ -6,9 +6,10 @@ import { OutcomeDiff } from '../../../src/explain/diff/outcome-diff';
 import { differingVerdicts } from '../../../src/explain/diff/verdict-diff';
 import { differingSteps } from '../../../src/history/saved-run';
 import { wrapLine } from '../../../src/analysis/wrap-line';
-import { cluster, type Scenario } from '../../../src/index';
+import type { Scenario } from '../../../src/index';
 import { savedRun, runWith } from '../../support/random-plans';
 import { compared } from './compare-runs';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const point = (events: number, fingerprint: string) => ({ events, time: events, fingerprint });
 
@@ -27,7 +28,7 @@ test('runs diverge after their last matching checkpoint', () => {
 
 test('the outcome diff lists the events unique to each run, ignoring event IDs', () => {
   const faults = [{ id: 'crash', at: 60, crash: { nodes: [2] } }];
-  const scenario = cluster({ nodes: 4, durationTicks: 120, faults });
+  const scenario = clusterInTicks({ nodes: 4, durationTicks: 120, faults });
   const consequences = new OutcomeDiff();
   runWith(scenario, '1', [consequences.sinkFor('a', 1)]);
   runWith({ ...scenario, faults: [] }, '1', [consequences.sinkFor('b', 1)]);
@@ -44,7 +45,7 @@ test('the outcome diff lists the events unique to each run, ignoring event IDs',
 
 test('a diff names the fault step and counts the events that it omits', () => {
   const faults = [{ id: 'the crash', at: 60, crash: { nodes: [2] } }];
-  const scenario = cluster({ nodes: 9, durationTicks: 120, faults });
+  const scenario = clusterInTicks({ nodes: 9, durationTicks: 120, faults });
   const text = compared(scenario, { ...scenario, faults: [] }, '1').join('\n');
   expect(text).toContain('A: n2 crashed at tick 60, step "the crash"');
   expect(text).toContain('Event counts from there on, A vs B: crashed 1 vs 0');
@@ -61,7 +62,7 @@ describe('checks', () => {
   const late = [{ id: 'late', at: 100, crash: { nodes: [3] } }];
   const early = [{ id: 'late', at: 50, crash: { nodes: [3] } }];
   const of = (faults: Scenario['faults'], expect: Scenario['expect'] = []) =>
-    cluster({ nodes: 4, durationTicks: 120, faults, expect });
+    clusterInTicks({ nodes: 4, durationTicks: 120, faults, expect });
   const finish = (scenario: Scenario) => {
     const checks = new RunChecks(scenario);
     return checks.finish(runWith(scenario, '1', checks.sinks));
@@ -116,7 +117,7 @@ test('a digest depends on field values but not on field order', async () => {
 
 test('a plan diff names the removed, changed and added steps', () => {
   const faults = [1, 2, 3].map((i) => ({ id: `s${i}`, at: 10 * i, crash: { nodes: [i + 1] } }));
-  const { plan } = savedRun(cluster({ nodes: 5, durationTicks: 50, faults }), '1');
+  const { plan } = savedRun(clusterInTicks({ nodes: 5, durationTicks: 50, faults }), '1');
   const [, second, third] = plan.faults;
   const added = { ...third!, id: 's4' };
   const after = { ...plan, faults: [{ ...second!, at: 21 }, third!, added] };

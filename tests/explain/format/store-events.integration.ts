@@ -3,11 +3,12 @@
 import { EventLogWriter, readEventLine } from '../../../src/history/event-log';
 import { describeEvent } from '../../../src/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
-import { cluster, runScenario } from '../../../src/index';
+import { runScenario } from '../../../src/index';
 import { NO_VERSION } from '../../../src/hash-table/data/record';
 import type { StoreEvent } from '../../../src/hash-table/messages/store-events';
 import { runWith } from '../../support/random-plans';
 import { createView } from '../../../src/host/base/events';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const version = { timestamp: 3, storageId: 1, counter: 1 };
 const OPTIONS = { quorum: 1, ttlTicks: 30, seen: 0, version: NO_VERSION };
@@ -41,7 +42,7 @@ test.each<[StoreEvent, string]>([
 });
 
 /** A scenario with replica outages, expiring values and tombstone purges. */
-const BUSY = cluster({
+const BUSY = clusterInTicks({
   name: 'busy',
   nodes: 5,
   durationTicks: 400,

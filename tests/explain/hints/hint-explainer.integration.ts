@@ -1,18 +1,19 @@
 /** Explanations that involve hinted handoff. */
 
-import { cluster, type EventKind, runScenario, type Scenario } from '../../../src/index';
+import { type EventKind, runScenario, type Scenario } from '../../../src/index';
 import { HintTracker } from '../../../src/explain/hints/hint-tracker';
 import type { StoreEvent } from '../../../src/hash-table/messages/store-events';
 import { ANOMALIES } from '../../support/anomalies';
 import { explained, explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 import { feed } from '../../support/feed-event';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const write = { operation: 'create', key: 'k', value: 'old', coordinator: 1 } as const;
 
 /** n1 writes while it is partitioned from the other nodes, and then n2 reads. */
 function handedOff(graceTicks: number, steps: Scenario['faults'] = []): Scenario {
-  return cluster({
+  return clusterInTicks({
     nodes: 3,
     durationTicks: 200,
     membership: { removeTicks: 1000 },

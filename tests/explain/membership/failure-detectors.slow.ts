@@ -1,13 +1,15 @@
 /** Explanations of suspicions and removals under SWIM, Lifeguard and phi accrual. */
 
-import { cluster, type ClusterOptions, runScenario, type Scenario } from '../../../src/index';
+import { runScenario, type Scenario } from '../../../src/index';
 import { formatTime } from '../../../src/common/time-format';
 import { explained, explainedCheck } from '../../support/explained-runs';
+import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 type Protocol = 'swim' | 'lifeguard' | 'phi';
 
 function scenarioOf(protocol: Protocol, options: Partial<ClusterOptions> = {}): Scenario {
-  return cluster({
+  return clusterInTicks({
     nodes: 4,
     durationTicks: 60_000,
     tickMicros: 1000,

@@ -1,13 +1,14 @@
-import { cluster, type EventKind, runScenario, type Scenario } from '../../../src/index';
+import { type EventKind, runScenario, type Scenario } from '../../../src/index';
 import { explained } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 type Steps = Scenario['faults'];
 type Operations = Extract<Scenario['workload'], { operations: unknown }>['operations'];
 
 /** Three nodes that replicate every key. R and W default to 1. */
 function storeOf(operations: Operations, faults: Steps = [], quorum = 1): Scenario {
-  return cluster({
+  return clusterInTicks({
     nodes: 3,
     durationTicks: 150,
     faults,

@@ -10,13 +10,13 @@ import {
 } from '../../../src/explain/operations/operation-trace';
 import { NO_EXPLAINER } from '../../../src/explain/events/select-explainer';
 import { EventTrace } from '../../../src/explain/trace/event-trace';
-import { cluster } from '../../../src/index';
 import { NO_VERSION } from '../../../src/hash-table/data/record';
 import type { Outcome } from '../../../src/hash-table/messages/store-events';
 import type { OperationName, Reason } from '../../../src/hash-table/messages/store-messages';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const version = NO_VERSION;
-const scenario = cluster({ nodes: 5, store: true });
+const scenario = clusterInTicks({ nodes: 5, store: true });
 const SCENE = { scenario, trace: new EventTrace(scenario, [1], NO_EXPLAINER) } as ExplainContext;
 
 /**

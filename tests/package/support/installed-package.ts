@@ -140,7 +140,7 @@ void member;
 
 /** TypeScript source that exercises the matchers' types. The caller provides `expect`. */
 export const TYPED_MATCHERS = `
-  const run = runScenario(cluster({ nodes: 5 }), { seed });
+  const run = runScenario(cluster({ nodes: 5, tick: 'course', duration: '700 ticks' }), { seed });
   expect(run).toHaveRemoved('n4', { by: 'all', within: 30 });
   expect(run).not.toHaveFalseRemovals();
   expect(run).toHaveJoined('n1', { by: ['n2'] });

@@ -7,12 +7,13 @@ import type { StorageInput } from '../../../src/scenario/builder/storage';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { scenarioOf } from '../../support/yaml-files';
 import { PROTOCOLS } from '../../../src/membership/protocols';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const FILE = 'duration: 60s\ncluster: { nodes: 5, replication: {}, storage: STORAGE }\n';
 const file = (storage: string, rest = '') => scenarioOf(FILE.replace('STORAGE', storage) + rest);
 
 test('`storage` is omitted by default, which means memory', () => {
-  expect(cluster({ nodes: 3, store: true }).cluster.storage).toBeUndefined();
+  expect(clusterInTicks({ nodes: 3, store: true }).cluster.storage).toBeUndefined();
   expect(file('{ kind: memory }').cluster.storage).toEqual({ kind: 'memory' });
 });
 
@@ -37,7 +38,7 @@ test.each([
 ] as const)('%s is the same in files and in code', (text, given: StorageInput, expected) => {
   const read = file(text);
   expect(read.cluster.storage).toEqual(expected);
-  const built = cluster({
+  const built = clusterInTicks({
     nodes: 5,
     store: { operationTimeoutTicks: 500, clock: 'wall' },
     storage: given,
@@ -116,14 +117,18 @@ test.each([
     'storage.batchTicks: cannot be 10: must be less than the operation timeout of 10 ticks',
   ],
 ])('%j is rejected', (storage, problem) => {
-  const build = () => cluster({ nodes: 3, store: true, storage: storage as StorageInput });
+  const build = () => clusterInTicks({ nodes: 3, store: true, storage: storage as StorageInput });
   expect(build).toThrow(InputError);
   expect(build).toThrow(problem);
 });
 
 test('rejects storage without a store, and a negative fsync latency', () => {
-  expect(() => cluster({ nodes: 3, storage: { kind: 'log' } })).toThrow('storage: needs a store');
-  expect(() => cluster({ nodes: 3, disk: { fsyncTicks: -1 } })).toThrow('disk.fsyncTicks: cannot');
+  expect(() => clusterInTicks({ nodes: 3, storage: { kind: 'log' } })).toThrow(
+    'storage: needs a store',
+  );
+  expect(() => clusterInTicks({ nodes: 3, disk: { fsyncTicks: -1 } })).toThrow(
+    'disk.fsyncTicks: cannot',
+  );
 });
 
 test.each<[object, string]>([
@@ -143,7 +148,7 @@ test.each<[object, string]>([
 ])('a step %j is rejected', (action, problem) => {
   const faults = [{ id: 'f', at: 5, ...action } as unknown as FaultStep];
   const options = { nodes: 3, store: true, storage: { kind: 'log' } } as const;
-  expect(() => cluster({ ...options, faults })).toThrow(`faults, f: ${problem}`);
+  expect(() => clusterInTicks({ ...options, faults })).toThrow(`faults, f: ${problem}`);
 });
 
 test.each<[object, string]>([
@@ -152,9 +157,9 @@ test.each<[object, string]>([
 ])('%j requires log storage', (action, name) => {
   const faults = [{ id: 'f', at: 5, ...action } as unknown as FaultStep];
   const why = `faults, f: ${name}: needs storage: { kind: 'log' }, because memory storage has no files`;
-  expect(() => cluster({ nodes: 3, store: true, faults })).toThrow(why);
+  expect(() => clusterInTicks({ nodes: 3, store: true, faults })).toThrow(why);
   const storage = { kind: 'memory' } as const;
-  expect(() => cluster({ nodes: 3, store: true, storage, faults })).toThrow(why);
+  expect(() => clusterInTicks({ nodes: 3, store: true, storage, faults })).toThrow(why);
 });
 
 test.each([

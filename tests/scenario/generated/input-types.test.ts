@@ -1,4 +1,3 @@
-import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Step } from '../../../src/scenario/fluent/fluent';
 import type { FAULTS } from '../../../src/scenario/schema/keys/faults';
 import type * as words from '../../../src/scenario/fluent/input-types';
@@ -22,9 +21,7 @@ const PARTS: readonly [
     | keyof NonNullable<ScenarioDocument['cluster']>
   >,
   Same<Keys<words.StepSpec>, keyof StepDocument>,
-  // The keys that identify scenario-file syntax must not be tick-based options.
-  Same<Extract<words.TimedMark, keyof ClusterOptions>, never>,
-] = [true, true, true, true];
+] = [true, true, true];
 
 test('the generated types have the same keys as the schema (checked at compile time)', () => {
   expect(PARTS).not.toContain(false);

@@ -1,7 +1,7 @@
 import { loadScenario } from '../../../src/inputs/load-scenario';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';
-import { cluster, membershipProtocol } from '../../../src/index';
+import { membershipProtocol } from '../../../src/index';
 import { drive } from '../../../src/run/drive';
 import { ANOMALIES } from '../../support/anomalies';
 import { shrinkFailure, removableParts, withGeneratedFaults } from '../../support/shrink-helpers';
@@ -9,6 +9,7 @@ import { scenarioOf } from '../../support/yaml-files';
 import { trialSeeds } from '../../support/trials';
 import { unmet } from '../../support/shipped-runs';
 import { minimalYaml } from '../../../src/search/shrink/default-settings';
+import { clusterInTicks } from '../../support/cluster-in-ticks';
 
 const STALE_READ = ANOMALIES.find(({ name }) => name.startsWith('S01'))!.fault;
 
@@ -42,7 +43,7 @@ test('shrinks a run in which a node throws', () => {
       inspect: () => undefined,
     }),
   });
-  const scenario = cluster(
+  const scenario = clusterInTicks(
     {
       nodes: 9,
       membership: { protocol: fragile.name },

@@ -61,16 +61,6 @@ export function toFileProblem({ location, problem, message }: InputError): Probl
   return { path, text: detail === '' ? problem : `${detail}: ${problem}` };
 }
 
-/** Lists the keys of a scenario file that stand for the given options in ticks. */
-export function fileKeysOf(options: unknown, path: Path = []): string[] {
-  if (typeof options !== 'object' || options === null || Array.isArray(options)) return [];
-  return Object.entries(options).flatMap(([field, value]) => {
-    const inner = [...path, field];
-    const key = value === undefined ? undefined : toFilePath(inner)?.join('.');
-    return key === undefined ? [] : [key, ...fileKeysOf(value, inner)];
-  });
-}
-
 function toFilePath([root, ...inner]: Path): Path | undefined {
   const section = String(root);
   const path =

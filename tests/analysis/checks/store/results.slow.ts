@@ -180,7 +180,7 @@ describe("the built-in store's own checks take a read for a missing key only if 
   });
 
   test('with client caches', () => {
-    const scenario = cluster({ nodes: 3, store: true });
+    const scenario = cluster({ nodes: 3, replication: {} });
     let isStale = false;
     expectOnlyMissing(
       () => {

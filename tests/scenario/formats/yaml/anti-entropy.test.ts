@@ -1,6 +1,7 @@
 import { cluster } from '../../../../src/index';
 import { toYaml } from '../../../../src/scenario/formats/yaml/write';
 import { problemsIn, scenarioOf } from '../../../support/yaml-files';
+import { clusterInTicks } from '../../../support/cluster-in-ticks';
 
 function fileWith(antiEntropy: string, before = 'duration: 60s'): string {
   return `${before}\ncluster:\n  nodes: 5\n  replication: { antiEntropy: ${antiEntropy} }\n`;
@@ -49,8 +50,8 @@ test.each([
     'store.antiEntropy.kind: cannot be "sometimes": expected full or merkle',
   ],
 ])('rejects %j in code', (antiEntropy, problem) => {
-  const options = { nodes: 5, store: { antiEntropy } } as Parameters<typeof cluster>[0];
-  expect(() => cluster(options)).toThrow(problem);
+  const options = { nodes: 5, store: { antiEntropy } } as Parameters<typeof clusterInTicks>[0];
+  expect(() => clusterInTicks(options)).toThrow(problem);
 });
 
 test('none turns off the repair that the production preset turns on', () => {
