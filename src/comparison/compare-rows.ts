@@ -71,9 +71,7 @@ export function runRows(
   const units = new Map(rows.map(({ figure, unit }) => [figure, unit]));
   const all = columnsOf(compared);
   const columns = [...units.keys()].flatMap((name) => all.filter(({ figure }) => figure === name));
-  const heads = columns.map(
-    ({ figure }) => `${labelOf(figure)} (${unitLabel(units.get(figure)!)})`,
-  );
+  const heads = columns.map(({ figure }) => `${labelOf(figure)} (${units.get(figure)!})`);
   const body = compared.flatMap(({ values, scenario, runs }) =>
     runs.map((run, i) => {
       const cells = columns.map(({ of, unit }) => {
@@ -89,11 +87,6 @@ export function runRows(
 /** Adds to a measure's name what the name, which scripts depend on, does not say. */
 export function labelOf(figure: string): string {
   return /^latency p(50|99)$/.test(figure) ? `${figure} of successes` : figure;
-}
-
-/** Rewords a unit. `--json` and `--csv` keep the original wording for compatibility. */
-export function unitLabel(unit: string): string {
-  return unit === 'a node and second' ? 'per node per second' : unit;
 }
 
 function columnsOf(compared: readonly ComparedRuns[]): Column[] {
@@ -152,7 +145,7 @@ function kindColumns(compared: readonly ComparedRuns[]): Column[] {
   return [...new Set(loads)].flatMap((kind) =>
     (['messages', 'bytes'] as const).map((what) => ({
       figure: `${what} of ${kind}`,
-      unit: 'a node and second' as const,
+      unit: 'per node per second' as const,
       of: ({ load }: ComparedRun) => load[kind]?.[what] ?? 0,
       predictedBy: () => undefined,
     })),

@@ -2,7 +2,7 @@
 
 import { groups } from 'd3-array';
 import { formatMetricValue } from '../charts/scale';
-import { type CompareRow, labelOf, unitLabel } from './compare-rows';
+import { type CompareRow, labelOf } from './compare-rows';
 
 export const STATISTICS = ['median', '95% interval', 'predicted'];
 
@@ -16,7 +16,7 @@ export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
   return groups(rows, ({ figure }) => figure).map(([figure, ofOne]) => {
     const { unit } = ofOne[0]!;
     const isInName = unit === 'keys' || unit === 'bytes';
-    return { name: isInName ? figure : `${labelOf(figure)}, ${unitLabel(unit)}`, rows: ofOne };
+    return { name: isInName ? figure : `${labelOf(figure)}, ${unit}`, rows: ofOne };
   });
 }
 

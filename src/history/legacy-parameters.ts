@@ -23,14 +23,22 @@ function legacyValues(
   });
 }
 
-export function withLegacyDefaults(scenario: Scenario, protocols: Protocols): Scenario {
+/** These releases knew only the near callers of a call, so their steps must not match other calls. */
+const NEAR_CALLERS_RELEASES = /^0\.[89]\./;
+
+/** Returns the scenario of a saved run, with what its release took for granted. */
+export function withLegacyDefaults(
+  { scenario, ringsim }: { readonly scenario: Scenario; readonly ringsim: string },
+  protocols: Protocols,
+): Scenario {
   const { cluster } = scenario;
   const missing = Object.fromEntries(legacyValues(cluster.membership, protocols));
   const membership = { ...missing, ...cluster.membership };
-  return { ...scenario, cluster: { ...cluster, membership } };
+  const matching = NEAR_CALLERS_RELEASES.test(ringsim) && { nearCallersOnly: true as const };
+  return { ...scenario, ...matching, cluster: { ...cluster, membership } };
 }
 
-export function withoutLegacyDefaults(scenario: Scenario): Scenario {
+export function withoutLegacyDefaults({ nearCallersOnly: _, ...scenario }: Scenario): Scenario {
   const { cluster } = scenario;
   const old = new Map(legacyValues(cluster.membership, PROTOCOLS));
   const kept = Object.entries(cluster.membership).filter(

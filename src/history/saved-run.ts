@@ -189,7 +189,7 @@ export function readSavedRun(
   requireFormat(location, value, RUN_FORMAT, RUN_VERSION);
   savedRunValidator(protocols)(value, `${location}: run`);
   const found = withRules(value as SavedRun);
-  const scenario = withLegacyDefaults(found.scenario, protocols);
+  const scenario = withLegacyDefaults(found, protocols);
   const saved = { ...found, scenario: attachPlugins(scenario, plugins) };
   try {
     requirePluginsUsed(saved.scenario, plugins);

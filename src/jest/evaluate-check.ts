@@ -77,8 +77,7 @@ export function expectationOf(
   const expectation = { check, ...inTicks } as Expectation;
   // Another seed of a search may have the operation.
   const operations = check === 'outcome' && !isInSearch() ? operationIdsOf(run) : undefined;
-  const [warning] = requireExpectation('expect', expectation, scenario, operations);
-  if (warning !== undefined) throw new InputError('expect', warning);
+  requireExpectation('expect', expectation, scenario, operations);
   return expectation;
 }
 

@@ -17,24 +17,24 @@ test('an infinite loop in a custom protocol times out, and the error names the e
   expect(a.here.list('logs')).toEqual([]);
 });
 
-test.each([
-  'run x.yaml --no-logs',
-  'compare x.yaml --vary cluster.nodes=20,30 --seeds 4 --workers 2',
-])('%s resumes after being suspended for longer than the time limit', (command) => {
-  a.here.write('mine.js', BEATS);
-  a.here.write('x.yaml', 'duration: 1800s\ncluster: { nodes: 20, membership: beats }\n');
-  const program = `${process.execPath} ./Application ${command} --protocol ./mine.js`;
-  const stopped = 'sleep 1; kill -STOP $!; sleep 7; kill -CONT $!; wait $!';
-  const { code, stderr } = a.here.shell(`${program} & ${stopped}`);
-  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-});
+test.each(['run x.yaml --no-logs', 'compare x.yaml --vary cluster.nodes=20,30 --seeds 4 --jobs 2'])(
+  '%s resumes after being suspended for longer than the time limit',
+  (command) => {
+    a.here.write('mine.js', BEATS);
+    a.here.write('x.yaml', 'duration: 1800s\ncluster: { nodes: 20, membership: beats }\n');
+    const program = `${process.execPath} ./Application ${command} --protocol ./mine.js`;
+    const stopped = 'sleep 1; kill -STOP $!; sleep 7; kill -CONT $!; wait $!';
+    const { code, stderr } = a.here.shell(`${program} & ${stopped}`);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  },
+);
 
 test.each([
   'run x.yaml x.yaml --no-logs',
   'replay kept',
   'explain kept --check viewsAgree',
-  'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --workers 1',
-  'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --workers 2',
+  'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --jobs 1',
+  'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --jobs 2',
   'conformance --case join --seeds 3',
 ])('%s reloads the module for each run', (command) => {
   a.here.write('mine.js', TRACKING_BOOTS);

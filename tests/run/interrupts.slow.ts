@@ -27,8 +27,8 @@ describe('inside an endless handler', () => {
     ['run x.yaml --seeds 3', 'x: 3 seeds, 1 to 3; no logs are written\n'],
     ['explain x.yaml --svg x.svg', ''],
     ['view x.yaml --out x.html', ''],
-    [`${COMPARE} --workers 1`, ''],
-    [`${COMPARE} --workers 2`, ''],
+    [`${COMPARE} --jobs 1`, ''],
+    [`${COMPARE} --jobs 2`, ''],
   ])('%s ends at once and leaves no file', (command, stdout) => {
     expect(interrupted(command).stdout).toBe(stdout);
     expect(a.here.list()).toEqual(INPUTS);

@@ -2,6 +2,8 @@
 
 import { type AppSpec, cluster, type ProgramOptions } from '../../src';
 import { runAsWritten } from '../../src/api/simulation/create-simulation';
+import { withLegacyDefaults, withoutLegacyDefaults } from '../../src/history/legacy-parameters';
+import { PROTOCOLS } from '../../src/membership/protocols';
 import { withAnchors } from '../../src/scenario/builder/step-lines';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { causeOf } from '../../src/search/report/cause';
@@ -98,16 +100,25 @@ describe('a line that leads to a deep call and then to a near one', () => {
   test.each([
     [{}, 'deep.data'],
     [{ via: [{ line: 'app.mjs:7' }] }, 'deep.index'],
-    [{ anchor: { code }, via: [] }, 'deep.data'],
-    // As versions 0.9 and 0.8 saved it.
-    [{ anchor: { code } }, 'near'],
-    [{ apps: ['store'], skip: 0 }, 'near'],
+    [{ anchor: { code } }, 'deep.data'],
+    [{ apps: ['store'], skip: 0 }, 'deep.data'],
   ])('with %j matches %s, also once it is saved again', (aim, file) => {
     const scenario = cluster({
       apps: handling(code),
       faults: crash({ line: 'app.mjs:10', ...aim }),
     });
     expect([scenario, withAnchors(scenario)].flatMap(hitsOf)).toEqual([file, file]);
+  });
+
+  test.each([
+    ['0.8.0', 'near'],
+    ['0.9.1', 'near'],
+    ['0.10.0', 'deep.data'],
+  ])('in a run that release %s saved matches %s', (ringsim, file) => {
+    const scenario = cluster({ apps: handling(code), faults: crash({ line: 'app.mjs:10' }) });
+    const read = withLegacyDefaults({ scenario, ringsim }, PROTOCOLS);
+    expect(hitsOf(read)).toEqual([file]);
+    expect(withoutLegacyDefaults(read)).toEqual(withoutLegacyDefaults(scenario));
   });
 });
 

@@ -15,7 +15,7 @@ export type MetricUnit =
   | 'ops/s'
   | 'per operation'
   | '% of the time'
-  | 'a node and second'
+  | 'per node per second'
   | '% of operations'
   | 'keys'
   | 'bytes'
@@ -55,12 +55,12 @@ export const RUN_METRICS = [
   },
   {
     name: 'messages',
-    unit: 'a node and second',
+    unit: 'per node per second',
     of: ({ load }) => load.perNodeSecond.messages,
   },
   {
     name: 'bytes',
-    unit: 'a node and second',
+    unit: 'per node per second',
     of: ({ load }) => load.perNodeSecond.bytes,
   },
   { name: 'offered load', unit: 'ops/s', of: ({ throughput }) => throughput?.offeredPerSecond },

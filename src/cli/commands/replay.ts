@@ -232,7 +232,7 @@ function explainNoDifference(
   const none = `All events in ${EVENTS_FILE} match the replay`;
   const { leftOut } = saved.events;
   if (leftOut > 0)
-    return `${none}. ${leftOut} more events were not saved because of the --max-events limit.`;
+    return `${none}. ${leftOut} more events were not saved because of the --max-log limit.`;
   return level === 'messages'
     ? `${none}.`
     : `${none}. To compare in more detail, save the run with --level messages.`;

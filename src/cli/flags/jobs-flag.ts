@@ -1,4 +1,4 @@
-/** `--jobs` sets the number of threads of `search` and `shrink`. */
+/** `--jobs` sets the number of threads of `search`, `shrink` and `compare`. */
 
 import { availableParallelism } from 'node:os';
 import { textFlag } from './flag-types';

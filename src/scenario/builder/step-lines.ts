@@ -45,19 +45,10 @@ function linesOf(place: Place, step: Interrupt, scenario: Scenario): string[] {
   );
 }
 
-/**
- * Whether a release that knew only the near callers has saved a step, which must not start to match
- * other calls. Version 0.9 wrote `anchor`, 0.8 wrote `skip` and the machines, and neither `via`.
- */
-function isNearOnly({ via, anchor, skip, apps, nodes }: Interrupt): boolean {
-  const isSaved = anchor !== undefined || (skip !== undefined && (apps ?? nodes) !== undefined);
-  return isSaved && via === undefined;
-}
-
 /** Returns a test of whether a call's path has each line of a step, which may omit directories. */
 export function siteMatcherOf(step: Interrupt, scenario: Scenario) {
   const wanted = placesOf(step).map((place) => linesOf(place, step, scenario));
-  const callersMax = isNearOnly(step) ? NEAR_CALLERS : undefined;
+  const callersMax = scenario.nearCallersOnly ? NEAR_CALLERS : undefined;
   const known = new Map<SourceSite | undefined, boolean>();
   return (site: SourceSite | undefined): boolean => {
     if (!known.has(site)) {
@@ -82,7 +73,7 @@ export function withAnchors(scenario: Scenario): Scenario {
       const isShared = others.every(({ code }) => code === anchor!.code);
       return anchor !== undefined && isShared ? { anchor, ...place } : place;
     });
-    return { ...step, ...first, ...(!isNearOnly(step) && { via }) };
+    return { ...step, ...first, ...(via.length > 0 && { via }) };
   });
   return { ...scenario, faults };
 }
@@ -105,7 +96,7 @@ export function describeUnfiredLines(
     const path = [step.anchor === undefined ? 'that line' : now[0], ...now.slice(1)].join(' via ');
     const why = gone
       ? `its code${gone === places[0] ? '' : ' under `via`'}, ${JSON.stringify(gone.anchor!.code)}, is gone or cannot be told from a copy`
-      : `${path} made no matching call${step.skip ? ' after those that `skip` ignores' : ''}${isNearOnly(step) ? ' (to match calls more than two levels deep, add `via: []`)' : ''}`;
+      : `${path} made no matching call${step.skip ? ' after those that `skip` ignores' : ''}`;
     const fix = `correct its \`line\`${step.anchor === undefined ? '' : ' and remove its `anchor`'}, or remove the step and run "ringsim search --faults" (in a test, omit \`faults\`)`;
     return `the fault at ${step.line} never fired: ${why}; ${fix}`;
   });

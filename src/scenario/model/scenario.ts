@@ -98,6 +98,8 @@ export interface Scenario {
   /** The user's programs, which run on client machines. */
   readonly apps?: readonly AppOptions[];
   readonly faults: readonly FaultStep[];
+  /** @internal Whether the `line` of a step matches only a call's own line and its near callers. */
+  readonly nearCallersOnly?: true;
   /** An explicit order of a plug-in's events. */
   readonly schedule?: Schedule;
   /** Checks that must pass. */

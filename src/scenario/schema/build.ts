@@ -92,6 +92,9 @@ export function buildScenario(
     workload === undefined || 'course' in workload ? undefined : workload.clients;
   const apps = appKeys.build(document.apps ?? [], nodesOnly, ['apps']) as readonly AppOptions[];
   const placed = placeApps(apps, clientOptions?.count ?? 0);
+  // `validateScenario` reserves the other names. It accepts this one, which a saved run may have.
+  for (const { app } of placed.filter(({ name }) => name === 'busiest'))
+    values.report(['apps', apps.indexOf(app), 'name'], 'busiest is reserved');
   const machines = placed.map(({ address }) => address);
   const setting: BuildContext = {
     ...nodesOnly,

@@ -112,10 +112,8 @@ function reportParameters(listed: Path, expectation: Expectation, setting: Build
     describeMissingHost: (address) => describeUnknownHost(address, setting),
     hintOf: (name, names) => values.hintOf(name, names),
   });
-  for (const { path, text, isWarning } of problems) {
+  for (const { path, text } of problems) {
     const place = path.length === 0 ? listed : [...listed, expectation.check, ...path];
-    if (isWarning) values.warn(place, text);
-    else
-      values.report(place, text, path[0] === 'operation' ? ['workload', 'operations'] : undefined);
+    values.report(place, text, path[0] === 'operation' ? ['workload', 'operations'] : undefined);
   }
 }

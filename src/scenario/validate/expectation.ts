@@ -40,12 +40,10 @@ interface ParameterProblem {
   /** The parameter as a file names it; empty if the problem is with the whole check. */
   readonly path: readonly (string | number)[];
   readonly text: string;
-  /** Released scenarios can list such a check, so only a matcher rejects it. */
-  readonly isWarning?: true;
 }
 
 /**
- * Validates a check that was written in code, and returns the warnings about it.
+ * Validates a check that was written in code.
  * @throws InputError if the check is ruled out, has nothing to test, or names an unknown thing
  */
 export function requireExpectation(
@@ -53,24 +51,22 @@ export function requireExpectation(
   expectation: Expectation,
   scenario: Scenario,
   operations?: CheckContext['operations'],
-): string[] {
+): void {
   const { check } = expectation;
   const { cluster } = scenario;
   requireSupported(place, expectation, scenario);
   if (needsStore(check) && cluster.store === undefined)
     throw new InputError(place, `${check} ${NEEDS_STORE}`);
-  const problems = parameterProblems(expectation, {
+  const [problem] = parameterProblems(expectation, {
     nodes: cluster.nodes,
     storeEvents: pluginEventsOf(cluster),
     operations,
     describeMissingHost: (address) => describeMissingHost(address, scenario),
     hintOf: (name, names) => `, ${suggestName(name, names)}`,
   });
-  return Array.from(problems, ({ path, text, isWarning }) => {
-    const problem = path.length === 0 ? text : `${check}.${path[0]!}: ${text}`;
-    if (!isWarning) throw new InputError(place, problem);
-    return problem;
-  });
+  if (problem === undefined) return;
+  const { path, text } = problem;
+  throw new InputError(place, path.length === 0 ? text : `${check}.${path[0]!}: ${text}`);
 }
 
 function requireSupported(
@@ -151,8 +147,7 @@ function* patternProblems(
   if ('type' in fields || 'fields' in fields || context.storeEvents?.includes(kind)) return;
   for (const name of ['member', 'key'] as const) {
     const text = `${kind} events have no field "${name}", so none can match; remove it`;
-    if (pattern[name] !== undefined && !(name in fields))
-      yield { path: [name], text, isWarning: true };
+    if (pattern[name] !== undefined && !(name in fields)) yield { path: [name], text };
   }
 }
 

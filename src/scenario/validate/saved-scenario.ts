@@ -191,6 +191,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     workload: dynamic((value, place) => selectByKey(WORKLOADS, value, place)),
     apps: optional(list(object<AppOptions>({ ...app, digest: optional(text) }))),
     faults: list(faultStep),
+    nearCallersOnly: optional(oneOf(true)),
     schedule: optional(object(schedule)),
     expect: expectations,
     expectFailure: expectations,

@@ -57,8 +57,6 @@ export interface FailureGroup extends Finding {
   readonly runs: number;
   /** The lowest seed in the group. */
   readonly seed: number;
-  /** Equals `reason`, except that format version 2 abridged `reason`, and version 1 lacks this. */
-  readonly example?: string | undefined;
 }
 
 export interface SearchResults extends CodeCoverage {

@@ -186,8 +186,7 @@ export class ResultAccumulator {
     const untested = (result.untested ?? []).flatMap(({ kind, subject }) =>
       caveatsOf(kind, [subject]),
     );
-    const groups = (finding?: Failure) =>
-      finding ? [{ ...finding, example: finding.reason, runs: 1, seed }] : [];
+    const groups = (finding?: Failure) => (finding ? [{ ...finding, runs: 1, seed }] : []);
     this.addAll({
       runs: 1,
       passed: Number(hasPassed(result)),

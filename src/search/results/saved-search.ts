@@ -95,7 +95,6 @@ const groups = list(
     reason: text,
     runs: count,
     seed: count,
-    example: optional(text),
     crash: optional(object<Crash>({ event: count, isHang: flag })),
     isAsWritten: optional(flag),
   }),
@@ -226,14 +225,20 @@ interface UnvalidatedFile {
 function upgraded(file: UnvalidatedFile): object {
   if (file.version === VERSION) return file;
   const generator = file.version > 1 || file.search?.faults === 'none' ? {} : { generator: 1 };
-  const { failures, goals, undecided = [], coverage = NO_RESULTS.coverage } = file.found ?? {};
-  const identify = (group: FailureGroup | null) => ({
-    ...group,
-    code: UNCLASSIFIED,
-    site: group?.reason,
-  });
-  const upgrade = (all: unknown) =>
-    file.version < 3 && Array.isArray(all) ? all.map(identify) : all;
+  const {
+    failures,
+    goals,
+    undecided = [],
+    broken = [],
+    coverage = NO_RESULTS.coverage,
+  } = file.found ?? {};
+  // Versions 2 to 8 had the whole reason in `example`, and version 2 abridged `reason`.
+  const upgradeGroup = (group: (FailureGroup & { example?: string }) | null) => {
+    const { example, ...rest } = { ...group };
+    const identity = file.version < 3 && { code: UNCLASSIFIED, site: rest.reason };
+    return { ...rest, ...identity, reason: example ?? rest.reason };
+  };
+  const upgrade = (all: unknown) => (Array.isArray(all) ? all.map(upgradeGroup) : all);
   // Before version 4, only its wording distinguished a goal from a condition.
   const classify = (goal: Goal | null) => ({
     ...goal,
@@ -242,11 +247,11 @@ function upgraded(file: UnvalidatedFile): object {
   const found = {
     passed: 0,
     caveats: [],
-    broken: [],
     decided: [],
     ...file.found,
     failures: upgrade(failures),
     undecided: upgrade(undecided),
+    broken: upgrade(broken),
     goals: file.version < 4 && Array.isArray(goals) ? goals.map(classify) : goals,
     coverage,
   };

@@ -53,10 +53,9 @@ test('inject knows the traffic from before its call', () => {
   expect(chosen(runPrograms([db, client(source)]))).toEqual(['db-3']);
 });
 
-test('a server that is named busiest keeps its name', () => {
+test('a program cannot have the name of the target', () => {
   const named = server(undefined, { name: 'busiest' });
-  const run = runPrograms([named, ...apps], { faults: [{ at: '1s', pause: 'busiest' }] });
-  expect(chosen(run)).toEqual(['busiest']);
+  expect(() => cluster({ apps: [named, ...apps] })).toThrow('busiest is reserved');
 });
 
 test('only servers can be chosen', () => {

@@ -271,7 +271,7 @@ describe('a diverging replay exits with 4, whatever the state of the events file
   test('limited by --max-log: reports the number of omitted events', async () => {
     await saveRun('--max-log', '10');
     expect(await replayed()).toMatch(
-      /All events in events\.ndjson match the replay\. \d+ more events were not saved because of the --max-events limit\.\n/,
+      /All events in events\.ndjson match the replay\. \d+ more events were not saved because of the --max-log limit\.\n/,
     );
   });
 });

@@ -17,7 +17,7 @@ describe.each([
   [['cluster'], ['nodes', '--port', '--data-dir']],
   [['kv'], ['--host', '--port']],
   [['load'], ['--port', '--threads', '--ops', '--ratio', '--keys', '--value-size', '--seed']],
-  [['compare'], ['--vary', '--seeds', '--workers', '--csv', '--json']],
+  [['compare'], ['--vary', '--seeds', '--jobs', '--csv', '--json']],
   [['validate'], []],
   [['schema'], []],
   [['init'], []],
@@ -75,23 +75,23 @@ test('--help after -- is a positional argument', async () => {
 
 describe('a flag alias', () => {
   test('is listed in the help', async () => {
-    expect((await runCli(here, 'run', '--help')).stdout).toMatch(/--page, --html <value> +Write/);
+    expect((await runCli(here, 'ring', '--help')).stdout).toMatch(/--page, --html <value> +Also/);
   });
 
   test.each([
-    ['bash', "run:--html) files='*.html'"],
+    ['bash', "ring:--html) files='*.html'"],
     ['zsh', '--html=['],
   ])('is completed by %s', async (shell, text) => {
     expect((await runCli(here, 'completion', shell)).stdout).toContain(text);
   });
 
   test('counts as a repetition of its flag', async () => {
-    const { stderr } = await runCli(here, 'run', 'x.conf', '--html', 'a', '--page', 'b');
+    const { stderr } = await runCli(here, 'ring', 'x.conf', '--html', 'a', '--page', 'b');
     expect(stderr).toBe('--page: given more than once\n');
   });
 
   test('is suggested for a misspelled flag', async () => {
-    const { stderr } = await runCli(here, 'run', 'x.conf', '--max-event', '5');
-    expect(stderr).toContain('did you mean --max-events?');
+    const { stderr } = await runCli(here, 'ring', 'x.conf', '--htlm', 'a');
+    expect(stderr).toContain('did you mean --html?');
   });
 });

@@ -5,7 +5,7 @@ import { groups } from 'd3-array';
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { describeIdleReason, ineffectiveStepLines } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { parseIntegerFlag } from '../../flags/integer-flag';
+import { JOBS_FLAG, parseJobs } from '../../flags/jobs-flag';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import type { ComparedRun } from '../../../comparison/compared-run';
 import { runRows } from '../../../comparison/compare-rows';
@@ -52,7 +52,6 @@ export const compare = command({
 });
 
 const SEEDS = '20';
-const WORKERS_MAX = 256;
 const RUNS_MAX = 1_000_000;
 /** Maximum number of setting combinations in the charts. */
 const SHOWN_MAX = 100;
@@ -74,14 +73,14 @@ function compareFlags(flags: Argv) {
         'Seeds to run for each combination: a count such as 50, or a range such as 1..50',
         { default: SEEDS },
       ),
-      workers: textFlag('Number of worker threads (default: one per CPU)', { alias: 'jobs' }),
+      jobs: JOBS_FLAG,
       measures: textFlag(
         'Measures to report, in the form NAME,NAME, such as "all removed,messages" (default: all)',
         { array: true, nargs: 1 },
       ),
       against: textFlag('Measure to put on the x axis of the charts, which then show trade-offs'),
       svg: textFlag('Also write charts of the results to this SVG file, as one figure'),
-      page: textFlag('Also write charts of the results to this HTML file', { alias: 'html' }),
+      page: textFlag('Also write charts of the results to this HTML file'),
       'runs-csv': textFlag('Also write one row for each run to this CSV file'),
       csv: {
         type: 'boolean',
@@ -204,7 +203,7 @@ async function planAndRun(file: string, flags: ArgumentsCamelCase<Flags>, output
   const { against } = flags;
   if (against !== undefined && chartFlag === undefined)
     throw new InputError('--against', 'this flag affects only charts; add --svg or --page');
-  const threads = chooseThreadCount(count, parseWorkers(flags.workers));
+  const threads = chooseThreadCount(count, parseJobs(flags.jobs));
   const bytes = readYamlBytes(file);
   const paths = pluginPathsIn(flags);
   const plugins = comparedPlugins(await loadPlugins(paths), variants);
@@ -267,10 +266,6 @@ function parseVaryFlags(flags: readonly string[]): VariedSetting[] {
     const example = 'PATH=VALUE,VALUE, such as cluster.membership.fail=3s,5s';
     throw new InputError('--vary', `invalid value ${JSON.stringify(given)}: expected ${example}`);
   });
-}
-
-function parseWorkers(text: string | undefined): number | undefined {
-  return text === undefined ? undefined : parseIntegerFlag('--workers', text, 1, WORKERS_MAX);
 }
 
 function idleStepLines(runs: readonly ComparedRun[]): string[] {

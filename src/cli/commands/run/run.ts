@@ -106,9 +106,8 @@ function runFlags(flags: Argv) {
       } as const,
       'max-log': textFlag(
         `Maximum number of events written by --events or --save (default: ${MAX_LOG})`,
-        { alias: 'max-events' },
       ),
-      page: textFlag('Write an interactive viewer of the run to this HTML file', { alias: 'html' }),
+      page: textFlag('Write an interactive viewer of the run to this HTML file'),
       'include-secrets': INCLUDE_SECRETS_FLAG,
       quiet: switchFlag('Print only the verdict'),
     })

@@ -203,12 +203,12 @@ export function formatSeedRange(range: SeedRange): string {
 
 function printGroup(title: string, group: FailureGroup, all: number): void {
   const where = `in ${formatShare(group.runs, all)} (first seed: ${group.seed})`;
-  printLine(escapeControlCharacters(`${title}, ${where}: ${exampleOf(group)}`));
+  printLine(escapeControlCharacters(`${title}, ${where}: ${shortReasonOf(group)}`));
 }
 
-function exampleOf({ reason, example = reason, crash }: FailureGroup): string {
+function shortReasonOf({ reason, crash }: FailureGroup): string {
   // The line of an exception says more than the event that the simulator was handling.
-  return crash?.isHang === false ? example.replace(/(?<=:\d+\)), in event \d+: .*/, '') : example;
+  return crash?.isHang === false ? reason.replace(/(?<=:\d+\)), in event \d+: .*/, '') : reason;
 }
 
 function printCommands({ replay, explain, view, shrink }: Commands, isShrunk = false): void {

@@ -245,11 +245,7 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   if (Array.isArray(document)) return { nodes: named };
   if ('path' in document) {
     if (document.value === 'random') return { random: 1 };
-    if (document.value === 'busiest') {
-      // Released scenarios may have a program with this name.
-      const program = setting.programs?.find(({ name }) => name === 'busiest');
-      return program === undefined ? { busiest: true } : { nodes: [program.address] };
-    }
+    if (document.value === 'busiest') return { busiest: true };
     return document.value === 'introducers' ? { introducers: true } : { nodes: named };
   }
   const { random, replica, replicas, of, noReplicaOf, coordinatorOf, slots, draw } = document;

@@ -20,7 +20,7 @@ test('worker threads report an invalid scenario with the same error as the main 
   a.here.write('some.yaml', SCENARIO.replace('heartbeat', membership));
   const args = ['some.yaml', '--vary', 'network.loss=1%,2%', '--seeds', '10'];
   const alone = await runCli(a.here, 'compare', ...args);
-  const threads = a.here.run('compare', ...args, '--workers', '2');
+  const threads = a.here.run('compare', ...args, '--jobs', '2');
   expect(threads).toEqual(alone);
   expect(alone.code).toBe(2);
   expect(alone.stderr).toMatch(/^some\.yaml:3:\d+: cluster\.membership\.remove: [^\n]+\n$/);

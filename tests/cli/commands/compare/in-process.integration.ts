@@ -71,7 +71,7 @@ test('runs every combination of several settings', async () => {
     ...['1%', '2%', '3%'].map((loss) => ['20s', loss]),
   ]);
   // Two runs are too few for a 95% confidence interval.
-  expect(of('messages')[0]).toMatchObject({ runs: 2, unit: 'a node and second' });
+  expect(of('messages')[0]).toMatchObject({ runs: 2, unit: 'per node per second' });
   expect(of('messages')[0]!.interval).toBeUndefined();
 });
 
@@ -222,7 +222,7 @@ test.each([
     [...VARY, '--seeds', '600000'],
     /^--seeds: the comparison would exceed the limit of 1000000 runs; use fewer seeds or --vary values\n$/,
   ],
-  [[...VARY, '--workers', '0'], /^--workers: must be an integer from 1 to 256, got "0"\n$/],
+  [[...VARY, '--jobs', '0'], /^--jobs: must be an integer from 1 to 256, got "0"\n$/],
   [
     [...VARY, '--measures', 'all remved'],
     /^--measures: unknown measure "all remved", did you mean all removed\?\n$/,
@@ -272,6 +272,6 @@ describe('with worker threads', () => {
     const args = [...VARY, '--vary', 'network.loss=1%,5%', '--seeds', '2', '--json'];
     const alone = await compare(...args);
     const { here } = a;
-    expect(here.run('compare', 'five.yaml', ...args, '--workers', '2').stdout).toBe(alone.stdout);
+    expect(here.run('compare', 'five.yaml', ...args, '--jobs', '2').stdout).toBe(alone.stdout);
   });
 });

@@ -16,7 +16,7 @@ import { type Bug, STABILIZATION_BUGS } from '../../../support/ring-store';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { scaledTrials } from '../../../support/trials';
 
-type Failure = Record<'check' | 'example' | 'replay' | 'explain' | 'view' | 'shrink', string>;
+type Failure = Record<'check' | 'reason' | 'replay' | 'explain' | 'view' | 'shrink', string>;
 
 const a = tempDirectoryPerTest();
 
@@ -104,18 +104,18 @@ test.each(seedsUpTo(scaledTrials(24, 4)))('all agree on seed %s', async (seed) =
     return;
   }
 
-  const { check, example } = failure;
+  const { check, reason } = failure;
   expect([search.code, replay.code]).toEqual([1, 1]);
-  expect(failuresIn(expected)).toContain(example);
+  expect(failuresIn(expected)).toContain(reason);
   expect(asTest).toThrow(check);
   const explained = await runCliCommand(here, failure.explain);
-  expect(squeezed(explained.stdout)).toContain(`${check}: failed: ${example}`);
+  expect(squeezed(explained.stdout)).toContain(`${check}: failed: ${reason}`);
 
   const viewed = await runCliCommand(here, `${failure.view} --no-open --out page.html`);
   expect(viewed).toMatchObject({ code: 0 });
   const page = outcomeOfPage(here.read('page.html'));
   expect(page).toMatchObject({ fingerprint: run.fingerprint, result: 'fail' });
-  expect(page.checks.find(({ name }) => name === check)).toMatchObject({ text: example });
+  expect(page.checks.find(({ name }) => name === check)).toMatchObject({ text: reason });
 
   expect((await runCliCommand(here, `${failure.shrink} --jobs 1`)).code).toBe(0);
   const reproduced = await runCli(here, 'run', 'shrunk/shrunk.yaml', '--json');
