@@ -207,7 +207,7 @@ export type { IdleReason, IdleStep } from './application/faults/idle-steps';
 export type { CourseScenario, RecordedNodes, Rubric, Scenario } from './scenario/model/scenario';
 export type { Delay } from './simulation/network/delay';
 export type { DiskOptions } from './simulation/disk';
-export type { DropReason, Service } from './host/base/events';
+export type { DropReason, FaultEffect, Service } from './host/base/events';
 export type { CpuOptions } from './simulation/cpu';
 export type {
   ActedEvent,

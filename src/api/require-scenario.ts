@@ -15,6 +15,7 @@ const KEYS = Object.keys({
   workload: true,
   apps: true,
   faults: true,
+  nearCallersOnly: true,
   schedule: true,
   expect: true,
   expectFailure: true,

@@ -8,6 +8,7 @@ import { InputError, escapeControlCharacters } from '../common/input-error';
 import {
   type EventSink,
   type EventView,
+  type FaultEffect,
   RENAMED_EVENTS,
   type EventName,
   withoutMessage,
@@ -15,9 +16,11 @@ import {
 import { requireFormat } from './file-format';
 
 /** The format version. Increase it with every change that affects readers. */
-const EVENTS_VERSION = 4;
+const EVENTS_VERSION = 5;
 /** The first format version in which `sent` events include the message's fields. */
 const WITH_MESSAGES = 4;
+/** The first format version in which `changed` events have the fields of `FaultEffect`. */
+const WITH_EFFECTS = 5;
 const OLDEST_VERSION = 3;
 const EVENTS_FORMAT = 'ringsim events';
 /** Default limit on the number of events written. */
@@ -43,7 +46,7 @@ export class EventLogWriter implements EventSink {
   kept = 0;
   /** Number of events omitted after the limit was reached. */
   leftOut = 0;
-  private readonly hasMessages: boolean;
+  private readonly version: number;
 
   /**
    * @param of the header fields; set `version` to write an older format
@@ -57,7 +60,7 @@ export class EventLogWriter implements EventSink {
   ) {
     const { scenario, seed, level, version = EVENTS_VERSION } = of;
     this.kinds = EVENT_LEVELS[level];
-    this.hasMessages = version >= WITH_MESSAGES;
+    this.version = version;
     const named = { format: EVENTS_FORMAT, version } as const;
     const header: EventsHeader = { ...named, scenario, seed, level };
     onLine(jsonLine(header));
@@ -69,7 +72,7 @@ export class EventLogWriter implements EventSink {
       return;
     }
     this.kept++;
-    this.onLine(jsonLine(toSimulationEvent(this.hasMessages ? event : withoutMessage(event))));
+    this.onLine(jsonLine(toSimulationEvent(inFormat(event, this.version))));
   }
 
   /** Writes the footer. */
@@ -77,6 +80,14 @@ export class EventLogWriter implements EventSink {
     const { kept, leftOut } = this;
     this.onLine(jsonLine({ kept, leftOut }));
   }
+}
+
+/** Removes the fields that a format version lacks, so that a replay can be compared with its log. */
+function inFormat(event: EventView, version: number): EventView {
+  if (event.kind !== 'changed' || version >= WITH_EFFECTS)
+    return version < WITH_MESSAGES ? withoutMessage(event) : event;
+  const { step, text } = event.data;
+  return Object.assign(event.copy(), { data: { step, text } });
 }
 
 /**
@@ -109,8 +120,26 @@ export function readEventLine(location: string, line: string): SimulationEvent |
     kinds.includes(kind) &&
     [value?.['id'], value?.['time'], value?.['cause']].every(Number.isSafeInteger) &&
     Object.entries(value ?? {}).every(([name, field]) => isField(kind, name, field));
-  if (isEvent) return { ...LEGACY_DEFAULTS[kind], ...value, kind } as unknown as SimulationEvent;
-  throw new InputError(location, 'expected an event or the footer with the event counts');
+  if (!isEvent)
+    throw new InputError(location, 'expected an event or the footer with the event counts');
+  const event = { ...LEGACY_DEFAULTS[kind], ...value, kind } as unknown as SimulationEvent;
+  if (event.kind !== 'changed' || event.fault !== undefined) return event;
+  return { ...event, ...effectInText(location, event.text) };
+}
+
+/** Before `WITH_EFFECTS`, only the text of a `changed` event said what the step did. */
+function effectInText(location: string, text: string): FaultEffect {
+  if (text === 'backup taken') return { fault: 'backup' };
+  if (text === 'backup restored') return { fault: 'restore' };
+  if (text === 'SIGTERM') return { fault: 'stop' };
+  const [, fault, json] = /^(clock|disk) (\{.*)/.exec(text) ?? [];
+  if (json === undefined) return {};
+  const {
+    bytes: _,
+    offset: __,
+    ...settings
+  } = parseLine(location, json) as Record<string, unknown>;
+  return { fault: fault as 'clock' | 'disk', ...settings };
 }
 
 function isField(kind: string, name: string, field: unknown): boolean {
@@ -120,6 +149,7 @@ function isField(kind: string, name: string, field: unknown): boolean {
     return kind === 'storageNewer' ? Number.isInteger(field) : isVersion(field);
   if (name === 'ballot' || name === 'base') return isVersion(field);
   if (name === 'effects') return Array.isArray(field) && field.every(isObject);
+  if (name === 'full') return typeof field === 'boolean';
   if (name === 'options') return isOptions(field);
   if (name === 'message' || name === 'fields') return isObject(field);
   if (name === 'places' || name === 'replacing')

@@ -15,7 +15,7 @@ import type {
   OperationOptions,
   Reason,
 } from '../hash-table/messages/store-messages';
-import type { DropReason, EventView, Service } from '../host/base/events';
+import type { DropReason, EventView, FaultEffect, Service } from '../host/base/events';
 import type { ChangeResult } from '../hash-table/data/change';
 // Keeps the catalogs' additions to `EventData` in the published declarations.
 import '../node/cluster/catalogs';
@@ -85,13 +85,16 @@ export interface NoteEvent extends EventBase {
   readonly text: string;
 }
 
-/** A fault step changed the network or the load, or the clock or disk of `node`. */
-export interface ChangedEvent extends EventBase {
+/**
+ * A fault step changed the network or the load, or the clock or disk of `node`.
+ * `fault` and the fields after it say what a step did to `node`.
+ */
+export interface ChangedEvent extends EventBase, FaultEffect {
   readonly kind: 'changed';
   readonly node: NodeName | undefined;
   /** ID of the fault step. */
   readonly step: string;
-  /** A description of the change. */
+  /** A description of the change, for people. Its wording may change. */
   readonly text: string;
 }
 

@@ -22,6 +22,7 @@ import {
 } from './network/emulnet';
 import type { LinkGuarantees } from './network/link-guarantees';
 import {
+  type FaultEffect,
   type EventData,
   EventLog,
   type EventSink,
@@ -371,13 +372,16 @@ export class Kernel {
     return { clockStepTicks, diskDelayTicks };
   }
 
-  /** Logs an event for an injected fault. `node` is the affected node, or 0 for a network fault. */
-  changed(node: Address, step: string, text: string): void {
+  /**
+   * Logs an event for an injected fault. `node` is the affected node, or 0 for a network fault.
+   * @param text describes all of `effect`, so the fingerprint needs only the text
+   */
+  changed(node: Address, step: string, text: string, effect: FaultEffect = {}): void {
     this.digest.reset();
     this.digest.addText(step);
     this.digest.addText(text);
     const { low, high } = this.digest;
-    this.log.emit(KERNEL_EVENTS.changed, node, 0, 0, 0, { step, text }, low, high);
+    this.log.emit(KERNEL_EVENTS.changed, node, 0, 0, 0, { step, text, ...effect }, low, high);
   }
 
   /** Erases a node's disk and gives it a new storage id. The node must be down. */

@@ -25,7 +25,7 @@ function outagesOf(log: Log): Span[] {
 function impairmentsOf(log: Log, address: number): Span[] {
   const { preset, storage, ring } = log.scenario.cluster;
   const isOwn = ({ node }: { readonly node: number }) => node === address;
-  const sigterms = eventsOf(log, 'changed').filter(({ data }) => data.text === 'SIGTERM');
+  const sigterms = eventsOf(log, 'changed').filter(({ data }) => data.fault === 'stop');
   const replays = preset !== undefined || (storage?.kind ?? 'memory') !== 'memory';
   const losses = ring.policy === 'auto' ? [] : wipesOf(log);
   return [

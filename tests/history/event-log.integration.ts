@@ -26,7 +26,7 @@ test('the messages level includes every event kind', () => {
 
 test('the log has a header, one line per event and a footer', () => {
   const lines = linesOf(Infinity);
-  expect(readHeader('file', lines[0]!)).toEqual({ format: 'ringsim events', version: 4, ...named });
+  expect(readHeader('file', lines[0]!)).toEqual({ format: 'ringsim events', version: 5, ...named });
   const { events } = runScenario(EVERY_ACTION, { seed: '3', events: 'messages' });
   const read = lines.slice(1, -1).map((line) => readEventLine('file', line));
   expect(read).toEqual(JSON.parse(JSON.stringify([...events])));
@@ -46,6 +46,34 @@ workload: { clients: 2, from: 1s, thinkTime: 50ms, keys: 1, mix: { read: 50%, in
   expect(kinds).toEqual(expect.arrayContaining(['promised', 'proposed']));
 });
 
+test('format 4 has the effect of a fault only in its text, from which the reader recovers it', () => {
+  const scenario = scenarioOf(`duration: 6s
+cluster: { nodes: 3, preset: production }
+faults:
+  - { at: 2s, backup: n1 }
+  - { at: 2s, clock: { nodes: n2, step: -1s, drift: 10000ppm } }
+  - { at: 2s, disk: { nodes: n2, slow: 5ms, full: false, fails: [], rot: log, bytes: [0, 9] } }
+  - { at: 3s, restore: n1 }
+  - { at: 4s, stop: n3 }`);
+  const [old, current] = [4, 5].map((version) => {
+    const lines: string[] = [];
+    const of = { ...named, level: 'outcomes', version } as const;
+    runWith(scenario, '3', [new EventLogWriter(of, Infinity, (line) => lines.push(line))]);
+    return lines.filter((line) => line.startsWith('{"kind":"changed"'));
+  });
+  expect(old!.join()).not.toContain('"fault"');
+  const events = current!.map((line) => JSON.parse(line) as unknown);
+  expect(events).toMatchObject([
+    { fault: 'backup' },
+    { fault: 'clock', stepTicks: -1000, driftPpm: 10_000 },
+    { fault: 'disk', slowTicks: 5, full: false, fails: [], rot: 'log' },
+    { fault: 'restore' },
+    { fault: 'stop' },
+  ]);
+  for (const lines of [old!, current!])
+    expect(lines.map((line) => readEventLine('file', line))).toEqual(events);
+});
+
 test('events beyond the limit are counted but not written', () => {
   const all = linesOf(Infinity);
   const some = linesOf(10);
@@ -57,7 +85,7 @@ test('events beyond the limit are counted but not written', () => {
 test('a newer format version is rejected with both version numbers', () => {
   const header = JSON.stringify({ format: 'ringsim events', version: 7, ...named });
   expect(() => readHeader('file', header)).toThrow(
-    'file: version 7 of the format "ringsim events" is too new for this ringsim, which uses version 4; upgrade ringsim',
+    'file: version 7 of the format "ringsim events" is too new for this ringsim, which uses version 5; upgrade ringsim',
   );
 });
 

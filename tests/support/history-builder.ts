@@ -188,7 +188,7 @@ export class HistoryBuilder<S extends EventSink> {
 
   /** Emits a fault that changes a node's clock. */
   changes(node: number): this {
-    return this.emit('changed', node, { step: 'clock', text: 'clock {}' });
+    return this.emit('changed', node, { step: 'clock', fault: 'clock' });
   }
 
   private member(kind: string, node: number, member: number, incarnation: number): void {

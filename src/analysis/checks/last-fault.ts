@@ -1,7 +1,6 @@
 /** Finds the last fault of a run, from which a written `within` is measured. */
 
 import { formatDuration, formatTime } from '../../common/time-format';
-import { decodeChange } from '../../history/change';
 import type { RunRecord } from '../../history/run';
 import type { PendingProblem } from '../../history/verdict';
 import { isClient } from '../../host/base/address';
@@ -23,7 +22,7 @@ export class LastFault implements EventSink {
 
 /** A backup is recorded as a change, but disturbs nothing. */
 export function isBackup(event: EventView): boolean {
-  return event.kind === 'changed' && decodeChange(event).kind === 'backup';
+  return event.kind === 'changed' && event.data.fault === 'backup';
 }
 
 /** The window of `network.loss` has no events, nor has a ring request that reached no node. */

@@ -4,7 +4,6 @@ import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { binarySearch } from '../../common/binary-search';
-import { decodeChange } from '../../history/change';
 
 /** A clock that is `offset` ticks ahead at the tick `since`, and gains `drift` in every tick. */
 interface Clock {
@@ -31,15 +30,15 @@ export class ClockBounds implements EventSink {
   constructor(private readonly scenario: Pick<Scenario, 'cluster' | 'durationTicks'>) {}
 
   on(event: ViewFor<ClockBounds>): void {
-    const fault = decodeChange(event);
-    if (fault.kind !== 'clock') return;
+    const change = event.data;
+    if (change.fault !== 'clock') return;
     const { node, time } = event;
     const last = this.periods.at(-1)!;
     const before = last.clocks.get(node) ?? CORRECT;
     const clock = {
       since: time,
-      offset: offsetAt(before, time) + (fault.stepTicks ?? 0),
-      drift: fault.driftPpm === undefined ? before.drift : fault.driftPpm / 1_000_000,
+      offset: offsetAt(before, time) + (change.stepTicks ?? 0),
+      drift: change.driftPpm === undefined ? before.drift : change.driftPpm / 1_000_000,
     };
     last.to = time;
     this.periods.push({ from: time, to: Infinity, clocks: new Map(last.clocks).set(node, clock) });

@@ -1,7 +1,6 @@
 /** Recognizes the exception "At most once across a large clock correction" of the manual. */
 
 import { KEYS_PER_GENERATION } from '../../hash-table/replica/purged-versions';
-import { decodeChange } from '../../history/change';
 import type { Address } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -29,8 +28,8 @@ export class ClockCorrections implements EventSink {
     else if (kind === 'crashed' || kind === 'stopped') this.stopped.set(node, id);
     else if (kind === 'ringChanged' && data.moving.length > 0) this.moved = id;
     else if (kind === 'changed') {
-      const fault = decodeChange(event);
-      if (fault.kind === 'clock' && isLarge(fault.stepTicks, this.cluster))
+      const change = event.data;
+      if (change.fault === 'clock' && isLarge(change.stepTicks, this.cluster))
         this.setBack.set(node, id);
     }
   }

@@ -81,7 +81,7 @@ export class FaultSpans implements EventSink {
     const { nodes, stopping } = this;
     nodes.on(event);
     if (isClient(node) || nodes.lifecycles.of(node).length === 0) return;
-    if (kind === 'changed' && data.text === 'SIGTERM') stopping.add(node);
+    if (kind === 'changed' && data.fault === 'stop') stopping.add(node);
     if (kind === 'started') {
       stopping.delete(node);
       // A new node changes the ring, even if it can serve at once.

@@ -3,7 +3,6 @@
  * events, so any run can afford it. `Lifecycles` adds the history.
  */
 
-import { decodeChange } from '../../history/change';
 import type { Address } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import { NodeSet } from './node-set';
@@ -48,5 +47,5 @@ export class Hosts implements EventSink {
 }
 
 export function isRestore(event: EventView): boolean {
-  return event.kind === 'changed' && decodeChange(event).kind === 'restore';
+  return event.kind === 'changed' && event.data.fault === 'restore';
 }

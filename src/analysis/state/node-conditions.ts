@@ -3,10 +3,9 @@
 import { hasWal } from '../../hash-table/storage/storage-options';
 import { type Address, isClient } from '../../host/base/address';
 import type { StartupEvent } from '../../node/cluster/cluster-events';
-import type { EventSink, EventView } from '../../host/base/events';
+import type { FaultEffect, EventSink, EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { Lifecycles } from './lifecycles';
-import { type Change, decodeChange } from '../../history/change';
 
 /** A period in which a running node ignores some or all requests. */
 export type Condition = {
@@ -98,7 +97,7 @@ export class NodeConditions implements EventSink {
         this.end(event, 'starting');
         return;
       case 'changed':
-        this.onFault(node, decodeChange(event));
+        this.onFault(node, event.data);
         return;
       case 'startup':
         this.onStartup(event, data);
@@ -150,10 +149,10 @@ export class NodeConditions implements EventSink {
     else if (this.end(event, 'starting')) this.begin(event, { kind: 'starting', report: text });
   }
 
-  private onFault(node: Address, change: Change): void {
-    if (change.kind === 'disk' && change.full === true) this.fullDisks.add(node);
-    else if (change.kind === 'disk' && change.full === false) this.fullDisks.delete(node);
-    else if (change.kind === 'backup')
+  private onFault(node: Address, change: FaultEffect): void {
+    if (change.fault === 'disk' && change.full === true) this.fullDisks.add(node);
+    else if (change.fault === 'disk' && change.full === false) this.fullDisks.delete(node);
+    else if (change.fault === 'backup')
       this.backups.set(node, this.voteless.has(node) ? 'partial' : 'complete');
   }
 

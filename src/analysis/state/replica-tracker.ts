@@ -12,7 +12,6 @@ import type { Version } from '../../host/stored-record';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { AcknowledgedWrites, joinVersions, type Write } from './acknowledged-writes';
 import { ReplicaPlacement } from './replica-placement';
-import { decodeChange } from '../../history/change';
 import { isTransparent } from '../../scenario/model/cluster-plugins';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import type { Look } from '../../host/base/look';
@@ -151,7 +150,7 @@ export class ReplicaTracker implements EventSink {
         break;
       case 'changed':
         this.order?.onChanged(event);
-        this.hasClockFaults ||= decodeChange(event).kind === 'clock';
+        this.hasClockFaults ||= event.data.fault === 'clock';
         this.lastRecoveryAt = time;
         break;
       case 'resumed':

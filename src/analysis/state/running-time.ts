@@ -3,7 +3,6 @@
  * may hold timers and syncs. A slow clock fires timers late, so time counts at the clock's rate.
  */
 
-import { decodeChange } from '../../history/change';
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Schedule } from '../../scenario/sections/schedule';
@@ -38,10 +37,10 @@ export class RunningTime implements EventSink {
     const all = this.conditions.get(node) ?? [NORMAL];
     const last = all.at(-1)!;
     const next = { ...last, from: time };
-    const change = kind === 'changed' ? decodeChange(event) : undefined;
+    const change = kind === 'changed' ? event.data : undefined;
     if (change === undefined) next.isPaused = kind === 'paused';
-    else if (change.kind === 'clock') next.driftPpm = change.driftPpm ?? last.driftPpm;
-    else if (change.kind === 'disk') {
+    else if (change.fault === 'clock') next.driftPpm = change.driftPpm ?? last.driftPpm;
+    else if (change.fault === 'disk') {
       next.slowTicks = change.slowTicks ?? last.slowTicks;
       next.slowSyncTicks = change.slowSyncTicks ?? last.slowSyncTicks;
       next.delayedUntil = Math.max(last.delayedUntil, time + last.slowTicks + last.slowSyncTicks);

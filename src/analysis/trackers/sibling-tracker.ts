@@ -19,7 +19,6 @@ import {
 import { requestKey, type RequestKey } from '../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
-import { decodeChange } from '../../history/change';
 import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
 import { versionKey } from '../../history/version-key';
@@ -113,7 +112,7 @@ export class SiblingTracker implements EventSink {
 
   on(event: ViewFor<SiblingTracker>): void {
     if (event.kind === 'changed') {
-      this.hasClockFaults ||= decodeChange(event).kind === 'clock';
+      this.hasClockFaults ||= event.data.fault === 'clock';
       return;
     }
     const isRead = event.data.operation === 'read';

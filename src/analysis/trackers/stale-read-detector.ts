@@ -21,7 +21,6 @@ import type { Outcome } from '../../hash-table/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { requestKey, type RequestKey } from '../../history/request-key';
 import { isAnswered, type OperationStart, type OperationEnd } from '../../history/operation-span';
-import { decodeChange } from '../../history/change';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../state/early-expiry';
 import { ProvisionalReads, type ReadObserver } from './provisional-reads';
@@ -179,7 +178,7 @@ export class StaleReadDetector implements EventSink {
       return;
     }
     if (event.kind === 'changed') {
-      this.hasClockFaults ||= decodeChange(event).kind === 'clock';
+      this.hasClockFaults ||= event.data.fault === 'clock';
       return;
     }
     const isClientEvent = event.kind === 'asked' || event.kind === 'answered';

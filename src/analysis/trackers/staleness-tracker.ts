@@ -16,7 +16,6 @@ import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../state/early-expiry';
-import { decodeChange } from '../../history/change';
 import { parseInteger } from '../../hash-table/data/numbers';
 
 export interface MeasuredRead {
@@ -96,8 +95,7 @@ export class StalenessTracker implements EventSink {
 
   on(event: ViewFor<StalenessTracker>): void {
     if (event.kind === 'changed') {
-      if (decodeChange(event).kind === 'clock')
-        this.expiryErrorTicks = earlyExpiryTicks(this.scenario);
+      if (event.data.fault === 'clock') this.expiryErrorTicks = earlyExpiryTicks(this.scenario);
       return;
     }
     if (event.kind === startEventKind(event.data)) this.begin(event, event.data);

@@ -2,6 +2,7 @@
 
 import { isOwner } from '../../hash-table/ring/consensus/ring-state';
 import type { Address } from '../../host/base/address';
+import type { FaultEffect } from '../../host/base/events';
 import type { Target } from '../../scenario/model/fault-plan';
 import type { ActionWith } from '../../scenario/model/fault-traits';
 import type { Kernel } from '../../simulation/kernel';
@@ -26,9 +27,14 @@ export function applyIncident(
   id: string,
   { kernel, deployment, nodesOf, crash }: IncidentContext,
 ): ActionWith<'admin'> {
-  const change = (nodes: readonly Address[], text: string, apply: (node: Address) => void) => {
+  const change = (
+    nodes: readonly Address[],
+    text: string,
+    apply: (node: Address) => void,
+    effect?: FaultEffect,
+  ) => {
     for (const node of nodes) {
-      kernel.changed(node, id, text);
+      kernel.changed(node, id, text, effect);
       apply(node);
     }
     return { nodes };
@@ -47,7 +53,11 @@ export function applyIncident(
       const server = deployment.server(node);
       server.backup = server.directory.backup();
     };
-    return { backup: change(nodesOf(step.backup).filter(isMember), 'backup taken', backUp) };
+    return {
+      backup: change(nodesOf(step.backup).filter(isMember), 'backup taken', backUp, {
+        fault: 'backup',
+      }),
+    };
   }
   if ('changeAddress' in step) {
     const nodes = nodesOf(step.changeAddress);
@@ -81,7 +91,9 @@ export function applyIncident(
     directory.restore(backup!);
   };
   return {
-    restore: whileStopped(nodes, () => change(nodes, 'backup restored', restore)),
+    restore: whileStopped(nodes, () =>
+      change(nodes, 'backup restored', restore, { fault: 'restore' }),
+    ),
     ...conditionOf(step),
   };
 }

@@ -505,7 +505,7 @@ export class FaultInjector {
     const nodes = this.allowed('leave', running, (node) => {
       this.blameExit(id, node);
       if (isClient(node)) {
-        kernel.changed(node, id, 'SIGTERM');
+        kernel.changed(node, id, 'SIGTERM', { fault: 'stop' });
         if (restartAfter === undefined) this.cluster.apps!.terminate(node);
         else this.cluster.apps!.restart(node, restartAfter);
       } else kernel.leave(node);
@@ -524,7 +524,7 @@ export class FaultInjector {
     const nodes = this.nodesOf(step.stop, step.id).filter((node) => kernel.isUp(node));
     for (const node of nodes) {
       this.blameExit(id, node);
-      kernel.changed(node, id, 'SIGTERM');
+      kernel.changed(node, id, 'SIGTERM', { fault: 'stop' });
       this.announce(step);
       // Each node takes its own time to exit.
       const restart = `${id}${nodes.length === 1 ? '' : ` #${node}`} restart`;
@@ -737,7 +737,10 @@ export class FaultInjector {
       const { clock } = this.kernel.machineOf(node);
       if (driftPpm !== undefined) clock.drift(driftPpm, this.kernel.now);
       if (stepTicks !== undefined) clock.step(stepTicks);
-      this.kernel.changed(node, id, `clock ${JSON.stringify(change)}`);
+      this.kernel.changed(node, id, `clock ${JSON.stringify(change)}`, {
+        fault: 'clock',
+        ...change,
+      });
     }
     return { clock: { nodes }, ...change };
   }
@@ -747,7 +750,8 @@ export class FaultInjector {
     const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes, restartAfter } = step;
     const all = this.nodesOf(step.disk, step.id);
     const named = takesDown(step) || full === true ? this.allowed('disk-error', all) : all;
-    const change = omitUndefined({ slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes });
+    const effect = omitUndefined({ slowTicks, slowSyncTicks, stallTicks, fails, full, rot });
+    const change = { ...effect, ...omitUndefined({ bytes }) };
     // Flips a random bit in the byte range, unless the file is missing or ends before that range.
     const flipBit = (node: Address) => this.kernel.rot(node, rot!, bytes ?? ALL_BYTES);
     const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, flipBit(node)]));
@@ -766,7 +770,10 @@ export class FaultInjector {
       disk.isFull = full ?? disk.isFull;
       if ((fails ?? restartAfter) !== undefined) this.restarts.set(node, restarts);
       const details = { ...change, offset: offsets.get(node) };
-      this.kernel.changed(node, id, `disk ${JSON.stringify(details)}`);
+      this.kernel.changed(node, id, `disk ${JSON.stringify(details)}`, {
+        fault: 'disk',
+        ...effect,
+      });
       const { performed } = disk;
       this.watchChange(`${id} of ${nodeName(node)}`, occurrence, () => disk.performed > performed);
     }

@@ -87,7 +87,7 @@ export class Blockers {
     this.conditions.on(event);
     if (event.data === CONNECTION_CLOSED) this.lastClose = event.id;
     this.isClosed = event.kind === 'answered' && event.cause === this.lastClose;
-    if (event.kind === 'changed' && event.data.text === 'SIGTERM') this.sigterms.push(event.copy());
+    if (event.kind === 'changed' && event.data.fault === 'stop') this.sigterms.push(event.copy());
     if (event.kind === 'ringChanged') this.placement?.onRingChanged(event.data);
     if (event.kind === 'invoked' || (event.kind === 'completed' && event.data.outcome !== 'ok')) {
       const operation = this.operations.open.get(requestKey(event.data));

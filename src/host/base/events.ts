@@ -72,8 +72,30 @@ export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Lo
   stored: string | undefined;
   note: { readonly text: string };
   acted: { readonly name: string; readonly value: number };
-  changed: { readonly step: string; readonly text: string };
+  changed: { readonly step: string; readonly text: string } & FaultEffect;
   looked: Look;
+}
+
+/** What a fault step did to a node. A setting is absent if the step left it as it was. */
+export interface FaultEffect {
+  /** The kind of step, if it is one of these. `stop` is any step that sent SIGTERM. */
+  readonly fault?: 'clock' | 'disk' | 'backup' | 'restore' | 'stop';
+  /** How far the clock stepped; negative if it stepped back. */
+  readonly stepTicks?: number;
+  /** The clock's new drift, in parts per million. */
+  readonly driftPpm?: number;
+  /** The extra latency of each disk operation. */
+  readonly slowTicks?: number;
+  /** The extra latency of each fsync. */
+  readonly slowSyncTicks?: number;
+  /** The extra latency of each write to the `lsm` table. */
+  readonly stallTicks?: number;
+  /** The disk operations that fail from now on. */
+  readonly fails?: readonly ('write' | 'sync' | 'read')[];
+  /** Whether the disk is now full. */
+  readonly full?: boolean;
+  /** The file in which a bit was flipped. */
+  readonly rot?: 'log' | 'snapshot' | 'table';
 }
 
 export type EventName = keyof EventData;

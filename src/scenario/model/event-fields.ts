@@ -1,7 +1,16 @@
 /** The fields of each kind of public event, at run time. */
 
 import { DROP_REASONS } from '../../host/base/events';
-import { address, counter, type Field, listOf, maybe, oneOf, text } from '../../host/base/fields';
+import {
+  address,
+  counter,
+  type Field,
+  flag,
+  listOf,
+  maybe,
+  oneOf,
+  text,
+} from '../../host/base/fields';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import { appEvents } from './app-events';
 
@@ -33,7 +42,19 @@ const UNDECLARED: Readonly<Record<string, EventFields>> = {
   clientStarted: LIFECYCLE,
   clientCrashed: LIFECYCLE,
   note: { text: string },
-  changed: { step: string, text: string },
+  changed: {
+    step: string,
+    text: string,
+    fault: oneOf('clock', 'disk', 'backup', 'restore', 'stop'),
+    stepTicks: counter,
+    driftPpm: counter,
+    slowTicks: counter,
+    slowSyncTicks: counter,
+    stallTicks: counter,
+    fails: listOf(oneOf('write', 'sync', 'read'), 3),
+    full: flag,
+    rot: oneOf('log', 'snapshot', 'table'),
+  },
   acted: { name: string, value: counter },
   timer: { timer: string, number: counter },
   stored: { token: counter },

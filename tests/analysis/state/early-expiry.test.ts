@@ -36,7 +36,7 @@ test.each([
     const events = [
       ['asked', 0, put],
       ['answered', 1, { ...put, outcome: 'ok' }],
-      ['changed', 2, { text: 'clock {}' }],
+      ['changed', 2, { fault: 'clock' }],
       ['asked', at, read],
       ['answered', at, { ...read, outcome: 'fail', reason: 'no such key' }],
     ] as const;

@@ -43,6 +43,6 @@ export class CommandHistoryBuilder<S extends EventSink> extends ClientHistoryBui
   }
 
   skews(tick: number, node: number, fault: { stepTicks?: number; driftPpm?: number }): this {
-    return this.at(tick).does('changed', node, { text: `clock ${JSON.stringify(fault)}` });
+    return this.at(tick).does('changed', node, { fault: 'clock', ...fault });
   }
 }

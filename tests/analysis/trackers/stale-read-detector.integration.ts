@@ -266,7 +266,7 @@ describe('a write that a read has returned', () => {
     [undefined, true, ['k=a']],
   ] as const)('may win by a wrong timestamp: %s clocks, fault %s', (clocks, hasFault, found) => {
     const trace = new ClientHistoryBuilder(new StaleReadDetector(Infinity, clocks));
-    if (hasFault) trace.does('changed', 2, { text: 'clock {}' });
+    if (hasFault) trace.does('changed', 2, { fault: 'clock' });
     expect(stale(overwritten(trace).reads(7, 8, 'k', 'a'))).toEqual(found);
   });
 
@@ -404,11 +404,11 @@ describe('a value with a TTL', () => {
   test('makes a read of no value undecided after a clock fault, and after no other fault', () => {
     const trace = put()
       .does('changed', 0, { text: 'heal cut' })
-      .does('changed', 2, { text: 'disk {"slowTicks":5}' })
-      .does('changed', 2, { text: 'backup taken' })
+      .does('changed', 2, { fault: 'disk', slowTicks: 5 })
+      .does('changed', 2, { fault: 'backup' })
       .reads(3, 4, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-'], 0]);
-    trace.does('changed', 2, { text: 'clock {}' }).reads(5, 6, 'k', undefined);
+    trace.does('changed', 2, { fault: 'clock' }).reads(5, 6, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-'], 1]);
     trace.writes(7, 8, 'k', 'b').reads(9, 10, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-', 'k=-'], 1]);

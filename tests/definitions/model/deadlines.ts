@@ -16,9 +16,7 @@ export function ringStepsOf({ run }: Log) {
 export const lastFaultOf = memoized((log: Log) =>
   Math.max(
     ...eventsOf(log, 'started', 'crashed', 'stopped', 'paused', 'resumed').map(({ time }) => time),
-    ...eventsOf(log, 'changed').flatMap(({ time, data }) =>
-      data.text === 'backup taken' ? [] : time,
-    ),
+    ...eventsOf(log, 'changed').flatMap(({ time, data }) => (data.fault === 'backup' ? [] : time)),
     ...ringStepsOf(log).map(({ at }) => at),
     ...lossChanges(log),
   ),

@@ -11,7 +11,6 @@ import type { ClientsOptions } from '../../../scenario/sections/clients';
 import { InvalidationTracker } from '../../trackers/invalidation-tracker';
 import { type MeasuredRead, StalenessTracker } from '../../trackers/staleness-tracker';
 import { FORGOTTEN_RETRY, isForgottenRetry } from '../../trackers/forgotten-requests';
-import { decodeChange } from '../../../history/change';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';
 import { quoteValue } from '../../../common/quote-value';
@@ -41,9 +40,9 @@ export class CacheCoherent implements EventSink {
   }
 
   on(event: EventView): void {
-    const fault = event.kind === 'changed' ? decodeChange(event) : undefined;
-    if (fault?.kind === 'clock')
-      this.drifts.set(event.node, Math.min(fault.driftPpm ?? 0, this.drifts.get(event.node) ?? 0));
+    const change = event.kind === 'changed' ? event.data : undefined;
+    if (change?.fault === 'clock')
+      this.drifts.set(event.node, Math.min(change.driftPpm ?? 0, this.drifts.get(event.node) ?? 0));
     if (event.kind === 'asked' && isForgottenRetry(event.data))
       this.violations.excuse(FORGOTTEN_RETRY);
     if (event.kind === 'cacheRead') this.onCacheRead(event);

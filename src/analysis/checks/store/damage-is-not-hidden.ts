@@ -8,7 +8,6 @@ import { type Address, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { covers } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
-import { decodeChange } from '../../../history/change';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
 import { proposedWrite, splitVersion } from '../../state/acknowledged-writes';
@@ -53,7 +52,7 @@ export class DamageIsNotHidden implements EventSink {
     if (kind === 'started') this.onStarted(node);
     else if (kind === 'storageDamaged') this.onDamaged(node, id);
     else if (kind === 'changed') {
-      if ('rot' in decodeChange(event)) this.rotEvents.set(node, id);
+      if (event.data.rot !== undefined) this.rotEvents.set(node, id);
     } else if (kind === 'proposed') {
       const write = proposedWrite(data);
       if (write && (!write.isValue || write.expiresAt < Infinity)) this.removable.add(data.key);

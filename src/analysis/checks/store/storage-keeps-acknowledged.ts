@@ -10,10 +10,9 @@ import type { StorageEvent } from '../../../hash-table/storage/storage-events';
 import { covers } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { StoreEvent } from '../../../hash-table/messages/store-events';
-import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import type { FaultEffect, EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
-import { type Change, decodeChange } from '../../../history/change';
 import { formatTime } from '../../../common/time-format';
 import { Hosts } from '../../state/hosts';
 
@@ -68,7 +67,7 @@ export class StorageKeepsAcknowledged implements EventSink {
     const { kind, node } = event;
     this.hosts.on(event);
     if (kind === 'started') this.onStarted(node);
-    else if (kind === 'changed') this.onChanged(event, decodeChange(event));
+    else if (kind === 'changed') this.onChanged(event, event.data);
     else this.onStorage(this.disks.get(node)!, event, event.data);
   }
 
@@ -94,9 +93,9 @@ export class StorageKeepsAcknowledged implements EventSink {
     });
   }
 
-  private onChanged({ id, node }: EventView, change: Change): void {
+  private onChanged({ id, node }: EventView, change: FaultEffect): void {
     const disk = this.disks.get(node);
-    if (disk === undefined || change.kind !== 'disk' || change.rot === undefined) return;
+    if (disk === undefined || change.fault !== 'disk' || change.rot === undefined) return;
     disk.rotEvent = id;
   }
 

@@ -81,7 +81,7 @@ test('validate allows no staleness, even within a tick', () => {
 test("a node's slow clock does not extend a client's TTL", () => {
   const slow = (host: number) =>
     new History()
-      .emit(2, host, 'changed', { text: 'clock {"driftPpm":-500000}' })
+      .emit(2, host, 'changed', { fault: 'clock', driftPpm: -500000 })
       .operation(10, WRITER, 'put', 'new');
   expect(slow(clientAddress(TTL)).read(6_000, TTL)).toBe('pass');
   expect(slow(1).read(6_000, TTL)).toMatch('superseded');

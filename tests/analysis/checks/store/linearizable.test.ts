@@ -81,7 +81,7 @@ describe('a value with a TTL of 10 ticks', () => {
 
   test('may expire early after a clock fault, but must not reappear', () => {
     const missing = (h: Builder) =>
-      written(h).does('changed', 1, { text: 'clock {"stepTicks":8}' }).reads(2, 3, 'k', undefined);
+      written(h).does('changed', 1, { fault: 'clock', stepTicks: 8 }).reads(2, 3, 'k', undefined);
     expect(verdictOf(missing).verdict).toBe('pass');
     expect(verdictOf((h) => missing(h).reads(4, 5, 'k', 'a')).verdict).toBe('fail');
   });

@@ -154,7 +154,7 @@ test('a disk fault does not make keys with a TTL undecided', () => {
     id: 1,
     time: 0,
     node: 2,
-    data: { text: 'disk {"slowTicks":5}' },
+    data: { fault: 'disk', slowTicks: 5 },
   });
   expect(verdictOf(story, 150).verdict).toBe('fail');
 });

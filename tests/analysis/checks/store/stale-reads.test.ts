@@ -104,7 +104,7 @@ test('a missing value with a TTL is undecided after a clock fault', () => {
   trace
     .at(2)
     .ends(trace.at(1).puts('k', 'a', 30))
-    .does('changed', 2, { text: 'clock {}' })
+    .does('changed', 2, { fault: 'clock' })
     .reads(5, 6, 'k', undefined);
   expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
     verdict: 'unknown',

@@ -88,7 +88,7 @@ test('corruption fails the check unless bit rot was injected', () => {
   const damaged = (trace: StoreHistory<StorageKeepsAcknowledged>, disk?: number) =>
     trace.starts([1], disk).emit('storageDamaged', 1, { file: 'log', offset: 0 }).replaysWal(1, {});
   expect(verdictOf(damaged(story()))).toBe('fail');
-  const rotten = story().emit('changed', 1, { step: 's', text: 'disk {"rot":"log","offset":3}' });
+  const rotten = story().emit('changed', 1, { step: 's', fault: 'disk', rot: 'log' });
   expect(verdictOf(damaged(rotten.copies(1, 'k', 9)))).toBe('pass');
   // Bit rot on the old disk does not excuse corruption on its replacement.
   const replaced = rotten.starts([1], 77).replaysWal(1, {}).copies(1, 'k', 9);
@@ -96,15 +96,17 @@ test('corruption fails the check unless bit rot was injected', () => {
 });
 
 test('bit rot excuses lost records, but a slow disk does not', () => {
-  const changed = (text: string) => {
-    const trace = story().emit('changed', 1, { step: 's', text }).starts([1]);
+  const changed = (effect: object) => {
+    const trace = story()
+      .emit('changed', 1, { step: 's', fault: 'disk', ...effect })
+      .starts([1]);
     return verdictOf(trace.emit('tornTail', 1, { offset: 0, bytes: 9 }).replaysWal(1, {}));
   };
-  expect(changed('disk {"rot":"log","offset":3}')).toBe('pass');
-  expect(changed('disk {"slowTicks":5}')).toBe('fail');
+  expect(changed({ rot: 'log' })).toBe('pass');
+  expect(changed({ slowTicks: 5 })).toBe('fail');
 });
 
 test('bit rot that the node does not detect excuses nothing', () => {
-  const rotten = story().emit('changed', 1, { step: 's', text: 'disk {"rot":"snapshot"}' });
+  const rotten = story().emit('changed', 1, { step: 's', fault: 'disk', rot: 'snapshot' });
   expect(verdictOf(rotten.starts([1]).replaysWal(1, { l: 3 }))).toBe('fail');
 });

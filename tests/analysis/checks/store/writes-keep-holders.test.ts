@@ -46,7 +46,7 @@ class Story {
   }
 
   stepsClock(stepTicks: number): this {
-    return this.emit('changed', 4, { text: `clock ${JSON.stringify({ stepTicks })}` });
+    return this.emit('changed', 4, { fault: 'clock', stepTicks });
   }
 
   waits(ticks: number): this {

@@ -406,7 +406,7 @@ describe('--save and --events', () => {
     );
     const [header, ...rest] = linesOf(here, 'kept', 'events.ndjson');
     const named = { scenario: 'x', seed: '007', level: 'outcomes' };
-    expect(header).toEqual({ format: 'ringsim events', version: 4, ...named });
+    expect(header).toEqual({ format: 'ringsim events', version: 5, ...named });
     const events = rest.slice(0, -1);
     expect(rest.at(-1)).toEqual({ kept: events.length, leftOut: 0 });
     expect(run.events).toEqual({ level: 'outcomes', kept: events.length, leftOut: 0 });
