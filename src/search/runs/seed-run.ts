@@ -48,15 +48,11 @@ type SearchSeed = Seed & SeedOptions;
 /** Returns undefined if the seed does not need the run. */
 type OptionalRun = Task<SeedRun | undefined>;
 
-/** The seeds that get `localRun`. They make a search 2.5% longer. */
-const LOCAL_SEEDS = { first: 10, every: 40 };
-
 /** Seeds take turns at these, so that even a short search has each. */
 const RING_RUNS = [steadyRing, ringChanges, ringChanges, steadyRing, ringChanges, growth];
 
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,
-  localRun,
   ringRun,
   gentleRun,
   asWrittenRun,
@@ -111,19 +107,6 @@ function* mainRun(seed: SearchSeed): Task<SeedRun> {
   const run = yield* searchOrders(seed, yield* runWithFaults(seed, {}));
   const untested = mode === 'survivable' ? untestedSyncs(scenario) : [];
   return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
-}
-
-/**
- * Repeats the main run with the timing of a real server, whose messages to itself arrive at once. It
- * is a run of its own, so that the seeds of saved searches keep their meaning.
- */
-function* localRun(seed: SearchSeed): OptionalRun {
-  const { scenario, mode } = seed;
-  const { cluster, network, apps } = scenario;
-  if (mode === 'none' || !cluster.preset || apps || network.selfMessages) return undefined;
-  if (Number(seed.seed) % LOCAL_SEEDS.every !== LOCAL_SEEDS.first) return undefined;
-  const local: Scenario = { ...scenario, network: { ...network, selfMessages: 'local' } };
-  return withOnlyChecks(yield* mainRun({ ...seed, scenario: local }));
 }
 
 /** Tests stabilization or quorums with faults and operations of its own, if the ring follows the views. */
