@@ -376,10 +376,10 @@ describe('conformance', () => {
   test('prints one line per case and a verdict', async () => {
     const { code, lines } = await runCli(a.here, 'conformance', 'swim', '--seeds', '1');
     expect(code).toBe(0);
-    expect(lines[0]).toBe('Conformance of swim: 35 cases, 1 seed each');
+    expect(lines[0]).toBe('Conformance of swim: 36 cases, 1 seed each');
     expect(lines[1]).toBe('passed    join: late nodes join');
     const again = 'Rerun: ./Application conformance swim --seeds 1';
-    expect([lines.length, lines.at(-1)]).toEqual([37, `swim passes all 35 cases. ${again}`]);
+    expect([lines.length, lines.at(-1)]).toEqual([38, `swim passes all 36 cases. ${again}`]);
   });
 
   test('prints each failed case with its replay command', async () => {

@@ -71,8 +71,26 @@ test.each<[bug: Bug, code: string, seed: number, replicas?: number]>([
   ['recovers no tombstones', 'olderValue', 3],
   ['confirms a copy before the sync', 'missingValue', 5],
   ['acknowledges before the sync', 'missingValue', 3],
+  ['credits a sync with later writes', 'missingValue', 3],
 ])('a search finds a store that %s, as %s', (...[bug, code, seed, replicas]) => {
   expectFound(ring({ store: ringStore({ bug }) }, replicas), seed, { code });
+});
+
+test('a search finds a store whose versions follow the clock back', () => {
+  const store = (bug?: Bug) => ring({ store: ringStore({ bug, stepsClocks: true }) });
+  expectFound(store('lets its versions follow the clock back'), 7, { code: 'olderValue' });
+  const { failure, tested } = search(store(), 7).result;
+  expect(failure).toBeUndefined();
+  // Skew between the nodes can still lose a write, so the report must not claim that it was tested.
+  const checked = tested!.checks.filter(({ check }) => check === 'acknowledgedWritesSurvive');
+  expect(checked.flatMap(({ faults }) => faults)).not.toContain('clock');
+});
+
+test('a store that repairs missed puts must repair missed deletes', () => {
+  const store = (repairs: boolean, bug?: Bug) => ring({ store: ringStore({ bug, repairs }) });
+  expectFound(store(true, 'repairs no deletes'), 9, { check: 'replicasAgree' });
+  for (const repairs of [true, false])
+    expect(search(store(repairs), 9).result.failure).toBeUndefined();
 });
 
 test('a search finds a built-in stabilizer that does nothing', () => {

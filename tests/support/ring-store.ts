@@ -32,12 +32,17 @@ export type Bug =
   | 'takes an empty value for a delete'
   | 'recovers no tombstones'
   | 'confirms a copy before the sync'
-  | 'acknowledges before the sync';
+  | 'acknowledges before the sync'
+  | 'credits a sync with later writes'
+  | 'lets its versions follow the clock back'
+  | 'repairs no deletes';
 
 export interface Variant {
   readonly bug?: Bug | undefined;
   /** Places a key on the members that follow the code of its last character, and not on the ring. */
   readonly placesKeys?: boolean;
+  /** Sends each write on to the other replicas, until they confirm it. */
+  readonly repairs?: boolean;
 }
 
 const text = fields.text(256);
@@ -82,6 +87,9 @@ export class RingNode {
   private readonly owed = new Map<string, Set<Address>>();
   protected readonly pending = new Map<string, Pending>();
   private readonly bug: Bug | undefined;
+  private readonly repairs: boolean;
+  /** The messages that wait for the running sync. */
+  private readonly unsynced: [Address, Message][] = [];
   private time = 0;
   private hasTimer = false;
   readonly replicasOf?: (key: string) => Address[];
@@ -89,9 +97,10 @@ export class RingNode {
   constructor(
     protected readonly host: StoreHost<Message, Change, Change>,
     protected readonly options: CustomStoreOptions,
-    { bug, placesKeys }: Variant,
+    { bug, placesKeys, repairs = false }: Variant,
   ) {
     this.bug = bug;
+    this.repairs = repairs;
     if (placesKeys) this.replicasOf = (key) => ownPlacement(key, host.members(), options.replicas);
     for (const { kind, ...entry } of host.disk.recovered) {
       const isForgotten = bug === 'recovers no tombstones' && entry.state === 'tombstone';
@@ -150,7 +159,10 @@ export class RingNode {
   }
 
   private newEntry(key: string, value: string | undefined): Entry {
-    this.time = Math.max(this.time + 1, this.host.wallNow() * 100);
+    const now = this.host.wallNow() * 100;
+    if (this.bug === 'lets its versions follow the clock back' && now < this.time - 100)
+      this.time = 0;
+    this.time = Math.max(this.time + 1, now);
     const isEmpty = this.bug === 'takes an empty value for a delete' && value === '';
     const state = value === undefined || isEmpty ? 'tombstone' : 'value';
     return { key, value: value ?? '', state, time: this.time, writer: this.host.self };
@@ -163,6 +175,8 @@ export class RingNode {
 
   private onRequest(from: Address, { id, operation, entry }: Message & { kind: 'request' }): void {
     if (operation.type !== 'read') this.merge(entry);
+    const isRepaired = operation.type === 'put' || this.bug !== 'repairs no deletes';
+    if (this.repairs && operation.type !== 'read' && isRepaired) this.owe(entry.key);
     const found = this.entries.get(entry.key) ?? { ...entry, state: 'tombstone', time: 0 };
     const isMissing = operation.type === 'read' && found.state === 'tombstone';
     this.host.recordServed(operation, isMissing ? 'notFound' : 'ok', found.value);
@@ -191,6 +205,13 @@ export class RingNode {
   }
 
   private sendWhenDurable(to: Address, message: Message): void {
+    if (this.bug === 'credits a sync with later writes') {
+      if (this.unsynced.push([to, message]) > 1) return;
+      this.host.disk.sync(() => {
+        for (const each of this.unsynced.splice(0)) this.host.send(...each);
+      });
+      return;
+    }
     const isEarly =
       this.bug === 'acknowledges before the sync' ||
       (this.bug === 'confirms a copy before the sync' && message.kind === 'confirm');
@@ -265,9 +286,10 @@ export function ownPlacement(key: string, members: readonly Address[], count: nu
   return members.toSorted((a, b) => rank(a) - rank(b) || a - b).slice(0, count);
 }
 
-export function ringStore(variant: Variant = {}) {
+export function ringStore({ stepsClocks, ...variant }: Variant & { stepsClocks?: true } = {}) {
   return keyValueStore({
     ...DECLARATIONS,
+    tolerates: [...DECLARATIONS.tolerates, ...(stepsClocks ? (['clock'] as const) : [])],
     transparent: true,
     create: (host, options) => new RingNode(host, options, variant),
   });

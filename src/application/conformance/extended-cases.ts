@@ -193,6 +193,25 @@ const CASES: readonly ConformanceCase[] = [
     last: ({ notice }) => 3 * notice,
   },
   {
+    name: 'introducer-split',
+    what: 'two halves merge without the introducer',
+    removals: 'some',
+    faults: ({ notice }) => [
+      { at: ms(notice), crash: 'n1' },
+      {
+        at: ms(3 * notice),
+        partition: {
+          groups: [
+            ['n2', 'n3'],
+            ['n4', 'n5'],
+          ],
+          for: ms(2 * notice),
+        },
+      },
+    ],
+    last: ({ notice }) => 5 * notice,
+  },
+  {
     name: 'clock-forward',
     what: 'a wall clock that jumps ahead removes nobody',
     removals: 'none',

@@ -44,14 +44,14 @@ export async function guardedAdvance(
   if (userCode === undefined && !watchesBuiltInCode(application))
     return application.advance(maxEvents, endTick);
   const handled = application.trackHandlers();
-  let left = maxEvents;
+  const { log } = application.kernel;
+  const end = log.count + maxEvents;
   let isDone = false;
   const turn = () =>
     takeTurn(() => {
       noteProgress();
-      isDone = application.advance(Math.min(left, BATCH_EVENTS), endTick);
-      left -= BATCH_EVENTS;
-      return isDone || left <= 0;
+      isDone = application.advance(Math.min(end - log.count, BATCH_EVENTS), endTick);
+      return isDone || log.count >= end;
     });
   for (let isOver = false; !isOver;) {
     await handleSignals();

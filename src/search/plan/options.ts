@@ -1,5 +1,6 @@
 /** Validates the options that select the faults and the length of a search. */
 
+import type { GenerateOptions } from '../generate/generate-scenario';
 import { type FaultKindName, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { kindOf } from '../../scenario/model/fault-traits';
@@ -57,4 +58,8 @@ export function parseMaxTime(place: string, given: unknown): number {
   const time = typeof given === 'string' ? parseTime(given) : undefined;
   if (time !== undefined && 'micros' in time && time.micros > 0) return time.micros / 1000;
   throw new InputError(place, 'must be a positive duration with a unit, such as 30s or 5min');
+}
+
+export function faultOptionsOf(mode: FaultMode): GenerateOptions {
+  return typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
 }

@@ -13,9 +13,9 @@ import { clientAddress } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { isConvergenceCheck, readsData } from '../../scenario/model/check-traits';
+import { isConvergenceCheck, readsData, traitsOfCheck } from '../../scenario/model/check-traits';
 import { type Scenario, startingNodes, withoutSkipped } from '../../scenario/model/scenario';
-import { isAudited } from '../../scenario/model/under-test';
+import { hasPlugins, isAudited } from '../../scenario/model/under-test';
 import type { OperationStep } from '../../scenario/sections/workload';
 import { type Coverage, EventCoverage } from '../coverage/coverage';
 import {
@@ -23,6 +23,7 @@ import {
   type GeneratedScenario,
   type GenerateOptions,
 } from '../generate/generate-scenario';
+import { EarlyEnd } from './early-end';
 import { Outages } from '../generate/programs/outages';
 import { Strangers } from '../plan/strangers';
 import { endingAt } from '../shrink/times';
@@ -123,7 +124,8 @@ export class GeneratedRun {
 
   /** Advances the simulation, adds to it what the run needs, and returns its evaluation. */
   *direct(application: Application): Task<SearchEvaluation> {
-    yield* this.addDeferredFaults(application);
+    const early = new EarlyEnd(application, (tick) => this.isUnsafe(application, tick));
+    yield* this.addDeferredFaults(application, early);
     const { durationTicks, cluster } = this.scenario;
     const phases = this.options?.isFixed
       ? []
@@ -137,7 +139,8 @@ export class GeneratedRun {
         : 0;
     let tick = this.workTicks + quietTicks + this.pollTicks(0);
     while (tick < durationTicks) {
-      yield* advanceTo(application, tick);
+      yield* early.advanceTo(tick);
+      if (early.tick <= tick) break;
       const run = application.run();
       // While all nodes are down, no check has anything to wait for.
       const isSettled = tick > restartsAt && this.evaluator.isSettled(run, tick);
@@ -152,8 +155,8 @@ export class GeneratedRun {
       else if (phases.length === 0 || this.keys.size === 0) break;
       else for (const phase of phases.splice(0)) tick = yield* phase(application, tick);
     }
-    const end = Math.min(tick, durationTicks);
-    yield* advanceTo(application, end);
+    yield* early.advanceTo(Math.min(tick, durationTicks));
+    const end = Math.min(tick, durationTicks, early.tick);
     return this.finish(this.evaluator.finish(application.run(), end), end);
   }
 
@@ -199,9 +202,18 @@ export class GeneratedRun {
     return Math.min(longestTicks, Math.max(AUDITED_POLL_TICKS, Math.ceil(idleTicks / 8)));
   }
 
-  private *addDeferredFaults(application: Application): Task<void> {
+  /** Whether a plug-in has violated a check that holds at all times. */
+  private isUnsafe(application: Application, tick: number): boolean {
+    if (!hasPlugins(this.scenario.cluster)) return false;
+    const { unmet } = this.evaluator.finish(application.run(), tick);
+    const isSafety = ({ name }: UnmetExpectation) => traitsOfCheck(name)?.property === 'safety';
+    return hasViolation(requiredOf(unmet, this.requires).filter(isSafety));
+  }
+
+  private *addDeferredFaults(application: Application, early: EarlyEnd): Task<void> {
     for (const { at, steps } of this.deferred) {
-      yield* advanceTo(application, at);
+      yield* early.advanceTo(at);
+      if (early.tick <= at) return;
       const added = steps({
         messages: application.sentByKind().flatMap(({ kind, sent }) => (sent > 0 ? kind : [])),
         events: this.events.counts().flatMap(({ kind, runs }) => (runs > 0 ? kind : [])),

@@ -17,20 +17,17 @@ import {
   withOmittedChecks,
 } from '../generate/checks';
 import { omitsWrittenFaults } from '../generate/cluster/overload';
-import { generateForRing, type GenerateOptions } from '../generate/generate-scenario';
+import type { GenerateOptions } from '../generate/generate-scenario';
 import { generateGentleRun } from '../generate/plugins/gentle-run';
-import { growth } from '../generate/ring/growth';
-import { ringChanges } from '../generate/ring/ring-changes';
-import { hasRingRuns } from '../generate/ring/ring-run';
-import { steadyRing } from '../generate/ring/steady-ring';
+import { faultOptionsOf } from '../plan/options';
 import { GeneratedRun } from './generated-run';
 import { searchOrders } from '../order/search-orders';
 import { PropertyCoverage } from '../coverage/property-coverage';
 import type { SeedResult } from '../results/outcomes';
 import { combineResults, countDecided, seedResultOf } from '../results/results';
 import type { FaultMode } from '../results/saved-search';
-import { seedNumberOf } from './seed-number';
-import { plainDirector, runConfirmed, type Seed, type SeedRun } from './single-run';
+import { clockBackRun, repairRun, ringRun } from './ring-runs';
+import { plainDirector, runConfirmed, type Seed, type SeedRun, withOnlyChecks } from './single-run';
 import { withChecks } from '../coverage/tested';
 import { hasNothingToCheck, type Requirements } from '../../run/result-rules';
 import type { Task } from '../../run/task';
@@ -48,12 +45,11 @@ type SearchSeed = Seed & SeedOptions;
 /** Returns undefined if the seed does not need the run. */
 type OptionalRun = Task<SeedRun | undefined>;
 
-/** Seeds take turns at these, so that even a short search has each. */
-const RING_RUNS = [steadyRing, ringChanges, ringChanges, steadyRing, ringChanges, growth];
-
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,
   ringRun,
+  clockBackRun,
+  repairRun,
   gentleRun,
   asWrittenRun,
   exemptRun,
@@ -107,23 +103,6 @@ function* mainRun(seed: SearchSeed): Task<SeedRun> {
   const run = yield* searchOrders(seed, yield* runWithFaults(seed, {}));
   const untested = mode === 'survivable' ? untestedSyncs(scenario) : [];
   return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
-}
-
-/** Tests stabilization or quorums with faults and operations of its own, if the ring follows the views. */
-function* ringRun(seed: SearchSeed): OptionalRun {
-  const { scenario, mode } = seed;
-  if (mode === 'none' || !hasRingRuns(scenario)) return undefined;
-  const type = RING_RUNS[seedNumberOf(seed.seed) % RING_RUNS.length]!;
-  const options = faultOptionsOf(mode);
-  const generated = generateForRing(type, scenario, seed.seed, options);
-  if (generated === undefined) return undefined;
-  // The main run must decide the listed checks, so one that finds nothing to examine here is dropped.
-  const written = { ...scenario, expect: [] };
-  const create = () => new GeneratedRun(written, seed.seed, options, undefined, generated);
-  const run = withOnlyChecks(
-    yield* runConfirmed({ ...seed, scenario: generated.scenario }, create),
-  );
-  return { ...run, result: { ...run.result, untested: undefined } };
 }
 
 /** Has only faults within what a custom protocol declares, under which it must remove no live node. */
@@ -255,15 +234,6 @@ function* runForChecks(
   requires?: Requirements,
 ): Task<SeedRun> {
   return withOnlyChecks(yield* runWithFaults(seed, { isFixed: true, checks }, requires));
-}
-
-/** Keeps only the results of a run's checks, because the report's coverage is of another run. */
-function withOnlyChecks(run: SeedRun): SeedRun {
-  return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
-}
-
-function faultOptionsOf(mode: FaultMode): GenerateOptions {
-  return typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
 }
 
 function runWithFaults(

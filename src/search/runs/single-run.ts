@@ -86,6 +86,11 @@ export function* runConfirmed(
   return { ...first, result: { ...first.result, failure } };
 }
 
+/** Keeps only the results of a run's checks, because the report's coverage is of another run. */
+export function withOnlyChecks(run: SeedRun): SeedRun {
+  return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
+}
+
 /** Tracing disturbs a property that keeps state in its module, so a failure must recur without it. */
 function* runTraced(seed: Seed, create: () => Director, requires?: Requirements): Task<SeedRun> {
   const before = seed.properties?.traces;
@@ -133,7 +138,11 @@ export function* runOnce(
     const isOnlyInjected = injected.length > 0 && typeof mode === 'string';
     const caveats = [
       ...result.caveats!,
-      ...caveatsOf('unevaluated', run.dropped ?? []),
+      // Only a store with its own `replicasOf` has placements to compare.
+      ...caveatsOf(
+        'unevaluated',
+        run.dropped?.filter((check) => check !== 'placementsAgree') ?? [],
+      ),
       ...caveatsOf('unfinishedStep', unfinished),
       ...caveatsOf('unfiredLine', describeUnfiredLines(record, hasFired)),
       ...caveatsOf(

@@ -143,6 +143,17 @@ const BUGS: [string, string, RegExp, Patch[]][] = [
     [['of this.others) {', "of host.stateOf(1) === 'removed' ? [] : this.others) {"]],
   ],
   [
+    'removed members are forgotten, and only the introducer is contacted',
+    'introducer-split',
+    /viewsAgree/,
+    [
+      [
+        'if (to !== this.host.self) this.host.send',
+        "if (to !== this.host.self && (to === 1 || this.host.stateOf(to) !== 'removed')) this.host.send",
+      ],
+    ],
+  ],
+  [
     'a new boot is ignored until the old one is removed',
     'restart-unnoticed',
     /keptOnReturn/,

@@ -18,6 +18,8 @@ import {
 import { Writer } from './writer';
 
 const NEW_NODES_MAX = 10;
+/** No sync of a new node ends before its power fails. */
+const SYNC_SHARE = 2;
 
 export function growth(setting: RingSetting): RingPlan | undefined {
   const { scenario, random, targets, allows } = setting;
@@ -32,7 +34,7 @@ export function growth(setting: RingSetting): RingPlan | undefined {
   const noticeTicks = noticeTicksOf(scenario);
   const faults: FaultStep[] = [{ id: 'generated new nodes', at, start: { nodes: added } }];
   if (survivesBlackout(setting) && draw.below(2) === 0)
-    faults.push(...blackoutOf(setting, added, at + 1, at + noticeTicks));
+    faults.push(...blackoutOf(setting, added, at + 1, at + noticeTicks, SYNC_SHARE));
   else if (allows('loss') && targets.storeMessages.length > 0) {
     const link = { loss: Math.max(...lossRatesOf(setting)) };
     faults.push({

@@ -43,6 +43,8 @@ export interface RingPlan {
   readonly endTick: number;
   /** The further checks that hold in this run, if the scenario's quorums overlap. */
   readonly quorumChecks?: readonly Expectation[];
+  /** Replaces all other checks. The run lasts until its deadline. */
+  readonly onlyCheck?: Expectation & { readonly withinTicks: number };
 }
 
 /** Returns undefined if the settings or the tolerated faults leave the run nothing to test. */
@@ -66,18 +68,25 @@ export function survivesBlackout({ scenario, allows }: RingSetting): boolean {
   return isDurable && allows('power-failure');
 }
 
-/** Makes syncs from `at` on too slow to end, if the faults allow it, and cuts the nodes' power at `cutAt`. */
+/**
+ * Slows the syncs from `at` on, if the faults allow it, and cuts the nodes' power at `cutAt`.
+ * @param syncShare the time of a sync, as a multiple of the time until the cut
+ */
 export function blackoutOf(
   { targets, allows }: RingSetting,
   nodes: readonly Address[],
   at: number,
   cutAt: number,
+  syncShare: number,
 ): FaultStep[] {
   const id = 'generated blackout';
   const all = { nodes };
   const cut: FaultStep = { id, at: cutAt, crash: all, unsynced: 'lost', restartAfter: 1 };
   if (!allows('slow-disk')) return [cut];
-  const slowSyncTicks = Math.min(2 * (cutAt - at), targets.bounds.diskDelayTicks ?? Infinity);
+  const slowSyncTicks = Math.min(
+    Math.ceil(syncShare * (cutAt - at)),
+    targets.bounds.diskDelayTicks ?? Infinity,
+  );
   return [
     cut,
     { id: `${id} slow syncs`, at, disk: all, slowSyncTicks },
@@ -159,6 +168,9 @@ export function generateRingRun(
     faults: [...plan.faults, ...disorderOf(setting, plan)],
     durationTicks: plan.endTick,
   };
+  const { onlyCheck } = plan;
+  if (onlyCheck !== undefined)
+    return { ...planned, expect: [onlyCheck], durationTicks: plan.endTick + onlyCheck.withinTicks };
   const checks = checksOf({ ...planned, faults: [] });
   const { quorumChecks = [] } = hasOverlappingQuorums(scenario) ? plan : {};
   const more = quorumChecks.filter(({ check }) => !checks.some((each) => each.check === check));

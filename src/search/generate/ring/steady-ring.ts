@@ -27,6 +27,8 @@ const EPISODES_PER_WAVE = 12;
 const WAVE_ROUND_TRIPS = { min: 12, max: 48 };
 const TIES_PER_WAVE = 3;
 const LAST_KEYS = 16;
+/** One sync ends before the power fails. It does not cover the writes that arrived while it ran. */
+const SYNC_SHARE = 0.55;
 
 const KINDS: FaultKinds = {
   ...LINK_KINDS,
@@ -133,7 +135,10 @@ function blackout(setting: RingSetting, at: number, mayDelete: boolean): RingPla
   };
   const mayMiss = setting.allows('loss', 'partition') && messages.length > 0;
   return {
-    faults: [...(mayMiss ? [missed] : []), ...blackoutOf(setting, nodes, slowAt, cutAt)],
+    faults: [
+      ...(mayMiss ? [missed] : []),
+      ...blackoutOf(setting, nodes, slowAt, cutAt, SYNC_SHARE),
+    ],
     operations: [
       ...writes(0, roundTripTicks, 'missed'),
       ...writes(1, roundTripTicks, 'missed', mayDelete),
