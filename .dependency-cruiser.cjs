@@ -203,7 +203,10 @@ module.exports = {
         path: '^src/(host|simulation|membership|hash-table|node|plugins/running|history|analysis|course|recording|application|run|explain|search)/',
         pathNot: '^src/(course/submissions|run/async)/',
       },
-      to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?seedrandom/' },
+      to: {
+        dependencyTypes: PACKAGES,
+        pathNot: 'node_modules/((@types/)?seedrandom|@noble/hashes)/',
+      },
     },
     {
       name: 'viewer-draws-with-d3',

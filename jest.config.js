@@ -8,6 +8,7 @@ const reporters = [
 
 /** The packages that the tests load, and that have no CommonJS build. */
 const ES_MODULES = [
+  '@noble/hashes',
   'chalk',
   'connect-redis',
   'fast-check',

@@ -7,10 +7,12 @@ import { type ErrorLocation, type FieldLocation, toFieldLocation } from './field
 export function escapeControlCharacters(text: string): string {
   // Fast path for printable ASCII.
   if (/^[ -~]*$/.test(text)) return text;
-  return text.replace(
-    /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return text.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, escapeCodeUnit);
+}
+
+/** Writes one UTF-16 code unit as `\uXXXX`. */
+export function escapeCodeUnit(unit: string): string {
+  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 /** An error in user input. It is reported as a single line, without a stack trace. */
@@ -57,10 +59,4 @@ export class InputErrors extends InputError {
 /** Truncates and quotes user input for an error message. */
 export function quoteInput(word: string): string {
   return JSON.stringify(truncateInput(word));
-}
-
-/** Formats alternatives as `a, b or c`. */
-export function formatChoices(words: readonly unknown[]): string {
-  const last = words.slice(-1).join('');
-  return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} or ${last}`;
 }

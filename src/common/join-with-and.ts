@@ -1,7 +1,16 @@
 /** Joins items into an English list: `a, b and c`. */
 export function joinWithAnd(parts: readonly string[]): string {
-  const last = parts.at(-1) ?? '';
-  return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} and ${last}`;
+  return joinWith('and', parts);
+}
+
+/** Formats alternatives as `a, b or c`. */
+export function formatChoices(words: readonly unknown[]): string {
+  return joinWith('or', words);
+}
+
+function joinWith(conjunction: string, parts: readonly unknown[]): string {
+  const last = parts.slice(-1).join('');
+  return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} ${conjunction} ${last}`;
 }
 
 /** Joins at most `max` items. In a longer list, the last one counts the others: `a, b and 7 more`. */

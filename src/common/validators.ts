@@ -4,7 +4,8 @@
  */
 
 import { type ErrorLocation, fieldAt } from './field-location';
-import { formatChoices, InputError } from './input-error';
+import { InputError } from './input-error';
+import { formatChoices } from './join-with-and';
 
 /**
  * Validates one value. A missing value is passed as undefined.

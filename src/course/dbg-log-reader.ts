@@ -4,7 +4,8 @@
  * A malformed line that has these fields still becomes an entry, but is also counted as malformed.
  */
 
-import { Utf8Converter } from '../common/text-encoding';
+import { encodingOf } from '../common/decode-text';
+import { utf8Length } from '../host/base/utf8';
 import type { LogEntry } from './dbg-log';
 
 /**
@@ -13,8 +14,6 @@ import type { LogEntry } from './dbg-log';
  */
 export const LINE_BYTES_MAX = 4096;
 
-const NEWLINE = 10;
-const RETURN = 13;
 const TICK = /^\[[0-9]{1,9}\]$/;
 /**
  * Matches a log line without a node address. The course's original programs write their first entry
@@ -35,59 +34,36 @@ export class DbgLogReader {
   tooLong: LineCount = { count: 0, first: undefined };
   entries = 0;
   private lines = 0;
-  private readonly converter = new Utf8Converter();
-  private readonly decoder = new TextDecoder();
-  /** Buffers a line that spans several input chunks, up to LINE_BYTES_MAX bytes. */
-  private readonly partial = new Uint8Array(LINE_BYTES_MAX);
-  private partialLength = 0;
+  private decoder: InstanceType<typeof TextDecoder> | undefined;
+  /** The start of a line that spans several chunks. */
+  private partial = '';
 
   /** @param onEntry receives each entry */
   constructor(private readonly onEntry: (entry: LogEntry) => void) {}
 
-  /** Consumes the next chunk of the file. The caller may reuse the buffer afterward. */
+  /** Consumes the next chunk of the file. The first must hold all of any byte-order mark. */
   add(bytes: Uint8Array): void {
-    this.addUtf8(this.converter.add(bytes));
+    this.decoder ??= new TextDecoder(encodingOf(bytes));
+    const lines = (this.partial + this.decoder.decode(bytes, { stream: true })).split('\n');
+    // A longer line will be skipped, so the rest of it does not matter.
+    this.partial = lines.pop()!.slice(0, LINE_BYTES_MAX + 1);
+    for (const line of lines) this.endLine(line);
   }
 
   /** Flushes the last line if it has no line terminator. */
   finish(): void {
-    this.addUtf8(this.converter.finish());
-    if (this.partialLength > 0) this.endLine(new Uint8Array());
+    const last = this.partial + (this.decoder?.decode() ?? '');
+    if (last !== '') this.endLine(last);
   }
 
-  private addUtf8(bytes: Uint8Array): void {
-    let start = 0;
-    for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, start)) {
-      this.endLine(bytes.subarray(start, end));
-      start = end + 1;
-    }
-    this.appendPartial(bytes.subarray(start));
-  }
-
-  private appendPartial(bytes: Uint8Array): void {
-    // A line that overflows the buffer will be skipped, so only its length matters.
-    const isFitting = this.partialLength + bytes.length <= LINE_BYTES_MAX;
-    if (isFitting) this.partial.set(bytes, this.partialLength);
-    this.partialLength += bytes.length;
-  }
-
-  private endLine(rest: Uint8Array): void {
+  private endLine(line: string): void {
     this.lines++;
-    let line = rest;
-    if (this.partialLength > 0) {
-      this.appendPartial(rest);
-      line = this.partial.subarray(0, this.partialLength);
-    }
-    const length = Math.max(line.length, this.partialLength);
-    this.partialLength = 0;
-    if (length > LINE_BYTES_MAX) this.tooLong = this.countLine(this.tooLong);
-    else if (line[length - 1] === RETURN) this.read(line.subarray(0, -1));
-    else this.read(line);
+    if (utf8Length(line) > LINE_BYTES_MAX) this.tooLong = this.countLine(this.tooLong);
+    else this.read(line.endsWith('\r') ? line.slice(0, -1) : line);
   }
 
-  private read(bytes: Uint8Array): void {
-    if (bytes.length === 0) return;
-    const content = this.decoder.decode(bytes);
+  private read(content: string): void {
+    if (content === '') return;
     const isUnaddressed = this.entries === 0 && NO_ADDRESS.test(content);
     const line = isUnaddressed ? ` ${content}` : content;
     const first = line.indexOf(' ');

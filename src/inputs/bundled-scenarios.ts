@@ -1,6 +1,6 @@
 /** Locates the scenarios that are bundled with the package. */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../common/bundle';
 
@@ -20,11 +20,9 @@ export function resolveScenarioPath(file: string): string {
  */
 export function expandScenarioPattern(file: string): string[] {
   if (!basename(file).includes('*') || existsSync(file)) return [file];
-  const directory = resolveScenarioPath(`${dirname(file)}/`);
-  const literal = basename(file).replace(/[\\^$.+?()[\]{}|]/g, '\\$&');
-  const pattern = new RegExp(`^(?!\\.)${literal.replace(/\*+/g, '.*')}$`);
-  const matches = (existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [])
-    .filter((entry) => !entry.isDirectory() && pattern.test(entry.name))
+  const cwd = resolveScenarioPath(`${dirname(file)}/`);
+  const matches = globSync(basename(file).replace(/\*+/g, '*'), { cwd, withFileTypes: true })
+    .filter((entry) => !entry.isDirectory())
     .map(({ name }) => `${dirname(file)}/${name}`);
   return matches.length > 0 ? matches.sort() : [file];
 }
@@ -35,9 +33,9 @@ const SCHEMA_COMMENT = /^# yaml-language-server:.*\n/;
 /** Returns the text of every bundled scenario, keyed by its path under `testcases`. */
 export function readBundledScenarios(): Readonly<Record<string, string>> {
   const directory = join(PACKAGE_ROOT, 'testcases');
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
-    .map((file) => file.replaceAll('\\', '/'))
-    .filter((file) => /\.(yaml|conf)$/.test(file));
+  const files = globSync('**/*.{yaml,conf}', { cwd: directory }).map((file) =>
+    file.replaceAll('\\', '/'),
+  );
   const textOf = (file: string) =>
     readFileSync(join(directory, file), 'utf8').replace(SCHEMA_COMMENT, '');
   return Object.fromEntries(files.sort().map((file) => [file, textOf(file)]));

@@ -120,6 +120,12 @@ test.each([0, 1, 7, LINE_BYTES_MAX])(
   },
 );
 
+test.each([2, 3, 64])('reads UTF-16 with a byte-order mark, in chunks of %d bytes', (size) => {
+  const bytes = Buffer.from(`\ufeff${LOG.replaceAll('\n', '\r\n')}`, 'utf16le');
+  expect(read(bytes, size).entries).toEqual(ENTRIES);
+  expect(read(bytes.swap16(), size).entries).toEqual(ENTRIES);
+});
+
 test('invalid UTF-8 does not stop the reader', () => {
   const bad = Buffer.concat([
     Buffer.from(`${LOG} `),
@@ -137,7 +143,7 @@ test('reads arbitrary bytes to the end, with valid line numbers', async () => {
   );
   await fc.assert(
     fc.property(lines, fc.integer({ min: 1, max: 20 }), (parts, size) => {
-      // The header keeps a leading zero byte from being detected as UTF-16.
+      // The header keeps the first bytes from being read as a byte-order mark.
       const all = [
         Buffer.from(DBG_LOG_HEAD),
         ...parts.flatMap((part) => [part, Buffer.from('\n')]),

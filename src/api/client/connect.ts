@@ -32,8 +32,7 @@ export async function connect(
   const cacheOptions = checkCache(cache);
   if (signal?.aborted === true) throw aborted();
   const problems = new NodeProblems();
-  let settle: (error?: ClientError) => void;
-  const settled = new Promise<ClientError | undefined>((resolve) => (settle = resolve));
+  const { promise: settled, resolve: settle } = Promise.withResolvers<ClientError | undefined>();
   const host = new SocketHost({
     password,
     tls: tlsOptionsOf(tls),
@@ -41,7 +40,7 @@ export async function connect(
     seeds: () => seeds,
     onNodeStatus: (node, problem) => {
       problems.set(node, problem);
-      if (problem === undefined) settle();
+      if (problem === undefined) settle(undefined);
       else if (problems.includesAll(seeds)) settle(problems.connectError());
     },
   });

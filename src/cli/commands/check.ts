@@ -8,7 +8,7 @@ import {
 import { formatConflict } from '../../analysis/linearizability/format-conflict';
 import type { HistoryOperation } from '../../analysis/linearizability/model';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
-import { decodeText } from '../../common/text-encoding';
+import { decodeText } from '../../common/decode-text';
 import { parseEdnValue } from '../../inputs/history-file/edn';
 import { MODEL_NAMES } from '../../inputs/history-file/file-models';
 import {

@@ -4,7 +4,7 @@ import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 
 import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, RUN_FILE, type SavedRun } from '../../history/saved-run';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
-import { decodeText, Utf8Converter } from '../../common/text-encoding';
+import { decodeText, encodingOf } from '../../common/decode-text';
 import { unreadable } from '../../common/system-error';
 import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
 import { hasPlugins } from '../../scenario/model/under-test';
@@ -95,7 +95,7 @@ const CHUNK_BYTES = 1 << 16;
  * Maximum length of a line in the events file. Any valid event fits, because key and value sizes
  * are limited.
  */
-const LINE_BYTES_MAX = 1 << 20;
+const LINE_LENGTH_MAX = 1 << 20;
 const LINE_FEED = 10;
 
 /** Reads a file of any size line by line. */
@@ -104,11 +104,11 @@ export class FileLineReader {
   line = 0;
   private readonly descriptor: number;
   private readonly buffer = Buffer.alloc(CHUNK_BYTES);
-  private readonly converter = new Utf8Converter();
-  private readonly decoder = new TextDecoder('utf-8', { fatal: true });
-  /** Bytes that were read and converted to UTF-8 but not yet returned. */
-  private rest: Uint8Array = new Uint8Array();
-  private isAtEnd = false;
+  private decoder: InstanceType<typeof TextDecoder> | undefined;
+  /** Bytes that were read but not yet decoded. */
+  private bytes = this.buffer.subarray(0, 0);
+  /** Text that was decoded but not yet returned. */
+  private rest = '';
 
   /**
    * Opens the file for reading.
@@ -120,56 +120,56 @@ export class FileLineReader {
 
   /**
    * Returns the next line, or undefined at the end of the file.
-   * @throws InputError if the line exceeds 1 MiB or is not valid text, or if reading fails
+   * @throws InputError if the line is too long or is not valid text, or if reading fails
    */
   next(): string | undefined {
-    const parts: Uint8Array[] = [];
-    let length = 0;
-    while (this.rest.length > 0 || this.fill()) {
-      const { rest } = this;
-      const found = rest.indexOf(LINE_FEED);
-      const end = found < 0 ? rest.length : found;
-      parts.push(Buffer.from(rest.subarray(0, end)));
-      length += end;
-      this.rest = rest.subarray(found < 0 ? end : found + 1);
-      if (length > LINE_BYTES_MAX) {
-        throw new InputError(
-          `${this.file}:${this.line + 1}`,
-          `the line exceeds the limit of ${LINE_BYTES_MAX} bytes`,
-        );
-      }
-      if (found >= 0) return this.decodeLine(parts);
+    let text = '';
+    let piece: string | undefined = this.rest;
+    while (piece !== undefined && !piece.includes('\n')) {
+      text += piece;
+      if (text.length > LINE_LENGTH_MAX)
+        throw this.damage(`the line exceeds the limit of ${LINE_LENGTH_MAX} characters`);
+      piece = this.decodeMore();
     }
-    return parts.length === 0 ? undefined : this.decodeLine(parts);
+    if (piece === undefined && text === '') return undefined;
+    const [end = ''] = piece?.split('\n', 1) ?? [];
+    this.rest = piece?.slice(end.length + 1) ?? '';
+    this.line++;
+    return (text + end).replace(/\r$/, '');
   }
 
   close(): void {
     closeSync(this.descriptor);
   }
 
-  private decodeLine(parts: readonly Uint8Array[]): string {
-    this.line++;
+  /**
+   * Returns undefined at the end of the file. Stops at a line feed, so that invalid bytes are
+   * reported with their own line.
+   */
+  private decodeMore(): string | undefined {
+    if (this.bytes.length === 0) this.bytes = this.read();
+    const { bytes } = this;
+    const piece = bytes.subarray(0, bytes.indexOf(LINE_FEED) + 1 || bytes.length);
+    this.bytes = bytes.subarray(piece.length);
+    this.decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
     try {
-      return this.decoder.decode(Buffer.concat(parts)).replace(/\r$/, '');
+      const text = this.decoder.decode(piece, { stream: piece.length > 0 });
+      return piece.length > 0 ? text : undefined;
     } catch {
-      throw new InputError(`${this.file}:${this.line}`, 'not UTF-8 text');
+      throw this.damage(`not ${this.decoder.encoding.toUpperCase()} text`);
     }
   }
 
-  /** Refills the buffer. Returns false at the end of the file. */
-  private fill(): boolean {
+  private read() {
     try {
-      while (this.rest.length === 0 && !this.isAtEnd) {
-        const length = readSync(this.descriptor, this.buffer, 0, CHUNK_BYTES, null);
-        this.isAtEnd = length === 0;
-        this.rest = this.isAtEnd
-          ? this.converter.finish()
-          : this.converter.add(this.buffer.subarray(0, length));
-      }
-      return this.rest.length > 0;
+      return this.buffer.subarray(0, readSync(this.descriptor, this.buffer, 0, CHUNK_BYTES, null));
     } catch (error) {
       throw unreadable(this.file, error);
     }
+  }
+
+  private damage(problem: string): InputError {
+    return new InputError(`${this.file}:${this.line + 1}`, problem);
   }
 }
 

@@ -3,7 +3,7 @@
  * and then replace each `\uXXXX` with its UTF-16 code unit.
  */
 
-import { escapeControlCharacters } from '../../common/input-error';
+import { escapeCodeUnit, escapeControlCharacters } from '../../common/input-error';
 import type { Cell } from './table';
 
 /**
@@ -25,10 +25,7 @@ export function formatCsv(rows: readonly (readonly Cell[])[]): string {
 
 function formatCsvCell(cell: Cell): string {
   if (typeof cell === 'number') return String(cell);
-  const escaped = cell.replace(
-    NEEDS_ESCAPE,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const escaped = cell.replace(NEEDS_ESCAPE, escapeCodeUnit);
   const text = `${NEEDS_APOSTROPHE.test(cell) ? "'" : ''}${escapeControlCharacters(escaped)}`;
   return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -1,3 +1,5 @@
+import { escapeCodeUnit } from '../../common/input-error';
+
 /**
  * Formats JSON that is safe to print to a terminal. `JSON.stringify` escapes only some control
  * characters.
@@ -5,6 +7,6 @@
 export function formatJson(value: unknown): string {
   return JSON.stringify(value, null, 2).replace(
     /[^\P{Cc}\n]|[\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    escapeCodeUnit,
   );
 }

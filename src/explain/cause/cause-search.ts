@@ -1,6 +1,5 @@
 /** Reruns a failed seed with subsets of its fault steps, in stages that each return what they found. */
 
-import { mapLazily } from '../../common/map-lazily';
 import { FEW_STEPS, follow, reduceSteps } from '../../run/reduce';
 import { pause, type ProgressBar, type Task } from '../../run/task';
 import type { FaultStep } from '../../scenario/model/fault-plan';
@@ -208,7 +207,10 @@ function* reduce(context: Context, failing: Ids, until?: number, goal: Goal = {}
   const startOf = ({ id }: FaultStep) => steps.startOf(id) ?? Number.MAX_VALUE;
   const begin = () => reduceSteps(steps.written(failing), startOf);
   const ask = (some: readonly FaultStep[], later: () => Iterable<readonly FaultStep[]>) =>
-    fails(context, idsOf(some), until, { ...goal, upcoming: () => mapLazily(later(), idsOf) });
+    fails(context, idsOf(some), until, {
+      ...goal,
+      upcoming: () => Iterator.from(later()).map(idsOf),
+    });
   return idsOf(yield* follow(begin, ask, goal.isOver));
 }
 

@@ -1,7 +1,6 @@
 /** Looks for the problem of a check, or for an exception, in reruns. */
 
 import { withoutFate } from '../../analysis/checks/store/stale-reads';
-import { mapLazily } from '../../common/map-lazily';
 import type { RunRecord } from '../../history/run';
 import { isExplainable } from '../../history/verdict';
 import { CRASH, crashOf, identityKey } from '../../run/failure-identity';
@@ -96,7 +95,7 @@ function judgeWith(
   const withChecks = (variant: TrialRequest) => ({ ...variant, checks });
   return function* (variant, upcoming): Task<Rerun> {
     const request = withChecks(variant);
-    const offered = yield* offerTrial(request, () => mapLazily(upcoming(), withChecks));
+    const offered = yield* offerTrial(request, () => Iterator.from(upcoming()).map(withChecks));
     try {
       return rerunOf(offered ?? (yield* runTrial(request)));
     } catch (error) {

@@ -1,6 +1,5 @@
 /** Reruns a failed run with subsets of its fault steps, within a budget. */
 
-import { mapLazily } from '../../common/map-lazily';
 import type { RunRecord } from '../../history/run';
 import type { Verdict } from '../../history/verdict';
 import { FEW_STEPS } from '../../run/reduce';
@@ -109,7 +108,7 @@ export class Reruns {
       seed: run.seed,
       until,
     });
-    const later = () => mapLazily(this.unknown(upcoming(), until), requestFor);
+    const later = () => Iterator.from(this.unknown(upcoming(), until)).map(requestFor);
     const rerun = yield* judge(requestFor(kept), later);
     this.results.set(JSON.stringify([kept, until]), { ...rerun, kept });
     return rerun;

@@ -2,7 +2,8 @@
 
 import type { HistoryOperation, Model } from '../../analysis/linearizability/model';
 import { valueKey } from '../../analysis/linearizability/value-key';
-import { formatChoices, InputError, quoteInput } from '../../common/input-error';
+import { InputError, quoteInput } from '../../common/input-error';
+import { formatChoices } from '../../common/join-with-and';
 import { type Call, pairEntries } from './calls';
 import { clientEntries } from './client-entries';
 import { parseEntries } from './entries';

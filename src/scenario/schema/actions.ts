@@ -1,6 +1,6 @@
 /** Converts the action of a fault step between its file form and its `Scenario` form. */
 
-import { formatChoices } from '../../common/input-error';
+import { formatChoices } from '../../common/join-with-and';
 import type { Action } from '../model/fault-plan';
 import { FAULT_NAMES, kindOf } from '../model/fault-traits';
 import type { FaultSyntax } from './keys/fault-syntax';

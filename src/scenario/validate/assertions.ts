@@ -3,7 +3,8 @@
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import type { AppMachine } from '../sections/apps';
 import { type ErrorLocation, fieldAt, withDetail } from '../../common/field-location';
-import { formatChoices, InputError } from '../../common/input-error';
+import { InputError } from '../../common/input-error';
+import { formatChoices } from '../../common/join-with-and';
 import { type FieldsOf, requireInteger, type Validator } from '../../common/validators';
 
 /** @throws InputError unless every address is from 1 to `last` */

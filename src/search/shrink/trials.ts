@@ -2,7 +2,6 @@
 
 import { runLimits } from '../../application/run-limits';
 import type { Search } from '../../common/delta-debugging';
-import { mapLazily } from '../../common/map-lazily';
 import { digestOf } from '../../history/canonical-json';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';
@@ -168,7 +167,7 @@ export class Trials {
     keepsCause?: (found: T, candidate: Scenario) => Task<boolean>,
   ): Task<void> {
     const ask = (value: T, later: () => Iterable<T>) => {
-      const upcoming = () => mapLazily(later(), (each) => () => make(each));
+      const upcoming = () => Iterator.from(later()).map((each) => () => make(each));
       return this.attempt(() => make(value), keepsCause?.bind(undefined, value), upcoming);
     };
     yield* follow(begin, ask, () => this.isExhausted);

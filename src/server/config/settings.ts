@@ -1,7 +1,7 @@
 /** Reads the config file of a real node: the `cluster` section of a scenario file, with production defaults. */
 
 import { InputErrors } from '../../common/input-error';
-import { decodeText } from '../../common/text-encoding';
+import { decodeText } from '../../common/decode-text';
 import { YamlDocument } from '../../scenario/formats/yaml/document';
 import { isMap, isSetIn } from '../../scenario/formats/yaml/preset';
 import { YAML_BYTES_MAX } from '../../scenario/formats/yaml/read';

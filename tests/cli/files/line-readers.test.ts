@@ -49,7 +49,8 @@ test('the events of a saved run', async () => {
   const encodings = fc.constantFrom('utf8', 'utf16le');
   await fc.assert(
     fc.property(lines, newline, encodings, chunkSizes, (all, end, encoding, sizes) => {
-      const read = shortReads(Buffer.from(`\ufeff${all.join(end)}`, encoding), sizes);
+      // The first read of a regular file includes the whole byte-order mark.
+      const read = shortReads(Buffer.from(`\ufeff${all.join(end)}`, encoding), [3, ...sizes]);
       const reader = new FileLineReader(__filename);
       const spy = jest.spyOn(fs, 'readSync').mockImplementation((_, into) => read(into as Buffer));
       const found = [...all.map(() => reader.next()), reader.next()];

@@ -42,10 +42,9 @@ export const proxy = command({
     access.tlsFiles.watch(log.write.bind(log));
     const { ProxyServer } = await import('../../../server/proxy/proxy-server.js');
     const nodes = new NodeWatcher(seeds, log, redisCliCommand(port, access));
-    let stop: (error?: InputError) => void;
-    const stopped = new Promise<InputError | undefined>((resolve) => (stop = resolve));
+    const { promise: stopped, resolve: stop } = Promise.withResolvers<InputError | undefined>();
     onStopSignal(['SIGINT', 'SIGTERM'], () => {
-      stop();
+      stop(undefined);
     });
     const server = await ProxyServer.start({
       host,

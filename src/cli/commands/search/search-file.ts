@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestOf } from '../../../history/canonical-json';
 import { InputError } from '../../../common/input-error';
-import { decodeText } from '../../../common/text-encoding';
+import { decodeText } from '../../../common/decode-text';
 import { readSearch, type SavedSearch, type Search } from '../../../search/results/saved-search';
 import { readLimited, readScenarioBytes } from '../../../inputs/load-scenario';
 import { readPluginSources } from '../../files/plugin-sources';

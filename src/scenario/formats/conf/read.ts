@@ -7,7 +7,7 @@ import { COURSE_TESTS, type CourseTest } from '../../sections/workload';
 import { cluster, type ClusterOptions } from '../../builder/cluster';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { CourseScenario, Rubric, Scenario } from '../../model/scenario';
-import { decodeText } from '../../../common/text-encoding';
+import { decodeText } from '../../../common/decode-text';
 import { NO_PLUGINS, type Plugins } from '../../builder/plugins';
 
 /**

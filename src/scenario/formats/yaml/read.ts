@@ -2,7 +2,7 @@
 
 import { InputErrors } from '../../../common/input-error';
 import type { Scenario } from '../../model/scenario';
-import { decodeText } from '../../../common/text-encoding';
+import { decodeText } from '../../../common/decode-text';
 import { YamlDocument } from './document';
 import { readTree, toInputErrors, type TreeSource } from './read-tree';
 import { readPlugins, readSeed, withoutModules } from './run-keys';

@@ -111,6 +111,7 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
 
 test.each([
   ['expect', 'crashd', 'unknown event "crashd", did you mean crashed?'],
+  ['expect', 'crashed, key: k', 'crashed events have no field "key", so none can match'],
   ['expectFailure', 'crashed', '`sometimes` cannot fail in a single run'],
 ])('%s: sometimes %s is rejected', async (list, event, why) => {
   const text = `duration: 9s\ncluster: { nodes: 3 }\n${list}: [{ sometimes: { event: ${event} } }]\n`;
