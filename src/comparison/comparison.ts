@@ -145,9 +145,8 @@ function derivedSettingsOf({ variants, readings, seeds }: ComparisonPlan): Deriv
   for (const seed of tried) {
     const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seed));
     for (const setting of findDerivedSettings(variants, scenarios)) {
-      const known = found.get(setting.name) ?? { first: setting, seed, repeats: 0 };
+      const known = found.getOrInsert(setting.name, { first: setting, seed, repeats: 0 });
       if (known.first.values.join() === setting.values.join()) known.repeats++;
-      found.set(setting.name, known);
     }
   }
   return [...found.values()].map(({ first, seed, repeats }) =>

@@ -137,8 +137,7 @@ export class History implements EventSink {
     const i = this.payloads.length;
     if (kind === 'looked') {
       if (i >= this.keptMax) return;
-      if (!this.looks.has(i)) this.looks.set(i, []);
-      this.looks.get(i)!.push(event.copy());
+      this.looks.getOrInsert(i, []).push(event.copy());
       return;
     }
     if (i >= this.keptMax) {

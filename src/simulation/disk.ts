@@ -192,9 +192,7 @@ export class SimulatedDisk {
   /** Returns the files of a program that uses `fs`. It cannot see any others. */
   filesOf(program: string): Files {
     this.programFiles ??= new Map();
-    if (!this.programFiles.has(program))
-      this.programFiles.set(program, new Files(this.options.fileSystem));
-    return this.programFiles.get(program)!;
+    return this.programFiles.getOrInsertComputed(program, () => new Files(this.options.fileSystem));
   }
 
   /** Chooses which of a program's waiting file calls finishes next, counting from the oldest. */

@@ -23,12 +23,11 @@ export class TimerDigests {
   }
 
   private ofName(name: string): Digest {
-    const known = this.ofNames.get(name);
-    if (known !== undefined) return known;
-    const digest = new Digest();
-    digest.reset();
-    digest.addText(name);
-    this.ofNames.set(name, digest);
-    return digest;
+    return this.ofNames.getOrInsertComputed(name, () => {
+      const digest = new Digest();
+      digest.reset();
+      digest.addText(name);
+      return digest;
+    });
   }
 }

@@ -325,11 +325,10 @@ export class AppsPass implements EventSink {
     const { assertion, name, holds, detail, source } = event;
     if (assertion === 'assert' && this.clients.has(node)) this.clients.set(node, true);
     if (assertion === 'exclusively' || assertion === 'release') {
-      const section = this.sections.get(name) ?? { source, open: 0, ticks: 0 };
+      const section = this.sections.getOrInsert(name, { source, open: 0, ticks: 0 });
       const change = assertion === 'release' ? -1 : 1;
       section.open += change;
       section.ticks -= change * time;
-      this.sections.set(name, section);
     }
     if (assertion === 'release') return;
     this.lines.asserted.add(source);
@@ -384,9 +383,7 @@ export class AppsPass implements EventSink {
   ): void {
     const identity = `${code} ${site}`;
     const problem = { code, site, description };
-    const first = this.failures.get(identity);
-    if (first === undefined) this.failures.set(identity, { problem, event, excusable });
-    else first.excusable &&= excusable;
+    this.failures.getOrInsert(identity, { problem, event, excusable }).excusable &&= excusable;
   }
 }
 

@@ -70,11 +70,10 @@ export class SinkRegistry {
     make: () => T,
     wrap = (sink: EventSink) => sink,
   ): T {
-    const known = this.shared.get(key) as T | undefined;
-    if (known !== undefined) return known;
-    const sink = make();
-    this.add(wrap(sink));
-    this.shared.set(key, sink);
-    return sink;
+    return this.shared.getOrInsertComputed(key, () => {
+      const sink = make();
+      this.add(wrap(sink));
+      return sink;
+    }) as T;
   }
 }

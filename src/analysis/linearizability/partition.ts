@@ -184,10 +184,7 @@ export class Partition {
     const key = isComposite ? compositeKey(state, (text) => this.textKey(text)) : state;
     const numbers = isComposite ? this.compositeStates : this.primitiveStates;
     if (isComposite) this.meter.steps += Math.ceil((key as string).length / CHARACTERS_PER_STEP);
-    const known = numbers.get(key);
-    if (known !== undefined) return known;
-    numbers.set(key, this.states.length);
-    return this.states.push(state) - 1;
+    return numbers.getOrInsertComputed(key, () => this.states.push(state) - 1);
   }
 
   /** A long text is stored once, however many states have it. Each operation may bring one for free. */

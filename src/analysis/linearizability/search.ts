@@ -270,8 +270,11 @@ export class Search {
   private addDeadEnd(configuration: Configuration): void {
     if (++this.deadEndCount % DEAD_ENDS_MAX === 0) this.deadEnds.clear();
     const { called, uses } = configuration;
-    if (!this.deadEnds.has(called)) this.deadEnds.set(called, new Map());
-    append(this.deadEnds.get(called)!, keyOf(configuration), uses);
+    append(
+      this.deadEnds.getOrInsertComputed(called, () => new Map()),
+      keyOf(configuration),
+      uses,
+    );
   }
 }
 
@@ -282,7 +285,5 @@ function keyOf({ state, called, pending }: Configuration): string {
 
 /** Adds an item to the list that a map holds under `key`. */
 export function append<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
+  lists.getOrInsert(key, []).push(item);
 }

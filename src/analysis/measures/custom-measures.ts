@@ -14,8 +14,8 @@ export class CustomMeasureCollector implements EventSink {
   private readonly histograms = new Map<string, Map<number, number>>();
 
   on({ data: { name, sample } }: ViewFor<CustomMeasureCollector>): void {
-    const histogram = this.histograms.get(name) ?? new Map<number, number>();
-    this.histograms.set(name, histogram.set(sample, (histogram.get(sample) ?? 0) + 1));
+    const histogram = this.histograms.getOrInsertComputed(name, () => new Map());
+    histogram.set(sample, (histogram.get(sample) ?? 0) + 1);
   }
 
   finish(): Record<string, Measurement> | undefined {

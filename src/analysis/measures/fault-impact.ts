@@ -85,10 +85,11 @@ export class FaultImpactCollector {
     const seconds = new Map<number, { unanswered: number; max: number }>();
     this.forEach(run, others, (since, ticks, fate) => {
       const period = periodOf(spans, since, since + ticks);
-      if (!periods.has(period)) periods.set(period, new Tally());
-      periods.get(period)!.add(ticks, fate);
-      const second = seconds.get(secondOf(since)) ?? { unanswered: 0, max: 0 };
-      seconds.set(secondOf(since), second);
+      periods.getOrInsertComputed(period, () => new Tally()).add(ticks, fate);
+      const second = seconds.getOrInsertComputed(secondOf(since), () => ({
+        unanswered: 0,
+        max: 0,
+      }));
       if (fate === 'unanswered' || fate === 'overdue') second.unanswered++;
       second.max = Math.max(second.max, ticks);
     });

@@ -65,8 +65,7 @@ export class HintCounter implements EventSink {
   }
 
   private onHint(node: Address, payload: HintPayload): void {
-    const ofNode = this.hints.get(node) ?? new Map<string, Version>();
-    this.hints.set(node, ofNode);
+    const ofNode = this.hints.getOrInsertComputed(node, () => new Map());
     const name = `${payload.home} ${payload.key}`;
     const before = ofNode.get(name);
     if (payload.kind === 'hinted') {

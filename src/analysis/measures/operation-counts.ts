@@ -68,8 +68,8 @@ class Histograms {
   }
 
   record(group: Group, ticks: number): void {
-    const histogram = this.groups.get(group) ?? new Map<number, number>();
-    this.groups.set(group, histogram.set(ticks, (histogram.get(ticks) ?? 0) + 1));
+    const histogram = this.groups.getOrInsertComputed(group, () => new Map());
+    histogram.set(ticks, (histogram.get(ticks) ?? 0) + 1);
   }
 
   of(group: Group): OutcomeCounts {

@@ -107,8 +107,7 @@ export class OverloadCollector implements EventSink {
     const { from = Infinity, lastTick } = this;
     if (end < from || end - serviceTicks >= lastTick + 1) return;
     const ticks = Math.min(end, lastTick + 1) - Math.max(end - serviceTicks, from);
-    let work = this.nodes.get(node);
-    if (work === undefined) this.nodes.set(node, (work = new NodeWork()));
+    const work = this.nodes.getOrInsertComputed(node, () => new NodeWork());
     work.messages++;
     work.serviceTicks += ticks;
     work.waitTicks += waitTicks;

@@ -117,8 +117,7 @@ export class StaleReadCollector implements EventSink {
 
   private count(id: RequestKey, time: number): () => void {
     const belowMs = this.reading.get(id)!;
-    const bucket = this.buckets.get(belowMs) ?? { reads: 0, stale: 0 };
-    this.buckets.set(belowMs, bucket);
+    const bucket = this.buckets.getOrInsertComputed(belowMs, () => ({ reads: 0, stale: 0 }));
     bucket.reads++;
     let isCounted = false;
     return () => {

@@ -45,8 +45,8 @@ export class AcknowledgedWrites {
     if (kind === 'roundEnded') return data.reason === '' ? this.onChosen(data) : undefined;
     if (kind === 'proposed') this.onProposed(data);
     else if (data.options !== undefined && data.options.ttlTicks > 0) {
-      const ttls = this.ttls.get(node) ?? new Map<RequestKey, number>();
-      this.ttls.set(node, ttls.set(requestKey(data), data.options.ttlTicks));
+      const ttls = this.ttls.getOrInsertComputed(node, () => new Map());
+      ttls.set(requestKey(data), data.options.ttlTicks);
     }
     return undefined;
   }

@@ -126,8 +126,7 @@ export class KeyHistory implements EventSink {
 
   private record(event: EventView, version: Version | undefined): void {
     const { id, time, node, kind } = event;
-    const changes = this.changes.get(node) ?? [];
-    this.changes.set(node, changes);
+    const changes = this.changes.getOrInsert(node, []);
     // WAL replay drops every key before it recalls those that have survived.
     if (kind === 'recalled' && changes.at(-1)?.kind === 'recovered') changes.pop();
     const from = event.kind === 'copied' ? event.data.from : undefined;

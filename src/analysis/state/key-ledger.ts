@@ -49,14 +49,13 @@ export class KeyLedger {
   private readonly holdings = new Map<Address, Holding>();
 
   begin(content: Content, request: RequestKey, time: number, ttlTicks: number): void {
-    const attempts = this.writes.get(content) ?? {
+    const attempts = this.writes.getOrInsertComputed(content, () => ({
       count: 0,
       open: 0,
       endedAt: 0,
       expiresAt: Infinity,
       starts: new Map(),
-    };
-    this.writes.set(content, attempts);
+    }));
     attempts.count++;
     attempts.open++;
     if (!attempts.starts.has(request)) attempts.starts.set(request, time);
@@ -74,15 +73,14 @@ export class KeyLedger {
   }
 
   change(node: Address, copy: Holding['copy'], time: number): void {
-    const holding = this.holdings.get(node) ?? {
+    const holding = this.holdings.getOrInsertComputed(node, () => ({
       copy: undefined,
       previous: undefined,
       changedAt: 0,
       lost: new Map(),
       tombstoneUntil: -Infinity,
       purgedAt: -Infinity,
-    };
-    this.holdings.set(node, holding);
+    }));
     if (isTombstone(holding.copy)) {
       holding.tombstoneUntil = time;
       if (copy === undefined) holding.purgedAt = time;

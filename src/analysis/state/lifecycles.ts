@@ -50,11 +50,10 @@ export class Lifecycles implements EventSink {
     this.hosts.on(view);
     if (isRestore(view)) this.disks.set(this.of(node).at(-1)!, 'restored');
     if (stateAfter(view) === undefined) return;
-    const events = this.events.get(node) ?? [];
+    const events = this.events.getOrInsert(node, []);
     if (view.kind === 'started' && this.hosts.diskAtStart(node) === 'wiped')
       this.disks.set(events.at(-1)!, 'wiped');
     if (events.push(toSimulationEvent(view)) > EVENTS_MAX) events.splice(0, EVENTS_MAX / 2);
-    this.events.set(node, events);
   }
 
   /** Returns the events that changed a host's state, oldest first. */

@@ -72,11 +72,11 @@ export class MemberStanding implements EventSink {
   }
 
   private set(observer: Address, member: Address, opinion: keyof Opinions): void {
-    let opinions = this.opinions.get(member);
-    if (opinions === undefined) {
-      opinions = { alive: new NodeSet(), suspected: new NodeSet(), removed: new NodeSet() };
-      this.opinions.set(member, opinions);
-    }
+    const opinions = this.opinions.getOrInsertComputed(member, () => ({
+      alive: new NodeSet(),
+      suspected: new NodeSet(),
+      removed: new NodeSet(),
+    }));
     forget(opinions, observer);
     opinions[opinion].add(observer);
   }

@@ -140,7 +140,7 @@ export class OwedCopies implements EventSink {
     const { removals } = this;
     const { node } = event;
     if (event.kind === 'removing')
-      removals.set(node, (removals.get(node) ?? new Set<string>()).add(event.data.key));
+      removals.getOrInsertComputed(node, () => new Set()).add(event.data.key);
     else if (event.kind === 'handedOff' || event.kind === 'purged')
       removals.get(node)?.delete(event.data.key);
     else if (event.kind === 'crashed' || event.kind === 'stopped') removals.delete(node);

@@ -57,8 +57,7 @@ export class Readiness implements EventSink {
       state.hasSkewedClock = kind === 'clockSkewed';
     else if (kind === 'diskStalled' || kind === 'diskResumed')
       state.hasStalledDisk = kind === 'diskStalled';
-    const periods = this.periods.get(node) ?? [];
-    this.periods.set(node, periods);
+    const periods = this.periods.getOrInsert(node, []);
     const wasReady = periods.at(-1)?.until === Infinity;
     // This is the most frequent event, and it can only end a rebuild.
     if ((wasReady && kind === 'served') || wasReady === this.isReady(node)) return;

@@ -62,11 +62,7 @@ export class ReplicaPlacement {
     const own = this.isOwn ? this.own.get(key) : undefined;
     if (own !== undefined) return own;
     const owners = this.ring.current.preferenceListAt(position, this.count);
-    const known = this.addresses.get(owners);
-    if (known !== undefined) return known;
-    const addresses = owners.map(({ address }) => address);
-    this.addresses.set(owners, addresses);
-    return addresses;
+    return this.addresses.getOrInsertComputed(owners, () => owners.map(({ address }) => address));
   }
 
   /** The positions that a node replicates while it runs. */

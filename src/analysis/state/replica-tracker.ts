@@ -343,8 +343,7 @@ export class ReplicaTracker implements EventSink {
   }
 
   private holdingsOf(node: Address): Holdings {
-    if (!this.byHolder.has(node)) this.byHolder.set(node, new Holdings(node));
-    return this.byHolder.get(node)!;
+    return this.byHolder.getOrInsertComputed(node, () => new Holdings(node));
   }
 
   private dropKeysOf(node: Address): void {

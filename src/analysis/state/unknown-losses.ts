@@ -33,9 +33,9 @@ export class UnknownLosses {
   add(node: Address, time: number, keys: readonly { readonly key: string }[]): void {
     if (keys.length === 0) return;
     const loss = { time, learned: new Map<Address, number>() };
-    this.failures.set(node, [...(this.failures.get(node) ?? []), loss]);
+    this.failures.getOrInsert(node, []).push(loss);
     for (const { key } of keys)
-      this.losses.set(key, (this.losses.get(key) ?? new Map<Address, Loss>()).set(node, loss));
+      this.losses.getOrInsertComputed(key, () => new Map()).set(node, loss);
   }
 
   /** Returns how many copies were lost while a node ran, and not known to it before a tick. */

@@ -133,8 +133,7 @@ export class WriteOrder {
   }
 
   private attemptsAt(key: string, content: Content): Attempts {
-    const writes = this.keys.get(key) ?? new Map<Content, Attempts>();
-    this.keys.set(key, writes);
+    const writes = this.keys.getOrInsertComputed(key, () => new Map());
     if (!writes.has(content)) {
       const version = this.newVersion(0, { from: 0, to: -Infinity });
       writes.set(content, { version, spans: [], open: 0 });

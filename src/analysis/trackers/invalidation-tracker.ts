@@ -57,7 +57,7 @@ export class InvalidationTracker implements EventSink {
     }
     const state = this.stateOf(data.key);
     const replica = kind === 'cacheFilled' ? data.from : node;
-    this.touchedBy.set(replica, (this.touchedBy.get(replica) ?? new Set<KeyState>()).add(state));
+    this.touchedBy.getOrInsertComputed(replica, () => new Set()).add(state);
     if (kind === 'handedOff' || kind === 'purged') state.stored.delete(node);
     else if (kind === 'served' || kind === 'copied') {
       const { version } = data;
@@ -69,13 +69,11 @@ export class InvalidationTracker implements EventSink {
   }
 
   private stateOf(key: string): KeyState {
-    const state = this.keys.get(key) ?? {
+    return this.keys.getOrInsertComputed(key, () => ({
       entries: new Map(),
       stored: new Map(),
       invalidations: new Map(),
-    };
-    this.keys.set(key, state);
-    return state;
+    }));
   }
 }
 

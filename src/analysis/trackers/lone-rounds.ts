@@ -54,7 +54,7 @@ export class LoneRounds implements EventSink {
       this.stamps.set(requestKey(data as ClientCommit), (data as ClientCommit).version);
     else if (data?.kind === 'keyCommand') {
       const { storageId } = (data as KeyCommand).stamp;
-      this.forwarders.set(storageId, (this.forwarders.get(storageId) ?? new Set()).add(node));
+      this.forwarders.getOrInsertComputed(storageId, () => new Set()).add(node);
     }
   }
 

@@ -10,11 +10,9 @@ export class Proposals implements EventSink {
 
   on({ data }: ViewFor<Proposals>): void {
     const { key, effects } = data;
-    const successors = this.keys.get(key) ?? new Map<Value, Set<Value>>();
-    this.keys.set(key, successors);
+    const successors = this.keys.getOrInsertComputed(key, () => new Map());
     for (const { isApplied, before, after } of effects)
-      if (isApplied)
-        successors.set(before, (successors.get(before) ?? new Set<Value>()).add(after));
+      if (isApplied) successors.getOrInsertComputed(before, () => new Set()).add(after);
   }
 
   has(key: string, before: Value, after: Value): boolean {

@@ -60,8 +60,10 @@ export class PurgeTracker implements EventSink {
 
   /** Records that replicas may purge a version from a given tick on. */
   allowPurge(key: string, version: Version, from: number): void {
-    const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
-    this.deadlines.set(key, deadlines);
+    const deadlines = this.deadlines.getOrInsertComputed(key, () => ({
+      purgeable: NO_VERSION,
+      upcoming: [],
+    }));
     const { upcoming } = deadlines;
     const after = upcoming.findLastIndex((other) => other.from <= from) + 1;
     upcoming.splice(after, 0, { version, from });

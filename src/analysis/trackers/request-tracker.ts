@@ -148,8 +148,7 @@ export class RequestTracker implements EventSink {
     const { key, from } = begun;
     this.expire(from);
     if (this.pending.has(name)) return;
-    const use = this.keys.get(key) ?? { count: 0, contendedAt: -1 };
-    this.keys.set(key, use);
+    const use = this.keys.getOrInsertComputed(key, () => ({ count: 0, contendedAt: -1 }));
     if (++use.count > 1) use.contendedAt = from;
     this.pending.set(name, isPipelined ? enqueue(begun, use) : begun);
     if (this.pending.size > ACTIVE_CALLS_MAX) this.fullAt = from;

@@ -263,16 +263,14 @@ export class SiblingTracker implements EventSink {
   }
 
   private historyOf(key: string): KeyHistory {
-    const history = this.keys.get(key) ?? {
+    return this.keys.getOrInsertComputed(key, () => ({
       values: new Set(),
       overtaken: new Map(),
       overwrites: new Set(),
       unknownOverwrites: new Set(),
       newest: {},
       replaced: new Map(),
-    };
-    this.keys.set(key, history);
-    return history;
+    }));
   }
 }
 

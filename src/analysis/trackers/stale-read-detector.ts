@@ -327,7 +327,7 @@ export class StaleReadDetector implements EventSink {
         this.staleReads.push(read);
         if (byDelete || supersededBy === 0) continue;
         const name = nameOf({ key: found.key, value: newest[kind].value });
-        this.missed.set(name, [...(this.missed.get(name) ?? []), read]);
+        this.missed.getOrInsert(name, []).push(read);
       }
     }
   }

@@ -186,13 +186,11 @@ export class StalenessTracker implements EventSink {
   }
 
   private historyOf(key: string): KeyHistory {
-    const history = this.keys.get(key) ?? {
+    return this.keys.getOrInsertComputed(key, () => ({
       writes: new Set([{ ...newWrite(undefined, 0, Infinity), end: 0 }]),
       increments: new Set(),
       ownWrites: new Map(),
-    };
-    this.keys.set(key, history);
-    return history;
+    }));
   }
 }
 

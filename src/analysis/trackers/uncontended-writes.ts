@@ -33,8 +33,7 @@ export class UncontendedWrites {
   }
 
   onAsked(name: RequestKey, { key }: Pick<StoreCompletedEvent, 'key'>): void {
-    const others = this.inFlight.get(key) ?? new Set();
-    this.inFlight.set(key, others);
+    const others = this.inFlight.getOrInsertComputed(key, () => new Set());
     if (others.size === 0 && !this.uncertain.has(key)) this.uncontended.add(name);
     for (const other of others) this.uncontended.delete(other);
     others.add(name);

@@ -42,8 +42,7 @@ export function arrangeBoots(recordings: readonly Recording[]): BootSeries[] {
   const series = new Map<string, Boot[]>();
   for (const recording of recordings) {
     const name = `${recording.file.directory}\0${recording.header.options.id}`;
-    const boots = series.get(name) ?? [];
-    series.set(name, boots);
+    const boots = series.getOrInsert(name, []);
     const wallOffset = wallOffsetOf(recording);
     const previous = boots.at(-1)?.clock;
     const isSame = previous && Math.abs(previous.wallOffset - wallOffset) <= SAME_CLOCK_MICROS;

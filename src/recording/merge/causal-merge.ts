@@ -191,9 +191,7 @@ export class CausalMerge {
     const inbox = to && this.inboxes.get(to);
     if (inbox === undefined) return sent;
     const key = this.keyOf(from, message);
-    const equal = inbox.get(key);
-    if (equal === undefined) inbox.set(key, [sent]);
-    else equal.push(sent);
+    inbox.getOrInsert(key, []).push(sent);
     return sent;
   }
 

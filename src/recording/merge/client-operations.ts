@@ -218,11 +218,11 @@ export class ClientOperations {
   }
 
   private commandsOf(boot: Boot): BootCommands {
-    let commands = this.boots.get(boot);
-    if (commands === undefined) {
-      commands = { operations: new Map(), open: new Map(), versions: new Map() };
-      this.boots.set(boot, commands);
-    }
+    const commands = this.boots.getOrInsertComputed(boot, () => ({
+      operations: new Map(),
+      open: new Map(),
+      versions: new Map(),
+    }));
     return commands;
   }
 }

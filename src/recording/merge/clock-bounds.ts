@@ -24,9 +24,8 @@ export class ClockBounds {
 
   addMessage(from: Clock, sentAt: number, to: Clock, arrivedAt: number): void {
     if (from === to) return;
-    const links = this.samples.get(from) ?? new Map<Clock, Sample[]>();
-    const samples = links.get(to) ?? [];
-    if (samples.length === 0) this.samples.set(from, links.set(to, samples));
+    const links = this.samples.getOrInsertComputed(from, () => new Map());
+    const samples = links.getOrInsert(to, []);
     const delay = arrivedAt - sentAt;
     const last = samples.at(-1);
     const period = Math.floor(sentAt / PERIOD_MICROS);

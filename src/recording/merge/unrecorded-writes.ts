@@ -86,9 +86,9 @@ export class UnrecordedWrites {
   }
 
   private observe(key: string, { stamp, version }: Source, value: string | undefined): void {
-    const observed = this.observed.get(key) ?? new Map<string, Observation>();
+    const observed = this.observed.getOrInsertComputed(key, () => new Map());
     const name = observationName(stamp, value !== undefined);
-    this.observed.set(key, observed.set(name, { version, value }));
+    observed.set(name, { version, value });
   }
 }
 

@@ -50,17 +50,12 @@ export function siteMatcherOf(step: Interrupt, scenario: Scenario) {
   const wanted = placesOf(step).map((place) => linesOf(place, step, scenario));
   const callersMax = scenario.nearCallersOnly ? NEAR_CALLERS : undefined;
   const known = new Map<SourceSite | undefined, boolean>();
-  return (site: SourceSite | undefined): boolean => {
-    if (!known.has(site)) {
+  return (site: SourceSite | undefined): boolean =>
+    known.getOrInsertComputed(site, () => {
       const path = pathOf(site, callersMax).map((each) => `/${formatSite(each)}`);
       const isOnPath = (line: string) => path.some((each) => each.endsWith(`/${line}`));
-      known.set(
-        site,
-        wanted.every((lines) => lines.some(isOnPath)),
-      );
-    }
-    return known.get(site)!;
-  };
+      return wanted.every((lines) => lines.some(isOnPath));
+    });
 }
 
 /** Adds an anchor to each line of a step, unless that would change which lines it matches. */

@@ -58,6 +58,6 @@ export function nodeZonesOf(zones: Zones = {}): NodeZone[] {
 
 export function zonesByName(all: readonly NodeZone[]): Zones {
   const zones = new Map<string, Address[]>();
-  for (const { node, zone } of all) zones.set(zone, [...(zones.get(zone) ?? []), node]);
+  for (const { node, zone } of all) zones.getOrInsert(zone, []).push(node);
   return Object.fromEntries(zones);
 }

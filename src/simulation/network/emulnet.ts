@@ -290,8 +290,8 @@ export class EmulNet {
     if (time < this.log.time) {
       throw new RangeError(`cannot lose a message of tick ${time}: it is tick ${this.log.time}`);
     }
-    const inTick = this.plannedLosses.get(time) ?? new Map<string, string | undefined>();
-    this.plannedLosses.set(time, inTick.set(nameOf(from, to, order), step));
+    const inTick = this.plannedLosses.getOrInsertComputed(time, () => new Map());
+    inTick.set(nameOf(from, to, order), step);
   }
 
   /** Whether a message that was selected with `lose` has been sent and lost. */

@@ -155,9 +155,7 @@ export class LinkRules {
   private listsOf({ from }: ActiveRule): ActiveRule[][] {
     if (from === 'all' || from.size > OWN_SENDERS_MAX) return [this.shared];
     return [...from].map((sender) => {
-      const list = this.bySender.get(sender) ?? [];
-      this.bySender.set(sender, list);
-      return list;
+      return this.bySender.getOrInsert(sender, []);
     });
   }
 }

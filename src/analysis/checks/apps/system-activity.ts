@@ -32,8 +32,7 @@ export class SystemActivity {
   }
 
   on(node: Address, event: RecordedAppEvent): void {
-    if (event.kind === 'appListening')
-      this.listeners.set(node, [...(this.listeners.get(node) ?? []), { ...event }]);
+    if (event.kind === 'appListening') this.listeners.getOrInsert(node, []).push({ ...event });
     else if (event.kind === 'appFaults') this.hasAllowedFaults = true;
     else if (event.kind === 'appAnswered') {
       const isToTester = this.testers.includes(node);

@@ -105,7 +105,9 @@ export class LemmasHold implements EventSink {
     if (event.kind === 'started') this.onStarted(event.node);
     else if (event.kind === 'ringChanged') this.replicas.delete(event.node);
     else if (event.kind === 'removing')
-      getOrCreate(this.removals, event.node, () => new Set()).add(this.keyOf(event.data.key));
+      this.removals
+        .getOrInsertComputed(event.node, () => new Set())
+        .add(this.keyOf(event.data.key));
     else if (event.kind !== 'sent') this.onStoreEvent(event.data);
     else if (event.data?.kind === 'clientReply')
       this.onClientReply(event.to, event.data as ClientReply);
@@ -192,7 +194,10 @@ export class LemmasHold implements EventSink {
     const write = this.writes.get(requestIdOf(version));
     if (step !== 'clientCommit' || outcome !== 'ok' || write === undefined) return;
     const name = requestKey({ client: clientNumber(client), request });
-    const first = getOrCreate(this.acknowledged, name, () => ({ write, event: this.event.id }));
+    const first = this.acknowledged.getOrInsertComputed(name, () => ({
+      write,
+      event: this.event.id,
+    }));
     if (first.write !== write)
       write.key.report(
         'Once',
@@ -297,20 +302,23 @@ export class LemmasHold implements EventSink {
   }
 
   private writeOf(key: KeyLemmas, version: Version): Write {
-    return getOrCreate(this.writes, requestIdOf(version), () => {
-      const began = this.event.id;
-      const predecessor = key.newestCompleted;
-      return { key, version, began, predecessor, ancestors: [], attempts: [], applies: [] };
-    });
+    const id = requestIdOf(version);
+    const known = this.writes.get(id);
+    if (known !== undefined) return known;
+    const began = this.event.id;
+    const predecessor = key.newestCompleted;
+    const write = { key, version, began, predecessor, ancestors: [], attempts: [], applies: [] };
+    this.writes.set(id, write);
+    return write;
   }
 
   private replicaOf(key: KeyLemmas): ReplicaState {
-    const keys = getOrCreate(this.replicas, this.event.node, () => new Map());
-    return getOrCreate(keys, key, () => ({ returned: new Map() }));
+    const keys = this.replicas.getOrInsertComputed(this.event.node, () => new Map());
+    return keys.getOrInsertComputed(key, () => ({ returned: new Map() }));
   }
 
   private keyOf(name: string): KeyLemmas {
-    return getOrCreate(this.keys, name, () => {
+    return this.keys.getOrInsertComputed(name, () => {
       let isViolated = false;
       const mayRepeat = ({ began }: Write) => this.corrections?.mayRepeat(name, began) === true;
       const report: KeyLemmas['report'] = (lemma, problem, ...events) => {
@@ -326,14 +334,4 @@ export class LemmasHold implements EventSink {
       return new KeyLemmas(this.replicaCount, report, mayRepeat);
     });
   }
-}
-
-function getOrCreate<K, V>(
-  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
-  key: K,
-  create: () => NoInfer<V>,
-): V {
-  let value = map.get(key);
-  if (value === undefined) map.set(key, (value = create()));
-  return value;
 }

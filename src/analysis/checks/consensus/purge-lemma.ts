@@ -93,13 +93,13 @@ export class PurgeLemma implements EventSink {
   }
 
   private onStored(event: EventView, key: string, version: Version, isValue: boolean): void {
-    const nodes = this.held.get(key) ?? new Map<Address, Held>();
+    const nodes = this.held.getOrInsertComputed(key, () => new Map());
     const before = nodes.get(event.node);
     // `tombstoned` precedes the other events of the same write.
     if (isValue && before !== undefined && isSameVersion(before.version, version)) return;
     const held = { version, isValue, event: event.id, epoch: this.epochs.get(event.node) ?? 1 };
-    this.held.set(key, nodes.set(event.node, held));
-    this.storedBy.set(event.node, (this.storedBy.get(event.node) ?? new Set<string>()).add(key));
+    nodes.set(event.node, held);
+    this.storedBy.getOrInsertComputed(event.node, () => new Set()).add(key);
     const purge = this.purges.get(key);
     if (!isValue || purge === undefined || !covers(purge.version, version)) return;
     // A node that has started from a backup may still discard it. After the clocks have gone back, a

@@ -141,8 +141,10 @@ export class ViewTracker extends Views {
     this.lastChange = time;
     const removal = { event: id, time, observer: node, member };
     if (this.falseRemovals.length < FALSE_REMOVALS_MAX) this.falseRemovals.push(removal);
-    const tally = this.talliesByMember.get(member) ?? { count: 0, earliest: [] };
-    this.talliesByMember.set(member, tally);
+    const tally = this.talliesByMember.getOrInsertComputed(member, () => ({
+      count: 0,
+      earliest: [],
+    }));
     tally.count++;
     if (tally.earliest.length < EVIDENCE_MAX) tally.earliest.push(removal);
   }

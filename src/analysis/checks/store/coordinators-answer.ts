@@ -101,8 +101,10 @@ export class CoordinatorsAnswer implements EventSink {
   }
 
   private onOperation({ kind, id, node, time, data }: EventView<'invoked' | 'completed'>): void {
-    if (!this.boots.has(node)) this.boots.set(node, { waits: new Map(), answered: new Set() });
-    const { waits, answered } = this.boots.get(node)!;
+    const { waits, answered } = this.boots.getOrInsertComputed(node, () => ({
+      waits: new Map(),
+      answered: new Set(),
+    }));
     const request = requestKey(data);
     const earlier = waits.get(request);
     if (earlier !== undefined) this.end(earlier, time);

@@ -79,8 +79,7 @@ export class DamageIsNotHidden implements EventSink {
   }
 
   private onDamaged(node: Address, event: number): void {
-    const writes = this.damaged.get(node) ?? new Map<string, DamagedWrite>();
-    this.damaged.set(node, writes);
+    const writes = this.damaged.getOrInsertComputed(node, () => new Map());
     for (const { key, held } of this.copies.heldBy(node)) {
       const version = held.get(node)!;
       if (covers(version, writes.get(key)?.version ?? version))

@@ -96,8 +96,8 @@ export class HealthyQuorumServes implements EventSink {
       if (data.operation !== 'read' && data.outcome === 'ok') this.storedAt.set(data.key, time);
     } else if (kind === 'copied') this.storedAt.set(data.key, time);
     else if (kind === 'receiptEvicted') {
-      const byNode = this.evicted.get(data.key) ?? new Map<Address, number>();
-      this.evicted.set(data.key, byNode.set(node, time - data.ticks));
+      const byNode = this.evicted.getOrInsertComputed(data.key, () => new Map());
+      byNode.set(node, time - data.ticks);
     } else if (kind === 'roundEnded') this.onRoundEnded(event);
     else if (kind === 'crashed') {
       if (event.cause !== 0) this.exits.push({ node, time });

@@ -90,8 +90,10 @@ export class HealthyQuorumStaysFast implements EventSink {
           continue;
         }
         violations.examined++;
-        const spent = spendings.get(`${node} ${since}`) ?? { count: 0, until: -1 };
-        spendings.set(`${node} ${since}`, spent);
+        const spent = spendings.getOrInsertComputed(`${node} ${since}`, () => ({
+          count: 0,
+          until: -1,
+        }));
         if (from < spent.until) continue;
         spent.until = until;
         if (++spent.count > Math.max(1, unhealthy.length))

@@ -126,7 +126,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
 
   private onDrop(node: Address, key: string): void {
     if (!this.copies.placement.ring.isMoving) return;
-    this.dropped.set(key, (this.dropped.get(key) ?? new Set<Address>()).add(node));
+    this.dropped.getOrInsertComputed(key, () => new Set()).add(node);
   }
 
   private onRingChanged(version: RingChangedEvent): void {

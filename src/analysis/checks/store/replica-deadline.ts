@@ -88,8 +88,10 @@ export class ReplicaDeadline implements EventSink {
   private judgeUntil(key: string, end: number): KeyHistory | undefined {
     const state = this.copies.keys.get(key);
     if (state === undefined) return undefined;
-    const history = this.histories.get(key) ?? { from: state.changedAt, states: [] };
-    this.histories.set(key, history);
+    const history = this.histories.getOrInsertComputed(key, () => ({
+      from: state.changedAt,
+      states: [],
+    }));
     const { states } = history;
     if (history.from < end)
       states.push({ ...state, held: new Map(state.held), changedAt: history.from });

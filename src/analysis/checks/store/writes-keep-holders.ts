@@ -108,7 +108,7 @@ export class WritesKeepHolders implements EventSink {
       const { ledger, duties } = this.stateOf(key);
       const wasHolder = duties.some((duty) => this.holdersOf(duty).includes(node));
       ledger.change(node, isStored ? { content } : undefined, time);
-      if (wasHolder) due.set(key, [...(due.get(key) ?? []), { ...change, event }]);
+      if (wasHolder) due.getOrInsert(key, []).push({ ...change, event });
     }
     for (const known of acknowledged) {
       const write = this.acknowledged.get(known.event)!;
@@ -179,7 +179,6 @@ export class WritesKeepHolders implements EventSink {
   }
 
   private stateOf(key: string): Key {
-    if (!this.keys.has(key)) this.keys.set(key, { ledger: new KeyLedger(), duties: [] });
-    return this.keys.get(key)!;
+    return this.keys.getOrInsertComputed(key, () => ({ ledger: new KeyLedger(), duties: [] }));
   }
 }

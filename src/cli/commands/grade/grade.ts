@@ -241,7 +241,7 @@ function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoin
   for (const { test, points: earned, of, ...reasons } of run.evaluation.grade?.rows ?? []) {
     const points = crash === undefined ? earned : 0;
     const key = `${file} ${test}`;
-    const total = totals.get(key) ?? {
+    const total = totals.getOrInsertComputed(key, () => ({
       file,
       scenario,
       test,
@@ -249,8 +249,7 @@ function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoin
       of: 0,
       passed: 0,
       runs: 0,
-    };
-    totals.set(key, total);
+    }));
     total.points += points;
     total.of += of;
     total.runs++;

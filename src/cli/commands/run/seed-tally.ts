@@ -34,15 +34,11 @@ export class SeedTally {
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1);
     for (const unmet of evaluation.unmet) {
       const key = JSON.stringify([file, unmet.index, unmet.isUndecided]);
-      const known = this.tallies.get(key);
-      if (known === undefined) this.tallies.set(key, { first: run, unmet, runs: 1 });
-      else known.runs++;
+      this.tallies.getOrInsert(key, { first: run, unmet, runs: 0 }).runs++;
     }
     for (const step of idleSteps) {
       const key = JSON.stringify([file, step.id, step.why]);
-      const known = this.idle.get(key);
-      if (known === undefined) this.idle.set(key, { file, ...step, runs: 1 });
-      else known.runs++;
+      this.idle.getOrInsert(key, { file, ...step, runs: 0 }).runs++;
     }
   }
 

@@ -81,8 +81,7 @@ function secretsFinder(): (scenario: Scenario) => readonly string[] {
   return (scenario) => {
     const counts = projectsOf(scenario).map(({ known }) => Object.keys(known).length);
     const key = counts.join();
-    if (!found.has(key)) found.set(key, secretsUsedBy(scenario));
-    return found.get(key)!;
+    return found.getOrInsertComputed(key, () => secretsUsedBy(scenario));
   };
 }
 

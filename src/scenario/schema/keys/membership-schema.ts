@@ -40,8 +40,7 @@ function usesByKey(protocols: Protocols): ReadonlyMap<string, ParameterUses> {
   const found = new Map<string, { protocol: string; parameter: Parameter }[]>();
   for (const [protocol, { parameters }] of protocols) {
     for (const [name, parameter] of Object.entries<Parameter>(parameters)) {
-      const uses = found.get(fileKeyOf(name)) ?? [];
-      found.set(fileKeyOf(name), uses);
+      const uses = found.getOrInsert(fileKeyOf(name), []);
       uses.push({ protocol, parameter });
     }
   }

@@ -318,9 +318,8 @@ function rejectOverlap(
   for (const [group, named] of groups.entries()) {
     for (const { path, value, hostName } of named) {
       const name = hostName ?? `n${value}`;
-      const first = taken.get(name) ?? { group, path };
+      const first = taken.getOrInsert(name, { group, path });
       if (first.group !== group) values.report(path, `${name} is in two groups`, first.path);
-      taken.set(name, first);
     }
   }
 }
