@@ -88,6 +88,14 @@ test.each<[string, Store]>([
   }
 });
 
+test('a node that exits on a full disk is restarted', () => {
+  const scenario = ring({ ...ringStore(), tolerates: ['full-disk', 'slow-disk'] });
+  const steps = ['1', '2', '3', '4'].flatMap((seed) => generateScenario(scenario, seed).faults);
+  const filling = steps.filter((step) => 'disk' in step && step.full === true);
+  expect(filling.length).toBeGreaterThan(0);
+  expect(filling.filter((step) => !('restartAfter' in step))).toEqual([]);
+});
+
 test('a coordinator that knows fewer replicas than its quorum needs only those', () => {
   const store = ringStore({ bug: 'shrinks its quorum to its view' });
   const operations = [{ at: '30s', operation: 'put', key: 'k', value: 'v', coordinator: 'n1' }];

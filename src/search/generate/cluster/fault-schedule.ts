@@ -179,7 +179,8 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
       }
       const fault = kind.steps(own, span, targets);
       if (fault.length === 0 || period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
-      const mayRestart = targets.writesFiles && mayStartNodes;
+      // Only the built-in store keeps running when its disk is full.
+      const mayRestart = targets.hasLog && !targets.hasWal && mayStartNodes;
       steps.push(...(mayRestart ? fault.map((step) => withRestart(step, own, targets)) : fault));
       return id;
     });

@@ -91,7 +91,7 @@ export const CALL_KINDS: FaultKinds = {
   'split read': kindOf('split-read', usesTcp),
 };
 
-/** Lets a program that exits because of a full or failing disk start again. */
+/** Lets a plug-in that exits because of a full or failing disk start again. */
 export function withRestart(
   step: FaultStep,
   draw: Stream,
