@@ -107,7 +107,8 @@ dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 	  --loader:.html=copy $(METAFILE) --outdir=$(@D)
 
 # The code that runs inside a simulated application's process.
-dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts src/runtime/process/node-api.json
+dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts \
+  scripts/build/node-api.js src/runtime/process/node-api.json
 	$(BUNDLE) scripts/build/app-runtime.ts $(LAZY) --outfile=.build/app-runtime.js
 	node .build/app-runtime.js
 

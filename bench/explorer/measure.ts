@@ -2,14 +2,10 @@
 
 import { Session } from 'node:inspector';
 import { readScenarioFile } from '../../src/inputs/load-scenario';
-import { engineGaps } from '../../src/runtime/engine-gaps';
 import { Explorer } from '../../src/search/order/explorer';
 import { scheduleSourceOf } from '../../src/search/order/schedule-source';
 import { withLeakGuard } from '../../src/simulation/leak-guard';
 import { timed } from '../cpu-time';
-
-// As in every search. Otherwise, each step would add and remove the newer built-ins.
-engineGaps().keep();
 
 const { SCENARIO = '', STEPS, JEST_WORKER_ID } = process.env;
 /** A plug-in's files and packages have a URL. An async one's are compiled into one program. */

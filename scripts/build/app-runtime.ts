@@ -1,6 +1,6 @@
 /** Builds `dist/apps`, the parts of ringsim that run inside a virtual process. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type BuildOptions, buildSync } from 'esbuild';
 import {
@@ -21,3 +21,4 @@ mkdirSync('.build/meta', { recursive: true });
 for (const name of SIMULATED_MODULES) build(simulatedModuleBuild(name), `dist/apps/${name}.mjs`);
 for (const name of TEST_MODULES) build(testModuleBuild(name), `dist/apps/${name}.cjs`);
 build(RUNTIME_BUILD, 'dist/apps/runtime.js');
+copyFileSync('scripts/build/node-api.js', 'dist/apps/node-api.js');

@@ -1,8 +1,7 @@
-// Describes the API of Node.js for the application runtime. Run it with Node.js 20 on Linux, and
-// pass the executables of the newer releases:
-// node --no-warnings scripts/build/node-api.js NODE_24 NODE_26 > src/runtime/process/node-api.json
+// Describes the API of the Node.js that runs it. The compiler runs it to find what a later release
+// has added. To update the description that the runtime has, run it on Linux:
+// node --no-warnings scripts/build/node-api.js > src/runtime/process/node-api.json
 
-const { execFileSync } = require('node:child_process');
 const { builtinModules } = require('node:module');
 const EventEmitter = require('node:events');
 const { Duplex, Readable, Stream, Transform, Writable } = require('node:stream');
@@ -15,8 +14,8 @@ const OMITTED = [
   /^function .*\.(length|name|prototype|arguments|caller)$|\.constructor$/,
   // The state of this process.
   /process\.noProcessWarnings|stdout\._/,
-  // Instances have these as fields, which newer releases have moved to the prototype.
-  /Stats\.prototype\.[a-z]+time$|http\.\w+\.prototype\.(path|socket)$/,
+  // Simulated instances have these as fields.
+  /http\.\w+\.prototype\.(path|socket)$/,
   // A stream calls this if it exists, so it cannot have a stand-in.
   /\._construct$/,
 ];
@@ -142,50 +141,8 @@ const { crypto, performance } = globalThis;
 /** The class of the real `process.stdout` depends on where it leads. */
 const INSTANCES = { performance, 'crypto.webcrypto': crypto, 'process.stdout': new Writable() };
 
-/** Describes the objects that the runtime shares with the engine. */
-function describeLanguage() {
-  const iterators = Object.getPrototypeOf(Object.getPrototypeOf([].values()));
-  const objects = OF_LANGUAGE.filter((name) => /^(?!Intl|Iterator)[A-Z]/.test(name))
-    .filter((name) => !REPLACED.test(name))
-    .flatMap((name) => [
-      [name, globalThis[name]],
-      [`${name}.prototype`, globalThis[name].prototype],
-    ]);
-  const namesOf = (object) =>
-    Reflect.ownKeys(Object(object))
-      .filter((key) => key !== 'constructor')
-      .map(nameOf)
-      .join(' ');
-  const parts = [...objects, ['Iterator.prototype', iterators]].map(([name, object]) => [
-    name,
-    { members: { wc: namesOf(object) } },
-  ]);
-  return { parts: Object.fromEntries(parts) };
-}
-
-const namesIn = (...lists) => lists.join(' ').split(' ').filter(Boolean);
-const membersOf = (shape) => namesIn(...Object.values(shape.members ?? {}));
-
-/** Adds the members and constants that only a newer release has. Existing ones stay as they are. */
-function addNewer(shape, newer) {
-  const known = [...membersOf(shape), ...namesIn(shape.newer), '*'];
-  for (const name of membersOf(newer).filter((each) => !known.includes(each))) {
-    if (typeof newer.constants?.[name] !== 'number')
-      shape.newer = namesIn(shape.newer, name).join(' ');
-    else {
-      (shape.constants ??= {})[name] = newer.constants[name];
-      (shape.members ??= {}).c = namesIn(shape.members.c, name).join(' ');
-    }
-  }
-  const table = shape.constants?.constants;
-  if (table) shape.constants.constants = { ...table, ...newer.constants.constants, ...table };
-  for (const [name, part] of Object.entries(newer.parts ?? {}))
-    if (shape.parts?.[name] && !shape.constants?.[name]) addNewer(shape.parts[name], part);
-}
-
 const shapes = new Map([
   ['global', { version: process.version, ...describe('global', globalThis) }],
-  ['language', describeLanguage()],
   ...Object.entries(INSTANCES).map(([name, api]) => [name, describe(name, api)]),
   ...builtinModules
     .filter((name) => !name.startsWith('_'))
@@ -194,25 +151,6 @@ const shapes = new Map([
     // No module that needs the prefix is simulated.
     .map((name) => [name, name.startsWith('node:') ? {} : describe(name, require(name))]),
 ]);
-const executables = process.argv.slice(2);
-for (const executable of executables) {
-  const newer = JSON.parse(execFileSync(executable, ['--no-warnings', __filename]));
-  // Some builds of Node.js 26 omit the first, and the second needs a flag.
-  addNewer(shapes.get('global'), { members: { wc: 'Temporal EventSource' } });
-  (shapes.get('global').newerVersions ??= []).push(newer.global.version);
-  for (const [name, shape] of Object.entries(newer)) {
-    if (shapes.has(name)) addNewer(shapes.get(name), shape);
-    else shapes.set(name, {});
-  }
-}
-if (executables.length > 0) {
-  // Every engine has the members of Node.js 20.
-  const parts = Object.entries(shapes.get('language').parts).map(([name, { newer }]) => [
-    name,
-    newer && { newer },
-  ]);
-  shapes.set('language', { parts: Object.fromEntries(parts) });
-}
 // JSON has no name for infinity, but a number can overflow.
 const textOf = (shape) =>
   JSON.stringify(shape, (_, value) => (value === Infinity ? '1e999' : value)).replaceAll(

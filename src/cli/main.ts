@@ -1,7 +1,6 @@
 /** Entry point of the CLI and of its worker threads. */
 
 import { isMainThread } from 'node:worker_threads';
-import { engineGaps } from '../runtime/engine-gaps';
 import { runCommandLine } from './command-line';
 import { writeInBackground } from '../server/process/background-output';
 import { forceExit } from '../server/process/force-exit';
@@ -14,9 +13,6 @@ if (process.argv.includes('--json')) globalThis.console = new console.Console(pr
 // A command calls esbuild only a few times, and its thread takes longer to start than those calls.
 process.env['ESBUILD_WORKER_THREADS'] ??= '0';
 process.env['ESBUILD_MAX_BUFFER'] ??= String(2 ** 30);
-
-// Unlike the library, a command does not share its built-in objects with a test runner.
-engineGaps().keep();
 
 /** How long a server that has stopped waits for its output to be read. */
 const EXIT_GRACE_MS = 1000;

@@ -3,14 +3,14 @@
 /** The globals that are deterministic. */
 export const SHARED =
   `AggregateError Array ArrayBuffer BigInt BigInt64Array BigUint64Array Boolean DataView
-  Error EvalError Float32Array Float64Array Infinity Int16Array Int32Array Int8Array JSON Map NaN
-  Number Object Proxy RangeError ReferenceError Reflect RegExp Set String Symbol SyntaxError
+  Error EvalError Float16Array Float32Array Float64Array Infinity Int16Array Int32Array Int8Array
+  Iterator JSON Map NaN Number Object Proxy RangeError ReferenceError Reflect RegExp Set String Symbol SyntaxError
   TextDecoder TextEncoder TypeError URIError URL URLSearchParams Uint16Array Uint32Array Uint8Array
   Uint8ClampedArray WeakMap WeakSet atob btoa decodeURI decodeURIComponent encodeURI
   encodeURIComponent escape isFinite isNaN parseFloat parseInt unescape`.split(/\s+/);
 
-/** The members that these have gained since Node.js 20 work only if the engine has them. */
-export const WITHOUT_POLYFILL = ['DataView.prototype', 'JSON'];
+/** Processes share these too, but a current browser may lack them. */
+export const ENGINE_OPTIONAL = ['DisposableStack', 'SuppressedError', 'Temporal'];
 
 // Saved at load time, because a program can replace them.
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
@@ -32,6 +32,8 @@ export function findBuiltIns(more: Record<string, unknown>): Map<object, string>
   for (const [name, value] of Object.entries(more)) add(value, name);
   for (const each of [[], '', new Map(), new Set(), ''.matchAll(/./g), new URLSearchParams()])
     add(getPrototypeOf(each[Symbol.iterator]()), 'iterator.__proto__');
+  add(getPrototypeOf([].values().drop(0)), 'iterator.__proto__');
+  add(getPrototypeOf(Iterator.from({ next: () => ({ value: 0 }) })), 'iterator.__proto__');
   add(function* () {
     yield;
   }, 'generator');

@@ -5,11 +5,10 @@
 
 import { UnsupportedError } from '../simulation/execution-context';
 import { openTurn } from '../simulation/leak-guard';
-import { findBuiltIns, SHARED } from './built-ins';
-import { engineGaps } from './engine-gaps';
+import { ENGINE_OPTIONAL, findBuiltIns, SHARED } from './built-ins';
 import type { ProcessHost, VirtualProcess } from './process-host';
 import type { CompiledProgram } from './process-types';
-import type { Realm, Runtime } from './realm';
+import type { Realm, Runtime, TemporalClass } from './realm';
 import { SLOPPY_PROLOGUE } from './sloppy-mode';
 import { SharedObjects } from './shared-objects';
 import { noteProgress } from '../simulation/time-limit';
@@ -21,11 +20,16 @@ const PARAMETERS = [...SHARED, 'Math'];
 // Saved at load time, because the leak guard replaces them during a run.
 const NATIVE_MATH = Object.getOwnPropertyDescriptors(Math);
 const NativePromise = Promise;
+const optional = Object.fromEntries(
+  ENGINE_OPTIONAL.map((name) => [name, Reflect.get(globalThis, name) as unknown]),
+);
 const natives = {
   Atomics,
   Proxy,
   structuredClone: structuredClone.bind(globalThis),
   WebAssembly: Reflect.get(globalThis, 'WebAssembly') as object,
+  optional,
+  temporalClasses: temporalClassesIn(optional['Temporal'] ?? {}),
 };
 const NativeDate = withoutFakeTimers(Date);
 
@@ -81,8 +85,11 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
       WebAssembly: natives.WebAssembly,
       Atomics: natives.Atomics,
       Proxy: RecordedProxy,
+      ...optional,
     });
-    for (const [object, name] of sharedObjects) builtIns.add(object, name);
+    // Comparing the hundreds of methods of `Temporal` would slow down every run.
+    for (const [object, name] of sharedObjects)
+      if (!/^Temporal\..*\.(?!prototype$)[^.]+$/.test(name)) builtIns.add(object, name);
   }
   const realm: Realm = {
     host,
@@ -99,7 +106,6 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     noteProgress,
     SharedObjects,
     builtIns,
-    engineGaps: engineGaps(),
     stackMaps,
     isNew: !scripts.has(program.code),
     evaluate,
@@ -121,6 +127,13 @@ function scriptOf(code: string, name: string): Script {
   scripts.set(code, script);
   if (scripts.size > SCRIPTS_MAX) scripts.delete(scripts.keys().next().value!);
   return script;
+}
+
+function temporalClassesIn(temporal: object): TemporalClass[] {
+  return Object.getOwnPropertyNames(temporal).flatMap((name) => {
+    const type = Reflect.get(temporal, name) as TemporalClass['type'];
+    return name === 'Now' ? [] : { name, type, toLocaleString: type.prototype.toLocaleString };
+  });
 }
 
 /** The fake `Date` of Jest and Vitest inherits from the real one. */

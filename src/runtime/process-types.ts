@@ -1,5 +1,7 @@
 /** A user's compiled program, and the positions in its source. */
 
+import type { Additions } from './optional-apis';
+
 /** A position in one of the user's own files. Positions in libraries are never reported. */
 export interface SourceSite {
   /** Path relative to the base directory of the compilation, with forward slashes. */
@@ -121,6 +123,7 @@ export interface CompiledProgram {
   readonly assertions: readonly { readonly site: SourceSite; readonly test: string | undefined }[];
   /** The bundle of `src/runtime/process`, which every boot evaluates before the program. */
   readonly runtime: string;
+  readonly additions: Additions;
   readonly project: ProjectFiles;
   /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
   readonly plugin?: Transports & {

@@ -1,6 +1,5 @@
 /** The contract between `createProcess`, the compiler and the runtime that each boot evaluates. */
 
-import type { EngineGaps } from './engine-gaps';
 import type { ProcessHost, VirtualProcess } from './process-host';
 import type { CompiledProgram } from './process-types';
 import type { SharedObjects } from './shared-objects';
@@ -21,6 +20,13 @@ export interface ModuleTable {
   readonly names: readonly (readonly [scope: string, name: string, file: string])[];
 }
 
+export interface TemporalClass {
+  readonly name: string;
+  readonly type: { readonly prototype: Pick<TemporalClass, 'toLocaleString'> };
+  /** The engine's method, which the leak guard or a turn may have replaced in the prototype. */
+  readonly toLocaleString: (locales: unknown, options: object) => string;
+}
+
 /** What the runtime receives from outside, as the variable `$realm`. */
 export interface Realm {
   readonly host: ProcessHost;
@@ -34,6 +40,9 @@ export interface Realm {
     readonly Proxy: ProxyConstructor;
     readonly WebAssembly: object;
     readonly Atomics: object;
+    /** The engine's value of each of `ENGINE_OPTIONAL`. */
+    readonly optional: Readonly<Record<string, unknown>>;
+    readonly temporalClasses: readonly TemporalClass[];
   };
   readonly proxies: WeakSet<object>;
   /** Ends a search, whereas any other error only fails a run. */
@@ -47,7 +56,6 @@ export interface Realm {
   readonly SharedObjects: typeof SharedObjects;
   /** Watches `sharedObjects`. */
   readonly builtIns: SharedObjects;
-  readonly engineGaps: EngineGaps;
   /** The decoded `stackMap` of each program, which its boots share. */
   readonly stackMaps: WeakMap<CompiledProgram, object>;
   /** Whether this thread has not evaluated the program before. */
@@ -111,8 +119,8 @@ export interface Probes {
   readonly optional: (value: unknown) => unknown;
   /** Wraps the object of `key in object`. Returns an empty object if that global is a stand-in. */
   readonly optionalIn: (owner: unknown, key: string) => unknown;
-  /** See `newer-apis.ts`. */
-  readonly newer: object;
+  /** See `unsupported-apis.ts`. */
+  readonly unsupported: object;
   /** Returns a prototype that is about to receive a method with a computed name. */
   readonly growing: (prototype: unknown) => unknown;
   /** Gives a function that was renamed its original name, and returns it. */

@@ -58,9 +58,6 @@ export const openTurn: { abort: (() => void) | undefined } = { abort: undefined 
 /** Each of these runs once when the guard ends, while it is still in place, and may throw. */
 export const finalChecks = new Set<() => void>();
 
-/** Each of these runs whenever the guard has ended. */
-export const cleanUps = new Set<() => void>();
-
 export const isGuarded = (): boolean => restorers.length > 0 && !isLoading;
 
 /** Empty unless the guard is active. */
@@ -125,7 +122,6 @@ function endGuard(): void {
     finalChecks.clear();
     liftLeakGuard();
     currentLabel = undefined;
-    for (const cleanUp of cleanUps) cleanUp();
   }
 }
 

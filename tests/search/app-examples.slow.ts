@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { loadScenario } from '../../src';
 import { ROOT } from '../support/cli-program';
-import '../support/keep-engine-gaps';
 import { runGenerated } from './run-generated';
 
 test.each([

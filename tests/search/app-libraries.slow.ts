@@ -1,6 +1,5 @@
 import { cluster } from '../../src';
 import { app } from '../support/app-runs';
-import '../support/keep-engine-gaps';
 import { runGenerated } from './run-generated';
 import { trialSeeds } from '../support/trials';
 

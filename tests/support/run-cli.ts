@@ -4,7 +4,6 @@
  */
 
 import './set-cli-name';
-import './keep-engine-gaps';
 import { spawnSync } from 'node:child_process';
 import { Writable } from 'node:stream';
 import { runCommandLine } from '../../src/cli/command-line';

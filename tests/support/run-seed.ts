@@ -1,4 +1,3 @@
-import './keep-engine-gaps';
 import { drive } from '../../src/run/drive';
 import { runSeed } from '../../src/search/runs/seed-run';
 import type { SeedRun } from '../../src/search/runs/single-run';

@@ -1,6 +1,5 @@
 /** Helpers to shrink failing scenarios and to check that the result is minimal. */
 
-import './keep-engine-gaps';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { allNodes } from '../../src/host/base/address';
 import { drive } from '../../src/run/drive';

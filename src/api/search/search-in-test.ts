@@ -5,7 +5,6 @@ import { runAsWritten } from '../simulation/create-simulation';
 import type { EventLevel } from '../../history/history';
 import { drive } from '../../run/drive';
 import { muted, type Task } from '../../run/task';
-import { engineGaps } from '../../runtime/engine-gaps';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type AssertionResult, evaluateAssertion } from '../../search/runs/assertion';
 import { reimport } from '../../inputs/imported-plugins';
@@ -80,23 +79,18 @@ export class SearchInTest {
     // Unlike the other clocks, `uptime` keeps running under fake timers.
     const deadline = process.uptime() + maxMs / 1000;
     const resultOf = (index: number) => this.resultOf(index, deadline);
-    const release = engineGaps().keep();
-    try {
-      const findings = drive(
-        runSeeds({ firstSeed: 0, count: seeds.length, failsFast: true, resultOf }),
-      );
-      if (!this.hasFailed) lcov?.write();
-      const shrinker = this.hasFailed && shrinks ? loadShrinker() : undefined;
-      const reporting = reportSearch(findings, {
-        extent: isReplay() ? 'part' : findings.found.runs < seeds.length ? 'outOfTime' : 'all',
-        seedOf: (index) => seeds[index]!,
-        emptyAssertion: watched?.whyVacuous(),
-        reproducing: shrinker && this.reproducing(shrinker),
-      });
-      return drive(reporting, shrinker?.BAR);
-    } finally {
-      release();
-    }
+    const findings = drive(
+      runSeeds({ firstSeed: 0, count: seeds.length, failsFast: true, resultOf }),
+    );
+    if (!this.hasFailed) lcov?.write();
+    const shrinker = this.hasFailed && shrinks ? loadShrinker() : undefined;
+    const reporting = reportSearch(findings, {
+      extent: isReplay() ? 'part' : findings.found.runs < seeds.length ? 'outOfTime' : 'all',
+      seedOf: (index) => seeds[index]!,
+      emptyAssertion: watched?.whyVacuous(),
+      reproducing: shrinker && this.reproducing(shrinker),
+    });
+    return drive(reporting, shrinker?.BAR);
   }
 
   /** The first seed runs even after the deadline. */

@@ -38,7 +38,7 @@ export function compileModule(
       ...NODE_RESOLUTION,
       ...(platform === 'browser' && { mainFields: ['browser', 'main'] }),
       // Newer syntax, such as `using`, must also run in the viewer's browser.
-      target: 'node20',
+      target: 'es2025',
       banner: { js: '"use strict";' },
       // Debuggers read the inline copy.
       sourcemap: platform === 'node' ? 'both' : 'external',

@@ -25,7 +25,7 @@ export function syntaxOf(file: string, source: string): ModuleSyntax {
   const code = /\.(json|node)$/.test(file) ? '' : source;
   const script = file.endsWith('.mjs') ? undefined : parse(() => code, 'commonjs');
   const loader = /x$/i.test(file) ? 'tsx' : 'ts';
-  const options = { loader, target: 'es2023', logLevel: 'silent' } as const;
+  const options = { loader, target: 'es2025', logLevel: 'silent' } as const;
   const tree =
     script ??
     parse(() => code, 'module') ??

@@ -181,7 +181,7 @@ function bundleOptions(
     format: 'esm',
     platform: 'node',
     ...NODE_RESOLUTION,
-    target: 'es2023',
+    target: 'es2025',
     define: {
       __filename: 'import.meta.filename',
       __dirname: 'import.meta.dirname',

@@ -27,6 +27,7 @@ import { breakOnStart, debuggerComments, RUNTIME_COMMENT } from './debugger';
 import { cached, sha256 } from './disk-cache';
 import { TYPESCRIPT } from './external-imports';
 import { instrument, type Origin } from './instrument';
+import { laterApis } from './later-apis';
 import { accepted, COMPUTED_LOAD, namedIn } from './named-files';
 import { bundledPaths, projectFiles } from './project-files';
 import { PRELUDE, resolvedIn } from './resolution';
@@ -352,6 +353,7 @@ return $main; ${comments}`,
       awaiters: Object.fromEntries(awaiters),
     },
     runtime: runtimeCode() + (debugging ? RUNTIME_COMMENT : ''),
+    additions: laterApis(),
     project: { ...project, readPackage, sourceFiles },
     ...(isPlugin && {
       plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse },

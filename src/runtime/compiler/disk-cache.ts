@@ -66,7 +66,8 @@ function compilerDigest(): string {
   const digests = files.map((file) => sha256(fs.readFileSync(file)));
   if (files.some((file) => fs.statSync(file).ctimeMs > performance.timeOrigin))
     throw new Error('the compiler on disk may not be the one that is running');
-  return [loadEsbuild().version, ...digests].join();
+  // The version of Node.js decides which names are those of unsupported APIs.
+  return [process.version, loadEsbuild().version, ...digests].join();
 }
 
 function cacheDirectory(): string {

@@ -8,12 +8,18 @@
 import type { AnyNode } from 'acorn';
 import type { Editor } from './editor';
 import { isReference } from './module-variables';
-import { INTERNAL, NEWER, NEWER_GLOBALS, rewriteNewerTest, rewriteNewerUse } from './newer-names';
+import {
+  INTERNAL,
+  isUnsupported,
+  isUnsupportedGlobal,
+  rewriteUnsupportedTest,
+  rewriteUnsupportedUse,
+} from './unsupported-names';
 
 /** Packages have a fallback for these. */
 const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
 
-const isOptional = (key: string) => INTERNAL.has(key) || NEWER.has(key);
+const isOptional = (key: string) => INTERNAL.has(key) || isUnsupported(key);
 
 interface Seen {
   /** The variables that were initialized with an optional member, and where their blocks end. */
@@ -30,12 +36,12 @@ function optionalKey(seen: Seen, node: AnyNode, parent: AnyNode): string | undef
   if (node.type === 'MemberExpression') {
     const key = !node.computed && node.property.type === 'Identifier' ? node.property.name : '';
     const isOwn = node.object.type === 'ThisExpression' || node.object.type === 'Super';
-    return INTERNAL.has(key) || (NEWER.has(key) && !isOwn) ? key : undefined;
+    return INTERNAL.has(key) || (isUnsupported(key) && !isOwn) ? key : undefined;
   }
   if (!isReference(node, parent)) return undefined;
   const alias = seen.aliases.get(node.name);
   if (alias && node.start < alias.end) return alias.key;
-  return NEWER_GLOBALS.has(node.name) ? node.name : undefined;
+  return isUnsupportedGlobal(node.name) ? node.name : undefined;
 }
 
 function note(seen: Seen, node: AnyNode, parent: AnyNode): void {
@@ -85,7 +91,7 @@ export function rewriteFeatureProbe(
   if (!seenByBundle.has(editor)) seenByBundle.set(editor, { aliases: new Map(), scopes: [] });
   const seen = seenByBundle.get(editor)!;
   note(seen, node, parent);
-  const closeTest = rewriteNewerTest(editor, node, parent, isInPackage);
+  const closeTest = rewriteUnsupportedTest(editor, node, parent, isInPackage);
   if (closeTest) return closeTest;
   if (parent.type === 'BinaryExpression' && parent.operator === 'in' && parent.right === node) {
     const key = parent.left.type === 'Literal' ? String(parent.left.value) : '';
@@ -96,9 +102,13 @@ export function rewriteFeatureProbe(
   const key = optionalKey(seen, node, parent);
   if (key !== undefined) {
     const close = rewriteTest(editor, node, parent);
-    if (close || !NEWER.has(key)) return close;
+    if (close || !isUnsupported(key)) return close;
     const isCaught = seen.scopes.at(-1)?.type === 'BlockStatement';
-    return rewriteNewerUse(editor, node, parent, { key, isCaught, isInPackage: isInPackage(node) });
+    return rewriteUnsupportedUse(editor, node, parent, {
+      key,
+      isCaught,
+      isInPackage: isInPackage(node),
+    });
   }
   const isTypeOf = parent.type === 'UnaryExpression' && parent.operator === 'typeof';
   const isMember = type === 'MemberExpression' || type === 'ChainExpression';
@@ -117,11 +127,11 @@ function rewriteTest(editor: Editor, node: AnyNode, parent: AnyNode): (() => voi
     // The call must keep its receiver.
     const [, owner, key] = /^(?!super\.)([\w$.]+)\.(\w+)$/.exec(text) ?? [];
     if (owner === undefined) return undefined;
-    const probe = NEWER.has(key!) ? '$sim.newer.optionalIn(' : '$sim.optionalIn(';
+    const probe = isUnsupported(key!) ? '$sim.unsupported.optionalIn(' : '$sim.optionalIn(';
     return editor.wrap(node.start, node.start + owner.length, probe, `, "${key!}")`);
   }
   const isCompared = parent.type === 'BinaryExpression' && /^[!=]=/.test(parent.operator);
   if (!isGuarded && !isCompared && !isTested(node, parent)) return undefined;
-  const guard = NEWER_GLOBALS.has(text) ? unlessDeleted(text) : '';
+  const guard = isUnsupportedGlobal(text) ? unlessDeleted(text) : '';
   return editor.wrap(node.start, node.end, `$sim.optional(${guard}`, ')');
 }

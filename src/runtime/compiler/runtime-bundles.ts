@@ -22,7 +22,7 @@ export const SIMULATED_MODULES = Object.keys(SIMULATED_SOURCES);
 const COMMON: BuildOptions = {
   absWorkingDir: PACKAGE_ROOT,
   bundle: true,
-  target: 'es2023',
+  target: 'es2025',
   tsconfigRaw: { compilerOptions: { strict: true } },
   logLevel: 'silent',
 };

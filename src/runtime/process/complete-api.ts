@@ -2,21 +2,19 @@
 
 import { type Descriptor, isSame, propertyOf, setProperty } from '../built-ins';
 import { accessorOf } from './built-in-changes';
-import { realm } from './current-realm';
+import { program, realm } from './current-realm';
 import { isObject } from './execution';
-import { newerGetter } from './newer-apis';
+import { isOptional, optionalGetter } from './unsupported-apis';
 import { optional, unsupportedApi, unsupportedGetter } from './unsupported';
 
-/** A module, a class or a prototype of Node.js 20, as `scripts/build/node-api.js` describes it. */
-interface Shape {
+/** A module, a class or a prototype of Node.js, as `scripts/build/node-api.js` describes it. */
+export interface Shape {
   /**
    * Lists of names, separated by spaces, by their flags: `e`numerable, `w`ritable, `c`onfigurable,
    * `a`ccessor, `i`nherited and `u`ndefined. `@iterator` is `Symbol.iterator`, and `*` is every
    * key that is not in `constants`.
    */
   readonly members?: Record<string, string>;
-  /** The names that Node.js 24 and 26 have added, separated by spaces. */
-  readonly newer?: string;
   readonly constants?: Record<string, unknown>;
   /** The members that have members of their own. A class has the part `prototype`. */
   readonly parts?: Record<string, Shape>;
@@ -50,21 +48,17 @@ export function partialApi<T extends object>(
   const { members = {}, constants = {}, parts } = shape;
   if (parts?.['prototype'] && 'prototype' in api)
     completed(`${path}.prototype`, api.prototype as object, parts['prototype']);
-  for (const [flags, list] of Object.entries(members)) {
+  const added = program.additions.members[path] ?? {};
+  for (const [flags, list] of [...Object.entries(members), ...Object.entries(added)]) {
     const names =
       list === '*' ? Object.keys(api).filter((key) => !(key in constants)) : list.split(' ');
     for (const name of names) completeMember(path, api, shape, name, flags);
-  }
-  for (const name of shape.newer?.split(' ') ?? []) {
-    const key = keyOf(name);
-    if (key !== undefined && !(key in api))
-      setProperty(api, key, field(key, newerGetter(key, memberName(path, name))));
   }
   return api;
 }
 
 /** A browser may lack a symbol. */
-export const keyOf = (name: string) =>
+const keyOf = (name: string) =>
   name.startsWith('@') ? (Reflect.get(Symbol, name.slice(1)) as symbol | undefined) : name;
 
 function memberName(path: string, name: string): string {
@@ -85,6 +79,10 @@ function completeMember(
   const own = propertyOf(api, key);
   const found: Descriptor | undefined =
     key === Symbol.toStringTag ? own : (own ?? inherited(api, key));
+  if (isOptional(name) && !(found && 'value' in found)) {
+    if (!found) setProperty(api, key, field(key, optionalGetter(key, member)));
+    return;
+  }
   const enumerable = flags.includes('e');
   const configurable = flags.includes('c');
   const writable = flags.includes('w');
@@ -108,8 +106,8 @@ function completeMember(
   if (key === Symbol.toPrimitive && typeof api === 'function') value = api;
   if (!found && value === undefined && !flags.includes('u')) value = unsupportedApi(member);
   else if (isObject(value)) {
-    if (parts && Object.hasOwn(parts, name))
-      value = completed(member, found ? value : asDictionary(value), parts[name]);
+    if ((parts && Object.hasOwn(parts, name)) || Object.hasOwn(program.additions.members, member))
+      value = completed(member, found ? value : asDictionary(value), parts?.[name]);
     if (path in NODE_API && FACTORY.test(name)) value = constructible(value as Factory);
   }
   const property = flags.includes('a')

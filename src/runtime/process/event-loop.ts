@@ -23,7 +23,7 @@ import {
 } from './execution';
 import { VirtualFunction } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
-import { newerBuiltIn } from './language/newer-built-ins';
+import { useOverrides } from './language/overrides';
 import { pendingAssertions, reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
@@ -94,7 +94,6 @@ const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
-  realm.engineGaps.beginTurn(newerBuiltIn);
   watchSharedObjects();
   const { stackTraceLimit, prepareStackTrace } = errorHooks;
   const hadHook = 'prepareStackTrace' in errorHooks;
@@ -102,7 +101,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   restore = () => {
     undoBuiltInChanges();
     useSort('native');
-    realm.engineGaps.endTurn();
+    useOverrides(false);
     releaseStackHook();
     setErrorHooks(stackTraceLimit, prepareStackTrace);
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
@@ -114,6 +113,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   // Any function leads to this constructor, whose code would see the real globals.
   functionPrototype.constructor = VirtualFunction;
   useSort('own');
+  useOverrides(true);
   applyBuiltInChanges(changes, isGuarded);
 }
 

@@ -6,6 +6,7 @@
  */
 
 import { Buffer } from 'buffer';
+import { ENGINE_OPTIONAL } from '../built-ins';
 import { completeBuffer } from './utilities/buffer';
 import { share } from './built-in-changes';
 import { completeGlobals, NODE_API, partialApi } from './complete-api';
@@ -18,7 +19,8 @@ import { DateTimeFormat } from './language/date-format';
 import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
 import { portableMath } from '../../common/portable-math';
-import { coreJs, Iterator, reserveNewerBuiltIns } from './language/newer-built-ins';
+import { engineGlobal } from './language/engine-globals';
+import { override } from './language/overrides';
 import { getBuiltinModule, requireModule } from './modules';
 import { loadEnvFile } from './utilities/env-file';
 import { Navigator, navigator, processResources } from './utilities/os';
@@ -26,9 +28,13 @@ import { performance, virtualProcess } from './process';
 import { VirtualPromise } from './language/promise';
 import { structuredClone } from './utilities/structured-clone';
 import { timerFunctions } from './timers';
+import { isOptional } from './unsupported-apis';
 import { unsupportedApi, withStandIns } from './unsupported';
 
 type Fetch = (...args: unknown[]) => unknown;
+
+const asyncBuiltIns = () =>
+  require('./language/async-built-ins') as typeof import('./language/async-built-ins');
 
 /** Returns a global that is prepared when the program first reads it. */
 function lateGlobal(name: string): unknown {
@@ -37,16 +43,13 @@ function lateGlobal(name: string): unknown {
   if (name === 'Atomics') return completeGlobals(require('./utilities/atomics'))[name];
   if (name === 'WebAssembly') return completeGlobals(require('./utilities/web-assembly'))[name];
   if (name === 'CryptoKey' || name === 'SubtleCrypto') return subtleCrypto()[name];
-  if (/DisposableStack|SuppressedError/.test(name)) return coreJs().polyfills[name];
+  if (ENGINE_OPTIONAL.includes(name)) return engineGlobal(name);
+  if (name === 'AsyncDisposableStack') return asyncBuiltIns()[name];
   const events = completeGlobals(require('./utilities/abort'));
   if (name === 'WebSocket') return completeGlobals(require('./http/web-socket'))[name];
   if (!/^(fetch|Headers|Request|Response)$/.test(name)) return events[name] ?? unsupportedApi(name);
   return completeGlobals(require('./http/fetch'))[name];
 }
-
-/** The late globals that Node.js 20 lacks. */
-const NEWER =
-  'AsyncDisposableStack CloseEvent DisposableStack ErrorEvent SuppressedError WebSocket';
 
 function defineLate(name: string): void {
   let value: unknown;
@@ -139,11 +142,15 @@ export function installGlobals(): void {
       Object.assign(virtualProcess, processResources, { getBuiltinModule, loadEnvFile }),
     ),
   });
-  for (const [name, value] of Object.entries({ Iterator, Navigator, navigator }))
+  for (const [name, value] of Object.entries({ Navigator, navigator }))
     Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
-  reserveNewerBuiltIns();
+  override(Array, {
+    fromAsync(this: unknown, ...args: [never]) {
+      return asyncBuiltIns().fromAsync.apply(this, args);
+    },
+  });
   const names = Object.values(NODE_API['global']!.members!).join(' ').split(' ');
-  for (const name of [...names, ...NEWER.split(' ')])
-    if (/^[A-Z]/.test(name) && !(name in globalThis)) defineLate(name);
+  for (const name of names)
+    if (/^[A-Z]/.test(name) && !(name in globalThis) && !isOptional(name)) defineLate(name);
   partialApi('global', globalThis);
 }

@@ -31,7 +31,7 @@ import {
   requireNamespace,
   throwNotFound,
 } from './modules';
-import { newerProbes } from './newer-apis';
+import { unsupportedProbes } from './unsupported-apis';
 import { virtualPath } from './process';
 import { watchPromise } from './language/stuck-promises';
 import { loading, optional, optionalIn, refuseFeature, stopIfFailedProbe } from './unsupported';
@@ -91,7 +91,7 @@ export const probes: Probes = {
   beginEval,
   optional,
   optionalIn,
-  newer: newerProbes,
+  unsupported: unsupportedProbes,
   checkMethod(owner, method) {
     if (method === 'localeCompare' && typeof owner === 'string')
       return { localeCompare: localeCompare.bind(undefined, owner) };

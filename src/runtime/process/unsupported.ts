@@ -1,6 +1,6 @@
 /** Stand-ins for APIs that cannot be simulated. Importing one is harmless; using it stops the run. */
 
-import { type Descriptor, propertyOf } from '../built-ins';
+import { type Descriptor, ENGINE_OPTIONAL, propertyOf } from '../built-ins';
 import { captureAdvice } from './advice';
 import { realm } from './current-realm';
 import { refuse, unsupported } from './execution';
@@ -10,7 +10,7 @@ const PROBED = new Set(['then', 'toJSON', '__esModule']);
 
 /** A library that could catch the failure of these would retry, or skip the code under test. */
 const REACHES_OUTSIDE =
-  /^(fetch|EventSource|dgram|dns)\b|^(http[s2]?|net|tls)\..*(request|\bget$|connect|server)/i;
+  /^(fetch|dgram|dns)\b|^(http[s2]?|net|tls)\..*(request|\bget$|connect|server)/i;
 
 /** Whether the top-level code of a package is running. Such code tries out optional features. */
 export const loading = { isPackage: false };
@@ -32,6 +32,11 @@ export function refuseFeature(problem: string): never {
 
 export function rejectApi(name: string): never {
   const reject = REACHES_OUTSIDE.test(name) ? refuse : refuseFeature;
+  const owner = name.split('.')[0]!;
+  if (ENGINE_OPTIONAL.includes(owner))
+    reject(
+      `${name} is not available: this browser or build of Node.js lacks ${owner}; use another`,
+    );
   const fix = /^(https|http2|tls|wss)\b/.test(name)
     ? ', which has HTTP/1.1 but no TLS or HTTP/2'
     : '';

@@ -1,7 +1,6 @@
 /** Programs that are broken in ordinary ways must not pass. */
 
 import { app, install, IOREDIS, runApps, verdictOf } from '../../support/app-runs';
-import '../../support/keep-engine-gaps';
 
 const run = (source: string) => runApps([app(source)], { duration: '2s' });
 

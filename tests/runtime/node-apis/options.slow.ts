@@ -129,7 +129,7 @@ const GROUPS: Record<string, Group> = {
     unobserved: {
       ...TCP,
       'the tests of http cover it': 'connectionsCheckingInterval',
-      'the suite newer-apis covers it': 'shouldUpgradeCallback',
+      'the suite recent-apis covers it': 'shouldUpgradeCallback',
       'the run notes that it has no effect': 'optimizeEmptyRequests',
     },
   },

@@ -10,7 +10,6 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
-import '../../support/keep-engine-gaps';
 import { scaledTrials, sweep } from '../../support/trials';
 import { TUNED, writeCase } from '../../../bench/search/protocols/cases';
 

@@ -2,7 +2,7 @@
 
 import { Buffer } from 'buffer';
 import type { WebSocket as Client } from 'ws';
-import { asPackage } from '../newer-apis';
+import { asPackage } from '../unsupported-apis';
 import { rejectApi, rejectOptions } from '../unsupported';
 import {
   CloseEvent,

@@ -4,16 +4,13 @@ import { host, realm } from '../current-realm';
 import { noteDifference } from '../differences';
 import { callHost, isObject } from '../execution';
 import { DATE_FIELDS, formatDate, type Options, TIME_FIELDS } from './date-format';
+import { engineGlobal } from './engine-globals';
+import { wallMs } from './wall-clock';
 
 const { NativeDate } = realm;
 const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];
 const ISO_DATE = /^[+-]?\d{4,6}(-\d\d){0,2}$/;
 const HAS_ZONE = /\dZ$|\b(Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d/i;
-
-function wallMs(): number {
-  host.onWallClock?.();
-  return Math.floor(callHost(() => host.wallMs()));
-}
 
 /** Formats the time for an HTTP header, which does not make the program depend on the clock. */
 export function utcNow(): string {
@@ -60,7 +57,18 @@ function localeFormatter(fields: Options) {
 const TIME = '$5 GMT+0000 (Coordinated Universal Time)';
 const methods: Record<string, unknown> = {
   constructor: VirtualDate,
-  getTimezoneOffset: () => 0,
+  getTimezoneOffset(this: Date) {
+    return Number.isNaN(this.getTime()) ? NaN : 0;
+  },
+  setYear(this: Date, given: unknown) {
+    const year = Math.trunc(Number(given));
+    return this.setUTCFullYear(year >= 0 && year <= 99 ? 1900 + year : year);
+  },
+  toTemporalInstant(this: Date) {
+    return (engineGlobal('Temporal') as typeof Temporal).Instant.fromEpochMilliseconds(
+      this.getTime(),
+    );
+  },
   getYear(this: Date) {
     return this.getUTCFullYear() - 1900;
   },
@@ -76,7 +84,11 @@ for (const field of FIELDS) {
   if (field !== 'Day') methods[`set${field}`] = Reflect.get(NativeDate.prototype, `setUTC${field}`);
 }
 
-const prototype = Object.create(NativeDate.prototype) as object;
+// A copy, because inheritance would lead to the engine's constructor and its local time.
+const prototype = Object.defineProperties(
+  {},
+  Object.getOwnPropertyDescriptors(NativeDate.prototype),
+);
 for (const [name, value] of Object.entries(methods)) {
   Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
 }

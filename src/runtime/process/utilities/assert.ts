@@ -2,7 +2,7 @@
 
 import { partialApi } from '../complete-api';
 import { isObject } from '../execution';
-import { asPackage } from '../newer-apis';
+import { asPackage } from '../unsupported-apis';
 
 type Compare = (a: unknown, b: unknown) => boolean;
 

@@ -71,7 +71,9 @@ const NAVIGATOR = {
 export function Navigator(): never {
   throw new TypeError('Illegal constructor');
 }
-const prototype = partialApi('navigator', Navigator.prototype as object, { newer: 'locks' });
+const prototype = partialApi('navigator', Navigator.prototype as object, {
+  members: { eca: 'locks' },
+});
 defineFields(prototype, Object.keys(NAVIGATOR));
 export const navigator = setFields(Object.create(prototype) as object, NAVIGATOR);
 

@@ -4,7 +4,7 @@ import type * as NodeUtil from 'node:util';
 import { privately, share } from '../built-in-changes';
 import { realm } from '../current-realm';
 import { noteInOwnCode } from '../differences';
-import { asPackage } from '../newer-apis';
+import { asPackage } from '../unsupported-apis';
 import { failure } from '../node-errors';
 import { emitWarning, virtualProcess } from '../process';
 import { rejectOptions } from '../unsupported';

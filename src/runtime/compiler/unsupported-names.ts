@@ -1,38 +1,31 @@
-/** Marks the uses of names that Node.js 20 lacks, for the probes of `process/newer-apis.ts`. */
+/** Marks the uses of optional APIs, for the probes of `process/unsupported-apis.ts`. */
 
 import type { AnyNode } from 'acorn';
-import { WITHOUT_POLYFILL } from '../built-ins';
+import { OPTIONAL_NAMES } from '../optional-apis';
 import type { Editor } from './editor';
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the file needs no inferred type
-const { language, ...api } = require('../process/node-api.json') as {
-  global: { newer: string };
-  language: { parts: Record<string, object> };
-};
-const text = JSON.stringify([api, WITHOUT_POLYFILL.map((path) => language.parts[path])]);
-const NEWER_LIST = /(?<="newer":")[^"]+/g;
-const older = new Set(text.replace(NEWER_LIST, '').match(/\w+/g));
+import { DESCRIBED, laterApis } from './later-apis';
 
 /** Node.js does not promise its members with an underscore, so a test of one has a fallback. */
-export const INTERNAL = new Set([...older].filter((name) => /^_[a-z]/.test(name)));
-export const NEWER_GLOBALS = new Set(api.global.newer.split(' '));
-/** Leaves out the common names that older members have too, such as `parse`. */
-export const NEWER = new Set(
-  text
-    .match(NEWER_LIST)!
-    .flatMap((list) => list.split(' '))
-    .filter((name) => NEWER_GLOBALS.has(name) || !older.has(name)),
-);
+export const INTERNAL = new Set(JSON.stringify(DESCRIBED).match(/\b_[a-z]\w*/g));
+
+export const isUnsupported = (name: string) =>
+  OPTIONAL_NAMES.has(name) || laterApis().optional.includes(name);
+
+export function isUnsupportedGlobal(name: string): boolean {
+  if (!isUnsupported(name)) return false;
+  const lists = [DESCRIBED.global.members, laterApis().members['global']];
+  return lists.some((each = {}) => Object.values(each).join(' ').split(' ').includes(name));
+}
 
 type Close = (() => void) | undefined;
 
 const probe = (editor: Editor, { start, end }: AnyNode, name: string, args: string) =>
-  editor.wrap(start, end, `$sim.newer.${name}((`, `), ${args})`);
+  editor.wrap(start, end, `$sim.unsupported.${name}((`, `), ${args})`);
 
 const textOf = (editor: Editor, { start, end }: AnyNode) => editor.code.slice(start, end);
 
-const isNewerLiteral = (node?: AnyNode) =>
-  node?.type === 'Literal' && NEWER.has(String(node.value));
+const isUnsupportedLiteral = (node?: AnyNode) =>
+  node?.type === 'Literal' && isUnsupported(String(node.value));
 
 /** Returns the object and the key of a test such as `key in object`, if `node` has the object. */
 function membershipTest(editor: Editor, node: AnyNode, parent: AnyNode): (AnyNode | undefined)[] {
@@ -43,7 +36,7 @@ function membershipTest(editor: Editor, node: AnyNode, parent: AnyNode): (AnyNod
     callee,
     arguments: [first, second],
   } = parent;
-  if (!isNewerLiteral(second ?? first)) return [];
+  if (!isUnsupportedLiteral(second ?? first)) return [];
   const name = textOf(editor, callee);
   if (node === callee) return /^[\w$.]+\.hasOwnProperty$/.test(name) ? [callee.object, first] : [];
   return node === first && /(hasOwn|Reflect\.has|hasOwnProperty\.call)$/.test(name)
@@ -52,7 +45,7 @@ function membershipTest(editor: Editor, node: AnyNode, parent: AnyNode): (AnyNod
 }
 
 /** Hides an unsupported API from a test that does not read it. */
-export function rewriteNewerTest(
+export function rewriteUnsupportedTest(
   editor: Editor,
   node: AnyNode,
   parent: AnyNode,
@@ -60,8 +53,9 @@ export function rewriteNewerTest(
 ): Close {
   const [object, key] = membershipTest(editor, node, parent);
   if (!object || !key) return undefined;
-  const mayBeNewer = isNewerLiteral(key) || (key.type === 'Identifier' && isInPackage(node));
-  return mayBeNewer ? probe(editor, object, 'optionalIn', textOf(editor, key)) : undefined;
+  const mayBeUnsupported =
+    isUnsupportedLiteral(key) || (key.type === 'Identifier' && isInPackage(node));
+  return mayBeUnsupported ? probe(editor, object, 'optionalIn', textOf(editor, key)) : undefined;
 }
 
 /** Whether the code throws if the value of `node` is undefined. */
@@ -86,7 +80,7 @@ function needsValue(editor: Editor, node: AnyNode, parent: AnyNode): boolean {
 }
 
 /** Gives a stand-in to code that has no fallback, and makes room for a polyfill. */
-export function rewriteNewerUse(
+export function rewriteUnsupportedUse(
   editor: Editor,
   node: AnyNode,
   parent: AnyNode,
@@ -102,7 +96,7 @@ export function rewriteNewerUse(
       return probe(editor, node.object, 'requiredIn', args);
   }
   // The engine quotes compiled code in errors such as "state.locks.add is not a function".
-  const isQuoted = parent.type === 'MemberExpression' && !isInPackage && !NEWER_GLOBALS.has(key);
+  const isQuoted = parent.type === 'MemberExpression' && !isInPackage && !isUnsupportedGlobal(key);
   if (isQuoted || !needsValue(editor, node, parent)) return undefined;
-  return editor.wrap(node.start, node.end, '(', ` ?? $sim.newer.required(${args}))`);
+  return editor.wrap(node.start, node.end, '(', ` ?? $sim.unsupported.required(${args}))`);
 }

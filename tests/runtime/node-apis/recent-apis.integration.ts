@@ -1,8 +1,7 @@
-/** The APIs that Node.js 24 and 26 have added. */
+/** Recent APIs, which not every browser has or which packages test for. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { PACKAGE_ROOT } from '../../../src/common/bundle';
+import { DESCRIBED } from '../../../src/runtime/compiler/later-apis';
+import { OPTIONAL_NAMES } from '../../../src/runtime/optional-apis';
 import { outputOf, run } from '../process/test-machine';
 import { compareWithNode, packagePath } from './compare-with-node';
 
@@ -152,28 +151,14 @@ test('the built-ins of Node.js 26 work', () => {
   expect(outputOf({ 'main.js': source })).toEqual(['+/8= -_8 fbff', '4 1 0,2 1 2', '2 2 4']);
 });
 
-test('a polyfill draws no random number, and is not visible outside the simulation', () => {
-  const random = (first: string) => outputOf({ 'main.js': `${first}; console.log(Math.random())` });
-  expect(random('Array.fromAsync([])')).toEqual(random(''));
-  expect(String(Reflect.get(Array, 'fromAsync'))).toMatch(/^undefined$|native code/);
+test("the engine's `Array.fromAsync` is back after a run", () => {
+  expect(outputOf(`console.log(await Array.fromAsync([1]) + '')`)).toEqual(['1']);
+  expect(String(Reflect.get(Array, 'fromAsync'))).toMatch(/native code/);
 });
 
-test('every newer name in the description has a value', () => {
-  const source = `let count = 0;
-    function walk(path, object, { newer, parts = {} }) {
-      if (!object || typeof object.noSuchMember === 'function' || object.constructor?.noSuchMember) return;
-      for (const name of newer?.split(' ') ?? []) {
-        const key = name.startsWith('@') ? Symbol[name.slice(1)] : name;
-        // The getter of a prototype needs an instance.
-        try { if ((count++, object[key]) === undefined) console.log(path, name); } catch {}
-      }
-      for (const name in parts) walk(path + '.' + name, name.split('.').reduce((owner, key) => owner[key], object), parts[name]);
-    }
-    for (const [name, shape] of Object.entries(require('./api.json')))
-      walk(name, /^(global|language)$/.test(name) ? globalThis : process.getBuiltinModule(name), shape);
-    console.log(count > 150);`;
-  const api = readFileSync(join(PACKAGE_ROOT, 'src/runtime/process/node-api.json'), 'utf8');
-  expect(outputOf({ 'main.js': source, 'api.json': api })).toEqual(['true']);
+test('every optional name is in the description', () => {
+  const described = new Set(JSON.stringify(DESCRIBED).match(/\w+/g));
+  expect([...OPTIONAL_NAMES.difference(described)]).toEqual([]);
 });
 
 const MODULES = `const fs = require('fs'), util = require('util'), zlib = require('zlib');`;
@@ -193,7 +178,7 @@ describe.each([
     [`util.promisify(zlib.zstdCompress)('a')`, 'zlib.zstdCompress'],
     [`new URLPattern({})`, 'URLPattern'],
     [`new (class extends fs.Utf8Stream {})()`, 'fs.Utf8Stream'],
-    [`Temporal.Now.instant()`, 'Temporal.Now.instant'],
+    [`zlib.crc32c('a')`, 'zlib.crc32c'],
     [`navigator.locks.request('a')`, 'navigator.locks.request'],
     [`require('assert').partialDeepStrictEqual(1, 1)`, 'assert.partialDeepStrictEqual'],
     [`new (require('node:sqlite').DatabaseSync)(':memory:')`, 'sqlite.DatabaseSync'],
@@ -205,7 +190,7 @@ describe.each([
   test('takes its fallback after a test', () => {
     const source = `const { zstdCompress: compress } = zlib;
       const found = [typeof URLPattern !== 'undefined', !!compress, 'glob' in fs, Object.hasOwn(fs, 'glob'), fs.hasOwnProperty('glob'),
-        util.getCallSites?.(), globalThis.Temporal?.Now, fs.promises.glob !== undefined, { ...fs }.glob];
+        util.getCallSites?.(), globalThis.sessionStorage?.length, fs.promises.glob !== undefined, { ...fs }.glob];
       globalThis.URLPattern ??= class { test() { return 'polyfill'; } };
       console.log(found.findIndex(Boolean), new URLPattern().test());`;
     expect(outputOf(filesOf(source))).toEqual(['-1 polyfill']);
@@ -213,7 +198,7 @@ describe.each([
 });
 
 test('a package can test for an API with a function, a computed key or a catch clause', () => {
-  const source = `const isFunction = (value) => typeof value === 'function', names = ['Float16Array'];
+  const source = `const isFunction = (value) => typeof value === 'function', names = ['URLPattern'];
     console.log(isFunction(zlib.createZstdDecompress), names.some((name) => name in globalThis || globalThis[name]));
     try { util.getCallSites(); } catch (error) { console.log(error instanceof TypeError); }`;
   expect(outputOf(inPackage(source))).toEqual(['false false', 'true']);

@@ -1,11 +1,13 @@
 /**
- * The unsupported APIs that Node.js 20 lacks. Packages test for these in too many ways to
+ * The unsupported APIs that are optional. Packages test for these in too many ways to
  * recognize, so a package reads `undefined`, and the compiler marks the code that has no fallback.
  * The user's code reads a stand-in, and there the compiler marks the tests.
  */
 
 import { setProperty } from '../built-ins';
+import { OPTIONAL_NAMES } from '../optional-apis';
 import { latest } from './advice';
+import { program } from './current-realm';
 import { noteDifference } from './differences';
 import { isObject } from './execution';
 import { loading, unsupportedApi } from './unsupported';
@@ -14,7 +16,10 @@ import { loading, unsupportedApi } from './unsupported';
 const names = new Map<unknown, string>();
 let reads = 0;
 
-export function newerGetter(key: PropertyKey, name: string): () => unknown {
+export const isOptional = (name: string) =>
+  OPTIONAL_NAMES.has(name) || program.additions.optional.includes(name);
+
+export function optionalGetter(key: PropertyKey, name: string): () => unknown {
   names.set(key, name);
   return () => {
     reads++;
@@ -55,7 +60,7 @@ function required(key: string, isCaught: boolean): unknown {
   return undefined;
 }
 
-export const newerProbes = {
+export const unsupportedProbes = {
   required,
   /** Wraps the object of a method call. */
   requiredIn: (owner: unknown, key: string, isCaught: boolean) =>
