@@ -21,24 +21,20 @@ export { type SearchOptions, searchScenario } from './api/search/search-scenario
 export type { Searched } from './api/search/searched';
 export type { Assertion } from './search/runs/assertion';
 export { fields } from './plugins/running/field-types';
-export { protocol, type ProtocolTimes } from './plugins/definition/protocol';
+export { protocol } from './plugins/definition/protocol';
 export type { PluginTime } from './plugins/running/plugin-time';
 export { membershipProtocol, type ProtocolDefinition } from './plugins/definition/custom-protocol';
-export type {
-  CustomProtocol,
-  CustomProtocolOptions,
-  ValidatedProtocol,
-} from './plugins/definition/legacy-protocol';
 export type { FaultKindName } from './common/fault-kinds';
 export { type CustomStore, keyValueStore } from './plugins/definition/custom-store';
 export type {
+  ComputedTime,
   Conditions,
   CustomMessage,
-  CustomMessages,
   MessageDeclarations,
   MessageOf,
   OptionsOf,
   PluginDefinition,
+  ProtocolTimes,
 } from './plugins/definition/plugin-definition';
 export type {
   AtomicResult,
@@ -342,13 +338,8 @@ export type {
   CustomMembershipOptions,
   CustomProtocolName,
 } from './membership/protocols';
-export type { Guarantees, ParameterProblem, Promises } from './membership/core/membership-protocol';
-export type {
-  Membership,
-  MembershipListener,
-  MemberState,
-  View,
-} from './membership/core/membership';
+export type { ParameterProblem } from './membership/core/membership-protocol';
+export type { MemberState, View } from './membership/core/membership';
 export type { Field } from './host/base/fields';
 export type {
   Disk,

@@ -89,7 +89,7 @@ function reactorFactory(
     const customStore = monitors?.of('store');
     const protocol = monitors?.of('protocol');
     if (customStore) return new CustomStoreNode(host, customStore, nodeOptions, protocol ?? views);
-    if (protocol?.plugin.usesPluginHost && !store) return new ProtocolNode(host, protocol);
+    if (protocol && !store) return new ProtocolNode(host, protocol);
     return new Node(host, nodeOptions, protocol ?? views);
   };
 }

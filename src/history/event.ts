@@ -44,15 +44,7 @@ export interface NodeEvent extends EventBase {
  */
 export interface LifecycleEvent extends NodeEvent {
   readonly kind:
-    | 'started'
-    | 'crashed'
-    | 'stopped'
-    | 'paused'
-    | 'resumed'
-    | 'clientStarted'
-    | 'clientCrashed'
-    /** The former name of `clientStarted`. Accepted in filters, but never emitted. */
-    | 'outsiderStarted';
+    'started' | 'crashed' | 'stopped' | 'paused' | 'resumed' | 'clientStarted' | 'clientCrashed';
   readonly boot: number;
   /**
    * Set on the `crashed` event that ends a boot of a real node: `exited` if the node stopped, and

@@ -196,12 +196,12 @@ export class History implements EventSink {
   }
 
   /**
-   * Returns the current names of event kinds.
+   * Validates the names of event kinds.
    * @throws InputError if a kind is unknown or is not recorded
    * @internal
    */
   resolveKinds(named: readonly unknown[]): EventName[] {
-    const kinds = named.map(String).map((kind) => RENAMED_EVENTS[kind] ?? (kind as EventName));
+    const kinds = named.map(String) as EventName[];
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
     if (missing === undefined) return kinds;
     if (this.scenario && pluginEventsOf(this.scenario.cluster).includes(missing))
@@ -209,7 +209,8 @@ export class History implements EventSink {
         'events',
         `select it with { kind: 'storeEvent', name: '${missing}' } or where({ event: '${missing}' })`,
       );
-    const nearest = nearestWord(missing, [...this.kinds, ...EVENT_LEVELS.messages]);
+    const nearest =
+      RENAMED_EVENTS[missing] ?? nearestWord(missing, [...this.kinds, ...EVENT_LEVELS.messages]);
     if (nearest !== undefined && nearest !== missing)
       throw new InputError(
         'events',

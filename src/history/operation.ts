@@ -31,11 +31,9 @@ export interface ClientOperation {
   readonly key: string;
   /**
    * The value to write, or the value that a read or an increment returned. It is empty if a read found
-   * no such key, and undefined if a read or an increment has not succeeded for another reason. The
-   * declared type omits that case.
+   * no such key, and undefined if a read or an increment has not succeeded for another reason.
    */
-  // With `| undefined`, tests that were written for earlier releases would no longer compile.
-  readonly value: string;
+  readonly value: string | undefined;
   /** For a successful put, the previous value; undefined if there was none. */
   readonly replaced?: string | undefined;
   /**
@@ -92,7 +90,7 @@ function withEnd(
   const value = lacksResult ? undefined : (end?.value ?? asked.value);
   return {
     ...asked,
-    value: value!,
+    value,
     coordinator: coordinator === undefined ? undefined : nodeName(coordinator),
     completedAt: end?.time,
     outcome,

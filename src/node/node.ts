@@ -203,7 +203,7 @@ export class Node implements Reactor {
   }
 
   prefetch(): number {
-    return this.membership.prefetch?.() ?? this.membership.glance?.() ?? 0;
+    return this.membership.prefetch?.() ?? 0;
   }
 
   /** Returns the node's status. The cost does not depend on the amount of stored data. */

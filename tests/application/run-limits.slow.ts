@@ -13,29 +13,20 @@ import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 const LOOP = 'for (;;);';
-const NO_DELAY = 'host.setTimer(0, PERIOD);';
+const NO_DELAY = 'host.setTimer(0, onTimer);';
 
 /** Returns a scenario that fails `viewsAgree`. At 1 s, n1 runs `onTimer`, and knows its `peers`. */
 function scenarioWith(onTimer: string) {
   a.here.write(
     'mine.js',
-    `const PERIOD = { name: 'period', layer: 'membership' };
-    module.exports = require('ringsim').membershipProtocol({
-      name: 'mine', messages: { hello: { number: 224, fields: {} } }, parameters: {}, noticeTicks: () => 500,
+    `module.exports = require('ringsim').membershipProtocol({
+      name: 'mine', messages: { hello: { fields: {} } }, noticeTicks: () => 500,
       create(host) {
         let peers = 0;
-        return {
-          view: { size: 1, members: () => [host.self], stateOf: () => undefined },
-          start() {
-            host.record({ kind: 'joined', member: host.self, incarnation: host.boot });
-            if (host.self === 1) host.setTimer(1000, PERIOD);
-            else host.send(1, { kind: 'hello' });
-          },
-          onMessage: () => ++peers > 0,
-          onTimer() { ${onTimer} },
-          leave() {},
-          inspect: () => peers,
-        };
+        const onTimer = () => { ${onTimer} };
+        if (host.self === 1) host.setTimer(1000, onTimer);
+        else host.send(1, { kind: 'hello' });
+        return { onMessage() { peers++; }, inspect: () => peers };
       },
     });`,
   );
@@ -49,7 +40,7 @@ test('the library stops a handler that hangs, names it, and does not shrink it',
   const scenario = scenarioWith(LOOP);
   const run = withRunLimits(300, Infinity, () => runSeedSync({ scenario, seed: '1' }, 'none'));
   const failure = run.result.failure!;
-  expect(failure.reason).toMatch(/timed out after 0.3 s, in event \d+: n1 ran its timer period/);
+  expect(failure.reason).toMatch(/timed out after 0.3 s, in event \d+: n1 ran its timer protocol/);
   expect(shrinkSync(scenario, '1', failure)).toBeUndefined();
   expect(() => Date.now()).not.toThrow();
 });
@@ -86,8 +77,8 @@ test('a timer without a delay causes one warning and then an error, which name i
   expect(warn).not.toHaveBeenCalled();
   // Running this many events would take ten seconds.
   Object.assign(application.kernel, { eventsAtTickStart: -49_990_000 });
-  expect(() => application.advance()).toThrow(/50000000 events in one tick.*its timer period/);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('n1 ran its timer period')]]);
+  expect(() => application.advance()).toThrow(/50000000 events in one tick.*its timer protocol/);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('n1 ran its timer protocol')]]);
 });
 
 test('the limit on pending events names the timer', () => {
@@ -96,10 +87,10 @@ test('the limit on pending events names the timer', () => {
   // Filling the queue would take gigabytes.
   const full = { allocated: 2 ** 26, capacity: 2 ** 26 };
   Object.assign(Reflect.get(application.kernel, 'scheduler') as object, full);
-  expect(() => application.advance()).toThrow(/events pending, in .*its timer period/);
+  expect(() => application.advance()).toThrow(/events pending, in .*its timer protocol/);
 });
 
-test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'])(
+test.each([LOOP, NO_DELAY, 'host.setTimer(1, onTimer); host.setTimer(1, onTimer);'])(
   'the shrinker rejects a candidate that runs %s',
   (hang) => {
     if (hang === LOOP) jest.replaceProperty(HANDLER_MS, 'plugins', 300);
@@ -151,9 +142,9 @@ function searchWithJson(...nodeFlags: string[]) {
 }
 
 test('timers that fill the heap end a search with an error that names them', () => {
-  scenarioWith(`(this.held ??= []).push(Array(100).fill(0)); ${NO_DELAY.repeat(2)}`);
+  scenarioWith(`(host.held ??= []).push(Array(100).fill(0)); ${NO_DELAY.repeat(2)}`);
   const { stdout, stderr } = searchWithJson('--max-old-space-size=128');
-  expect(stdout + stderr).toMatch(/heap is almost full.*its timer period/);
+  expect(stdout + stderr).toMatch(/heap is almost full.*its timer protocol/);
 });
 
 test('console output does not corrupt JSON', () => {

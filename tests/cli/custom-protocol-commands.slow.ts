@@ -176,7 +176,7 @@ test("SIGINT during a custom protocol's handler exits with 130 and removes tempo
 });
 
 test.each([
-  patchedProtocol('  onTimer() {', '  async onTimer() { await new Promise(() => 0);'),
+  patchedProtocol('() => this.period()', 'async () => { await new Promise(() => 0); }'),
   withPeriodStatement('(async () => { await null; null.x; })();'),
 ])('a rejected promise causes one error message, and exit code 2: %#', (module) => {
   a.here.write('mine.js', module);
@@ -194,12 +194,8 @@ describe('an invalid module', () => {
     ],
     [patchedProtocol("name: 'beats'", "name: ''"), /^\.\/mine\.js: name: must start with a letter/],
     [
-      patchedProtocol('number: 224', 'number: 24'),
-      /messages\.here\.number: cannot be 24: .* from 224 to 255/,
-    ],
-    [
-      patchedProtocol('number: 225', 'number: 224'),
-      /messages\.over\.number: cannot be 224: expected a unique integer from 224 to 255$/,
+      patchedProtocol('here: {', 'here: { number: 224,'),
+      /messages\.here\.number: ringsim numbers the messages, so remove it/,
     ],
     [
       patchedProtocol('here: {', "'store.here': {"),
@@ -228,7 +224,7 @@ describe('an invalid module', () => {
     [patchedProtocol('create: (host', 'made: (host'), /^\.\/mine\.js: made is an unknown key/],
     [
       patchedProtocol('2 * periodTicks', 'NaN'),
-      /noticeTicks: returned NaN: expected a non-negative integer number of ticks/,
+      /noticeTicks: expected a number of ticks or a time such as '500ms', not NaN/,
     ],
     [
       patchedProtocol('2 * periodTicks', 'never'),
@@ -295,43 +291,34 @@ describe('a module that violates the protocol contract', () => {
     ],
     [
       'is async',
-      patchedProtocol('  onTimer() {', '  async onTimer() {'),
-      /onTimer returned a promise/,
+      patchedProtocol('() => this.period()', 'async () => this.period()'),
+      /a timer callback returned a promise/,
       /timer/,
-    ],
-    [
-      'returns nothing from onMessage',
-      patchedProtocol('return true;', 'return;'),
-      /onMessage returned undefined/,
-      /here from/,
     ],
     [
       'mutates a message it sent',
       patchedProtocol(
-        '{ incarnation: this.incarnation, contacts });',
-        '{ incarnation: this.incarnation, contacts });\n    contacts.push(1);',
+        'this.host.send(to, message);',
+        '{ this.host.send(to, message); message.contacts.push(1); }',
       ),
       /a here message was changed after it was sent/,
       /n\d started/,
     ],
     [
       'mutates a message it received',
-      patchedProtocol(
-        'this.hear(from, incarnation, other);',
-        'contacts.pop(); this.hear(from, incarnation, other);',
-      ),
+      patchedProtocol('this.others.set(from', 'contacts.pop(); this.others.set(from'),
       /a here message was changed after it was sent/,
       /n\d received here from n\d/,
     ],
     [
       'mutates a sent message in a later event',
       patchedProtocol(
-        'this.host.send(to, { kind, ...content })',
-        'this.host.send(to, (this.kept ??= { kind, ...content }))',
+        'this.host.send(to, message)',
+        'this.host.send(to, (this.kept ??= message))',
         withPeriodStatement('this.kept?.contacts.push(9);'),
       ),
       /a here message was changed after it was sent/,
-      /n\d ran its timer period/,
+      /n\d ran its timer/,
     ],
     [
       'sends a value of the wrong type',
@@ -341,7 +328,7 @@ describe('a module that violates the protocol contract', () => {
     ],
     [
       'records an unknown event kind',
-      patchedProtocol("this.tell('joined', host", "this.tell('gone', host"),
+      withPeriodStatement("this.host.record({ kind: 'gone' });"),
       /kind gone is not/,
       /started/,
     ],
@@ -383,7 +370,7 @@ describe('conformance', () => {
   });
 
   test('prints each failed case with its replay command', async () => {
-    const module = patchedProtocol("case 'over':", "case 'never':");
+    const module = patchedProtocol("kind === 'over') {", "kind === 'over') { return;");
     const args = ['conformance', '--seeds', '3..4', '--case', 'pause-long'];
     const { code, lines, replay } = await askWith(module, ...args);
     expect(code).toBe(1);

@@ -1,56 +1,15 @@
 import { join } from 'node:path';
 import { cluster, fields, loadScenario, membershipProtocol, runScenario } from '../../src/index';
 import { explained } from '../support/explained-runs';
-import type { Host, Membership, MembershipListener, CustomProtocol } from '../../src/index';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { clusterInTicks } from '../support/cluster-in-ticks';
 
 const a = tempDirectoryPerTest();
 
-interface LonelyOptions {
-  readonly periodTicks: number;
-  readonly introducers: readonly number[];
-}
-
 /** A protocol whose view contains only itself. It sends its introducers one message per period. */
-class Lonely implements Membership {
-  readonly view = { size: 1, stateOf: () => undefined, members: () => [this.host.self] };
-
-  constructor(
-    private readonly host: Host,
-    private readonly options: LonelyOptions,
-    private readonly listener: MembershipListener,
-  ) {}
-
-  start(): void {
-    const { host } = this;
-    host.record({ kind: 'joined', member: host.self, incarnation: 0 });
-    this.listener.joined(host.self, 0);
-    this.onTimer();
-  }
-
-  leave(): void {
-    this.host.record({ kind: 'groupStarted' });
-  }
-
-  onMessage(): boolean {
-    return true;
-  }
-
-  onTimer(): void {
-    const { host, options } = this;
-    for (const to of options.introducers) host.send(to, { kind: 'alone' });
-    host.setTimer(options.periodTicks, { name: 'period', layer: 'membership' });
-  }
-
-  inspect(): unknown {
-    return undefined;
-  }
-}
-
-const definition: CustomProtocol<LonelyOptions> = {
+const lonely = membershipProtocol({
   name: 'lonely',
-  messages: { alone: { number: 224, fields: {} } },
+  messages: { alone: { fields: {} } },
   parameters: {
     periodTicks: {
       what: 'Interval between messages.',
@@ -61,9 +20,15 @@ const definition: CustomProtocol<LonelyOptions> = {
     },
   },
   noticeTicks: () => 10,
-  create: (host, options, listener) => new Lonely(host, options, listener),
-};
-const lonely = membershipProtocol(definition);
+  create(host, { introducers, periodTicks }) {
+    const period = () => {
+      for (const to of introducers) host.send(to, { kind: 'alone' });
+      host.setTimer(periodTicks, period);
+    };
+    period();
+    return { onMessage: () => undefined };
+  },
+});
 const protocols = [lonely];
 
 test('a custom protocol can be selected in tick-based or scenario-file options', () => {
@@ -118,7 +83,7 @@ test('rejects an unregistered protocol, an unknown parameter and a duplicate or 
   expect(() => clusterInTicks({ nodes: 2 }, { protocols: [lonely, lonely] })).toThrow(
     'protocol.name: a protocol named lonely already exists',
   );
-  expect(() => membershipProtocol({ ...definition, name: 'no name' })).toThrow(
+  expect(() => membershipProtocol({ ...lonely, name: 'no name' })).toThrow(
     'protocol: name: must start with a letter and have at most 31 letters, digits and dashes',
   );
 });

@@ -121,10 +121,14 @@ describe('mistakes in a plug-in', () => {
 
   test.each([
     [{ mergeTick: 1 }, 'mergeTick is an unknown key, did you mean mergeTicks?'],
-    [{ invariants: {} }, 'invariants is an unknown key'],
-    [{ messages: { m: { number: 224, fields: {}, size: 1 } } }, 'messages.m: size is an unknown'],
-  ])('a protocol with numbered messages cannot have %j', (members, problem) => {
-    const messages = { m: { number: 224, fields: {} } };
+    [{ messages: { m: { fields: {}, size: 1 } } }, 'messages.m: size is an unknown'],
+    [{ messages: { m: { number: 224, fields: {} } } }, 'm.number: ringsim numbers the messages'],
+    [{ patienceTicks: () => 1 }, 'rename it to pauseToleranceTicks'],
+    [{ lossStood: 0 }, 'rename it to lossTolerance'],
+    [{ leastMessageBytes: 1 }, 'rename it to minMessageBytes'],
+    [{ noticeTime: '1s' }, 'noticeTicks: means the same as noticeTime; remove one'],
+  ])('a protocol cannot have %j', (members, problem) => {
+    const messages = { m: { fields: {} } };
     const valid = {
       name: 'test',
       messages,

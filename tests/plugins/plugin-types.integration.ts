@@ -2,9 +2,8 @@
 
 import {
   cluster,
-  type CustomMessage,
   fields,
-  type Host,
+  type PluginHost,
   keyValueStore,
   type AtomicResult,
   type StoreHost,
@@ -22,25 +21,22 @@ test('message types are inferred from their declarations', () => {
   const protocol = membershipProtocol({
     name: 'typed',
     messages: {
-      hello: { number: 224, fields: { round: fields.counter } },
-      bye: { number: 225, fields: { why: fields.oneOf('done', 'bored') } },
+      hello: { fields: { round: fields.counter } },
+      bye: { fields: { why: fields.oneOf('done', 'bored') } },
     },
     parameters: {},
     noticeTicks: () => 1,
     create: (host) => ({
-      view: { size: 1, members: () => [host.self], stateOf: () => 'alive' },
-      start: () => {
+      timer: host.setTimer(1, () => {
         host.send(3 - host.self, { kind: 'hello', round: host.self });
-      },
-      leave: () => {
+      }),
+      onLeave: () => {
         // @ts-expect-error `why` is one of the declared words
         host.send(1, { kind: 'bye', why: 'tired' });
         // @ts-expect-error the kind is not declared
         host.send(1, { kind: 'ping' });
       },
       onMessage: (_, message) => message.kind === 'hello' && rounds.push(message.round) > 0,
-      onTimer: () => undefined,
-      inspect: () => undefined,
     }),
   });
   runScenario(cluster({ nodes: 2 }, { protocol }));
@@ -48,8 +44,8 @@ test('message types are inferred from their declarations', () => {
 });
 
 test('a declaration and a host without type arguments accept any fields', () => {
-  const hello: CustomMessage = { number: 224, fields: { boot: fields.counter } };
-  const host: Pick<Host, 'send' | 'record'> = { send: jest.fn(), record: jest.fn() };
+  const hello = { fields: { boot: fields.counter } };
+  const host: Pick<PluginHost, 'send' | 'record'> = { send: jest.fn(), record: jest.fn() };
   host.send(1, { kind: 'hello', boot: 1 });
   host.record({ kind: 'suspected', member: 1 });
   const members = { name: 'hello', parameters: {}, noticeTicks: () => 1, create: jest.fn() };
@@ -71,23 +67,16 @@ test('`protocols` warns that a .conf file cannot select from it', () => {
 
 describe('guarantees', () => {
   const CURRENT = { pauseToleranceTicks: () => 7, lossTolerance: 0.25, minMessageBytes: 100 };
-  const FORMER = { patienceTicks: () => 7, lossStood: 0.25, leastMessageBytes: 100 };
 
-  test.each([CURRENT, FORMER])('are accepted under either name: %j', (names) => {
-    const undeclared = Object.entries(gossip).filter(([key]) => !(key in CURRENT));
-    const protocol = { ...(Object.fromEntries(undeclared) as typeof gossip), ...names };
+  test('are read from the definition', () => {
+    const protocol = { ...gossip, ...CURRENT };
     const { membership } = cluster({ nodes: 2 }, { protocol }).cluster;
     const adapted = protocolOf(membership);
-    expect([adapted.patienceTicks?.(membership, 2), adapted.lossStood]).toEqual([7, 0.25]);
+    expect([adapted.pauseToleranceTicks?.(membership, 2), adapted.lossTolerance]).toEqual([
+      7, 0.25,
+    ]);
     expect(() => cluster({ nodes: 2, network: { maxMessageSize: '99B' } }, { protocol })).toThrow(
       '100',
-    );
-  });
-
-  test('are rejected under both names', () => {
-    const both = { ...gossip, ...CURRENT, lossStood: 0 };
-    expect(() => membershipProtocol(both)).toThrow(
-      'lossStood: is the former name of lossTolerance',
     );
   });
 });

@@ -67,7 +67,7 @@ describe('times', () => {
 test.each([
   ["settleTime: 'soon'", 'settleTime: expected a number of ticks or a time such as'],
   ["maxClockStep: '0s'", 'maxClockStep: '],
-  ['settleTicks: () => 1', 'settleTicks: is named settleTime in `protocol`'],
+  ['settleTicks: () => 1, settleTime: 1', 'settleTicks: means the same as settleTime'],
   ['eventually: { holds: () => true }', 'settleTime: is required with `eventually`'],
   ['ownsNode: false', 'ownsNode: is always true in `protocol`'],
   ['async: false', 'async: is always true in `protocol`'],

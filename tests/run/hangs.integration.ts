@@ -12,7 +12,7 @@ const a = tempDirectoryPerTest();
 
 /** The real limits would cost 2 to 5 s of CPU time for each hang. */
 const LIMIT_MS = 200;
-const HANG = /timed out after 0\.2 s, in event \d+: n1 ran its timer period/;
+const HANG = /timed out after 0\.2 s, in event \d+: n1 ran its timer protocol/;
 
 const run = (command: string) => runCli(a.here, ...command.split(' '));
 

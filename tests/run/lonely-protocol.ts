@@ -11,21 +11,12 @@ export const SCENARIO = 'duration: 3s\ncluster: { nodes: 4 }\nexpect: [viewsAgre
  */
 export function lonelyProtocol(onTimer: string): string {
   return `{
-    name: 'lonely', messages: { hello: { number: 224, fields: {} } }, parameters: {}, noticeTicks: () => 500,
+    name: 'lonely', messages: { hello: { fields: {} } }, noticeTicks: () => 500,
     create(host) {
       let peers = 0;
-      return {
-        view: { size: 1, members: () => [host.self], stateOf: () => undefined },
-        start() {
-          host.record({ kind: 'joined', member: host.self, incarnation: host.boot });
-          if (host.self === 1) host.setTimer(1000, { name: 'period', layer: 'membership' });
-          else host.send(1, { kind: 'hello' });
-        },
-        onMessage: () => ++peers > 0,
-        onTimer() { ${onTimer} },
-        leave() {},
-        inspect: () => peers,
-      };
+      if (host.self === 1) host.setTimer(1000, () => { ${onTimer} });
+      else host.send(1, { kind: 'hello' });
+      return { onMessage() { peers++; }, inspect: () => peers };
     },
   }`;
 }

@@ -10,8 +10,7 @@ const fences = [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
 /** The guide's fenced code blocks. */
 export const BLOCKS = fences.map(([, info, content]) => ({ info: info!, content: content! }));
 
-/** The example protocol of release 0.5, which runs through the adapter. */
-export const BEATS = readFileSync(join(ROOT, 'tests/compatibility/version-0.5/beats.js'), 'utf8');
+export const BEATS = readFileSync(join(ROOT, 'examples/beats.js'), 'utf8');
 
 /** Returns the protocol with `part` replaced. Throws if the protocol does not contain `part`. */
 export function patchedProtocol(part: string, instead: string, module = BEATS): string {
@@ -36,4 +35,4 @@ exports.note = ({ self, boot }) => {
 
 /** The example protocol, patched to report each boot to that module. */
 export const TRACKING_BOOTS = `const { note } = require('./lives.js');
-${patchedProtocol('  start() {\n', '  start() {\n    note(this.host);\n')}`;
+${patchedProtocol('    this.period();\n', '    note(host);\n    this.period();\n')}`;

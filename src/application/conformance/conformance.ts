@@ -88,10 +88,10 @@ function timingOf(scenario: Scenario): {
 } {
   const { membership, nodes } = scenario.cluster;
   const protocol = protocolOf(membership);
-  const notice = protocol.noticeTicks(membership, nodes);
-  const patience = protocol.patienceTicks?.(membership, nodes) ?? 0;
+  const notice = protocol.noticeTicks(membership, nodes, scenario.tickMicros);
+  const patience = protocol.pauseToleranceTicks?.(membership, nodes) ?? 0;
   return {
-    promised: { patience: patience > 0, loss: (protocol.lossStood ?? 0) >= LOSS },
+    promised: { patience: patience > 0, loss: (protocol.lossTolerance ?? 0) >= LOSS },
     pace: {
       notice,
       settle: settleTicksOf(scenario) + mergeTicksOf(scenario),

@@ -177,9 +177,7 @@ export class MissingMemberExplainer implements Explainer {
   private describeOwnAbsence(context: ExplainContext): string {
     const removal = this.ofMember.byNode.get(this.member);
     if (removal !== undefined) return describeExclusion(removal, context);
-    return PROTOCOLS.has(context.scenario.cluster.membership.protocol)
-      ? 'It had not joined a group since it started.'
-      : "In start(), call host.record({ kind: 'joined', member: host.self, incarnation }).";
+    return 'It had not joined a group since it started.';
   }
 
   /** Describes the removals between the two nodes, and the settings that keep them apart. */

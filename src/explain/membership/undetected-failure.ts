@@ -116,7 +116,11 @@ export class UndetectedFailureExplainer implements Explainer {
     const isEnd = isDown && context.trace.nodes.isUp(parseAddress(observer)!);
     const end = isEnd ? context.scenario.durationTicks : now;
     const moment = `${isEnd ? 'When the run ended at' : isDown ? 'At' : 'When it restarted at'} ${timeOf(end, context)}`;
-    const limitTicks = protocolOf(membership).noticeTicks(membership, nodes);
+    const limitTicks = protocolOf(membership).noticeTicks(
+      membership,
+      nodes,
+      context.scenario.tickMicros,
+    );
     const elapsed = `${durationOf(end - event.time, context)} had passed`;
     const declared = `the protocol's declared limit of ${durationOf(limitTicks, context)}`;
     const noticed = this.liveness.statusChanges.findLast(

@@ -38,7 +38,7 @@ export const KERNEL_EVENTS = {
   acted: 19,
 } as const;
 
-/** Maps former event names, which user code and saved files may still use, to the current names. */
+/** Maps the event names in stored event logs and scenarios to the current names. */
 export const RENAMED_EVENTS: Readonly<Record<string, EventName>> = {
   outsiderStarted: 'clientStarted',
 };

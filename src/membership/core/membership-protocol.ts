@@ -23,22 +23,22 @@ export interface ParameterProblem<Name extends string = string> {
  * time bounds assume that no messages are lost.
  */
 export interface Guarantees<Options> {
-  /** Maximum ticks until every member has detected a failure. */
-  noticeTicks(options: Options, nodes: number): number;
+  /**
+   * Maximum ticks until every member has detected a failure.
+   * @param tickMicros converts a time that a plug-in states with a unit
+   */
+  noticeTicks(options: Options, nodes: number, tickMicros?: number): number;
   /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
-  patienceTicks?(options: Options, nodes: number): number;
+  pauseToleranceTicks?(options: Options, nodes: number): number;
   /** Extra ticks that checks allow for the sides of a healed partition to merge. Default: 0. */
   mergeTicks?(options: Options, nodes: number): number;
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
-  readonly lossStood?: number;
+  readonly lossTolerance?: number;
   /** The largest cluster that the protocol is built for. If omitted, nothing is guaranteed. */
   readonly maxNodes?: number;
   /** The faults that `search` injects. Default: all kinds. */
   readonly tolerates?: readonly FaultKindName[];
 }
-
-/** Former name of `Guarantees`, kept as an alias. */
-export type Promises<Options> = Guarantees<Options>;
 
 /**
  * Storage for the membership views of all nodes in one simulated cluster. Each node can read only
@@ -59,7 +59,7 @@ export interface MembershipProtocol<
   /** Named sets of parameter values from well-known systems. Explicit parameters override them. */
   readonly presets?: Readonly<Record<string, Partial<Options>>>;
   /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
-  readonly leastMessageBytes?: number;
+  readonly minMessageBytes?: number;
   /**
    * Returns a function that computes each message's size for traffic statistics, in place of its
    * encoded length. That function returns undefined for messages of other protocols.

@@ -68,8 +68,6 @@ export interface Membership<M extends Message = Message> {
    * have no side effects. The result is ignored.
    */
   prefetch?(): number;
-  /** Former name of `prefetch`, kept as an alias. */
-  glance?(): number;
   /** Returns the protocol's state as plain data, for debugging and tests. */
   inspect(): unknown;
 }

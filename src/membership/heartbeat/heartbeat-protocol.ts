@@ -10,7 +10,7 @@ const FAN_OUT_MAX = 10_000;
 
 export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   messages: heartbeatMessages,
-  leastMessageBytes: MIN_MESSAGE_BYTES,
+  minMessageBytes: MIN_MESSAGE_BYTES,
   parameters: {
     periodTicks: {
       what: 'Interval between gossip rounds.',
@@ -68,9 +68,9 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
         }
       : undefined,
   // A node can be paused for up to the failure timeout without being suspected.
-  patienceTicks: ({ failTicks }) => failTicks,
+  pauseToleranceTicks: ({ failTicks }) => failTicks,
   // The automatic gossip fan-out is designed to tolerate 10% message loss.
-  lossStood: 0.1,
+  lossTolerance: 0.1,
   maxNodes: Infinity,
   noticeTicks: ({ removeTicks, periodTicks }) => removeTicks + periodTicks,
   // Without an introducer, a node may need one period per member to reach a live one. The standard

@@ -20,7 +20,7 @@ const INTERVAL_BYTES = 4;
 
 export const phi: MembershipProtocol<PhiOptions> = {
   messages: phiMessages,
-  leastMessageBytes: MIN_MESSAGE_BYTES,
+  minMessageBytes: MIN_MESSAGE_BYTES,
   parameters: {
     periodTicks: {
       what: 'Interval between heartbeats.',
@@ -87,7 +87,7 @@ export const phi: MembershipProtocol<PhiOptions> = {
   },
   maxNodes: Infinity,
   // A member is removed only after it has been suspected for `removeTicks`.
-  patienceTicks: ({ removeTicks }) => removeTicks,
+  pauseToleranceTicks: ({ removeTicks }) => removeTicks,
   // A node contacts one random removed member per period, so the time to merge grows with the
   // cluster size.
   mergeTicks: ({ periodTicks }, nodes) => MERGE_PERIODS_PER_NODE * nodes * periodTicks,

@@ -44,7 +44,7 @@ function protocol(
 ): MembershipProtocol<SwimOptions, MemberStore> {
   return {
     messages: swimMessages,
-    leastMessageBytes: MIN_MESSAGE_BYTES,
+    minMessageBytes: MIN_MESSAGE_BYTES,
     bytesOf: ({ wire }) => (wire === 'memberlist' ? memberlistBytes : undefined),
     parameters: parametersWith(defaults),
     presets,
@@ -53,7 +53,7 @@ function protocol(
     maxNodes: Infinity,
     // A paused node is sure to stay in the cluster only if it resumes before a probe of it fails.
     // Once it is suspected, it may learn of the suspicion too late to refute it.
-    patienceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>
+    pauseToleranceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>
       probeIntervalTicks - probeTimeoutTicks,
     mergeTicks: ({ heal, healIntervalTicks }) =>
       heal ? MERGE_HEAL_INTERVALS * healIntervalTicks : 0,

@@ -7,7 +7,7 @@ import type { Catalog } from '../../host/base/message';
 import type { AdaptedPlugin } from '../running/adapted-plugin';
 import { Declarations, type DeclarationTable } from '../running/declarations';
 import { PluginMessages } from '../running/plugin-messages';
-import { requireSynchronous } from '../../membership/checked-membership';
+import { requireSynchronous } from '../running/require-synchronous';
 import type { ParameterProblem } from '../../membership/core/membership-protocol';
 import type { Parameter } from '../../membership/core/parameters';
 import { nodeMessages } from '../../node/node';
@@ -15,8 +15,9 @@ import { SEGMENT_KIND } from '../../host/base/segment';
 import { parameterDefault, requireParameter } from '../../membership/core/parameter-values';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { isAsync } from './async-definition';
-import { callMember, type InternalDefinition } from './internal-definition';
+import { timesOf } from './definition-times';
 import {
+  callMember,
   callSiteOf,
   type Members,
   type ParameterDeclarations,
@@ -49,6 +50,7 @@ type Create = AdaptedPlugin['create'] & {
 
 /**
  * @param given the user's object, on which its functions are called
+ * @param members those that ringsim reads, with a wire number in each declaration
  * @param path the module that the plug-in was loaded from, if any
  * @param others the messages of the plug-ins that it may run with
  * @throws InputError if a required member is missing or invalid
@@ -56,7 +58,7 @@ type Create = AdaptedPlugin['create'] & {
 export function adaptPlugin(
   kind: AdaptedPlugin['kind'],
   given: unknown,
-  { members, times, usesPluginHost }: InternalDefinition,
+  members: Members,
   path?: string,
   others: readonly Catalog[] = [],
 ): AdaptedPlugin {
@@ -84,8 +86,8 @@ export function adaptPlugin(
     name: name as string,
     path,
     ownsNode,
-    usesPluginHost,
-    ...times,
+    ...timesOf(given as Members, origin),
+    infersBounds: kind === 'protocol' && ownsNode && isAsync(members),
     sources: code.create.sources ?? {},
     project: code.create.project,
     bootBytes: code.create.sourceBytes ?? 0,

@@ -6,7 +6,6 @@ import { InputError } from '../../common/input-error';
 import { optional, whole } from '../../common/validators';
 import { fileKeyOf } from '../../membership/core/parameter-values';
 import {
-  type CustomMessages,
   type MessageOf,
   type Reject,
   type Members,
@@ -16,6 +15,7 @@ import {
   noteCallSite,
   rejecter,
   requireDefinition,
+  statesNoticeTime,
 } from './plugin-definition';
 import type {
   AsyncDefinition,
@@ -25,24 +25,8 @@ import type {
 } from '../running/async-api';
 import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptPlugin } from './adapt-plugin';
-import {
-  type InternalDefinition,
-  membersOf,
-  SHARED_KEYS,
-  ticksOf,
-  TIME_NAMES,
-  timesInTicks,
-  timesWithUnits,
-  withWireNumbers,
-} from './internal-definition';
-import {
-  type CustomProtocol,
-  type CustomProtocolOptions,
-  convertLegacy,
-  isLegacy,
-  legacyFactory,
-  type ValidatedProtocol,
-} from './legacy-protocol';
+import { membersOf, SHARED_KEYS, withWireNumbers } from './definition-members';
+import { ticksOf } from './definition-times';
 import type { PluginHost, PluginNode } from '../running/plugin-api';
 import { PluginMembership } from '../running/plugin-membership';
 import { PluginView } from '../running/plugin-view';
@@ -127,24 +111,18 @@ export interface ProtocolInput<
   readonly actions?: Actions<Instance>;
 }
 
-/** Marks the result of `protocol`, and copies of it. */
-export const IS_PLAIN = Symbol.for('ringsim.isPlain');
-
-const FORMER_NAMES = {
-  pauseToleranceTicks: 'patienceTicks',
-  lossTolerance: 'lossStood',
-  minMessageBytes: 'leastMessageBytes',
+const GUARANTEES = ['mergeTicks', 'maxNodes', 'pauseToleranceTicks', 'lossTolerance'];
+const KEYS = [...SHARED_KEYS, ...GUARANTEES, 'minMessageBytes', 'actions'];
+/** Unknown keys for which the nearest known key would be the wrong advice. */
+const SYNONYMS = {
+  patienceTicks: 'pauseToleranceTicks',
+  lossStood: 'lossTolerance',
+  leastMessageBytes: 'minMessageBytes',
 };
-const GUARANTEES = ['mergeTicks', 'maxNodes', ...Object.entries(FORMER_NAMES).flat()];
-const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), ...GUARANTEES, 'actions'];
-const PLAIN_KEYS = [...SHARED_KEYS, ...Object.values(TIME_NAMES), 'minMessageBytes', 'actions'];
+const NUMBERED =
+  'ringsim numbers the messages, so remove it; `create(host, options)` must also start the protocol, which reports members with host.updateView (see docs/guides/custom-membership.md)';
 const FIRST_NUMBER = 224;
 
-/** Validates a protocol in the form of release 0.5, whose messages have numbers. */
-export function membershipProtocol<
-  Options = CustomProtocolOptions,
-  Messages extends CustomMessages = CustomMessages,
->(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages>;
 /**
  * Validates a custom protocol and infers its message types from their declarations. Pass the result
  * to `loadScenario` or `cluster` as `protocol`, or export it from a module for `--protocol`.
@@ -190,13 +168,12 @@ export function membershipProtocol(protocol: object): object {
  */
 export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
   const origin = path ?? 'protocol';
-  const plugin = adaptPlugin('protocol', given, convertProtocol(given as Members, origin), path);
+  const plugin = adaptPlugin('protocol', given, protocolMembers(given, origin), path);
   const { name, messages, parameters, definedAt, problem, noticeTicks, tolerates } = plugin;
   for (const [parameter, declared] of Object.entries(parameters))
     requireCompatibleKind(`${origin}: parameters.${parameter}`, parameter, declared);
-  const protocol = given as CustomProtocol<unknown>;
+  const protocol = given as ProtocolDefinition;
   optional(whole(2))(protocol.maxNodes, `${origin}: maxNodes`);
-  const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
   const known = {
     parameters,
     path,
@@ -206,58 +183,37 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     tolerates,
     plugin,
     messages: messages.catalog,
-    patienceTicks: ticksOf(given, origin, pauseTolerance),
+    pauseToleranceTicks: ticksOf(given, origin, 'pauseToleranceTicks'),
     mergeTicks: ticksOf(given, origin, 'mergeTicks'),
     maxNodes: protocol.maxNodes,
-    lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
-    leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
-    create: withPluginHost(
-      plugin.usesPluginHost ? createMembership : legacyFactory(given, messages),
-    ),
+    lossTolerance: protocol.lossTolerance ?? 0,
+    minMessageBytes: protocol.minMessageBytes,
+    create: createMembership,
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
   return [name, known as unknown as AnyProtocol];
 }
 
-function withPluginHost(create: AnyProtocol['create']): AnyProtocol['create'] {
-  return (host, options, listener, monitor) =>
-    create(
-      (monitor as PropertyMonitor | undefined)?.hostFor(host) ?? host,
-      options,
-      listener,
-      monitor,
-    );
-}
+const createMembership: AnyProtocol['create'] = (nodeHost, _options, listener, views) => {
+  const monitor = views as PropertyMonitor;
+  const host = monitor.hostFor(nodeHost);
+  return new PluginMembership(host, monitor, new PluginView(host, listener));
+};
 
-const createMembership: AnyProtocol['create'] = (host, _options, listener, monitor) =>
-  new PluginMembership(host, monitor as PropertyMonitor, new PluginView(host, listener));
-
-function convertProtocol(given: Members, origin: string): InternalDefinition {
+function protocolMembers(given: unknown, origin: string): Members {
   const reject: Reject = rejecter(origin);
-  if (isLegacy(requireProtocol(given, reject))) return convertLegacy(given, GUARANTEES, origin);
-  const isPlain = IS_PLAIN in given;
-  for (const [former, key] of isPlain ? Object.entries(TIME_NAMES) : [])
-    if (former in given) reject(former, `is named ${key} in \`protocol\``);
-  const members = membersOf(given, isPlain ? PLAIN_KEYS : KEYS, origin);
-  const times = isPlain ? timesWithUnits(given, origin) : timesInTicks(given, given, origin);
-  return { ...withWireNumbers(members, FIRST_NUMBER, origin), times };
-}
-
-function requireProtocol(given: unknown, reject: Reject): Members {
-  for (const key of IS_PLAIN in Object(given) ? ['async', 'ownsNode'] : [])
-    if ((given as Members)[key] !== true)
-      reject(key, 'is always true in `protocol`; remove it, or use `membershipProtocol`');
-  const members = requireDefinition(given, 'protocol', reject);
-  const { name, noticeTicks, ownsNode } = members;
+  const definition = requireDefinition(given, 'protocol', reject);
+  const { name, messages, ownsNode } = definition;
   if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
-  if (noticeTicks === undefined && ownsNode !== true)
+  if (!statesNoticeTime(given) && ownsNode !== true)
     reject('noticeTicks', 'is required in a membership protocol; if this is a store, use --store');
-  for (const [current, former] of Object.entries(FORMER_NAMES)) {
-    if (current in members && former in members)
-      reject(former, `is the former name of ${current}; remove it`);
-  }
-  return members;
+  for (const [kind, declared] of Object.entries(messages))
+    if (typeof (declared as Members | null)?.['number'] === 'number')
+      reject(`messages.${kind}.number`, NUMBERED);
+  for (const [synonym, key] of Object.entries(SYNONYMS))
+    if (synonym in definition) reject(synonym, `is an unknown key; rename it to ${key}`);
+  return withWireNumbers(membersOf(given as Members, KEYS, origin), FIRST_NUMBER, origin);
 }
 
 /**

@@ -21,6 +21,7 @@ import {
   noteCallSite,
   rejecter,
   requireDefinition,
+  statesNoticeTime,
 } from './plugin-definition';
 import type {
   AsyncDefinition,
@@ -30,13 +31,7 @@ import type {
 } from '../running/async-api';
 import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptPlugin } from './adapt-plugin';
-import {
-  membersOf,
-  SHARED_KEYS,
-  TIME_NAMES,
-  timesInTicks,
-  withWireNumbers,
-} from './internal-definition';
+import { membersOf, SHARED_KEYS, withWireNumbers } from './definition-members';
 import { list, oneOf, optional } from '../../common/validators';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
 import type { Parameter } from '../../membership/core/parameters';
@@ -117,7 +112,7 @@ export interface StoreInput<
   >;
 }
 
-const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), 'atomic', 'transparent', 'operations'];
+const KEYS = [...SHARED_KEYS, 'atomic', 'transparent', 'operations'];
 const FIRST_NUMBER = 96;
 const OPERATIONS = ['create', 'read', 'update', 'put', 'delete', ...ATOMIC_OPERATIONS];
 
@@ -174,13 +169,11 @@ export function adaptStore(
 ): AdaptedStore {
   const origin = path ?? 'store';
   const reject: Reject = rejecter(origin);
-  const { noticeTicks, ownsNode, atomic = false } = requireDefinition(given, 'store', reject);
-  if (noticeTicks !== undefined && ownsNode !== true)
+  const { ownsNode, atomic = false } = requireDefinition(given, 'store', reject);
+  if (statesNoticeTime(given) && ownsNode !== true)
     reject('', 'is a membership protocol, not a store');
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
-  const members = membersOf(given as Members, KEYS, origin);
-  const times = timesInTicks(given as Members, members, origin);
-  const definition = { ...withWireNumbers(members, FIRST_NUMBER, origin), times };
+  const members = withWireNumbers(membersOf(given as Members, KEYS, origin), FIRST_NUMBER, origin);
   const { operations, transparent = false } = members;
   if (typeof transparent !== 'boolean') reject('transparent', 'must be true or false');
   optional(list(oneOf(...OPERATIONS)))(operations, `${origin}: operations`);
@@ -189,5 +182,5 @@ export function adaptStore(
     isTransparent: transparent,
     operations: operations as AdaptedStore['operations'],
   };
-  return { ...adaptPlugin('store', given, definition, path, protocols), ...own };
+  return { ...adaptPlugin('store', given, members, path, protocols), ...own };
 }

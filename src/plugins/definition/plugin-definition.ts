@@ -1,21 +1,21 @@
 /** The parts of a definition that custom protocols and stores share. */
 
 import { type FaultKindName } from '../../common/fault-kinds';
+import { siteSuffix } from '../../common/failure-site';
 import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import type { Field } from '../../host/base/fields';
 import type { AnyKinded } from '../../host/base/message';
 import type { DeclarationTable } from '../running/declarations';
 import type { FieldsOf } from '../running/field-types';
-import type { Address } from '../../host/base/address';
+import type { PluginTime } from '../running/plugin-time';
+import { type Address, allNodes } from '../../host/base/address';
 import type { Parameter } from '../../membership/core/parameters';
 import type { ParameterProblem } from '../../membership/core/membership-protocol';
 import type { Assumption, Property, RingPlace } from '../running/plugin-api';
 
-/** Declares a message kind of a custom protocol. */
+/** Declares a kind of message, event or record. */
 export interface CustomMessage {
-  /** Type number on the wire: 224 to 255, unique within the protocol. */
-  readonly number: number;
   /**
    * The message's fields other than `kind`, in encoding order. Declare them with the `fields`
    * helpers.
@@ -23,12 +23,9 @@ export interface CustomMessage {
   readonly fields: Readonly<Record<string, Field<unknown>>>;
 }
 
-/** The message declarations of a custom protocol, by kind. */
-export type CustomMessages = Readonly<Record<string, CustomMessage>>;
-
-/** Message declarations by kind, with or without wire numbers. `{}` allows any JSON fields. */
+/** Message declarations by kind. `{}` allows any JSON fields. */
 export type MessageDeclarations = Readonly<
-  Record<string, Pick<CustomMessage, 'fields'> | Readonly<Record<string, never>>>
+  Record<string, CustomMessage | Readonly<Record<string, never>>>
 >;
 
 /**
@@ -70,8 +67,51 @@ export type Conditions<Condition, Options> =
       select(options: Options): Readonly<Record<string, Condition>>;
     }['select'];
 
+/** A time, or a function that computes it. */
+export type ComputedTime<Options> =
+  | PluginTime
+  | {
+      /** Returns the time for a run. */
+      compute(options: Options, nodes: number): PluginTime;
+    }['compute'];
+
+/** The times that a plug-in states. Each has a second spelling, which means the same. */
+export interface ProtocolTimes<Options> {
+  /** The longest time that the cluster needs to recover. Required with `eventually`. */
+  readonly settleTime?: ComputedTime<Options>;
+  /** The same as `settleTime`. */
+  settleTicks?(options: Options, nodes: number): number;
+  /**
+   * The longest time to detect a failure, which also sets the length of generated faults. Required
+   * in a protocol with a complete view. With `ownsNode`, it defaults to `settleTime`, or else to
+   * 1,000 ticks.
+   */
+  readonly noticeTime?: ComputedTime<Options>;
+  /** The same as `noticeTime`. */
+  noticeTicks?(options: Options, nodes: number): number;
+  /**
+   * The largest step of a wall clock that `clock` faults make. By default, the size follows the
+   * timeouts of a store or of a `protocol`, or else the latency.
+   */
+  readonly maxClockStep?: PluginTime;
+  /** The same as `maxClockStep`. */
+  readonly maxClockStepTicks?: number;
+  /** The longest time by which `slow-disk` faults delay a sync. It has the same default. */
+  readonly maxDiskDelay?: PluginTime;
+  /** The same as `maxDiskDelay`. */
+  readonly maxDiskDelayTicks?: number;
+}
+
 /** The members that the definitions of protocols and stores have in common. */
-export interface PluginDefinition<Messages, Events, Records, State, Declared, Memory, Options> {
+export interface PluginDefinition<
+  Messages,
+  Events,
+  Records,
+  State,
+  Declared,
+  Memory,
+  Options,
+> extends ProtocolTimes<Options> {
   /** Up to 31 letters, digits and dashes, starting with a letter. */
   readonly name: string;
   /** The fields of each message kind, for at most 32 kinds. */
@@ -95,13 +135,6 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
    * also `membership`, and with a disk also `power-failure` and `slow-disk`.
    */
   readonly tolerates?: readonly FaultKindName[];
-  /**
-   * The largest step of a wall clock that `clock` faults make. By default, the size follows the
-   * store's timeout, or else the latency.
-   */
-  readonly maxClockStepTicks?: number;
-  /** The longest time by which `slow-disk` faults delay a sync. It has the same default. */
-  readonly maxDiskDelayTicks?: number;
   /** What the network guarantees for the plug-in's messages. Default: nothing. */
   readonly links?: {
     /** Messages from one node to another arrive in the order in which they were sent. */
@@ -113,19 +146,12 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
   memory?(): Memory;
   /** Conditions by name that must hold after every handler. */
   readonly invariants?: Conditions<Property<State, Options, Memory>, Options>;
-  /** Conditions by name that must hold from `settleTicks` after the last fault or start. */
+  /** Conditions by name that must hold from `settleTime` after the last fault or start. */
   readonly eventually?: Conditions<Property<State, Options, Memory>, Options>;
   /** Conditions by name that must hold after some handler, in at least one run of a search. */
   readonly sometimes?: Conditions<Property<State, Options, Memory>, Options>;
   /** Conditions on faults by name. A fault that would break one is skipped and counted. */
   readonly assumptions?: Conditions<Assumption<State, Options, Memory>, Options>;
-  /** Maximum ticks that the cluster needs to recover. Required with `eventually`. */
-  settleTicks?(options: Options, nodes: number): number;
-  /**
-   * Maximum ticks to detect a failure, which also sets the length of generated faults. Required in
-   * a protocol with a complete view. With `ownsNode`, it defaults to `settleTicks`, or else 1,000.
-   */
-  noticeTicks?(options: Options, nodes: number): number;
   /** Returns a node's place on the ring from its `inspect()` result. Only the viewer calls it. */
   ringPlace?(state: State): RingPlace;
 }
@@ -152,6 +178,28 @@ export function rejecter(origin: string): Reject {
 }
 
 export type Members = Readonly<Record<string, unknown>>;
+
+/** Calls a function of a definition during setup, and converts an exception to an `InputError`. */
+export function callMember(
+  given: unknown,
+  origin: string,
+  key: string,
+  options: object,
+  nodes: number,
+) {
+  const functions = given as Readonly<Record<string, (options: object, nodes: number) => unknown>>;
+  try {
+    return functions[key]?.({ nodes: allNodes(nodes), ...options }, nodes);
+  } catch (error) {
+    throw new InputError(`${origin}: ${key}`, `threw ${String(error)}${siteSuffix(error)}`);
+  }
+}
+
+/** Whether a definition states the time in which it detects a failure, in either spelling. */
+export function statesNoticeTime(definition: unknown): boolean {
+  const { noticeTime, noticeTicks } = Object(definition) as Members;
+  return (noticeTime ?? noticeTicks) !== undefined;
+}
 
 /** Validates the name of a plug-in, and that it has a table of messages. */
 export function requireDefinition(
@@ -230,5 +278,5 @@ export function markStore(definition: object): object {
 export function kindOf(definition: unknown): 'protocol' | 'store' {
   const has = (key: PropertyKey) => Boolean(Reflect.get(Object(definition), key));
   const isStore = [IS_STORE, 'atomic', 'transparent', 'operations'].some(has);
-  return !isStore && ['noticeTicks', 'ownsNode'].some(has) ? 'protocol' : 'store';
+  return !isStore && (statesNoticeTime(definition) || has('ownsNode')) ? 'protocol' : 'store';
 }

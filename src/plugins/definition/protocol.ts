@@ -3,39 +3,27 @@
 import type { Parameter } from '../../membership/core/parameters';
 import type { CustomProtocolName } from '../../membership/protocols';
 import type { RequestDeclarations } from '../running/async-api';
-import type { PluginTime } from '../running/plugin-time';
-import type { TIME_NAMES } from './internal-definition';
 import { noteOrigin, withWireMessages } from './async-definition';
-import { adaptProtocol, IS_PLAIN } from './custom-protocol';
+import { adaptProtocol } from './custom-protocol';
 import type { ProtocolDefinition, ProtocolInput } from './custom-protocol';
-import { type MessageDeclarations, noteCallSite, type OptionsOf } from './plugin-definition';
+import {
+  type Members,
+  type MessageDeclarations,
+  noteCallSite,
+  rejecter,
+} from './plugin-definition';
 
-type ComputedTime<Options> = PluginTime | ((options: Options, nodes: number) => PluginTime);
+/** The members of `membershipProtocol` that `protocol` implies or has no use for. */
+type Omitted = 'async' | 'ownsNode' | 'mergeTicks' | 'pauseToleranceTicks' | 'lossTolerance';
 
-/** The times that `protocol` takes. */
-export interface ProtocolTimes<Options> {
-  /** The longest time that the cluster needs to recover. Required with `eventually`. */
-  readonly settleTime?: ComputedTime<Options>;
-  /** Sets the length of generated faults. Default: `settleTime`, or else 1,000 ticks. */
-  readonly noticeTime?: ComputedTime<Options>;
-  /** The largest step that `clock` faults make. By default, it follows the protocol's timeouts. */
-  readonly maxClockStep?: PluginTime;
-  /** The longest time by which `slow-disk` faults delay a sync. It has the same default. */
-  readonly maxDiskDelay?: PluginTime;
-}
-
-/** The members of `membershipProtocol` that `protocol` implies, renames or has no use for. */
-type Omitted =
-  | keyof typeof TIME_NAMES
-  | 'async'
-  | 'ownsNode'
-  | 'mergeTicks'
-  | 'pauseToleranceTicks'
-  | 'lossTolerance';
-
-/** Adds what `protocol` implies, without validation. */
+/** Adds what `protocol` implies, and validates nothing else. */
 export function plainDefinition(given: object): object {
-  const definition = { async: true, ownsNode: true, ...given, [IS_PLAIN]: true };
+  const definition: Members = { async: true, ownsNode: true, ...given };
+  for (const key of ['async', 'ownsNode'].filter((each) => definition[each] !== true))
+    rejecter('protocol')(
+      key,
+      'is always true in `protocol`; remove it, or use `membershipProtocol`',
+    );
   return Object.setPrototypeOf(
     definition,
     Reflect.getPrototypeOf(Object(given) as object),
@@ -61,10 +49,10 @@ export function protocol<
   definition: Omit<
     ProtocolInput<Messages, Events, Records, State, Declared, Memory, true, Requests, Instance>,
     Omitted
-  > &
-    ProtocolTimes<OptionsOf<Declared>>,
-): ProtocolDefinition<Messages, Events, Records, State, Declared, Memory> &
-  ProtocolTimes<OptionsOf<Declared>> & { readonly name: CustomProtocolName };
+  >,
+): ProtocolDefinition<Messages, Events, Records, State, Declared, Memory> & {
+  readonly name: CustomProtocolName;
+};
 export function protocol(given: object): object {
   const definition = plainDefinition(given);
   adaptProtocol(withWireMessages(definition));

@@ -49,8 +49,6 @@ export interface AdaptedPlugin {
   readonly ownsNode: boolean;
   /** Whether the bounds that it does not state follow its timeouts, and recovery waits for slow syncs. */
   readonly infersBounds: boolean;
-  /** Whether `create` takes a `PluginHost`. Otherwise, it runs only inside a whole node. */
-  readonly usesPluginHost: boolean;
   readonly invariants: (options: object) => Map<string, Property>;
   readonly eventually: (options: object) => Map<string, Property>;
   readonly sometimes: (options: object) => Map<string, Property>;

@@ -211,7 +211,6 @@ const operation = checked(
  *
  * ```ts
  * const beat = {
- *   number: 224,
  *   fields: { incarnation: fields.unsigned(0x7fffffff), members: fields.listOf(fields.address, 1000) },
  * };
  * ```

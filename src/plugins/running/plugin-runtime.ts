@@ -4,7 +4,7 @@ import type { Address } from '../../host/base/address';
 import type { Kinded, Message } from '../../host/base/message';
 import { isSegment, rejectionOf } from '../../host/base/segment';
 import type { DiskResult, DiskToken, Host, TimerId, TimerKind } from '../../host/host';
-import { requireSynchronous } from '../../membership/checked-membership';
+import { requireSynchronous } from './require-synchronous';
 import type { MemberState, View } from '../../membership/core/membership';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedStoreEvent } from '../../node/custom-store-events';

@@ -14,7 +14,6 @@ import { fieldAt } from '../../common/field-location';
 import { type AdaptedStore, referenceTo, storeBehind } from '../../plugins/running/attached-store';
 import { type ProgramLoader, programOf, versionsOf } from './programs';
 import { adaptStore, type CustomStore } from '../../plugins/definition/custom-store';
-import type { CustomProtocol } from '../../plugins/definition/legacy-protocol';
 import {
   type Loader,
   type PluginModule,
@@ -27,8 +26,7 @@ export interface PluginOptions {
    * The membership protocol to run, as with `--protocol`. It is an error if the scenario names a
    * different protocol.
    */
-  readonly protocol?:
-    CustomProtocol<never> | (Omit<ProtocolDefinition, 'create'> & Record<'create', object>);
+  readonly protocol?: Omit<ProtocolDefinition, 'create'> & Record<'create', object>;
   /** The store to run in place of the built-in one, as with `--store`. */
   readonly store?: Omit<CustomStore, 'create'> & Record<'create', object>;
   /** Membership protocols that run only if the scenario selects them by name. */

@@ -111,7 +111,7 @@ export function optionsOf({ kind }: AdaptedPlugin, cluster: Cluster): object {
 export function noticeTicksOf({ cluster, tickMicros }: TimedCluster): number {
   const { membership, nodes } = cluster;
   const owner = ownerOf(cluster);
-  if (owner === undefined) return protocolOf(membership).noticeTicks(membership, nodes);
+  if (owner === undefined) return protocolOf(membership).noticeTicks(membership, nodes, tickMicros);
   return owner.noticeTicks(optionsOf(owner, cluster), nodes, tickMicros);
 }
 

@@ -46,7 +46,7 @@ export function gentleLimitsOf(scenario: Scenario): GentleLimits | undefined {
   if (protocol === undefined || ownerOf(cluster) !== undefined) return undefined;
   if (nodes > (protocol.maxNodes ?? Infinity)) return undefined;
   const noticeTicks = noticeTicksOf(scenario);
-  const toleranceTicks = Math.floor(protocol.patienceTicks?.(membership, nodes) ?? 0);
+  const toleranceTicks = Math.floor(protocol.pauseToleranceTicks?.(membership, nodes) ?? 0);
   const syncTicks = 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0);
   const answerTicks = LATENCIES_PER_ROUND_TRIP * typicalLinkTicks(network) + syncTicks;
   return {

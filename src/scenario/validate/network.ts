@@ -20,11 +20,11 @@ export function requireNetwork(network: NetworkOptions, membership: MembershipOp
     requireDelay(fieldAt('network', 'zoneDelay'), network.zoneDelay);
   requireFields('network', network, fields);
   if (network.maxMessageBytes === undefined) return;
-  const { leastMessageBytes = 1 } = protocolOf(membership);
+  const { minMessageBytes = 1 } = protocolOf(membership);
   requireInteger(
     fieldAt('network', 'maxMessageBytes'),
     network.maxMessageBytes,
-    leastMessageBytes,
+    minMessageBytes,
     1_000_000,
   );
 }

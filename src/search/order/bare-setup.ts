@@ -27,7 +27,7 @@ export interface View {
 export function canRunBare({ cluster }: Scenario): boolean {
   const [plugin, second] = pluginsIn(cluster);
   const hasBuiltInStore = cluster.store !== undefined && cluster.customStore === undefined;
-  return plugin?.usesPluginHost === true && second === undefined && !hasBuiltInStore;
+  return plugin !== undefined && second === undefined && !hasBuiltInStore;
 }
 
 export class BareSetup {

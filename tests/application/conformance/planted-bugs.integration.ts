@@ -14,7 +14,13 @@ function withModule(text: string) {
 
 /** Planted bugs: description, original code, replacement, and the case and check that must fail. */
 const DEFECTS: readonly (readonly [string, string, string, string, string])[] = [
-  ['a removed node never rejoins', "case 'over':", "case 'never':", 'pause-long', 'viewsAgree'],
+  [
+    'a removed node never rejoins',
+    "kind === 'over') {",
+    "kind === 'over') { return;",
+    'pause-long',
+    'viewsAgree',
+  ],
   [
     'a restart does not increase the incarnation',
     '(host.boot - 1) * 65536',
@@ -24,50 +30,50 @@ const DEFECTS: readonly (readonly [string, string, string, string, string])[] = 
   ],
   [
     'a removed member is re-added at the same incarnation',
-    "return this.send('over', [from], { incarnation })",
-    "this.tell('joined', from, incarnation)",
+    "host.send(from, { kind: 'over', incarnation })",
+    "host.updateView(from, 'alive', incarnation)",
     'partition-long',
     'newerIncarnations',
   ],
   [
     'leave messages are ignored',
-    'other?.incarnation === incarnation &&',
-    'false &&',
+    'if (incarnation === known) host',
+    'if (false) host',
     'leave',
     'unsuspected',
   ],
   [
     'failed members are never removed',
-    "this.takeOut('removed'",
-    "void ('removed'",
+    "host.updateView(member, 'removed')",
+    '',
     'crash',
     'failedRemoved',
   ],
   [
     "members are added from another node's list without contact",
     'this.contacts.add(contact);',
-    '{ this.contacts.add(contact); if (contact !== this.host.self && !this.others.has(contact)) this.hear(contact, 0); }',
+    '{ this.contacts.add(contact); if (contact !== host.self && !this.others.has(contact)) this.onMessage(contact, { incarnation: 0, contacts: [] }); }',
     'newcomers',
     'failedRemoved',
   ],
   [
     'the failure timeout is too short',
-    'silence < this.options.failTicks',
-    'silence < this.options.periodTicks / 2',
+    'silence >= options.removeTicks',
+    'silence >= options.periodTicks / 2',
     'pause-short',
     'noFalseRemovals',
   ],
   [
     'only the first introducer is contacted',
-    'new Set(options.introducers)',
-    'new Set([options.introducers[0]])',
+    '...options.introducers',
+    'options.introducers[0]',
     'introducers',
     'viewsAgree',
   ],
   [
     'removed members are never contacted again',
-    "other.state = 'removed';",
-    "other.state = 'removed'; this.contacts.delete(address);",
+    "host.updateView(member, 'removed');",
+    "{ host.updateView(member, 'removed'); this.contacts.delete(member); }",
     'partition-long',
     'viewsAgree',
   ],
@@ -76,10 +82,7 @@ const DEFECTS: readonly (readonly [string, string, string, string, string])[] = 
 test.each(DEFECTS)('the conformance suite detects that %s', (_, part, instead, name, check) => {
   const found = CASES.find((each) => each.name === name)!;
   const module = patchedProtocol(part, instead);
-  const rash = part.startsWith('silence')
-    ? patchedProtocol('silence >= this.options.removeTicks', 'true', module)
-    : module;
-  const { result, unmet } = caseResult(found, 'beats', '1', withModule(rash));
+  const { result, unmet } = caseResult(found, 'beats', '1', withModule(module));
   expect([result, unmet.map((verdict) => verdict.check)]).toEqual([
     'fail',
     expect.arrayContaining([check]),

@@ -131,21 +131,12 @@ test('the progress bar changes no terminal modes and installs no signal handlers
 
 /** A protocol that throws in the middle of a run. */
 const LATE = `
-class Late {
-  constructor(host) { this.host = host; }
-  start() { this.host.setTimer(1000, { name: 'late', layer: 'membership' }); }
-  onTimer() { throw new Error('late'); }
-  onMessage() { return true; }
-  leave() {}
-  get size() { return 1; }
-  stateOf() { return undefined; }
-  *members() {}
-  inspect() { return {}; }
-}
 module.exports = () => ({
-  name: 'late', messages: {}, parameters: {},
-  noticeTicks: () => 1000, patienceTicks: () => 1, lossStood: 0,
-  create: (host) => new Late(host),
+  name: 'late', messages: {}, noticeTicks: () => 1000,
+  create(host) {
+    host.setTimer(1000, () => { throw new Error('late'); });
+    return { onMessage() {} };
+  },
 });`;
 
 test.each([

@@ -27,21 +27,17 @@ test.each(trialSeeds(2))(
 test('shrinks a run in which a node throws', () => {
   const fragile = membershipProtocol({
     name: 'fragile',
-    messages: { hello: { number: 224, fields: {} } },
+    messages: { hello: { fields: {} } },
     parameters: {},
     noticeTicks: () => 1,
-    create: (host) => ({
-      view: { size: 1, stateOf: () => undefined, members: () => [host.self] },
-      start: () => {
-        if (host.self === 3) host.send(1, { kind: 'hello' });
-      },
-      leave: () => undefined,
-      onMessage: () => {
-        throw new Error('no hello is expected');
-      },
-      onTimer: () => undefined,
-      inspect: () => undefined,
-    }),
+    create(host) {
+      if (host.self === 3) host.send(1, { kind: 'hello' });
+      return {
+        onMessage() {
+          throw new Error('no hello is expected');
+        },
+      };
+    },
   });
   const scenario = clusterInTicks(
     {

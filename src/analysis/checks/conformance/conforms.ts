@@ -24,7 +24,7 @@ type Evaluate = (run: RunRecord, now: number) => RawVerdict;
 const CHECK = 'conforms';
 /** How to fix a protocol that breaks each rule. */
 const FIXES: Readonly<Record<Options['rule'], string>> = {
-  selfJoined: "In start(), call host.record({ kind: 'joined', member: host.self, incarnation })",
+  selfJoined: 'Add each node to its own view when it starts',
   presentLives: 'Raise the incarnation in each boot, and pass a higher one to host.updateView',
   unsuspected: "Notify the peers in onLeave(), so that they pass 'left' to host.updateView",
   keptOnReturn: 'Let a new boot or a refutation override all that peers knew about the node',

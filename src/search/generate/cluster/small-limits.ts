@@ -113,7 +113,7 @@ export function withFastMembership(scenario: Scenario, roundTripTicks: number): 
   const answerTicks = ['probeTimeoutTicks', 'periodTicks']
     .map((name) => Number(parameterOf(membership, name) ?? 0))
     .find((ticks) => ticks > 0);
-  const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
+  const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes, scenario.tickMicros);
   const faster = Math.min(
     Math.floor((answerTicks ?? 0) / roundTripTicks),
     Math.ceil((DETECTIONS * noticeTicks) / scenario.durationTicks),

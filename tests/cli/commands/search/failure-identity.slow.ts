@@ -82,7 +82,7 @@ test("a plug-in's crash keeps its line in a worker and while it is shrunk", () =
   const other = withPeriodStatement(
     'if (this.host.monotonicNow() > 3000 && this.others.size < 2) undefined.state;',
   );
-  const head = 'takeOut(kind, address, other) {';
+  const head = 'if (silence >= options.removeTicks)';
   const source = patchedProtocol(head, `${head} undefined.state;`, other);
   const place = `beats.js:${source.split('\n').findIndex((line) => line.includes(head)) + 1}`;
   a.here.write('beats.js', source);

@@ -13,7 +13,7 @@ const SMALL =
 test('a protocol that detects no failures fails, and the printed commands work', async () => {
   const { here } = a;
   // Without its timeouts, the example protocol never suspects or removes a node.
-  here.write('never.js', withPeriodStatement('this.checkTimeouts = () => undefined;'));
+  here.write('never.js', withPeriodStatement('this.others[Symbol.iterator] = () => [].values();'));
   here.write('never.yaml', SMALL.replace('swim', 'beats'));
   const { code, stdout } = await runCli(
     here,
