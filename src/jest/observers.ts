@@ -72,7 +72,7 @@ export class ObserverSelection {
     );
     for (const watch of this.select(due)) {
       const { node } = watch.observer;
-      byNode.set(node, [...(byNode.get(node) ?? []), this.statusOfWatch(watch, episode, isLast)]);
+      byNode.getOrInsert(node, []).push(this.statusOfWatch(watch, episode, isLast));
     }
     const statuses = [...byNode.values()].map((each) => combine(this.repeated, each));
     return combine(by === 'any' ? SOME : EVERY, statuses);

@@ -156,12 +156,10 @@ export class PromiseClient implements Client {
   }
 
   private requestsOf(signal: AbortSignal): Set<number> {
-    const known = this.signals.get(signal);
-    if (known !== undefined) return known;
-    signal.addEventListener('abort', this.onAbort);
-    const requests = new Set<number>();
-    this.signals.set(signal, requests);
-    return requests;
+    return this.signals.getOrInsertComputed(signal, () => {
+      signal.addEventListener('abort', this.onAbort);
+      return new Set();
+    });
   }
 
   private release(signal: AbortSignal, request: number): void {

@@ -295,10 +295,10 @@ export class Simulation implements Observation {
    */
   node(name: string): SimulatedNode {
     const { run, faults, scripted, nodesByName } = this;
-    const node =
-      nodesByName.get(name) ?? new SimulatedNode(run.addressOf(name), run, faults, scripted);
-    nodesByName.set(name, node);
-    return node;
+    return nodesByName.getOrInsertComputed(
+      name,
+      () => new SimulatedNode(run.addressOf(name), run, faults, scripted),
+    );
   }
 
   /**

@@ -111,14 +111,14 @@ function jestState() {
 }
 
 function scopeOf(owner: object, onEnd: Hook): Scope {
-  if (open.has(owner)) return open.get(owner)!;
-  const scope = { failures: new Set<Unexamined>() };
-  open.set(owner, scope);
-  onEnd(() => {
-    open.delete(owner);
-    throwFailures(scope);
+  return open.getOrInsertComputed(owner, () => {
+    const scope = { failures: new Set<Unexamined>() };
+    onEnd(() => {
+      open.delete(owner);
+      throwFailures(scope);
+    });
+    return scope;
   });
-  return scope;
 }
 
 /** Also covers a test whose hook was added too late to run. */

@@ -40,8 +40,7 @@ export function callWithSeed(body: Body, seed: string): { done: unknown; judge: 
 function usesSeed(body: Body, seed: string, test: SeededTest): boolean {
   if (test.seeds.size === 0) return false;
   const seeds = JSON.stringify([...test.seeds].sort());
-  const first = firstTests.get(body) ?? { seed, seeds, isVaried: false };
-  firstTests.set(body, first);
+  const first = firstTests.getOrInsert(body, { seed, seeds, isVaried: false });
   first.isVaried ||= first.seeds !== seeds;
   return first.isVaried || first.seed === seed || test.seeds.has(seed);
 }

@@ -243,7 +243,7 @@ export const lifeguard = protocol(LIFEGUARD_LAN, {
   memberlist: withoutHealing(LIFEGUARD_LAN),
   'memberlist-wan': withoutHealing(LIFEGUARD_WAN),
   'memberlist-local': withoutHealing(LIFEGUARD_LOCAL),
-  // Former names of the Serf presets, kept as aliases.
+  // Short names of the Serf presets.
   lan: LIFEGUARD_LAN,
   wan: LIFEGUARD_WAN,
   local: LIFEGUARD_LOCAL,

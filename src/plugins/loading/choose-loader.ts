@@ -19,9 +19,8 @@ const isProvided = (name: string) => name === 'ringsim' || isBuiltin(name);
 
 export function chooseLoader(entry: string): LoaderChoice {
   const files = new Map<string, ModuleSyntax>();
-  const add = (file: string) => {
-    if (!files.has(file)) files.set(file, syntaxOf(file, readFileSync(file, 'utf8')));
-  };
+  const add = (file: string) =>
+    files.getOrInsertComputed(file, () => syntaxOf(file, readFileSync(file, 'utf8')));
   const some = (test: (syntax: ModuleSyntax) => boolean) => [...files.values()].some(test);
   const isCommonJs = () => !TYPESCRIPT.test(entry) && !some(({ isScript }) => !isScript);
   add(entry);

@@ -104,8 +104,9 @@ function commonJsFactory(entry: string): () => unknown {
   const factories = new Map<string, ModuleFactory>();
   const load = (file: string, instances: Map<string, ModuleObject>): unknown => {
     if (instances.has(file)) return instances.get(file)!.exports;
-    if (!factories.has(file))
-      factories.set(file, evaluateFile(file, file !== entry && PACKAGE_FILE.test(file)));
+    const factory = factories.getOrInsertComputed(file, () =>
+      evaluateFile(file, file !== entry && PACKAGE_FILE.test(file)),
+    );
     const shared = createRequire(file);
     const require = Object.assign((name: string): unknown => {
       if (name === 'ringsim') return ringsimFor(shared);
@@ -122,7 +123,7 @@ function commonJsFactory(entry: string): () => unknown {
     }, shared);
     const module = { exports: {}, id: file, filename: file, path: dirname(file), require };
     instances.set(file, module);
-    return factories.get(file)!(require, module);
+    return factory(require, module);
   };
   return () => load(entry, new Map());
 }

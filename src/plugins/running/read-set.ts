@@ -20,8 +20,7 @@ export class ReadSet {
 
   add(path: string, value: string): void {
     if (this.hasVaried) return;
-    const known = this.values.get(path) ?? value;
-    this.values.set(path, value);
+    const known = this.values.getOrInsert(path, value);
     // What is too large to keep may have varied.
     const isLarge = this.values.size > PATHS_MAX || path.length + value.length > READ_LENGTH_MAX;
     this.hasVaried = known !== value || isLarge;

@@ -72,8 +72,7 @@ class Tracer {
 
   wrap(value: unknown, path: string): unknown {
     if (Object(value) !== value) return value;
-    if (!this.proxies.has(value)) this.proxies.set(value, this.proxyOf(value as object, path));
-    return this.proxies.get(value);
+    return this.proxies.getOrInsertComputed(value, () => this.proxyOf(value as object, path));
   }
 
   private read(value: unknown, path: string, isMissing = false): unknown {
