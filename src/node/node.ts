@@ -138,7 +138,7 @@ export class Node implements Reactor {
           : new OperatorRing(host, operatorOptions, onVersion);
       this.ring = ring;
       this.believedUp = new Set();
-      this.clockGuard = this.makeClockGuard(options.store, peers);
+      this.clockGuard = this.makeClockGuard(options.store);
       const dependencies: StoreDependencies = {
         ring: () => ring.current,
         ringNamed: (name) => ring.versionNamed(name),
@@ -252,17 +252,17 @@ export class Node implements Reactor {
     };
   }
 
-  private makeClockGuard(
-    { clockGuard, maxClockOffsetTicks, writeQuorum }: StoreOptions,
-    peers: Peers,
-  ): ClockGuard | undefined {
+  private makeClockGuard({
+    clockGuard,
+    maxClockOffsetTicks,
+    writeQuorum,
+  }: StoreOptions): ClockGuard | undefined {
     if (clockGuard !== true) return undefined;
     const options = { maxOffsetTicks: maxClockOffsetTicks!, writeQuorum };
     return new ClockGuard(this.host, options, {
       peers: () => this.otherOwners(),
       isUp: (peer) => this.isUp(peer),
       zoneOf: (peer) => this.ring!.current.owners.find(({ address }) => address === peer)?.zone,
-      isLegacy: (peer) => peers.isLegacy(peer),
       trusted: () => this.store?.replica.onClockTrusted(),
     });
   }

@@ -75,16 +75,6 @@ export const replySchema = z.object({
   heardFrom: z.array(name).optional(),
 });
 
-export const legacyHelloSchema = peer.extend({
-  cluster: name.optional(),
-  settings: settings.default({}),
-});
-export const legacyWelcomeSchema = z.object({
-  cluster: name,
-  founder: number,
-  peers: peers.min(1),
-});
-
 const member = z.object({
   cluster: name,
   number,
@@ -100,7 +90,7 @@ const member = z.object({
  * The schema of `node.json` in format version 1, which is converted to the current format when
  * read.
  */
-export const legacyIdentitySchema = member
+export const firstIdentitySchema = member
   .extend({ founder: number })
   .transform(({ founder, ...rest }) => ({
     ...rest,

@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import type { NodeBoundary } from '../node/cluster/boundary';
 import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
-import { withZone } from '../node/cluster/zone-support';
+import { withZone } from '../node/cluster/node-zone';
 import { findDiskProblem, findStopProblem, type StopProblem } from '../node/cluster/health';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import type { StoredIdentity } from '../node/cluster/identity';

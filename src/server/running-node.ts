@@ -197,8 +197,7 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
       directory,
       `the data directory belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
     );
-  // Assume the default settings if `node.json` has none. Early releases supported only the defaults
-  // and did not record them.
+  // A `node.json` without settings stands for the default ones.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
   const dropsAtomic = stored.isAtomic === true && settings.store!.atomic !== true;
   const difference =

@@ -1,10 +1,10 @@
 /**
- * Pins what a rollback to 0.4 or 0.5 depends on, without needing the git history. Before you change
+ * Pins what a rollback to 0.13 depends on, without needing the git history. Before you change
  * an expectation, run rollback.slow.ts and review "Roll back" in docs/operations/upgrade.md.
  */
 
 import { readFileSync } from 'node:fs';
-import { PROTOCOL, REVISIONS } from '../../src/node/cluster/greeting';
+import { PROTOCOL } from '../../src/node/cluster/greeting';
 import { INTERNAL_KEY_PREFIX } from '../../src/hash-table/data/record';
 import { TABLE_FORMAT_VERSION, versionOf } from '../../src/hash-table/storage/file-header';
 import { SystemRecords } from '../../src/hash-table/storage/system-records';
@@ -22,18 +22,10 @@ afterEach(() => jest.restoreAllMocks());
 
 test('the peer protocol and the table have the tested versions', () => {
   expect(PROTOCOL).toBe(4);
-  expect(REVISIONS).toEqual({
-    procedures: 1,
-    sizeLimits: 2,
-    purgeGuard: 2,
-    purgeScope: 3,
-    busyKey: 4,
-    waiting: 4,
-  });
   expect(TABLE_FORMAT_VERSION).toBe(1_001);
 });
 
-test('a node that has purged a tombstone stores only what 0.4 can read', async () => {
+test('a node that has purged a tombstone stores only what 0.13 can read', async () => {
   const put = jest.spyOn(SystemRecords.prototype, 'put');
   const nodes = new RealNodes();
   try {
@@ -57,7 +49,7 @@ test('a node that has purged a tombstone stores only what 0.4 can read', async (
     await nodes.end();
   }
 
-  expect(JSON.parse(a.here.read('data', 'node.json'))).toMatchObject({ format: 3 });
+  expect(JSON.parse(a.here.read('data', 'node.json'))).toMatchObject({ format: 4 });
   expect(JSON.parse(a.here.read('data', 'peer-keys.json'))).toMatchObject({ format: 1 });
   expect(versionOf(readFileSync(a.here.at('data', 'log')))).toBe(1);
   // An earlier release loads an unknown internal record as a client's key, and replicates it.

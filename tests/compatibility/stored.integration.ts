@@ -1,4 +1,4 @@
-/** Earlier releases wrote the files in `stored`, all from the scenario `searches/stale-read.yaml`. */
+/** Earlier releases wrote the files in `stored`. The runs come from `searches/stale-read.yaml`. */
 
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,4 +34,12 @@ describe.each([3, 4])('a saved run with events of format %d', (format) => {
     const { stdout } = await runCli(a.here, 'explain', run, '--check', 'acknowledgedWritesSurvive');
     expect(stdout).toMatch(/"cart".*"v0"/);
   });
+});
+
+test('a recording of format 3, which release 0.9 wrote, is checked and explained', async () => {
+  const recording = join(STORED, 'recording-3');
+  const { code, stdout } = await runCli(a.here, 'check', recording);
+  expect([code, stdout]).toEqual([0, expect.stringContaining('17 operations is linearizable')]);
+  expect((await runCli(a.here, 'explain', recording, '--key', 'counter')).stdout).toContain('"41"');
+  expect([0, 4]).toContain((await runCli(a.here, 'replay', recording)).code);
 });

@@ -93,7 +93,7 @@ function peerOn(socket: Socket, hasSecret: boolean) {
   const peers = new PeerTransport(
     { authentication: hasSecret ? new ClusterSecret('the secret of this test') : undefined },
     { connect: () => socket } as unknown as Dialer,
-    { requests, deliver: (input) => inputs.push(input), isAdmitted: () => true },
+    { requests, deliver: (input) => inputs.push(input) },
   );
   return { peers, inputs };
 }

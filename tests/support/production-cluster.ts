@@ -26,7 +26,7 @@ export function commandOf(operation: OperationName, key: string, value = ''): Co
   return { operation, key, change };
 }
 
-const WATCHED = ['purged', 'purgeBlocked', 'retentionShortened'] as const;
+const WATCHED = ['purged', 'purgeBlocked', 'retentionShortened', 'peerFailed'] as const;
 
 /** A simulated cluster with the production preset, driven step by step. */
 export class ProductionCluster {

@@ -11,7 +11,7 @@ import { CONNECTION_CLOSED } from '../../node/client/retry-loop';
 import { WORK_SAMPLE_TICKS } from '../../node/cluster/cluster-events';
 import { pendingWorkOf } from '../../node/cluster/pending-work';
 import { isRolledBack } from '../../node/cluster/rollback';
-import { withZone } from '../../node/cluster/zone-support';
+import { withZone } from '../../node/cluster/node-zone';
 import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import { nodeZonesOf } from '../../scenario/sections/zones';
 import type { Host } from '../../host/host';

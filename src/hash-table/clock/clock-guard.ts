@@ -30,8 +30,6 @@ export interface ClockGuardView {
   peers(): readonly Address[] | undefined;
   isUp(peer: Address): boolean;
   zoneOf(peer: Address): string | undefined;
-  /** Whether a peer runs an older release that does not answer clock probes. */
-  isLegacy(peer: Address): boolean;
   /** Called when the local wall clock is confirmed to agree with the cluster's. */
   trusted(): void;
 }
@@ -221,12 +219,10 @@ export class ClockGuard implements StoreClock {
 
   /**
    * Whether a starting node may trust its clock although no majority has confirmed it. It may if W
-   * nodes agree after `BOOT_ROUNDS` rounds, or if a peer is too old to answer probes. The caller
-   * checks that no peer disagrees.
+   * nodes agree after `BOOT_ROUNDS` rounds. The caller checks that no peer disagrees.
    */
   private mayBootWith(agreeing: number): boolean {
-    if (this.round >= BOOT_ROUNDS && agreeing >= this.options.writeQuorum) return true;
-    return this.voters!.some((peer) => this.view.isLegacy(peer));
+    return this.round >= BOOT_ROUNDS && agreeing >= this.options.writeQuorum;
   }
 
   private enter(state: 'ok' | 'skewed'): void {

@@ -11,7 +11,7 @@ export const MARKER_DATA_MISSING = 'lacking';
 
 /**
  * @param isDamaged whether the missing data was in this data directory, and the operator has not
- * accepted its loss. It is stored in the version, which earlier releases ignore.
+ * accepted its loss. It is stored in the version.
  */
 export function lossMarker(value: string, isDamaged = false): StoredRecord {
   return {

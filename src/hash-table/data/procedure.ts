@@ -20,7 +20,7 @@ export function procedureChange(procedure: string, isReadOnly = false, watch = '
 /** Changes nothing. The `number` of its result identifies the key's state, for `procedureChange`. */
 export const WATCH = changeOf({ action: 'watch' });
 
-/** Whether a change is a procedure or `WATCH`, neither of which release 0.3 can decode. */
+/** Whether a change is a procedure or `WATCH`. */
 export function isProcedure({ action }: Change): boolean {
   return action === 'run' || action === 'query' || action === 'watch';
 }

@@ -256,8 +256,7 @@ export function stepResult(
 }
 
 /**
- * The request that withdraws a commit. It is a prepare whose TTL has ended before it began, which
- * nodes of earlier releases execute without any effect.
+ * The request that withdraws a commit. It is a prepare whose TTL has ended before it began.
  */
 export function cancellationOf({ cluster, client, request, key }: ClientCommit): ClientPrepare {
   return {
@@ -274,12 +273,12 @@ export function cancellationOf({ cluster, client, request, key }: ClientCommit):
 }
 
 /**
- * The `ttlTicks` of the prepare for a procedure. A node that can decode procedures repeats it in the
- * `number` of its reply, whereas earlier releases ignore the TTL of a change.
+ * The `ttlTicks` of the prepare for a procedure. The node repeats it in the `number` of its reply,
+ * without which a client does not commit.
  */
 export const PROCEDURE_MARK = 1;
 
-/** The `value` of a failed step that a congested node has rejected. Releases up to 0.9 ignore it. */
+/** The `value` of a failed step that a congested node has rejected. */
 export const CONGESTION_MARK = 'congested';
 
 export function isCancellation({ ttlTicks, expiresAt }: ClientPrepare): boolean {

@@ -114,7 +114,7 @@ export interface ReplicaRequest extends RequestId {
   readonly key: string;
   /**
    * The value to write; empty for a delete. For a read, it is `Command.storedBytesMax` in decimal, or
-   * empty if there is no limit. Releases before 0.5 ignore the limit.
+   * empty if there is no limit.
    */
   readonly value: string;
   /** The version assigned to a write. */
@@ -342,7 +342,7 @@ export type TombstoneMessage =
   | {
       readonly kind: 'tombstones';
       readonly entries: readonly KeyVersion[];
-      /** Releases before 0.6 neither send nor decode it, and acknowledge with `held`. */
+      /** Absent only in recordings. */
       readonly scope?: PurgeScope | undefined;
     }
   /** Acknowledges that the sender stores exactly these tombstones, and a purge mark above them. */
@@ -460,7 +460,6 @@ export const REASONS: readonly Reason[] = [
   'not atomic',
   'mismatch',
   'not an integer',
-  // Earlier releases cannot decode these, so a peer or a library client gets them only for a procedure.
   'overloaded',
   'canceled',
   'wrong cluster', // Only clients report this; no node sends it.

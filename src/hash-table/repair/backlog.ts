@@ -3,7 +3,7 @@
  * or a disk, a retry only lengthens that queue. So a retry first sends a small probe through the
  * same queues. Once the probe has returned, whatever was sent before it has arrived or is lost.
  *
- * A probe is a `streamRequest` for a single token, because every release answers one. The token is
+ * A probe is a `streamRequest` for a single token, which any peer answers at once. The token is
  * the time of the probe, and the answer repeats it.
  *
  * A slow peer gets only probes, however long its queue is. In exchange, a lost message costs one

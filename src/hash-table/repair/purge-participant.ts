@@ -43,7 +43,7 @@ export class PurgeParticipant {
   /** Phase 1: stores and acknowledges the tombstones that a primary has sent. */
   onTombstones(from: Address, entries: readonly KeyVersion[], scope?: PurgeScope): void {
     const { replica, view } = this;
-    if (scope !== undefined && scope.epoch !== view.epoch()) {
+    if (scope?.epoch !== view.epoch()) {
       view.compareWith(from);
       return;
     }
@@ -57,7 +57,7 @@ export class PurgeParticipant {
         const latest = replica.latest(key);
         if (latest === undefined || !coversTombstone(latest, version))
           replica.onCopy(from, key, tombstone(version));
-      } else if (scope === undefined || !this.holds(entry)) {
+      } else if (!this.holds(entry)) {
         // `held` makes the primary request a newer record, which ends the purge.
         held.push({ key, version: stored.version });
       }
@@ -67,7 +67,7 @@ export class PurgeParticipant {
       // A ring change may have removed a record while the mark was being written.
       const kept = held.filter(({ key }) => replica.get(key) !== undefined);
       this.exchange.sendHeld(from, kept);
-      if (scope !== undefined) this.send(from, { kind: 'tombstonesHeld', entries: ready, scope });
+      this.send(from, { kind: 'tombstonesHeld', entries: ready, scope });
     });
   }
 

@@ -64,7 +64,6 @@ export class RecordExchange {
     private readonly options: ExchangeOptions,
     private readonly replica: Replica,
     private readonly isAtomic: () => boolean = () => false,
-    private readonly lacksPurgeGuard: (node: Address) => boolean = () => false,
     /** See `Repairs.isSettled`. */
     private readonly isSettled: (key: string) => boolean = () => true,
   ) {
@@ -136,7 +135,7 @@ export class RecordExchange {
     const wanted = keys.filter(
       (key) => this.canRequest() && mayFit(key) && this.markRequested(key, to),
     );
-    const isGuarded = this.isAtomic() && !this.lacksPurgeGuard(to);
+    const isGuarded = this.isAtomic();
     const generation = isGuarded ? this.replica.purged.generation : undefined;
     const headerBytes = LIST_HEADER_BYTES + (isGuarded ? counter.size(0) : 0);
     for (const part of this.splitIntoMessages(wanted, bytesOfKey, headerBytes))
@@ -149,13 +148,12 @@ export class RecordExchange {
    * safe only if this node asked for it and remembers all purges since: before any earlier purge,
    * the sender had replaced the value with the tombstone.
    */
-  mayResurrect(from: Address, { key, record, generation }: Copy): boolean {
+  mayResurrect({ key, record, generation }: Copy): boolean {
     const { replica } = this;
     if (!this.isAtomic() || record.deleted) return false;
     const mayBeBelowMark = replica.peek(key)?.deleted !== false && !this.isSettled(key);
     if (!mayBeBelowMark && !replica.mayHavePurged(key, record.version)) return false;
-    if (generation !== undefined) return !replica.purged.reachesBackTo(generation);
-    return !(this.lacksPurgeGuard(from) && this.requests.has(key));
+    return generation === undefined || !replica.purged.reachesBackTo(generation);
   }
 
   /** Ends the request for a record that has arrived. Returns whether there was one. */

@@ -23,7 +23,7 @@ export function defaultGraceTicks(options: GraceOptions): number {
   return Math.min(LONG_GRACE_TICKS, Math.max(SHORT_GRACE_TICKS, 2 * writeTicks));
 }
 
-/** Whether the grace period is a default that is shorter than earlier releases and clients expect. */
+/** Whether the grace period is a default that is shorter than `LONG_GRACE_TICKS`. */
 export function hasShortDefaultGrace(options: GraceOptions): boolean {
   const { graceTicks } = options;
   return graceTicks === defaultGraceTicks(options) && graceTicks < LONG_GRACE_TICKS;

@@ -103,7 +103,7 @@ export interface ScanSource extends Pick<Store, 'keysFrom'>, Pick<RingGuard, 'se
   ringVersion(): RingVersion;
   /** Exchanges ring versions with a peer, which updates the node that is behind. */
   syncRingWith(peer: Address): void;
-  readonly peers: Pick<Peers, 'isConnected' | 'isLegacy'>;
+  readonly peers: Pick<Peers, 'isConnected'>;
   status(): Pick<StoreStatus, 'keys' | 'isRecovered' | 'isRebuilding'>;
 }
 
@@ -221,11 +221,14 @@ export class ClusterScan {
     const responses = new Map<Address, ScanResponse>();
     this.pending.set(request, { query, ring, awaited, responses, timeout, hasRingMismatch: false });
     const { from, count } = query;
-    for (const owner of awaited) {
-      const tag = source.peers.isLegacy(owner) ? undefined : ring.requestTag;
-      const message: ScanRequest = { kind: 'scanRequest', request, from, count, ring: tag };
-      host.send(owner, message);
-    }
+    const message: ScanRequest = {
+      kind: 'scanRequest',
+      request,
+      from,
+      count,
+      ring: ring.requestTag,
+    };
+    for (const owner of awaited) host.send(owner, message);
   }
 
   private responseTo(sender: Address, { request, from, count, ring }: ScanRequest): ScanMessage {

@@ -10,7 +10,6 @@
 
 import type { Address } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
-import { isProcedure } from '../data/procedure';
 import type { RequestId } from '../messages/store-messages';
 import { Baseline } from './baseline';
 import type { Command } from './command';
@@ -77,16 +76,13 @@ export class CoordinatorChoice {
   }
 
   /** The nodes to try, best first. This node is among them, even if it is not a replica. */
-  candidatesFor({ key, change }: Command): Address[] {
+  candidatesFor({ key }: Command): Address[] {
     const { context } = this;
     const { self } = context.host;
     this.concludeComparisons();
     const nodes = this.slow.order(this.replicasOf(key));
     if (!nodes.includes(self)) nodes.push(self);
-    const reachable = nodes.filter(
-      (node) =>
-        context.isReachable(node) && (!isProcedure(change) || context.peers.isNewerThan03(node)),
-    );
+    const reachable = nodes.filter((node) => context.isReachable(node));
     const staying = reachable.filter((node) => !context.peers.isStopping(node));
     return staying.length > 0 ? staying : reachable;
   }
@@ -133,7 +129,7 @@ export class CoordinatorChoice {
       this.slow.demote(node);
       return;
     }
-    if (probeOf === undefined || !this.context.peers.isNewerThan03(node)) {
+    if (probeOf === undefined) {
       this.slow.avoid(node, 'after a time');
       return;
     }
@@ -147,7 +143,7 @@ export class CoordinatorChoice {
     if (this.probations.size === 0) return;
     for (const node of nodes) {
       const probation = this.probations.get(node);
-      if (probation === undefined || !this.canProbe(node)) continue;
+      if (probation === undefined || !this.context.isReachable(node)) continue;
       const repeatTicks = PROBE_SWEEPS * this.context.sweepTicks;
       if (probation.probe !== undefined && this.isOverdue(probation, repeatTicks)) {
         probation.passed = 0;
@@ -194,7 +190,7 @@ export class CoordinatorChoice {
 
   /** Sends a probe to each of these nodes that is not avoided. */
   private probeAll(nodes: readonly Address[], subject: Subject): Map<Address, RequestId> {
-    const targets = nodes.filter((node) => this.canProbe(node) && !this.isAvoided(node));
+    const targets = nodes.filter((node) => this.context.isReachable(node) && !this.isAvoided(node));
     return new Map(targets.map((node) => [node, this.sendProbe(node, subject)]));
   }
 
@@ -241,11 +237,6 @@ export class CoordinatorChoice {
   private isOverdue({ incident, sentAt }: Probation | Comparison, leastTicks: number): boolean {
     const limit = Math.max(slowTicksFor(this.expectedTicks) / 2, 2 * (incident.fastestTicks ?? 0));
     return this.context.host.monotonicNow() - sentAt > Math.max(leastTicks, limit);
-  }
-
-  /** Release 0.3 cannot decode a probe. */
-  private canProbe(node: Address): boolean {
-    return this.context.isReachable(node) && this.context.peers.isNewerThan03(node);
   }
 
   private replicasOf(key: string): Address[] {

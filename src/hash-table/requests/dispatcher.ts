@@ -80,10 +80,7 @@ export class Dispatcher {
   private engineFor(command: Command): Engine | undefined {
     const { operation, change, context } = command;
     const { eventual, linearizable } = this.engines;
-    if (isProcedure(change))
-      return this.context.store.isAtomic && !this.context.peers.hasOldPeer()
-        ? linearizable
-        : undefined;
+    if (isProcedure(change)) return this.context.store.isAtomic ? linearizable : undefined;
     if (context !== undefined || isExternal(command)) return eventual;
     if (this.context.store.isAtomic) return linearizable;
     return operation === 'change' || isAtomicOperation(operation) ? undefined : eventual;

@@ -118,7 +118,7 @@ class Quorums {
     );
     const ready = participantsOf(state).filter((node) => node !== self && !unready.includes(node));
     const running = participantsOf(state).filter((node) => node !== self && isSteady(node));
-    // Each direction has its own connection, and older releases report nothing, so one report decides.
+    // Each direction has its own connection, so one report decides.
     const isBroken = (a: Address, b: Address) =>
       unreachedBy(a).includes(b) || unreachedBy(b).includes(a);
     const unreached = running.map((peer) => ready.filter((node) => isBroken(peer, node)));

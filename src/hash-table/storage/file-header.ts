@@ -9,7 +9,7 @@ import { crc32 } from './crc32';
 export const FORMAT_VERSION = 1;
 /**
  * The format version of the `snapshot` file of `lsm` storage. It is far above `FORMAT_VERSION`, so
- * that no release reads that file as an empty snapshot.
+ * that `log` storage never reads that file as an empty snapshot.
  */
 export const TABLE_FORMAT_VERSION = 1_001;
 /**

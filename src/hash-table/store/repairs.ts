@@ -75,14 +75,11 @@ export class Repairs {
     const { policy, streamFrom = 'any' } = dependencies.rules ?? {};
     const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
     const ring = () => dependencies.ring();
-    const lacksPurgeGuard = (node: Address) => peers.lacks(node, 'purgeGuard');
-    const lacksScope = (node: Address) => peers.lacks(node, 'purgeScope');
     const exchange = new RecordExchange(
       host,
       options,
       replica,
       () => store.isAtomic,
-      lacksPurgeGuard,
       this.isSettled.bind(this),
     );
     this.exchange = exchange;
@@ -108,12 +105,11 @@ export class Repairs {
       isQuiet: (key) => !store.recovery.mayHaveForgotten && store.promises?.has(key) !== true,
     });
     this.tombstones = new TombstoneGc(host, options, replica, this.purges, {
-      lacksScope,
       replicasOf: (key) => guard.replicasOf(key),
-      // The default of an older release is longer, and its replicas accept writes of that age.
+      // The short default relies on purge marks, which replicas keep only with atomic operations.
       mustKeep: (key) =>
         hasShortDefault &&
-        (!store.isAtomic || guard.replicasOf(key).some(lacksPurgeGuard)) &&
+        !store.isAtomic &&
         replica.get(key)!.version.timestamp + LONG_GRACE_TICKS > store.clock.wall.now(),
       isUp,
     });
@@ -122,7 +118,7 @@ export class Repairs {
       request: (until) => {
         const request: PurgeRequest = { kind: 'purgeRequest', until };
         for (const { address } of ring().owners)
-          if (address !== host.self && !lacksScope(address)) host.send(address, request);
+          if (address !== host.self) host.send(address, request);
       },
     });
     this.digests = isMerkle ? new RangeDigests(index) : undefined;
@@ -150,7 +146,7 @@ export class Repairs {
       compareWith: (node) => dependencies.onRingMismatch?.(node),
       promises: () => store.promises,
       marksTombstones: () => store.isAtomic,
-      purgeMarkFor: (peer) => (lacksPurgeGuard(peer) ? undefined : store.purgeMark),
+      purgeMark: store.purgeMark,
       isIntact: (ranges) => store.recovery.areRangesIntact(ranges),
       isDamaged: () => store.recovery.identity.isDamaged,
     });

@@ -214,15 +214,15 @@ export class Store {
     const offer = [{ key, version: record.version }];
     this.clock.observe(record.version);
     if (!this.recovery.acceptsCopies) return;
-    if (!this.repairs.exchange.mayResurrect(from, copy)) this.replica.onCopy(from, key, record);
+    if (!this.repairs.exchange.mayResurrect(copy)) this.replica.onCopy(from, key, record);
     // Let the sender discard a hint for a former replica. A pending one streams the key.
     else if (!this.guard.isCurrentReplica(this.host.self, key))
       this.repairs.exchange.sendHeld(from, offer);
     // The same goes for a sender that is not a replica, because it has no record to ask for.
     else if (this.repairs.isSettled(key) && !this.guard.isCurrentReplica(from, key))
       this.repairs.exchange.sendHeld(from, offer);
-    // Ask for the sender's current record. An older release's answer would look like its next hint.
-    else if (!this.dependencies.peers.lacks(from, 'purgeGuard')) this.repairs.onOffer(from, offer);
+    // Ask for the sender's current record.
+    else this.repairs.onOffer(from, offer);
   }
 
   status(): Omit<StoreStatus, 'operations'> {

@@ -30,7 +30,6 @@ import type { ReplicatedStore } from '../../hash-table/replicated-store';
 import type { NodeCondition, RingFacts } from '../../hash-table/ring/diagnosis';
 import type { StopFacts } from '../../hash-table/ring/may-stop';
 import type { Cancel, Command, Done } from '../../hash-table/requests/command';
-import type { KeyCommand } from '../../hash-table/requests/linearizable/messages';
 import { Drain } from './drain';
 import { recordEvent } from '../../host/base/events';
 import { knob } from '../../host/knob';
@@ -327,10 +326,6 @@ export class ActiveNode {
         node === self ? this.drain.hasBegun : table.conditionsOf(node).includes('stopping'),
       isCongested: () => saturation.isCongested,
       isAtomicEnabled: () => identityStore.isAtomic,
-      isLegacy: (peer) => table.isLegacy(peer),
-      isNewerThan03: (node) => node === self || table.isNewerThan03(node),
-      hasOldPeer: () => table.hasOldPeer,
-      lacks: (peer, capability) => table.lacks(peer, capability),
     };
   }
 
@@ -355,8 +350,7 @@ export class ActiveNode {
       send: (to, message) => {
         this.observer?.onSent(message, to);
         const endpoint = peers.admitted(to);
-        if (endpoint !== undefined)
-          host.sendTo(endpoint, peers.hasSizeLimits(to) ? message : withoutSizeLimit(message));
+        if (endpoint !== undefined) host.sendTo(endpoint, message);
         else if (to === self) host.sendToSelf(message);
         else host.discard(to, message);
       },
@@ -378,10 +372,3 @@ const dispatch = dispatchTable<ActiveNode, OwnMessage>({
   ringProgress: (active, _, progress) => (active.progress = progress),
   addOwner: ({ ownership }, from) => ownership.onRequest(from),
 });
-
-/** A coordinator of a release before 0.5 executes a command whatever the size of the value. */
-function withoutSizeLimit(message: Message): Message {
-  if (message.kind !== 'keyCommand') return message;
-  const unlimited: KeyCommand = { ...(message as KeyCommand), storedBytesMax: undefined };
-  return unlimited;
-}

@@ -25,7 +25,7 @@ import { addressOf, type Contact, isSameAddress } from '../../host/base/contact'
 import { numberFor } from './node-numbers';
 import type { Seed } from './seeds';
 import { randomId, type NodeSession } from './session';
-import { describeOldRelease, describeZoneChange, usesZones, withZone } from './zone-support';
+import { describeZoneChange, withZone } from './node-zone';
 
 /**
  * A node that has lost its data adds this margin to the last boot number that its peers remember.
@@ -75,8 +75,7 @@ export class Bootstrap {
   }
 
   onGreeting({ sender, sentAt, isListed }: Greeting): GreetingReply {
-    const isOld = this.session.options.zone !== undefined && sender.supportsZones !== true;
-    const rejection = isOld ? describeOldRelease(sender.id) : this.session.settingsMismatch(sender);
+    const rejection = this.session.releaseMismatch(sender) ?? this.session.settingsMismatch(sender);
     this.isListed ||= isListed;
     if (sender.member === undefined) this.emptyAt.set(sender.id, this.session.now);
     if (rejection === undefined || sender.member !== undefined) this.remember(sender);
@@ -87,7 +86,8 @@ export class Bootstrap {
 
   onReply(contact: Contact, reply: GreetingReply): void {
     const { session } = this;
-    const { sender, rejection, sentAt } = reply;
+    const { sender, sentAt } = reply;
+    const rejection = session.releaseMismatch(sender) ?? reply.rejection;
     const isOwnCluster = this.recordIn(reply) !== undefined;
     if (rejection !== undefined) {
       if (isOwnCluster) session.halt(`cannot join ${addressOf(contact)}: ${rejection}`);
@@ -219,13 +219,6 @@ export class Bootstrap {
     return [...ids];
   }
 
-  /** Returns a founder that does not support zones, if another one has a zone. */
-  private oldFounder(): Profile | undefined {
-    const founders = this.founders();
-    if (founders.every(({ zone }) => zone === undefined)) return undefined;
-    return founders.find(({ supportsZones }) => supportsZones !== true);
-  }
-
   private mayCreate(): boolean {
     const { expects, session, candidate } = this;
     if (expects === undefined || !this.isListed || !session.seeds.isResolved) return false;
@@ -234,7 +227,6 @@ export class Bootstrap {
     const founders = this.founders();
     if (founders.length < expects || !this.seeds.every((seed) => defers(this.nodeAt(seed))))
       return false;
-    if (this.oldFounder() !== undefined) return false;
     return !session.seeds.isOpen || (founders.every(defers) && this.absentees().length === 0);
   }
 
@@ -267,8 +259,6 @@ export class Bootstrap {
     const other = nodes.find((node) => node.expects !== expects);
     if (other !== undefined)
       return `${other.id} was not started with --bootstrap-expect ${expects}`;
-    const old = this.oldFounder();
-    if (old !== undefined) return describeOldRelease(old.id);
     const absent = this.absentees();
     if (absent.length > 0)
       return `waiting for ${absent.join(', ')} (seen earlier, or by other nodes) before creating a cluster. If a node is gone permanently, restart the nodes that are waiting`;
@@ -280,7 +270,7 @@ export class Bootstrap {
     const peers: Peer[] = [];
     for (const { id, host, port, storageId, supportsAtomic, zone } of founders) {
       peers.push({
-        number: numberFor(id, peers)!,
+        number: numberFor(id, peers),
         id,
         host,
         port,
@@ -317,35 +307,14 @@ export class Bootstrap {
     if (this.isAmbiguous(offers)) return;
     const bootIn = (offer: GreetingReply) => this.recordIn(offer)?.boot ?? -1;
     const offer = offers.reduce((a, b) => (bootIn(b) > bootIn(a) ? b : a));
-    if (!this.mayJoinWithZone(offer)) return;
+    const { id, zone } = this.session.options;
+    const known = this.recordIn(offer);
+    if (known !== undefined && known.hasLeft !== true && known.zone !== zone)
+      this.session.halt(describeZoneChange(id, known.zone, zone));
     const { sender, founders, founderZones, peers } = offer;
     const { cluster, restores } = sender.member!;
     this.session.report('joined', `joining the cluster of ${sender.id}`);
     this.enter({ cluster, founders, ...(founderZones && { founderZones }), restores, peers });
-  }
-
-  /** The first node with a zone joins only after every member has confirmed that it supports zones. */
-  private mayJoinWithZone(offer: GreetingReply): boolean {
-    const { session } = this;
-    const { id, zone } = session.options;
-    const known = this.recordIn(offer);
-    if (known !== undefined && known.hasLeft !== true && known.zone !== zone)
-      session.halt(describeZoneChange(id, known.zone, zone));
-    if (zone === undefined || usesZones(offer)) return true;
-    const members = offer.peers.filter((peer) => peer.hasLeft !== true && peer !== known);
-    const replied = this.contacts.flatMap((contact) => this.nodeAt(contact) ?? []);
-    const silent = members.filter((peer) => {
-      const profile = replied.find((each) => each.id === peer.id);
-      if (profile && profile.supportsZones !== true) session.halt(describeOldRelease(peer.id));
-      return profile === undefined;
-    });
-    const ids = silent.map((peer) => peer.id).join(', ');
-    if (ids !== '')
-      session.report(
-        'waiting',
-        `waiting for ${ids} to confirm support for zones, because this is the first node with --zone`,
-      );
-    return ids === '';
   }
 
   /** Reports whether the offers come from several clusters, none of which knows this node. */
@@ -368,12 +337,7 @@ export class Bootstrap {
     const { id, storageId } = this.candidate;
     const known = cluster.peers.find((peer) => peer.id === id);
     const peers = cluster.peers.filter((peer) => peer !== known);
-    const number =
-      known?.number ??
-      numberFor(id, peers) ??
-      this.session.halt(
-        'some nodes still run version 0.2. Upgrade them first, or choose a --node-id that ends in an unused number.',
-      );
+    const number = known?.number ?? numberFor(id, peers);
     // A returning node is not new and has a boot number above 1, so its store rebuilds the lost data.
     const isNew = known === undefined || (known.boot === 0 && known.storageId === storageId);
     const boot = isNew ? 0 : known.boot + BOOTS_SKIPPED;

@@ -3,14 +3,13 @@
  * startup checks, and then serves requests.
  */
 
-import type { Contact } from '../../host/base/contact';
 import type { TimerKind } from '../../host/host';
 import { ActiveNode } from './active-node';
 import { Bootstrap } from './bootstrap';
 import type { NodeBoundary, NodeInput } from './boundary';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { executeCommand } from './commands';
-import { type GreetingReply, type Profile, ROUND_TICKS } from './greeting';
+import { ROUND_TICKS } from './greeting';
 import type { Candidate, Identity, StoredIdentity } from './identity';
 import { IdentityStore } from './identity-store';
 import { MemberHandshake } from './member-handshake';
@@ -64,11 +63,11 @@ export class ClusterNode implements NodeBoundary {
         active?.onDisk(input.token, input.result);
         return;
       case 'greeting':
-        this.matchZoneSupport(input.greeting.sender);
         host.reply(input.id, phase?.onGreeting(input.greeting));
         return;
       case 'greetingReply':
-        this.onReply(input.contact, input.reply);
+        phase?.onReply(input.contact, input.reply);
+        active?.drain.onReply(input.reply);
         return;
       case 'disconnected':
         phase?.onDisconnected(input.contact, input.rejection);
@@ -104,19 +103,6 @@ export class ClusterNode implements NodeBoundary {
       });
     } else if ('cluster' in stored) this.beginMemberHandshake(stored);
     else this.beginBootstrap({ ...stored, id: session.options.id });
-  }
-
-  private matchZoneSupport({ supportsZones }: Profile): void {
-    if (supportsZones === true) this.session.zoneSupport.announce(this.session.now);
-  }
-
-  private onReply(contact: Contact, reply: GreetingReply): void {
-    this.matchZoneSupport(reply.sender);
-    // The next round repeats the request.
-    if (reply.rejection !== undefined && this.session.zoneSupport.mayHaveOmitted(reply.sentAt))
-      return;
-    this.phase?.onReply(contact, reply);
-    this.active?.drain.onReply(reply);
   }
 
   private onResolved(name: string, addresses: readonly string[]): void {

@@ -18,29 +18,22 @@ export const SILENCE_TICKS = 3_000;
 
 /** The revision of the messages between nodes. Each revision only adds messages and optional fields. */
 export const PROTOCOL = 4;
-/** The first revision with each capability: those of releases 0.4 to 0.6, and 0.13. */
-export const REVISIONS = {
-  procedures: 1,
-  sizeLimits: 2,
-  purgeGuard: 2,
-  purgeScope: 3,
-  busyKey: 4,
-  waiting: 4,
-};
+/** The lowest revision that a peer may have, which is that of release 0.13. */
+export const PROTOCOL_MIN = 4;
 
 /** A node's identity, address, settings and state, which it sends in every handshake message. */
 export interface Profile extends Contact {
   readonly id: string;
   readonly session: number;
-  /** Identifies the node's data directory. Undefined if the node runs version 0.2. */
-  readonly storageId?: number | undefined;
+  /** Identifies the node's data directory. */
+  readonly storageId: number;
   readonly settings: SharedSettings;
   /** Whether the node can take part in atomic operations. */
   readonly supportsAtomic?: boolean | undefined;
   readonly zone?: string | undefined;
-  /** See `ZoneSupport`. */
+  /** Always sent, and never read: a peer of revision 4 requires it if the cluster has zones. */
   readonly supportsZones?: boolean | undefined;
-  /** The node's `PROTOCOL`. Undefined if it runs release 0.3 or an earlier one. */
+  /** The node's `PROTOCOL`. Without one, the node is too old. */
   readonly protocol?: number | undefined;
   /**
    * The node's `--bootstrap-expect` value. Undefined if the flag is not set or the node has already
@@ -75,7 +68,7 @@ export interface MemberProfile {
 
 const UNREACHED = 'unreached:';
 
-/** The condition that lists the peers that do not answer a node in time. Releases to 0.12 send none. */
+/** The condition that lists the peers that do not answer a node in time. */
 export function unreachedCondition(peers: readonly Address[]): string[] {
   return peers.length === 0 ? [] : [UNREACHED + peers.join()];
 }
@@ -122,6 +115,11 @@ export interface GreetingReply {
    * only while the responder belongs to no cluster and its `--join` list has a name or port range.
    */
   readonly heardFrom?: readonly string[] | undefined;
+}
+
+/** The reason to refuse a peer below `PROTOCOL_MIN`. Both nodes log it. */
+export function describeOldPeer(id: string): string {
+  return `${id} runs a release before 0.13; upgrade every node to 0.13 first, or stop all nodes and then start them with the new release`;
 }
 
 export function peerOf(profile: Profile, member: MemberProfile): Peer {

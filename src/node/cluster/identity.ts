@@ -21,8 +21,8 @@ export interface Boot {
 }
 
 /**
- * What this node knows about a peer and its latest boot. Records that come from a version 0.2 node
- * have no optional fields other than `hasLeft`.
+ * What this node knows about a peer and its latest boot. A record from `node.json` of format 1
+ * has no optional fields other than `hasLeft`.
  */
 export interface Peer extends Contact {
   readonly number: Address;
@@ -100,8 +100,8 @@ export interface Identity {
   readonly isNew?: boolean | undefined;
   readonly peers: readonly Peer[];
   /**
-   * The settings that cannot change once data is stored, such as the replication factor. Undefined
-   * if the file was written by a release that did not record them.
+   * The settings that cannot change once data is stored, such as the replication factor. A file of
+   * format 1 may lack them.
    */
   readonly settings?: SharedSettings | undefined;
   /**

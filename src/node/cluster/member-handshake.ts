@@ -27,7 +27,7 @@ import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
 import { DISCOVERY_ROUNDS, type Seed } from './seeds';
 import type { NodeSession } from './session';
-import { describeOldRelease, describeZoneChange, usesZones } from './zone-support';
+import { describeZoneChange } from './node-zone';
 
 /**
  * Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. An unreachable
@@ -92,7 +92,6 @@ export class MemberHandshake {
     if (claimedBy !== undefined) session.halt(claimedMessage(claimedBy));
     if (zone !== session.options.zone)
       session.halt(describeZoneChange(id, zone, session.options.zone));
-    if (usesZones(identityStore.identity)) session.zoneSupport.announce(session.now);
     this.peers = identityStore.peers;
     this.claims = new Claims(session, boot === 0);
     this.startedAt = session.now;
@@ -147,8 +146,8 @@ export class MemberHandshake {
       if (isNews && this.heard.get(sender.id)?.profile === sender)
         session.greet([sender], this.profile);
     } else if (this.mayBeClaimedBy(sender)) {
-      // Request the sender's peer table while posing as a node without a cluster. Version 0.2 does
-      // not send its peer table to members of other clusters.
+      // Request the sender's peer table while posing as a node without a cluster. Two nodes that are
+      // both alone would otherwise answer each other's rejected greetings forever.
       session.greet([sender], session.profile(this.identity.storageId));
     }
     const { profile } = this;
@@ -197,16 +196,7 @@ export class MemberHandshake {
     const state = this.state === 'activating' ? 'starting' : this.state;
     const isRebuilding = this.listener.mayLackData();
     const conditions = this.listener.conditions()?.concat(this.unreached);
-    const { isAnnounced } = this.session.zoneSupport;
-    const inputs = [
-      identity,
-      durable,
-      isAtomic,
-      state,
-      isRebuilding,
-      conditions?.join(),
-      isAnnounced,
-    ];
+    const inputs = [identity, durable, isAtomic, state, isRebuilding, conditions?.join()];
     if (this.built?.inputs.every((input, i) => input === inputs[i])) return this.built.profile;
     const { cluster, number, restores, storageId } = identity;
     const member = {
@@ -254,14 +244,10 @@ export class MemberHandshake {
         return `${holder.id} already has node number ${member.number}; restart ${id} with an empty data directory`;
       }
     }
+    const tooOld = this.session.releaseMismatch(sender);
+    if (tooOld !== undefined) return tooOld;
     if (identity.isAtomic === true && sender.supportsAtomic !== true)
-      return `the cluster uses atomic operations, which ${id} does not support; upgrade ${id}, and do not set replication.atomic to false`;
-    if (
-      sender.supportsZones !== true &&
-      this.session.zoneSupport.isAnnounced &&
-      usesZones(identity)
-    )
-      return describeOldRelease(id);
+      return `the cluster uses atomic operations, which ${id} does not support; do not set replication.atomic to false`;
     return this.session.settingsMismatch(sender);
   }
 
@@ -289,7 +275,7 @@ export class MemberHandshake {
       if (member.restores > this.identity.restores)
         this.identityStore.change({ restores: member.restores });
       if (member.state === 'active' && !this.isStale(member))
-        this.peers.admit(peerOf(sender, member), sender.session, sender.protocol);
+        this.peers.admit(peerOf(sender, member), sender.session);
       this.peers.setConditions(member.number, sender.session, member.conditions);
       if (member.isAtomic === true) this.enableAtomicIfReady(true);
     }

@@ -11,24 +11,15 @@ import type { Peer } from './identity';
 const FIRST_HASHED = 1_000_000;
 const HASHED_COUNT = 7_000_000;
 
-/** Returns the trailing digits of a node id, which version 0.2 uses as the node number. */
-export function suffixOf(id: string): Address | undefined {
-  const [digits] = /[1-9][0-9]{0,5}$/.exec(id) ?? [];
-  return digits === undefined ? undefined : Number(digits);
-}
-
 /**
  * Chooses an unused node number for a new node. Ids such as `node3` and `n3` use their numeric
  * suffix. Other ids are hashed, so that `eu-1` and `us-1` can join concurrently without getting the
  * same number.
- * @returns undefined if a peer still runs version 0.2 and the id does not end in an unused number
  */
-export function numberFor(id: string, peers: readonly Peer[]): Address | undefined {
+export function numberFor(id: string, peers: readonly Peer[]): Address {
   const isFree = (number: Address) => peers.every((peer) => peer.number !== number);
-  const needsSuffix = peers.some((peer) => peer.storageId === undefined && peer.hasLeft !== true);
-  const suffix = needsSuffix || /^n(ode)?[0-9]+$/.test(id) ? suffixOf(id) : undefined;
-  if (suffix !== undefined && isFree(suffix)) return suffix;
-  if (needsSuffix) return undefined;
+  const [suffix] = (/^n(ode)?[0-9]+$/.test(id) ? /[1-9][0-9]{0,5}$/.exec(id) : null) ?? [];
+  if (suffix !== undefined && isFree(Number(suffix))) return Number(suffix);
   const digest = new Digest();
   for (;;) {
     digest.addText(id);

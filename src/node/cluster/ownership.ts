@@ -81,7 +81,7 @@ export class Ownership {
     }
   }
 
-  /** Handles a peer's request to join. Releases before 0.11 send it without any check of their own. */
+  /** Handles a peer's request to join. */
   onRequest(member: Address): void {
     const { peers } = this.identityStore;
     this.update();

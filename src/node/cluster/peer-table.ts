@@ -4,7 +4,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Endpoint } from './cluster-host';
-import { parseUnreached, REVISIONS, SILENCE_TICKS } from './greeting';
+import { parseUnreached, SILENCE_TICKS } from './greeting';
 import type { Peer } from './identity';
 import { type Contact, contactOf, isSameAddress } from '../../host/base/contact';
 import { NODE_CONDITIONS, type NodeCondition } from '../../hash-table/ring/diagnosis';
@@ -21,8 +21,6 @@ interface Link extends Endpoint {
   unreached: readonly Address[];
   /** When the peer last reported its conditions. */
   reportedAt: number;
-  /** See `Profile.protocol`. */
-  readonly protocol: number;
 }
 
 export class PeerTable {
@@ -75,49 +73,6 @@ export class PeerTable {
     );
   }
 
-  /**
-   * See `Peers.isLegacy`. False while the peer is disconnected, because true relaxes the clock
-   * check, and the peer may have been upgraded since it was recorded.
-   */
-  isLegacy(number: Address): boolean {
-    return this.isConnected(number) && this.records.get(number)!.storageId === undefined;
-  }
-
-  /**
-   * See `Peers.isNewerThan03`. False before the peer's handshake, because every release can decode
-   * the messages of 0.3.
-   */
-  isNewerThan03(number: Address): boolean {
-    return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.procedures;
-  }
-
-  /**
-   * See `Peers.lacks`. False before the peer's handshake, because true relaxes the checks on copies
-   * of purged keys, and keeps tombstones for longer.
-   */
-  lacks(number: Address, capability: keyof typeof REVISIONS): boolean {
-    return (this.links.get(number)?.protocol ?? Infinity) < REVISIONS[capability];
-  }
-
-  /**
-   * See `Peers.hasOldPeer`. A peer does not count before its handshake, because it may stay down,
-   * and would disable procedures for that long.
-   */
-  get hasOldPeer(): boolean {
-    for (const [number, { protocol }] of this.links)
-      if (protocol < REVISIONS.procedures && this.records.get(number)?.hasLeft !== true)
-        return true;
-    return false;
-  }
-
-  /**
-   * Whether a peer can decode `KeyCommand.storedBytesMax`. False before the peer's handshake,
-   * because every release can decode a command without that field.
-   */
-  hasSizeLimits(number: Address): boolean {
-    return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.sizeLimits;
-  }
-
   /** The conditions that a peer last reported in its current session. */
   conditionsOf(number: Address): readonly NodeCondition[] {
     return this.links.get(number)?.conditions ?? [];
@@ -136,7 +91,7 @@ export class PeerTable {
   wasWaitingSince(number: Address, time: number): boolean {
     const link = this.links.get(number);
     if (link === undefined || link.repliedAt - link.roundTripTicks < time) return false;
-    return this.records.get(number)!.isWaiting === true || this.lacks(number, 'waiting');
+    return this.records.get(number)!.isWaiting === true;
   }
 
   answersWithin(number: Address, ticks: number): boolean {
@@ -172,7 +127,7 @@ export class PeerTable {
     link.reportedAt = this.now();
   }
 
-  admit(peer: Peer, session: number, protocol = 0): void {
+  admit(peer: Peer, session: number): void {
     if (this.links.get(peer.number)?.session !== session) {
       this.links.set(peer.number, {
         ...contactOf(peer),
@@ -184,7 +139,6 @@ export class PeerTable {
         conditions: [],
         unreached: [],
         reportedAt: -Infinity,
-        protocol,
       });
     }
     this.put(peer);

@@ -6,12 +6,12 @@
 import type { Random } from '../../host/host';
 import type { StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
-import { type Profile, PROTOCOL } from './greeting';
+import { describeOldPeer, type Profile, PROTOCOL, PROTOCOL_MIN } from './greeting';
 import type { StoredIdentity } from './identity';
 import { addressOf, type Contact, contactOf, isSameAddress } from '../../host/base/contact';
 import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
-import { withZone, ZoneSupport } from './zone-support';
+import { withZone } from './node-zone';
 import { recordEvent } from '../../host/base/events';
 
 /** The share of a request's timeout that one round trip may take; see "Availability" in limits.md. */
@@ -29,7 +29,6 @@ export class NodeSession {
   readonly id: number;
   readonly settings: SharedSettings;
   readonly seeds: SeedList;
-  readonly zoneSupport = new ZoneSupport();
   /**
    * The last connection error logged for each address, kept to avoid logging the same error on
    * every retry.
@@ -49,7 +48,6 @@ export class NodeSession {
     this.id = randomId(host.random);
     this.settings = sharedSettings(options.settings);
     this.seeds = new SeedList(host, options.join);
-    if (options.zone !== undefined) this.zoneSupport.announce(-Infinity);
   }
 
   get supportsAtomic(): true | undefined {
@@ -77,7 +75,7 @@ export class NodeSession {
       supportsAtomic,
       protocol: PROTOCOL,
       ...withZone(zone),
-      ...(this.zoneSupport.isAnnounced && { supportsZones: true }),
+      supportsZones: true,
     };
   }
 
@@ -108,6 +106,10 @@ export class NodeSession {
       const greeting = { sender, sentAt: this.now, wantsPeers, isListed: this.isListed(contact) };
       this.host.greet(contactOf(contact), greeting);
     }
+  }
+
+  releaseMismatch({ id, protocol = 0 }: Profile): string | undefined {
+    return protocol < PROTOCOL_MIN ? describeOldPeer(id) : undefined;
   }
 
   settingsMismatch({ settings, id }: Profile): string | undefined {

@@ -71,7 +71,7 @@ async function put(request: PutRequest, context: CallContext) {
 }
 
 async function remove(request: WriteRequest, context: CallContext) {
-  // The change is part of the request's identity, so it must be the same in all releases.
+  // The change is part of the request's identity, so all nodes must build the same one.
   const change = changeOf({ action: 'delete' });
   return { existed: (await write(request, { operation: 'delete', change }, context)).existed };
 }

@@ -1,6 +1,6 @@
 /**
  * Locks a data directory. A lock in the kernel decides between processes. The holder also listens on
- * a Unix socket in the directory, because that is the only lock that earlier releases know. A dead
+ * a Unix socket in the directory, which is the only lock where the kernel offers none. A dead
  * process leaves its socket file behind, but connections to it fail.
  */
 
@@ -134,8 +134,6 @@ async function acquire(directory: string): Promise<DirectoryLock | undefined> {
       substitute = await listenOn(name.padEnd(ABSTRACT_NAME_BYTES, '-'));
       if (substitute === undefined) return undefined;
     }
-    // Some earlier releases listen on an overlong path, which Node.js truncates.
-    if (await isListening(join(directory, LOCK))) return undefined;
     socket = await withShortPath(path, (short) => takeSocket(join(short, LOCK)));
     if (socket === undefined) return undefined;
   } finally {

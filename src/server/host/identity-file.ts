@@ -4,24 +4,16 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Candidate, Identity, StoredIdentity } from '../../node/cluster/identity';
-import { usesZones } from '../../node/cluster/zone-support';
 import { STORAGE_FILES } from '../../hash-table/storage/file-names';
 import { TABLE } from '../../host/table';
 import { InputError } from '../../common/input-error';
-import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
+import { firstIdentitySchema, identitySchema } from '../cluster-schemas';
 import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 
 export const IDENTITY_FILE = 'node.json';
 export const PEER_KEYS_FILE = 'peer-keys.json';
 const DATA_FILES = [TABLE, ...STORAGE_FILES];
 const FORMAT = 4;
-/** The format of a cluster without zones, which releases that ignore zones can read. */
-const FORMAT_BEFORE_ZONES = 3;
-/**
- * The format until atomic operations are enabled. Releases that ignore promises can read only this
- * one, so a node can be downgraded for as long as that is safe.
- */
-const FORMAT_BEFORE_ATOMIC = 2;
 
 const RECOVERY_ADVICE =
   'Restore it from a backup, or rejoin with an empty data directory. To export the keys instead, make sure that the directory has no node.json and run the dump command with --data-dir.';
@@ -41,7 +33,7 @@ export function readStoredIdentity(directory: string): StoredIdentity | undefine
       `the file uses format version ${format}, but the newest supported version is ${FORMAT}. Upgrade ringsim.`,
     );
   }
-  const { data } = (format === 1 ? legacyIdentitySchema : identitySchema).safeParse(json);
+  const { data } = (format === 1 ? firstIdentitySchema : identitySchema).safeParse(json);
   if (data !== undefined) return data;
   throw new InputError(path, `the file is damaged. ${RECOVERY_ADVICE}`);
 }
@@ -96,15 +88,8 @@ function readJson(path: string): unknown {
 }
 
 export function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
-  const text = `${JSON.stringify({ format: formatOf(identity), ...identity }, undefined, 2)}\n`;
+  const text = `${JSON.stringify({ format: FORMAT, ...identity }, undefined, 2)}\n`;
   return replaceFile(directory, IDENTITY_FILE, text);
-}
-
-/** Returns the oldest format that is safe for an identity. */
-function formatOf(identity: StoredIdentity): number {
-  if (!('cluster' in identity)) return FORMAT_BEFORE_ATOMIC;
-  if (usesZones(identity)) return FORMAT;
-  return identity.isAtomic === true ? FORMAT_BEFORE_ZONES : FORMAT_BEFORE_ATOMIC;
 }
 
 /** Atomic. On failure, rejects with an InputError and leaves the old file in place. */

@@ -85,7 +85,6 @@ export class MachineHost implements ClusterHost {
     this.peers = new PeerTransport(options.credentials, this.dialer, {
       deliver: this.deliver,
       requests: this.requests,
-      isAdmitted: (peer, session) => this.node?.queries?.isAdmitted(peer, session) === true,
     });
     const onResult = (token: DiskToken, result: DiskResult) => {
       this.deliver({ kind: 'disk', token, result });

@@ -34,7 +34,7 @@ const OPTIONS = {
   writeBufferSize: 24 * MIB,
   maxWriteBufferNumber: 3,
   maxWriteBufferSizeToMaintain: 1,
-  // Larger values go to blob files, which compaction rarely rewrites. Every release has stored them so.
+  // Larger values go to blob files, which compaction rarely rewrites.
   minBlobSize: 2048,
   // One thread for flushes and one for compactions.
   parallelismThreads: 2,

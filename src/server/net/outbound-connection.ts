@@ -8,7 +8,6 @@ import type { Greeting, GreetingReply } from '../../node/cluster/greeting';
 import type { Certificates } from './tls';
 import { replySchema } from '../cluster-schemas';
 import { encodeFrames } from './frames';
-import { fromLegacyWelcome, toLegacyHello } from './legacy-handshake';
 import { initiateHandshake, type PeerAuthentication, rejectionReason } from './handshake';
 
 /**
@@ -43,8 +42,6 @@ export class OutboundConnection {
    * The peer's session ID, which changes when it restarts; undefined until the handshake completes.
    */
   session: number | undefined;
-  /** The cached handshake reply of a version 0.2 peer, which replies only once per connection. */
-  private legacyReply: GreetingReply | undefined;
   /**
    * Frames waiting for the next write, each with the session ID of its intended receiver. Discovery
    * messages have none, because they are for any node at the address.
@@ -55,14 +52,14 @@ export class OutboundConnection {
 
   constructor(
     readonly socket: Socket,
-    private readonly firstGreeting: Greeting,
+    firstGreeting: Greeting,
     authentication: PeerAuthentication | undefined,
     private readonly listener: OutboundListener,
   ) {
     let rejection: string | undefined;
     initiateHandshake(
       socket,
-      { ...toLegacyHello(firstGreeting.sender), greeting: firstGreeting },
+      { id: firstGreeting.sender.id, greeting: firstGreeting },
       authentication,
       (json) => {
         this.onReply(json);
@@ -77,23 +74,7 @@ export class OutboundConnection {
     });
   }
 
-  /**
-   * Whether this connection must be reopened because the peer runs version 0.2 and this node's
-   * membership state has changed since the handshake. Such a peer accepts messages only from nodes
-   * that were active during the handshake.
-   */
-  isOutdatedFor({ sender }: Greeting): boolean {
-    return (
-      this.legacyReply !== undefined &&
-      sender.member?.state !== this.firstGreeting.sender.member?.state
-    );
-  }
-
   greet(greeting: Greeting): void {
-    if (this.legacyReply !== undefined) {
-      this.deliver({ ...this.legacyReply, sentAt: greeting.sentAt });
-      return;
-    }
     this.unansweredSince ??= greeting.sentAt;
     if (greeting.sentAt - this.unansweredSince > REPLY_TIMEOUT_MS) this.socket.destroy();
     else
@@ -112,19 +93,12 @@ export class OutboundConnection {
   }
 
   private onReply(json: Readonly<Record<string, unknown>>): void {
-    if (!('sender' in json)) this.legacyReply = fromLegacyWelcome(json, this.firstGreeting.sentAt);
-    const reply = this.legacyReply ?? replySchema.parse(json);
+    const reply = replySchema.parse(json);
     this.session = reply.sender.session;
     this.unansweredSince = undefined;
     this.flush();
-    this.deliver(reply);
-  }
-
-  /**
-   * Passes a reply to the node asynchronously. This avoids re-entering the node, and keeps
-   * exceptions thrown by the node from being handled as parse errors.
-   */
-  private deliver(reply: GreetingReply): void {
+    // Deliver asynchronously, so that the node is not re-entered, and its exceptions are not handled
+    // as parse errors.
     process.nextTick(() => {
       this.listener.reply(reply);
     });

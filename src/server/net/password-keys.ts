@@ -3,8 +3,8 @@
  *
  * Nodes are restarted one at a time, so a node whose key has changed still accepts its previous
  * keys from the members that it knows. It retires them once every member has connected with the
- * current key. Having no key counts as a key, so the same rule covers setting a password, removing
- * it, and upgrading from a release whose nodes proved nothing.
+ * current key. Having no key counts as a key, so the same rule covers setting a password and
+ * removing it.
  */
 
 import type { Socket } from 'node:net';
@@ -13,11 +13,11 @@ import type { Peer, StoredIdentity } from '../../node/cluster/identity';
 import { type Challenge, isProof, proofOf } from './challenge';
 import { HandshakeError, type HandshakeMessage, type PeerAuthentication } from './handshake';
 
-/** The key of a node that has no password or runs an older release. Anyone can present it. */
+/** The key of a node that has no password. Anyone can present it. */
 export const NO_KEY = '';
 
 export class PasswordKeys implements PeerAuthentication {
-  /** Older releases ignore this field, and nodes with a secret do not mistake it for theirs. */
+  /** Nodes with a secret do not mistake this field for theirs. */
   readonly nonceField = 'passwordNonce';
   /** Resolves once `onRetired` has finished, if it was called. */
   retirement: Promise<void> | undefined;

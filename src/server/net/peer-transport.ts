@@ -5,18 +5,17 @@
  */
 
 import type { Socket } from 'node:net';
+import { truncateInput } from '../../common/input-error';
 import type { NodeInput, NodeRequests } from '../../node/cluster/boundary';
 import { peerMessages } from '../../node/cluster/catalogs';
 import type { Endpoint } from '../../node/cluster/cluster-host';
-import type { Greeting, Profile } from '../../node/cluster/greeting';
+import { describeOldPeer, type Greeting, type Profile } from '../../node/cluster/greeting';
 import { addressOf, type Contact } from '../../host/base/contact';
-import type { NodeQueries } from '../../node/cluster/queries';
 import type { Message } from '../../host/base/message';
 import { findCertificateProblem } from './tls';
 import { greetingSchema } from '../cluster-schemas';
 import type { Dialer } from './dialer';
 import { FrameReader } from './frames';
-import { fromLegacyHello, toLegacyWelcome } from './legacy-handshake';
 import {
   type Credentials,
   GREETING_TAG,
@@ -31,7 +30,7 @@ const REDIAL_DELAY_MS = 5000;
 /** Maximum number of bytes that a connection may send before it is authenticated. */
 const HANDSHAKE_BYTES_MAX = 16_384;
 
-export interface LocalNode extends Pick<NodeQueries, 'isAdmitted'> {
+export interface LocalNode {
   readonly requests: NodeRequests;
   deliver(input: NodeInput): void;
 }
@@ -50,7 +49,6 @@ export class PeerTransport {
 
   greet(contact: Contact, greeting: Greeting): void {
     const address = addressOf(contact);
-    if (this.outbound.get(address)?.isOutdatedFor(greeting) === true) this.drop(address);
     const connection = this.outbound.get(address);
     if (connection !== undefined) connection.greet(greeting);
     else if (performance.now() - (this.rejectedAt.get(address) ?? -Infinity) >= REDIAL_DELAY_MS)
@@ -106,8 +104,9 @@ export class PeerTransport {
     const greeting = orClose(socket, () => {
       const hello = handshake.onFrame(bytes);
       if (hello === undefined) return undefined;
-      const parsed: Greeting =
-        'greeting' in hello ? greetingSchema.parse(hello['greeting']) : fromLegacyHello(hello);
+      if (!('greeting' in hello))
+        throw new HandshakeError(describeOldPeer(truncateInput(hello['id'] as string)));
+      const parsed: Greeting = greetingSchema.parse(hello['greeting']);
       const problem = findCertificateProblem(socket, this.credentials.certificates);
       if (problem === undefined) return parsed;
       throw new HandshakeError(`the certificate of ${parsed.sender.id} was rejected: ${problem}`);
@@ -121,12 +120,8 @@ export class PeerTransport {
     if ((this.outbound.get(address)?.session ?? sender.session) !== sender.session)
       this.drop(address);
     this.node.requests.greet(greeting, (reply) => {
-      const isAdmitted = this.node.isAdmitted(sender.member?.number ?? 0, sender.session);
-      orClose(socket, () => {
-        if (reply === undefined) socket.destroy();
-        else if (sender.storageId !== undefined) handshake.welcome(reply);
-        else handshake.welcome(toLegacyWelcome(sender, reply, isAdmitted));
-      });
+      if (reply === undefined) socket.destroy();
+      else handshake.welcome(reply);
     });
     return sender;
   }

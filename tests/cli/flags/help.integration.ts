@@ -16,7 +16,7 @@ describe.each([
   [['log'], ['--node', '--key', '--from', '--to', '--grep', '--all']],
   [['cluster'], ['nodes', '--port', '--data-dir']],
   [['kv'], ['--host', '--port']],
-  [['load'], ['--port', '--threads', '--ops', '--ratio', '--keys', '--value-size', '--seed']],
+  [['load'], ['--port', '--clients', '--ops', '--read-ratio', '--keys', '--value-size', '--seed']],
   [['compare'], ['--vary', '--seeds', '--jobs', '--csv', '--json']],
   [['validate'], []],
   [['schema'], []],

@@ -1,7 +1,6 @@
 import { nodeMessages } from '../../../src/node/node';
 import { findHealthProblem } from '../../../src/node/cluster/health';
 import { FullNodes } from '../../node/support/full-nodes';
-import { IDEAL_PEERS } from '../../../src/hash-table/ring/peers';
 
 const HOUR = 3_600_000;
 
@@ -110,13 +109,6 @@ test('a starting node also waits for the others if the wrong clock trusts itself
 
 test('a write quorum that boots without a majority starts assigning timestamps', () => {
   expect(stamping(guarded(5).crash(1, 2, 3, 4, 5).start(1, 2).run(50))).toEqual([1, 2]);
-});
-
-test('a node whose peers predate the guard assigns timestamps and still detects a clock jump', () => {
-  const peers = { ...IDEAL_PEERS, isLegacy: () => true };
-  const world = new FullNodes(3, (node) => ({ clockGuard: node === 1 }), peers);
-  expect(stamping(world)).toEqual([1, 2, 3]);
-  expect(stamping(world.skew(HOUR, 1).run(50))).toEqual([2, 3]);
 });
 
 test('replies that are late or addressed to an earlier boot are ignored', () => {

@@ -7,18 +7,15 @@ import { FakeHost } from '../../host/support/fake-host';
 
 const versionAt = (timestamp: number) => ({ timestamp, storageId: 1, counter: 1 });
 
-test.each([
-  ['the primary runs a release before 0.6', 5, undefined],
-  ['it has a newer record', 6, { epoch: 1, pass: 0 }],
-])('a replica answers a tombstone with `held` if %s', (_, timestamp, scope) => {
-  const version = versionAt(timestamp);
+test('a replica answers a tombstone with `held` if it has a newer record', () => {
+  const version = versionAt(6);
   const sendHeld = jest.fn();
   new PurgeParticipant(
     new FakeHost(1),
     { get: () => tombstone(version) } as unknown as Replica,
     { sendHeld, splitIntoMessages: () => [] } as unknown as RecordExchange,
     { epoch: () => 1, compareWith: jest.fn(), purgeMark: () => undefined, isQuiet: () => true },
-  ).onTombstones(2, [{ key: 'k', version: versionAt(5) }], scope);
+  ).onTombstones(2, [{ key: 'k', version: versionAt(5) }], { epoch: 1, pass: 0 });
   expect(sendHeld.mock.calls).toEqual([[2, [{ key: 'k', version }]]]);
 });
 

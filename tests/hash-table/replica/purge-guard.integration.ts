@@ -1,7 +1,6 @@
-import { PeerTable } from '../../../src/node/cluster/peer-table';
-import { PurgeParticipant } from '../../../src/hash-table/repair/purge-participant';
 import { putCommand } from '../../../src/hash-table/requests/command';
 import { withTimestamp } from '../../../src/hash-table/requests/eventual/planned-writes';
+import { Store } from '../../../src/hash-table/store/store';
 import { readSettings } from '../../../src/server/config/settings';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -90,10 +89,9 @@ test('a write that was delayed across a purge is rejected, although the clocks c
   expect(statusOf(sim.wait(3), 3).keys).toBe(0);
 });
 
-test.each([false, true])('a restarted replica ignores an old hint (old release: %s)', (isOld) => {
+test('a restarted replica ignores an old hint', () => {
   const { sim, record } = purgedEarly();
   sim.inject({ crash: { nodes: [1] }, restartAfter: 10 }).wait(4);
-  jest.spyOn(PeerTable.prototype, 'lacks').mockReturnValue(isOld);
   expect(deliver(sim, { kind: 'copy', key: 'k', record })).toBeUndefined();
 });
 
@@ -116,18 +114,14 @@ test('a requested copy is stored only while the replica remembers all purges sin
   expect(deliver(sim, copy)).toBeUndefined();
 });
 
-test.each([false, true])(
-  'a rebuild copies values below the purge mark (old release: %s)',
-  (isOld) => {
-    jest.spyOn(PeerTable.prototype, 'lacks').mockReturnValue(isOld);
-    const sim = start();
-    sim.request(1, 'put', 'k', 'kept');
-    step(sim, HOUR)
-      .inject({ crash: { nodes: [3] }, wipe: true, restartAfter: 10 })
-      .wait(20);
-    expect(statusOf(sim, 3)).toMatchObject({ keys: 1, isRebuilding: false });
-  },
-);
+test('a rebuild copies values below the purge mark', () => {
+  const sim = start();
+  sim.request(1, 'put', 'k', 'kept');
+  step(sim, HOUR)
+    .inject({ crash: { nodes: [3] }, wipe: true, restartAfter: 10 })
+    .wait(20);
+  expect(statusOf(sim, 3)).toMatchObject({ keys: 1, isRebuilding: false });
+});
 
 test.each([
   [HOUR, true],
@@ -142,8 +136,8 @@ test.each([
   expect(storeOf(sim, 1).replica.get('new')!.version.timestamp > ticks).toBe(isAboveMark);
 });
 
-test('a tombstone stays for four hours while a replica runs an older release', () => {
-  const isOld = jest.spyOn(PeerTable.prototype, 'lacks').mockReturnValue(true);
+test('a tombstone stays for four hours until atomic operations are enabled', () => {
+  const isAtomic = jest.spyOn(Store.prototype, 'isAtomic', 'get').mockReturnValue(false);
   const sim = start();
   const remove = (key: string) => [sim.request(1, 'put', key, 'v'), sim.request(1, 'delete', key)];
   remove('first');
@@ -151,7 +145,7 @@ test('a tombstone stays for four hours while a replica runs an older release', (
   remove('second');
   expect(statusOf(sim.wait(0.1)).tombstones).toBe(2);
   expect(statusOf(step(sim, 2 * HOUR)).tombstones).toBe(1);
-  isOld.mockReturnValue(false);
+  isAtomic.mockRestore();
   expect(statusOf(sim.wait(3)).tombstones).toBe(0);
 });
 
@@ -239,13 +233,6 @@ test.each([
     sim.wait(5);
   }
   expect(sim.eventsOf('purged')).toHaveLength(purges);
-});
-
-test('purges finish with replicas of release 0.5', () => {
-  jest.spyOn(PeerTable.prototype, 'lacks').mockImplementation((_, name) => name === 'purgeScope');
-  const send = jest.spyOn(PurgeParticipant.prototype, 'send');
-  purgedEarly();
-  expect(send.mock.calls.filter(([, message]) => 'scope' in message && message.scope)).toEqual([]);
 });
 
 describe('a put that timed out after one replica had stored it', () => {

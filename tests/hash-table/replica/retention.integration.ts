@@ -3,7 +3,6 @@ import { procedureChange, WATCH } from '../../../src/hash-table/data/procedure';
 import { encodeTransaction } from '../../../src/node/redis/procedures/procedure-encoding';
 import { MemoryBudget } from '../../../src/hash-table/replica/memory-budget';
 import { withTimestamp } from '../../../src/hash-table/requests/eventual/planned-writes';
-import { PeerTable } from '../../../src/node/cluster/peer-table';
 import { purgeHorizon } from '../../../src/hash-table/requests/linearizable/watch';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -166,14 +165,6 @@ test.each([
   [{ atomic: false, tombstoneGrace: '1s', tombstoneRetention: '2s' }, 'needs atomic operations'],
 ])('the settings %j are rejected', (replication, problem) => {
   expect(() => new Cluster(replication)).toThrow(problem);
-});
-
-test('a node of release 0.5 is not asked to purge', () => {
-  jest
-    .spyOn(PeerTable.prototype, 'lacks')
-    .mockImplementation((node, name) => node === 2 && name === 'purgeScope');
-  const sim = new Cluster().squeeze(3).bury('k').skip(HOUR);
-  expect(sim.eventsOf('retentionShortened')).toHaveLength(2);
 });
 
 test('a node that is no replica does not judge a WATCH by its own purge mark', () => {

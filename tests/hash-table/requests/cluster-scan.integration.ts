@@ -12,7 +12,7 @@ import type { ScannedKey } from '../../../src/hash-table/store/store';
 import { fireTimer } from '../../../src/host/timer';
 import { FakeHost } from '../../host/support/fake-host';
 
-type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding' | 'legacy'>>;
+type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding'>>;
 
 const ringOfNodes = (nodes: number[]) => ringOf(createTokenSpace(COURSE_RING), nodes);
 
@@ -30,10 +30,9 @@ function scanOf(
         { replicas: 3, readQuorum: 2 },
         {
           ringVersion: () => ring,
-          servesRing: () => faults[i + 1] !== 'legacy',
+          servesRing: () => true,
           syncRingWith: () => undefined,
           peers: {
-            isLegacy: (peer) => faults[peer] === 'legacy',
             isConnected: (peer) => faults[peer] !== 'disconnected',
           },
           status: () => ({
@@ -137,10 +136,6 @@ test('needs a quorum of both rings during a ring change', () => {
   const ring = new RingVersion(2, ringOfNodes([1, 2, 3]), ringOfNodes([2, 3, 4]));
   expect(scanOf(placed(10, 4), { 4: 'silent' }, ring).keys).toHaveLength(10);
   expect(scanOf(placed(10, 4), { 3: 'silent', 4: 'silent' }, ring).keys).toBeUndefined();
-});
-
-test('sends no ring tag to owners that run version 0.2', () => {
-  expect(scanOf(placed(10, 3), { 2: 'legacy', 3: 'legacy' }).keys).toHaveLength(10);
 });
 
 test.each(['aabbcc', 'abbbc', 'aabb', 'abcdef'])(

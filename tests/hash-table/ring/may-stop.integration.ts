@@ -62,7 +62,7 @@ test.each([
   expect(problemOf(sim.inject({ heal }).wait(2), 1)).toBeUndefined();
 });
 
-test('a peer of an older release reports no cut, so the other end decides', () => {
+test('if one end of a cut does not report it, the other end decides', () => {
   const sim = new ProductionCluster({ nodes: 3 }).wait(5);
   sim.inject({ partition: [n2, { nodes: [3] }] }).wait(5);
   const facts = sim.active(1)!.stopFacts();

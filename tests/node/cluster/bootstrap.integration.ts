@@ -1,5 +1,6 @@
 import { forked, type Peer } from '../../../src/node/cluster/identity';
 import { numberFor } from '../../../src/node/cluster/node-numbers';
+import { NodeSession } from '../../../src/node/cluster/session';
 import { RandomRoot } from '../../../src/simulation/random';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -118,8 +119,44 @@ describe('a wiped first node without --join', () => {
   });
 });
 
+describe.each([undefined, 3])('a peer with the protocol revision %s', (protocol) => {
+  const REFUSAL = /n3 runs a release before 0\.13; upgrade .* or stop all nodes/;
+  const OLD = { nodes: [3] };
+
+  function downgrade(): void {
+    const profile = Reflect.get(NodeSession.prototype, 'profile');
+    jest.spyOn(NodeSession.prototype, 'profile').mockImplementation(function (
+      this: NodeSession,
+      id,
+    ) {
+      return { ...profile.call(this, id), ...(this.options.id === 'n3' && { protocol }) };
+    });
+  }
+
+  afterEach(() => jest.restoreAllMocks());
+
+  test('is refused by the members, until it is upgraded', () => {
+    const sim = new ProductionCluster({ nodes: 3 }).wait(3);
+    const isConnected = () => sim.active(1)!.identityStore.peers.isConnected(3);
+    downgrade();
+    sim.inject({ crash: OLD, restartAfter: 10 }).wait(5);
+    expect([isConnected(), sim.request(1, 'put', 'k', 'v')]).toEqual([false, 'v']);
+    expect(JSON.stringify(sim.eventsOf('peerFailed'))).toMatch(REFUSAL);
+    jest.restoreAllMocks();
+    sim.inject({ crash: OLD, restartAfter: 10 }).wait(10);
+    expect([isConnected(), sim.request(3, 'read', 'k')]).toEqual([true, 'v']);
+  });
+
+  test('keeps a cluster from being created', () => {
+    downgrade();
+    const sim = new ProductionCluster({ nodes: 3 }).wait(10);
+    expect(sim.reported('created')).toEqual([]);
+    expect(JSON.stringify(sim.eventsOf('peerFailed'))).toMatch(REFUSAL);
+  });
+});
+
 describe('node numbers', () => {
-  const legacy: Peer = { number: 1, id: 'node1', host: 'h', port: 1, boot: 1 };
+  const peer: Peer = { number: 1, id: 'node1', host: 'h', port: 1, boot: 1 };
 
   test('differ for ids that join concurrently', () => {
     const ids = ['node1', 'kv-0', 'alpha', 'eu-1', 'us-1', 'db.example.com'];
@@ -127,15 +164,7 @@ describe('node numbers', () => {
   });
 
   test.each(['n1', 'alpha'])('avoid the number of %s if it is taken', (id) => {
-    const number = numberFor(id, [])!;
-    expect([undefined, number]).not.toContain(numberFor(id, [{ ...legacy, storageId: 1, number }]));
-  });
-
-  test('follow the suffix while a peer runs version 0.2', () => {
-    expect(['eu-2', 'eu-1', 'alpha'].map((id) => numberFor(id, [legacy]))).toEqual([
-      2,
-      undefined,
-      undefined,
-    ]);
+    const number = numberFor(id, []);
+    expect(numberFor(id, [{ ...peer, number }])).not.toBe(number);
   });
 });

@@ -10,7 +10,6 @@ import type {
   NodeReplyMessage,
 } from '../../../src/hash-table/messages/client-messages';
 import { FakeHost } from '../../host/support/fake-host';
-import { PeerTable } from '../../../src/node/cluster/peer-table';
 import { changeOf } from '../../../src/hash-table/data/change';
 import {
   changeCommand,
@@ -214,14 +213,6 @@ test('a write that keeps its stamp is applied once after its coordinator has def
   const stamp = a.cluster.active(1)!.store.context.clock.stamp();
   expect(a.run(1, [{ ...append(key), stamp }]).errors).toEqual([]);
   expect(a.cluster.request(2, 'read', key)).toHaveLength(LARGE.length + 1);
-});
-
-test('a coordinator of an earlier release is not sent the limit', () => {
-  const a = new Fixture(false, 1);
-  const command = { ...append(a.keys[0]!), storedBytesMax: 1 };
-  expect(a.cluster.execute(1, command)).toMatchObject({ storedBytes: LARGE.length });
-  jest.spyOn(PeerTable.prototype, 'hasSizeLimits').mockReturnValue(false);
-  expect(a.cluster.execute(1, command)).toMatchObject({ outcome: 'ok' });
 });
 
 test('abandoned promises on large values are closed without failing anybody', () => {

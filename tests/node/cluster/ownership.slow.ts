@@ -66,8 +66,8 @@ function drop(kind: string, ticks: number): Action {
   return { link: { loss: 1 }, messages: [kind], to: NEW, for: ticks };
 }
 
-/** Like a node of release 0.10, the new node asks without any check, until it is an owner. */
-function askLikeOldRelease(sim: Join, owners = OWNERS): void {
+/** Delivers a request to join that the new node has not checked, like a delayed one. */
+function askUnchecked(sim: Join, owners = OWNERS): void {
   sim.application.kernel.at(sim.application.now + 1, 'application', () => {
     const request = { kind: 'addOwner', member: 4 };
     for (const owner of owners) sim.active(4)!.host.send(owner, request);
@@ -131,10 +131,10 @@ describe('a new node', () => {
     expect(sim.inject({ start: NEW }).wait(10).ring.owners).toEqual(FOUR);
   });
 
-  test('of an earlier release is ignored and reported while it is unreachable', () => {
+  test('that asks regardless is ignored and reported while it is unreachable', () => {
     jest.spyOn(Reachability.prototype, 'check').mockReturnValue([]);
     const sim = new Join([]).inject({ start: NEW }).wait(2);
-    askLikeOldRelease(sim);
+    askUnchecked(sim);
     sim.expectNoChange();
     expect(diagnose(sim.active(1)!.ringFacts())).toEqual([{ cause: 'unreachable', nodes: [4] }]);
   });
@@ -203,13 +203,13 @@ describe('a canceled join stays canceled', () => {
     sim.expectNoChange({ start: NEW });
   });
 
-  test('if a node of an earlier release asks again', () => {
+  test('if the node asks again', () => {
     const sim = new Join().beginJoin().cancel();
-    askLikeOldRelease(sim);
+    askUnchecked(sim);
     sim.expectNoChange();
   });
 
-  test('if the owners run an earlier release, which does not remember it', () => {
+  test('if the owners do not remember it', () => {
     const sim = new Join();
     for (const owner of OWNERS)
       jest.spyOn(sim.active(owner)!.identityStore.peers, 'setJoinBegun').mockReturnValue();
@@ -218,7 +218,7 @@ describe('a canceled join stays canceled', () => {
 
   test('if an owner that missed it still holds a request', () => {
     const sim = new Join().inject({ start: NEW }, drop('streamKeys', 5_000)).wait(0.6);
-    askLikeOldRelease(sim, [3]);
+    askUnchecked(sim, [3]);
     sim.inject({ link: { loss: 1 }, to: { nodes: [3] }, messages: RING_MESSAGES, for: 6_000 });
     expect(sim.wait(3).ring.movement).toMatchObject({ member: 'n4' });
     sim.cancel().expectNoChange();

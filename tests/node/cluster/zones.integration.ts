@@ -59,11 +59,10 @@ test('an owner changes its zone only by leaving and returning with an empty dire
   expect(read(cluster, 1)).toEqual(KEYS);
 });
 
-test('the first node with a zone waits until every member has confirmed its support', () => {
+test('the first node with a zone joins while a member is down, which learns the zone later', () => {
   const cluster = new ProductionCluster({ nodes: 4, later: ['n4'], zones: { a: ['n4'] } }).wait(3);
   cluster.inject({ crash: { nodes: [3] } }, { start: { nodes: [4] } }).wait(5);
-  expect(cluster.active(4)).toBeUndefined();
-  expect(cluster.log.at(-1)!.text).toContain('waiting for n3 to confirm support for zones');
+  expect(cluster.active(4)).toBeDefined();
   cluster.inject({ start: { nodes: [3] } }).wait(10);
   expect(zonesOn(cluster, 3)).toBe('1- 2- 3- 4a');
 });

@@ -42,7 +42,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'hash-table/storage/wal-format',
     'hash-table/streaming/sessions STREAMS_PER_BOOT',
     'node/client/store-client CLIENT_ACTOR_OFFSET',
-    'node/cluster/greeting PROTOCOL',
+    'node/cluster/greeting PROTOCOL PROTOCOL_MIN',
     'node/cluster/greeting-body',
     'node/cluster/node-numbers',
   ],

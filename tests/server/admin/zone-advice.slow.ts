@@ -44,7 +44,6 @@ test.each(['abc a', 'aabbc', 'aaa'])('the layout %s has no warning', (layout) =>
   expect(statusOf(clusterOf(layout))).toMatchObject({
     health: 'ok',
     problems: [],
-    countsDownNodes: true,
   });
 });
 

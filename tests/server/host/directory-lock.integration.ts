@@ -79,7 +79,7 @@ describe.each<[string, string, boolean, boolean?]>([
   });
 });
 
-test('the socket, which is all that earlier versions use, excludes in both directions', async () => {
+test('the socket alone excludes in both directions', async () => {
   const listen = (server = createServer()) => once(server.listen(a.here.at('lock')), 'listening');
   const lock = await lockDirectory(a.here.path);
   await expect(listen()).rejects.toThrow('EADDRINUSE');
@@ -89,21 +89,6 @@ test('the socket, which is all that earlier versions use, excludes in both direc
   await expect(lockDirectory(a.here.path)).rejects.toThrow(IN_USE);
   earlier.close();
   await lockBriefly(a.here.path);
-});
-
-test('an earlier version that listens on a truncated path holds the lock', async () => {
-  const earlier = createServer((socket) => socket.destroy());
-  const isListening = await once(
-    earlier.listen(a.here.at('x'.repeat(120), 'lock')),
-    'listening',
-  ).then(
-    () => true,
-    () => false,
-  );
-  // If Node.js rejects long socket paths, no earlier version can be running.
-  if (!isListening) return;
-  await expect(lockDirectory(a.here.at('x'.repeat(120)))).rejects.toThrow(IN_USE);
-  await once(earlier.close(), 'close');
 });
 
 test('the parents of a new directory are synced', async () => {

@@ -31,25 +31,14 @@ test('migrates format 1', () => {
   expect(readIdentity(a.here.path)).toEqual(IDENTITY);
 });
 
-test.each([
-  [undefined, 2],
-  [true, 3],
-])('an identity with isAtomic: %s is written in format %i', async (isAtomic, format) => {
-  await writeIdentity(a.here.path, { ...IDENTITY, isAtomic });
-  expect(JSON.parse(readFileSync(join(a.here.path, 'node.json'), 'utf8'))).toMatchObject({
-    format,
-  });
-  expect(readIdentity(a.here.path)?.isAtomic).toBe(isAtomic);
-});
-
-test.each([{ zone: 'a' }, { founderZones: [{ node: 2, zone: 'a' }] }])(
-  'an identity with %j is written in format 4, which releases without zones refuse',
-  async (zones) => {
-    await writeIdentity(a.here.path, { ...IDENTITY, ...zones });
+test.each([{}, { isAtomic: true }, { zone: 'a' }, { founderZones: [{ node: 2, zone: 'a' }] }])(
+  'an identity with %j is written in format 4',
+  async (fields) => {
+    await writeIdentity(a.here.path, { ...IDENTITY, ...fields });
     expect(JSON.parse(readFileSync(join(a.here.path, 'node.json'), 'utf8'))).toMatchObject({
       format: 4,
     });
-    expect(readIdentity(a.here.path)).toMatchObject(zones);
+    expect(readIdentity(a.here.path)).toMatchObject(fields);
   },
 );
 

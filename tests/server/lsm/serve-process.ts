@@ -63,8 +63,7 @@ export class ServeProcess {
     );
     const flags = [
       ...['--node-id', this.id, '--data-dir', this.directory, '--config', config],
-      // Version 0.2 knows `--metrics-addr` only as `--watch`.
-      ...['--host', HOST, '--port', this.port, '--watch', `${HOST}:${this.metricsPort}`],
+      ...['--host', HOST, '--port', this.port, '--metrics-addr', `${HOST}:${this.metricsPort}`],
       ...serveFlags,
       ...(seed === undefined ? [] : ['--join', `${HOST}:${seed.port}`]),
     ];

@@ -6,6 +6,7 @@ import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { ConnectionError } from '../../../src/server/client/resp-client';
+import { STORED_KEYS } from '../../compatibility/support/stored-keys';
 import { APPLICATION } from '../../support/cli-program';
 import { call } from '../../support/node-client';
 import { LOOPBACK } from '../../support/real-nodes';
@@ -88,6 +89,13 @@ test('acknowledged writes survive SIGKILL during checkpoints and compactions', a
   }
   await node.start(options);
   expect(await wrongKeys(node, acknowledged, 1_500)).toEqual([]);
+});
+
+test('a table that release 0.9 wrote serves its keys', async () => {
+  const node = create('node1');
+  cpSync(join(__dirname, '../../compatibility/stored/lsm'), node.directory, { recursive: true });
+  await node.start();
+  for (const [key, value] of STORED_KEYS) expect(await call(node.port, 'GET', key)).toBe(value);
 });
 
 test('a directory of version 0.2 is migrated, and log storage then refuses it', async () => {

@@ -126,28 +126,16 @@ test('a peer with an invalid proof of the secret receives no cluster information
   await nodes.end();
 });
 
-test.each([
-  [false, { founder: 1, peers: [{ id: 'node1' }] }],
-  [true, { refused: expect.stringContaining('upgrade node7') as unknown }],
-])(
-  'a legacy handshake is accepted only until atomic operations are enabled (%s)',
-  async (atomic, expected) => {
-    const nodes = new RealNodes();
-    const config = Buffer.from(`cluster: { replication: { atomic: ${atomic} } }`);
-    await nodes.start(1, { settings: readSettings('config', config) });
-    const socket = await openConnection(nodes.ports[0]!);
-    socket.write(greeting(HELLO));
-    const [answer] = (await once(socket, 'data')) as [Buffer];
-    socket.destroy();
-    await nodes.end();
-    expect(JSON.parse(answer.subarray(4).toString())).toMatchObject(expected);
-  },
-);
+test('a hello without a greeting is refused as that of an old release', async () => {
+  const socket = await openConnection(open.ports[0]!);
+  socket.write(greeting(HELLO));
+  expect(await readUntilClose(socket)).toContain('"refused":"node7 runs a release before 0.13;');
+});
 
 test.each<[string, Buffer]>([
   ['an oversized handshake', Buffer.concat([MAGIC_BYTES, Buffer.alloc(20_000, 1)])],
   ['a malformed handshake', greeting({ number: 'seven' })],
-  ['a handshake with an invalid port', greeting({ ...HELLO, port: 99_999 })],
+  ['a handshake with an invalid greeting', greeting({ ...HELLO, greeting: { sender: HELLO } })],
   ['a null handshake', Buffer.concat([MAGIC_BYTES, encodeFrame(Buffer.from('null'))])],
   ['an HTTP request', Buffer.from('POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET k v\r\n')],
 ])('%s closes the connection', async (_, bytes) => {

@@ -48,7 +48,7 @@ const untilHealthy = () =>
     ),
   );
 
-/** Connects to node1 as node2 of a release that proves nothing. */
+/** Connects to node1 as a node2 that has no password. */
 async function connectWithoutProof() {
   const socket = await openConnection(running.get(1)!.port);
   const sender = {

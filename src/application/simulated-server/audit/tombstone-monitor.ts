@@ -56,9 +56,7 @@ export class TombstoneMonitor implements Monitor {
         const held = this.acknowledged.get([node, epoch, pass, key].join());
         return held !== undefined && isSameVersion(held, version);
       });
-    const isHeld = store.guard
-      .replicasOf(key)
-      .every((node) => hasAcknowledged(node) || context.peers.lacks(node, 'purgeScope'));
+    const isHeld = store.guard.replicasOf(key).every(hasAcknowledged);
     this.audit.require(isHeld, 'purgeWaitsForEveryReplica', { key });
     const isOld = mayBePastGrace(this.node, version, this.latestTime);
     this.audit.require(isOld, 'purgeWaitsForGrace', { key });

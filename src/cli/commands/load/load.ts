@@ -174,12 +174,10 @@ function loadFlags(flags: Argv) {
         describe: 'How the clients connect: with the Redis protocol, gRPC or the client library',
       } as const,
       clients: textFlag('Number of concurrent clients, each with its own connection', {
-        alias: 'threads',
         default: '8',
       }),
       ops: textFlag('Total number of operations across all clients', { default: '10000' }),
       'read-ratio': textFlag('Fraction of operations that are reads, from 0 to 1', {
-        alias: 'ratio',
         default: '0.5',
       }),
       'delete-ratio': textFlag(

@@ -14,8 +14,6 @@ export interface OwnersStatus {
   readonly members: readonly string[];
   readonly owners: readonly string[];
   readonly zones: readonly NamedZoneLoad[];
-  /** Whether `zones` takes account of the nodes that are down, which release 0.9 does not. */
-  readonly countsDownNodes: boolean;
   /** The zone of each owner and spare that has one. */
   readonly nodeZones: ReadonlyMap<string, string>;
   /**
@@ -27,7 +25,7 @@ export interface OwnersStatus {
   readonly awaited: readonly string[];
   /** Force-removed nodes whose token ranges are still being re-replicated. */
   readonly forceRemoving: readonly string[];
-  /** Problems with the ring that the node reports. Older server versions report none. */
+  /** Problems with the ring that the node reports. */
   readonly problems: readonly RingProblem[];
   /** The problems that concern zones. */
   readonly warnings: readonly RingProblem[];
@@ -74,7 +72,6 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     members: listOf('members').filter((id) => !down.includes(id)),
     owners: listOf('owners'),
     zones,
-    countsDownNodes: lines.has('warnings'),
     nodeZones,
     changes: [...listOf('movement', '\n'), ...listOf('next_movements', ', ')],
     awaited: listOf('movement_waits_for'),

@@ -141,8 +141,6 @@ const ZONE_COLUMN: Column = { head: 'zone', align: 'left' };
 
 function printStatus(status: OwnersStatus, flags: string): void {
   const { members, owners: all, zones, nodeZones } = status;
-  // Release 0.9 reports the zones of owners only, so that of a spare may be unknown, not absent.
-  const zoneOf = (id: string) => nodeZones.get(id) ?? (all.includes(id) ? '-' : '');
   const ids = [...new Set([...all, ...members])].sort((a, b) =>
     a.localeCompare(b, 'en', { numeric: true }),
   );
@@ -150,18 +148,11 @@ function printStatus(status: OwnersStatus, flags: string): void {
     id,
     members.includes(id) ? 'up' : 'down',
     all.includes(id) ? 'owner' : 'not an owner',
-    ...(nodeZones.size === 0 ? [] : [zoneOf(id)]),
+    ...(nodeZones.size === 0 ? [] : [nodeZones.get(id) ?? '-']),
   ]);
   const down = all.filter((id) => !members.includes(id));
   printLine(formatTable(nodeZones.size === 0 ? COLUMNS : [...COLUMNS, ZONE_COLUMN], rows));
-  if (zones.length > 0) {
-    if (down.length === 0 || status.countsDownNodes)
-      printLine(formatZoneTable(zones, all.length, down));
-    else
-      printProse(
-        'This node runs an older release, which cannot tell whether the loss of a zone is safe while nodes are down. Ask an upgraded node.',
-      );
-  }
+  if (zones.length > 0) printLine(formatZoneTable(zones, all.length, down));
   const progress = describeProgress(status);
   if (progress !== undefined) printLine(progress);
   printProblems(status.problems, flags);

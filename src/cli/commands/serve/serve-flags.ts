@@ -18,7 +18,7 @@ export function serveFlags(flags: Argv) {
         }),
         join: textFlag(
           'Comma-separated addresses of the nodes to join, as host:port or host:first-last; a DNS name may have several addresses. Without this flag, a node with no data starts a new cluster',
-          { alias: 'seed', array: true },
+          { array: true },
         ),
         'bootstrap-expect': textFlag(
           'Number of nodes to wait for before forming a new cluster; --join must list all of them',
@@ -37,13 +37,12 @@ export function serveFlags(flags: Argv) {
         ),
         'metrics-addr': textFlag(
           'HTTP address for /healthz, /may-stop and /metrics, as host:port or a port on localhost; disabled by default',
-          { alias: 'watch' },
         ),
         log: {
           choices: LOG_FORMATS,
           default: 'text',
           requiresArg: true,
-          describe: 'Log format: "text" (alias: "words"), or "json" for one JSON object per line',
+          describe: 'Log format: "text", or "json" for one JSON object per line',
         } as const,
       })
       .example('$0 serve --node-id n1 --port 7001 --data-dir d1', 'Start a new cluster')

@@ -13,8 +13,8 @@ import { describeRingRejection, UNBLOCK_PURGE } from '../../../server/admin/ring
 import type { ServerCredentials } from '../../flags/credentials';
 import { wrapToTerminal } from '../../terminal/terminal';
 
-/** The values of `--log`. `words` is an older alias of `text`. */
-export const LOG_FORMATS = ['text', 'json', 'words'] as const;
+/** The values of `--log`. */
+export const LOG_FORMATS = ['text', 'json'] as const;
 
 /**
  * Minimum interval between "disk is full" messages. Without it, every rejected write would log one.

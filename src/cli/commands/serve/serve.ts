@@ -52,7 +52,7 @@ export const serve = command({
     const advertise = parseAdvertiseAddress(host, flags.advertise);
     const access = readServerCredentials({ host, ...flags });
     rejectPasswordWithRemoval(access.password, flags.removePassword);
-    requireNodeId(nodeId);
+    await requireNodeId(nodeId, dataDir);
     const { zone } = flags;
     if (zone !== undefined && !ZONE_NAME.test(zone)) throw new InputError('--zone', ZONE_NAME_RULE);
     const bootstrapExpect = parseBootstrapExpect(flags.bootstrapExpect, contacts, flags.spare);
@@ -154,12 +154,11 @@ export const serve = command({
   },
 });
 
-/**
- * Validates `--node-id`. For backward compatibility, an ID that ends in a number may contain any
- * character.
- */
-function requireNodeId(id: string): void {
-  if (id.length <= 253 && /^[^\s\p{C}]+$|[1-9][0-9]*$/u.test(id)) return;
+/** Validates `--node-id`. An ID that the data directory already holds is always valid. */
+async function requireNodeId(id: string, directory: string): Promise<void> {
+  if (/^[^\s\p{C}]{1,253}$/u.test(id)) return;
+  const { readStoredIdentity } = await import('../../../server/host/identity-file.js');
+  if (readStoredIdentity(directory)?.id === id) return;
   throw new InputError(
     '--node-id',
     'the node ID must be 1 to 253 characters without spaces, such as a hostname',

@@ -1,6 +1,6 @@
 /**
  * Dynamo's quorums with last-write-wins or vector clocks. It is used when the settings rule out
- * consensus, during an upgrade to it, and for writes with a timestamp from outside the cluster.
+ * consensus, until every node has enabled it, and for writes with a timestamp from outside the cluster.
  */
 
 import type { Address } from '../../../host/base/address';
@@ -146,8 +146,8 @@ export class EventualEngine implements Engine {
       version,
       ttlTicks: Math.max(1, expiresAt - version.timestamp),
     })!;
-    // Older releases cannot decode an absolute expiry time, so send one only when necessary: when
-    // the timestamp is too far in the future to compute the expiry from a TTL.
+    // Send an absolute expiry time only if the timestamp is too far in the future to compute the
+    // expiry from a TTL.
     const isAhead = isTooFarAhead(version, this.context.options, now);
     return isAhead ? { ...options, seenLogical: 0, expiresAt: Math.max(1, expiresAt) } : options;
   }

@@ -65,7 +65,7 @@ export class Acceptor {
     if (compareTimes(ballot, floor) === 0 && !isSameVersion(ballot, floor))
       this.refuse(from, prepare, ballot, 'stale');
     // A token must also exceed those of holders whose tombstones have been purged.
-    else if (inquiry?.needsToken === true && compareTimes(ballot, store.purgeMark.version) <= 0)
+    else if (inquiry!.needsToken && compareTimes(ballot, store.purgeMark.version) <= 0)
       this.refuse(from, prepare, ballot, 'stale', store.purgeMark.version);
     else if (isNew && !replica.memory.admitsCopy(recordBytes(key, { value: '' })))
       this.refuse(from, prepare, ballot, 'out of memory');
@@ -136,7 +136,7 @@ export class Acceptor {
     if (!context.store.guard.servesRing(ring))
       return this.refuse(from, proposal, ballot, 'wrong epoch');
     if (!context.store.recovery.isIntact(key)) return false;
-    if (this.isClockAhead(proposal, ballot))
+    if (proposal.kind === 'keyPrepare' && this.isClockAhead(proposal))
       return this.refuse(from, proposal, ballot, 'clock ahead');
     if (replica.mayHavePurged(key, ballot)) {
       const mark = store.purgeMark.covers(ballot) ? store.purgeMark.version : NO_VERSION;
@@ -151,13 +151,9 @@ export class Acceptor {
    * Checks the coordinator's clock. The ballot itself may be in the future, because it must exceed
    * any record or promise that was made while the clocks were wrong.
    */
-  private isClockAhead(proposal: Prepare | Accept, ballot: Version): boolean {
-    const { clock, options, replica } = this.context;
-    if (proposal.kind === 'keyPrepare' && proposal.inquiry !== undefined)
-      return isTooFarAhead({ timestamp: proposal.inquiry.now }, options, clock.wall.now());
-    if (proposal.kind === 'keyAccept' && proposal.lineage !== undefined) return false;
-    // Release 0.3 does not send its clock.
-    return replica.isTooFarAhead(ballot, tombstone(this.promises.floorOf(proposal.key)));
+  private isClockAhead({ inquiry }: Prepare): boolean {
+    const { clock, options } = this.context;
+    return isTooFarAhead({ timestamp: inquiry!.now }, options, clock.wall.now());
   }
 
   private promise(to: Address, { key, ballot, growth, ids, held, inquiry }: Prepare): void {
@@ -170,8 +166,7 @@ export class Acceptor {
     const room = requests
       .flatMap(({ results }) => results)
       .reduce((left, result) => left - bytesOfResult(result), RESULT_BYTES_MAX);
-    const evidence =
-      inquiry && this.histories.evidenceOf(key, version, ballot, inquiry, held!.ballot, room);
+    const evidence = this.histories.evidenceOf(key, version, ballot, inquiry!, held!.ballot, room);
     recordEvent(host, { kind: 'promised', key, ballot });
     this.send(to, {
       kind: 'keyPromise',
@@ -179,7 +174,7 @@ export class Acceptor {
       isFull: growth > 0 && !replica.memory.admitsWrite(growth),
       requests,
       receipts: { since: version, list: [] },
-      record: record ?? (evidence && tombstone(NO_VERSION)),
+      record: record ?? tombstone(NO_VERSION),
       evidence,
     });
   }

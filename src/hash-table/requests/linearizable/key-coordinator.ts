@@ -90,7 +90,7 @@ export class KeyCoordinator {
     const { context } = this;
     const { host, options, store, sweepTicks } = context;
     if (type !== 'put' || options.replicas > UNCONTENDED_REPLICAS_MAX) return false;
-    if (context.ring().next !== undefined || context.peers.hasOldPeer()) return false;
+    if (context.ring().next !== undefined) return false;
     if (context.roundTime.ticks >= sweepTicks || this.queues.has(key)) return false;
     return (
       store.guard.replicasOf(key).includes(host.self) &&

@@ -175,16 +175,13 @@ export class KeyHistories implements RetryTable, WriteObserver {
     const history = this.historyOf(key, this.context.replica.stateOf(key)?.version ?? ballot);
     const { head } = history;
     if (head !== undefined && covers(head.ballot, ballot)) return;
-    if (lineage === undefined) history.forgotten = laterVersion(history.forgotten, ballot);
-    else {
-      const own = { base: receipts.since, ballot, receipts: receipts.list };
-      this.setHead(history, {
-        ballot,
-        lineage: { ...lineage, pending: [...lineage.pending, own] },
-      });
-    }
+    const own = { base: receipts.since, ballot, receipts: receipts.list };
+    this.setHead(history, {
+      ballot,
+      lineage: { ...lineage!, pending: [...lineage!.pending, own] },
+    });
     this.add(history, 'round', ballot);
-    for (const round of lineage?.chosen ?? []) {
+    for (const round of lineage!.chosen) {
       // The replica's own copy of a round still has all results.
       const complete = head?.lineage.pending.find((each) =>
         isSameVersion(each.ballot, round.ballot),

@@ -158,12 +158,8 @@ export class KeyQueue {
     if (this.step !== 'backoff' && this.now - this.askedAt > boundedTicks) return;
     // A message for each key would only lengthen the queues.
     if (context.peers.isCongested()) return;
-    for (const node of this.senders) {
-      if (node === context.host.self || !context.peers.isNewerThan03(node)) continue;
-      const key = context.peers.lacks(node, 'busyKey') ? undefined : this.key;
-      const busy: AtomicMessage = { kind: 'keyBusy', key };
-      context.host.send(node, busy);
-    }
+    const busy: AtomicMessage = { kind: 'keyBusy', key: this.key };
+    for (const node of this.senders) if (node !== context.host.self) context.host.send(node, busy);
   }
 
   /** Fails the matching commands, except those of a step that has already sent them to replicas. */
@@ -207,9 +203,6 @@ export class KeyQueue {
     if (type === 'change' || isRetry || context.ring().next !== undefined) return false;
     const { replicas } = this;
     if (!context.store.recovery.isIntact(key) || !replicas.includes(context.host.self))
-      return false;
-    // Release 0.3 discards its receipts on a plain put, which makes the commands in transit stale.
-    if (replicas.some((node) => !context.peers.isNewerThan03(node) && context.isReachable(node)))
       return false;
     const isSilent = (node: Address) => node !== context.host.self && !context.isReachable(node);
     if (replicas.length >= REPLICAS_NEEDING_ALL_WITNESSES && replicas.some(isSilent)) return false;

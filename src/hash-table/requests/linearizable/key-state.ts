@@ -70,7 +70,7 @@ export class KeyState {
     this.reports = promises.map(({ from, promise }) => ({
       from,
       promise,
-      evidence: evidenceOf(promise),
+      evidence: promise.evidence!,
     }));
     // Every quorum satisfies the Base lemma, so use the one that has forgotten the least.
     const [members, unknown] = bestOf(this.reports, unknownUpTo, (nodes) => quorum.isMetBy(nodes));
@@ -102,22 +102,10 @@ export class KeyState {
         isSameVersion(accepted, lastChosen) || quorum.isMetBy(holders.map(({ from }) => from));
       this.lineage = isChosen ? { since: found.since, chosen: found.pending, pending: [] } : found;
     }
-    let since = laterVersion(forgotten, this.lineage.since);
+    this.since = laterVersion(forgotten, this.lineage.since);
     for (const round of [...this.lineage.chosen, ...this.lineage.pending])
       this.learn(round.receipts, [round]);
-    for (const { promise, evidence } of this.reports) {
-      this.learn(evidence.receipts, evidence.spans);
-      // A replica of release 0.3 has the complete receipts of its own record.
-      const { list, since: from } = promise.receipts;
-      if (
-        promise.evidence !== undefined ||
-        !isSameVersion(promise.record?.version ?? NO_VERSION, base)
-      )
-        continue;
-      this.learn(list, [{ base: from, ballot: base }]);
-      if (covers(since, from)) since = from;
-    }
-    this.since = since;
+    for (const { evidence } of this.reports) this.learn(evidence.receipts, evidence.spans);
     this.spans.push({ base, ballot: input.promises[0]!.promise.ballot });
   }
 
@@ -199,21 +187,6 @@ export class KeyState {
 
 function majorityOf(replicas: readonly Address[]): number {
   return Math.floor(replicas.length / 2) + 1;
-}
-
-/** A replica of release 0.3 sends no evidence, so it counts as having forgotten everything. */
-function evidenceOf({ evidence, record }: KeyPromise): Evidence {
-  if (evidence !== undefined) return evidence;
-  const forgotten = record?.version ?? NO_VERSION;
-  return {
-    forgotten,
-    copied: NO_VERSION,
-    accepted: NO_VERSION,
-    lineage: undefined,
-    receipts: [],
-    witnessed: [],
-    spans: [],
-  };
 }
 
 /** The version up to which a replica may have the record of a round without its lineage. */

@@ -39,13 +39,13 @@ export interface KeyCommand {
   readonly id: string;
   /** Whether the command has been sent before, so that a failure is not taken as definite. */
   readonly isRetry: boolean;
-  /** The time left until the command's deadline. Release 0.3 neither sends nor decodes it. */
+  /** The time left until the command's deadline. */
   readonly timeoutTicks?: number | undefined;
   /** See `Command.storedBytesMax`. The wire format requires `timeoutTicks` to be present too. */
   readonly storedBytesMax?: number | undefined;
 }
 
-/** A read without any time is a probe of its recipient. Older releases execute it as a read. */
+/** A read without any time is a probe of its recipient. */
 export function isProbe({ type, timeoutTicks }: KeyCommand): boolean {
   return type === 'read' && timeoutTicks === 0;
 }
@@ -135,7 +135,7 @@ export interface Evidence {
   readonly spans: readonly Span[];
 }
 
-/** The recent commands that led to a record, in the form that release 0.3 keeps them. */
+/** The recent commands that led to a record. */
 export interface Receipts {
   /** Every command that took effect with a higher stamp than this has a receipt. */
   readonly since: Version;
@@ -164,7 +164,7 @@ export interface Prepare extends Proposal {
   readonly ids: readonly string[];
   /** The ballot whose lineage the coordinator already has, which a promise need not repeat. */
   readonly held?: ReceiptsSummary | undefined;
-  /** Release 0.3 neither sends nor decodes it. The wire format requires `held` to be present too. */
+  /** Absent only in recordings. The wire format requires `held` to be present too. */
   readonly inquiry?: Inquiry | undefined;
 }
 
@@ -183,7 +183,7 @@ export interface KeyPromise {
   readonly isFull: boolean;
   /** One entry for each of `Prepare.ids`. */
   readonly requests: readonly KnownRequest[];
-  /** Only release 0.3 lists any. */
+  /** Always empty, but part of the wire format. */
   readonly receipts: Receipts;
   readonly record?: StoredRecord | undefined;
   /** The reply to an inquiry. The wire format requires `record`, so a missing one has `NO_VERSION`. */
@@ -196,9 +196,9 @@ export interface Accept extends Proposal {
   readonly record: StoredRecord;
   /** This round's receipts. `since` is the version of the record that the round built on. */
   readonly receipts: Receipts;
-  /** Only release 0.3 sets it to false, when `receipts` includes those of earlier rounds. */
+  /** Always true, but part of the wire format. */
   readonly isIncremental: boolean;
-  /** The rounds before this one. Release 0.3 neither sends nor decodes it. */
+  /** The rounds before this one. Absent only in recordings. */
   readonly lineage?: Lineage | undefined;
 }
 
@@ -226,7 +226,7 @@ export type AtomicMessage =
   | Prepare
   | Accept
   | AcceptorReply
-  /** Postpones the failover of the commands that the sender coordinates, or of those for one key. */
+  /** Postpones the failover of the commands that the sender coordinates for a key. */
   | { readonly kind: 'keyBusy'; readonly key?: string | undefined }
   /** Tells the replicas the final results of commands that have IDs. */
   | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };

@@ -36,7 +36,7 @@ export type RingRejectionReason =
   | 'it is down and was not named'
   | 'it did not agree in time'
   | 'it is already leaving'
-  // The reasons below are no longer produced. They appear only in runs saved by older releases.
+  // The reasons below appear only in saved runs.
   | 'too many have come and gone'
   | 'another version was newer'
   | 'its storage is not read back'

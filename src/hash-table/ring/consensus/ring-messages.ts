@@ -82,7 +82,7 @@ export type PaxosMessage =
   /** The sender cannot vote, because it lost its acceptor state along with its storage. */
   | { readonly kind: 'ringForgotten' };
 
-/** A prepare request for epoch 0. It has no effect, but every release answers it with its ring state. */
+/** A prepare request for epoch 0. It has no effect, but a node answers it with its ring state. */
 export const RING_PROBE: PaxosMessage = { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised };
 
 /** The sender has finished streaming for the ring change that began in `epoch`. */
@@ -137,7 +137,7 @@ export const zones: Field<readonly NodeZone[]> = listOf(
   COUNT_MAX,
 );
 
-/** No epoch is this large, so earlier releases refuse a state that begins with it. */
+/** No epoch is this large, so it tells a state with zones from one without. */
 const ZONES_MARK = [0xffff_ffff, 0xffff_ffff];
 /**
  * The zones of a ring state, which take no bytes if there are none. The end of the state belongs to

@@ -1,7 +1,7 @@
 /**
  * With `lsm` storage, the `snapshot` file holds no records. It states the WAL sequence number that
  * the table must have reached, so a lost or outdated table is detected. Its format version makes
- * `log` storage and older releases refuse the directory.
+ * `log` storage refuse the directory.
  */
 
 import type { ChunkedFile } from '../chunked-file';

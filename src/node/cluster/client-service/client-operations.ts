@@ -61,7 +61,7 @@ export function stepOperation(
       }),
     deferredFor: deferredStepBytes,
     rejected: (_, isCongested) => {
-      // Every release of the library understands this reason, and then tries another node.
+      // With this reason, the library tries another node.
       const result = stepResult('failed', 'no quorum', {
         version: commit?.version,
         value: isCongested ? CONGESTION_MARK : '',

@@ -182,9 +182,6 @@ export class ClientService {
   private prepareChange({ key, ttlTicks }: ClientPrepare, storedBytes?: number): StepResult {
     const { context } = this;
     const number = ttlTicks === PROCEDURE_MARK ? PROCEDURE_MARK : 0;
-    // The client would send the commit to any replica.
-    if (number === PROCEDURE_MARK && context.peers.hasOldPeer())
-      return stepResult('failed', 'upgrade pending');
     if (!context.clock.wall.isTrusted()) return stepResult('failed', 'clock skew');
     const value = String(storedBytes ?? '');
     return stepResult('ok', '', { version: stampFor(context, key), number, value });
@@ -273,7 +270,7 @@ export class ClientService {
   }
 }
 
-/** A deferral can reach a client, so it needs a reason that every release of the library knows. */
+/** A deferral can reach a client, so it needs a reason that the library knows. */
 function failedRead({ reason, storedBytes }: Result): StepResult {
   return stepResult('failed', storedBytes === undefined ? reason : 'no quorum', {
     number: storedBytes,

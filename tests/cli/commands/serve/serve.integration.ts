@@ -81,14 +81,17 @@ test.each([
   expect(code).toBe(2);
 });
 
-test('rejects an id with a space before it creates the directory', async () => {
-  const { code, stdout, stderr } = await runCli(a.here, ...NODE.with(2, 'far west'));
-  expect(stderr).toBe(
-    '--node-id: the node ID must be 1 to 253 characters without spaces, such as a hostname\n',
-  );
-  expect([code, stdout]).toEqual([2, '']);
-  expect(a.here.list()).not.toContain('data');
-});
+test.each(['far west', 'far west 1'])(
+  'rejects the id %j before it creates the directory',
+  async (id) => {
+    const { code, stdout, stderr } = await runCli(a.here, ...NODE.with(2, id));
+    expect(stderr).toBe(
+      '--node-id: the node ID must be 1 to 253 characters without spaces, such as a hostname\n',
+    );
+    expect([code, stdout]).toEqual([2, '']);
+    expect(a.here.list()).not.toContain('data');
+  },
+);
 
 test('a crash report omits a password from the environment', () => {
   const env = jest.replaceProperty(process, 'env', { RINGSIM_PASSWORD: 'sesame' });

@@ -228,7 +228,8 @@ describe('a delayed message', () => {
       ring: node.ringVersion().requestTag + ringOffset,
       record: { version: asBallot(version), deleted: false, value: 'late' },
       receipts: { since: version, list: [] },
-      isIncremental: false,
+      isIncremental: true,
+      lineage: { since: version, chosen: [], pending: [] },
     };
     sim.await<boolean>((done) => {
       done(node.onMessage(2, accept));
@@ -253,7 +254,7 @@ describe('a delayed message', () => {
       ring: node.ringVersion().requestTag,
       record: { version, deleted: false, value: '1' },
       receipts: { since: version, list: [] },
-      isIncremental: false,
+      isIncremental: true,
       lineage: { since: version, chosen: [], pending: [] },
     };
     sim.await<boolean>((done) => {

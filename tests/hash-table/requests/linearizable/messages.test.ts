@@ -60,7 +60,7 @@ test('every message of per-key consensus round-trips', () => {
   );
 });
 
-test('the fields that release 0.3 lacks round-trip, and only extend its encoding', () => {
+test('the fields that a recording may lack round-trip, and only extend the encoding', () => {
   const evidence = {
     forgotten: ballot,
     copied: ballot,

@@ -18,7 +18,6 @@ import {
 import { lineageToSend } from '../../../../src/hash-table/requests/linearizable/receipts';
 import { VALUE_BYTES_MAX } from '../../../../src/hash-table/data/record';
 import { MemoryBudget } from '../../../../src/hash-table/replica/memory-budget';
-import { PeerTable } from '../../../../src/node/cluster/peer-table';
 import { stampFor } from '../../../../src/hash-table/requests/request-context';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
 import type { ScenarioSpec } from '../../../../src/scenario/fluent/input-types';
@@ -307,14 +306,6 @@ describe('the size of a message', () => {
   });
 });
 
-test('a put keeps the receipts of release 0.3, without which it would starve other writes', () => {
-  jest.spyOn(PeerTable.prototype, 'isNewerThan03').mockReturnValue(false);
-  const { sim, first } = start();
-  const sent = watch(sim, first);
-  expect(sim.execute(first, putCommand('k', 'v')).outcome).toBe('ok');
-  expect(sent().map(({ kind }) => kind)).toContain('keyAccept');
-});
-
 test('concurrent puts of large values succeed, and their results stay within the memory budget', () => {
   const { sim } = start({ replication: { maxMemory: '30MiB' } });
   const puts = Array.from({ length: 150 }, (_, i) => put(String(i), String(i).padEnd(100_000)));
@@ -348,15 +339,6 @@ test('a command that is delayed beyond the documented bound has no effect', () =
     return sim.wait(seconds).execute(first, { ...INCREMENT, stamp }).outcome;
   };
   expect([late(34), late(36)]).toEqual(['ok', 'fail']);
-});
-
-test('peers of release 0.3 get no field that they cannot decode, and increments still succeed', () => {
-  jest.spyOn(PeerTable.prototype, 'isNewerThan03').mockReturnValue(false);
-  const { sim, first, second } = start();
-  const sends = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.host, 'send'));
-  expect([second, first].map((node) => sim.execute(node, INCREMENT).number)).toEqual(['1', '2']);
-  const toPeers = sends.flatMap(({ mock }, i) => mock.calls.filter(([to]) => to !== i + 1));
-  expect(JSON.stringify(toPeers)).not.toMatch(/inquiry|lineage|evidence|timeoutTicks/);
 });
 
 test('with 600 ms fsyncs, an increment takes one round', () => {

@@ -35,7 +35,6 @@ function roundOf({ connected = [1, 2, 3] } = {}) {
     after: (ticks: number, action: () => void) => timers.push([now + ticks, action]),
     sweepTicks: 250,
     peers: {
-      isNewerThan03: () => true,
       isCongested: () => false,
       isConnected: (node: number) => connected.includes(node),
     },

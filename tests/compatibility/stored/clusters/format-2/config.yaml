@@ -1,0 +1,1 @@
+cluster: { replication: { atomic: false }, storage: { snapshotEvery: 10 } }

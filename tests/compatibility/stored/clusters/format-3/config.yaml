@@ -1,0 +1,1 @@
+cluster: { storage: { snapshotEvery: 10 } }
