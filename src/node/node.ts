@@ -29,7 +29,7 @@ import { IDEAL_PEERS, type Peers } from '../hash-table/ring/peers';
 import type { StoreDependencies } from '../hash-table/store/store-dependencies';
 import type { StoreOptions } from '../hash-table/store/store-options';
 import type { StoredRecord, Version } from '../host/stored-record';
-import type { ReplicaRuntimeOptions } from '../hash-table/replica/replica';
+import type { ReplicaRuntimeOptions } from '../hash-table/replica/replica-options';
 import { atomicEvents, atomicMessages } from '../hash-table/requests/linearizable/messages';
 import { storeEvents } from '../hash-table/messages/store-events';
 import { type Operation, storeMessages } from '../hash-table/messages/store-messages';

@@ -128,9 +128,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'waiter replaced',
     effect: 'If two requests wait for a write to the same key, one of them is lost.',
-    file: 'hash-table/replica/replica.ts',
-    right: 'this.waiting.set(request, coordinators);\n      coming.then.push((stored)',
-    wrong: 'this.waiting.set(request, coordinators);\n      coming.then.splice(0, 1, (stored)',
+    file: 'hash-table/replica/replica-requests.ts',
+    right: 'this.waiting.set(request, coordinators);\n      coming.push((stored)',
+    wrong: 'this.waiting.set(request, coordinators);\n      coming.splice(0, 1, (stored)',
   },
   {
     name: 'lost wake-up',

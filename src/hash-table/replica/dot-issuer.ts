@@ -31,7 +31,8 @@ import { tombstone, versionAt } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';
 import { isPastGrace } from './expiry';
 import { recordBytes } from '../data/record-size';
-import type { Replica, ReplicaOptions } from './replica';
+import type { Replica } from './replica';
+import type { ReplicaOptions } from './replica-options';
 import { ReplyCache } from './reply-cache';
 
 interface Decision extends RequestId {

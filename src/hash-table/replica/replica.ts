@@ -1,7 +1,6 @@
 /**
- * A replica stores records and executes coordinators' requests. It replies to a write once storage
- * has acknowledged it, and caches the reply so that duplicates have no effect. It merges each
- * incoming record with the stored one, so the result does not depend on arrival order.
+ * A replica stores records. It merges each incoming record with the stored one, so the result does
+ * not depend on arrival order. `replica-requests.ts` executes the coordinators' requests on it.
  *
  * A dropped key is hidden immediately, although it remains in storage until the removal completes.
  * The exception is a tombstone that is being purged, which reads still return.
@@ -14,87 +13,31 @@ import type { Host } from '../../host/host';
 import { HashTrie } from '../../host/base/hash-trie';
 import { invariant } from '../../host/base/invariant';
 import type { DiskRecords, Storage, StorageToken } from '../storage/storage';
-import type { StorageRuntimeOptions } from '../storage/storage-options';
 import { TableExpiry, type TableExpiryListener } from './table-expiry';
-import { RequestMap } from '../messages/request-map';
-import { type TombstoneGraceOptions, ExpiryScheduler, retentionOf } from './expiry';
-import { MemoryBudget, type MemoryLimitOptions } from './memory-budget';
+import { ExpiryScheduler } from './expiry';
+import { MemoryBudget } from './memory-budget';
 import { recordBytes } from '../data/record-size';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
 import { LastArrivalWins } from '../conflicts/last-write-wins';
-import { covers, isAlive, NO_VERSION, storedExpiry, tombstone, valuesLength } from '../data/record';
+import { NO_VERSION, tombstone, valuesLength } from '../data/record';
 import type { StoredRecord, Version } from '../../host/stored-record';
-import { type ClockOptions, isTooFarAhead } from '../clock/hybrid-clock';
+import { isTooFarAhead } from '../clock/hybrid-clock';
 import { PurgedVersions } from './purged-versions';
-import { ReplyCache } from './reply-cache';
 import { type StoreClock, unguardedClock } from '../clock/wall-clock';
-import {
-  isTransient,
-  type OperationName,
-  type Reason,
-  type ReplicaIdentity,
-  type ReplicaReply,
-  type ReplicaRequest,
-  type RequestId,
-} from '../messages/store-messages';
+import type { ReplicaRequest } from '../messages/store-messages';
+import type { ReplicaListener } from './replica-listener';
+import type { ReplicaOptions, ReplicaRuntimeOptions } from './replica-options';
+import { ReplicaRequests, type RequestedWrite } from './replica-requests';
 import { RetryMemory } from './retry-memory';
 import { recordEvent } from '../../host/base/events';
 
-/** Settings for a replica's conflict resolution, deduplication and tombstone purging. */
-export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, MemoryLimitOptions {
-  /**
-   * How to break a tie between writes with the same timestamp. `actor` (the default) compares their
-   * writers, so all replicas agree. `arrival` keeps the write that arrives last, which is unsafe
-   * because replicas can diverge.
-   */
-  readonly ties?: 'actor' | 'arrival';
-  /**
-   * Whether duplicate requests are detected; true by default. False is unsafe, and meant for
-   * demonstrations.
-   */
-  readonly dedupe?: boolean;
-  /**
-   * Purges a tombstone as soon as its grace period ends, even if a replica has not received it.
-   * This can resurrect deleted keys, and is meant for demonstrations.
-   */
-  readonly forgetUnheard?: boolean;
-}
-
-/** Options set by the runtime (simulator or server), not by a scenario. */
-export interface ReplicaRuntimeOptions extends StorageRuntimeOptions {
-  /**
-   * Whether replies to puts include the replaced value; true by default. Only the simulator's
-   * consistency checks need it.
-   */
-  readonly reportsReplaced?: boolean;
-}
-
 /** The origin of a write in progress. */
 type WriteOrigin =
-  | {
-      readonly kind: 'request';
-      readonly request: ReplicaRequest;
-      /** The record that the request writes. */
-      readonly made: StoredRecord;
-      readonly before: StoredRecord | undefined;
-    }
+  | RequestedWrite
   | { readonly kind: 'copy'; readonly from: Address; readonly done?: (stored: boolean) => void }
   | { readonly kind: 'accept'; readonly from: Address; readonly done: (stored: boolean) => void }
   | { readonly kind: 'expiry' };
-
-/** A cached reply, which is resent if a duplicate of the request arrives. */
-interface CachedReply extends RequestId {
-  readonly operation: OperationName;
-  readonly reason: Reason;
-  /** The record that was read or written. */
-  readonly record: StoredRecord | undefined;
-  /**
-   * The record that the write overwrote as a one-element list, or an empty list if there was none.
-   * Undefined if the reply omits this field.
-   */
-  readonly replaced: readonly StoredRecord[] | undefined;
-}
 
 interface WriteInProgress {
   readonly key: string;
@@ -111,43 +54,6 @@ interface WriteInProgress {
 interface Removal {
   readonly key: string;
   readonly purged: Version | undefined;
-}
-
-/** Receives notifications of changes to a replica's records. */
-export interface ReplicaListener {
-  /** A client write was stored. `replicas` are the nodes that the coordinator sent it to. */
-  written(key: string, replicas: readonly ReplicaIdentity[]): void;
-  /** A record from another replica was stored, or the local record was already at least as new. */
-  copyStored(key: string, from: Address): void;
-  /** The record of a round of consensus was stored. The ring may have changed meanwhile. */
-  accepted(key: string): void;
-  /**
-   * Called when a write has succeeded or failed. A key cannot be dropped while a write to it is in
-   * flight, so the listener may now retry.
-   */
-  writeEnded(): void;
-  /** Recovery from storage has finished. */
-  recovered(): void;
-  /** The grace period of the key's tombstone has ended. */
-  graceEnded(key: string): void;
-  /** Whether this replica has promised a round of consensus to reject the key's stored version. */
-  isPromised?(key: string): boolean;
-  /** Whether a read must not count on the record with this version. */
-  isHidden?(version: Version): boolean;
-  /** A record is being submitted to storage, in place of one with the version `before`. */
-  writing?(key: string, before: Version, version: Version, isAccept: boolean): void;
-  /** See `PurgeMark.covers`. */
-  isBelowPurgeMark?(version: Version): boolean;
-  /** Returns the version of a promise or record that forbids a write, if there is one. */
-  conflictOf?(write: ReplicaRequest): Version | undefined;
-  /** A key that this node no longer owns is being dropped. */
-  dropped?(key: string, record: StoredRecord): void;
-  /** Whether tombstone GC can take more keys. Only a replica with a table asks. */
-  canCollect?(): boolean;
-  /** See `Retention.horizon`. Only a replica with a table asks. */
-  purgeHorizon?(): number;
-  /** The record that `get` returns for the key has changed; undefined if the key was removed. */
-  changed(key: string, record: StoredRecord | undefined): void;
 }
 
 export class Replica {
@@ -169,9 +75,7 @@ export class Replica {
    */
   private readonly removing = new Map<string, Removal>();
   private readonly removals = new Map<StorageToken, Removal>();
-  /** For each request in flight, the coordinators that are waiting for its reply (at least one). */
-  private readonly waiting = new RequestMap<Address[]>();
-  private readonly replies: ReplyCache<CachedReply>;
+  private readonly requests: ReplicaRequests;
   private readonly expiryScheduler: ExpiryScheduler;
   private readonly deadlines: ExpiryScheduler | TableExpiry;
   private isRecovering = true;
@@ -201,14 +105,14 @@ export class Replica {
       options.ties === 'arrival'
         ? new LastArrivalWins(options.clock === 'hybrid')
         : conflictResolutionOf(options);
-    this.replies = new ReplyCache(
-      ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
-      this.retryMemory,
-      (evicted) => {
-        for (const { client, request } of evicted)
-          recordEvent(this.host, { kind: 'replyForgotten', client, request });
-      },
-    );
+    this.requests = new ReplicaRequests(host, options, listener, clock, this, {
+      write: this.write.bind(this),
+      waitersFor: (key) => this.accepted.get(key)?.then,
+      readable: (key) =>
+        this.removing.get(key)?.purged === undefined ? this.get(key) : this.records.get(key),
+      growth: this.growth.bind(this),
+      isOlderThanGrace: (version) => this.expiryScheduler.isOlderThanGrace(version),
+    });
     const onDeadline: TableExpiryListener = {
       canCollect: () => listener.canCollect?.() ?? true,
       purgeHorizon: () => listener.purgeHorizon?.() ?? -Infinity,
@@ -328,23 +232,7 @@ export class Replica {
   }
 
   onRequest(from: Address, request: ReplicaRequest): void {
-    if (this.isRecovering) return;
-    if (request.operation === 'read') {
-      this.execute([from], request);
-      return;
-    }
-    const reply = this.replies.get(request);
-    const waiting = this.waiting.get(request);
-    // With vector clocks, another coordinator's attempt has another record, and needs its own reply.
-    const isOtherRecord =
-      request.options?.record !== undefined && waiting?.includes(from) === false;
-    const ahead = isOtherRecord ? this.accepted.get(request.key) : undefined;
-    if (ahead !== undefined) ahead.then.push(this.onRequest.bind(this, from, request));
-    else if (waiting !== undefined) addOnce(waiting, from);
-    else if (reply !== undefined && this.isReplyStillValid(reply, request)) {
-      this.host.send(from, replyOf(reply));
-    } else if (reply !== undefined) this.storeAgain(from, request, reply);
-    else this.execute([from], request);
+    if (!this.isRecovering) this.requests.onRequest(from, request);
   }
 
   /**
@@ -471,7 +359,7 @@ export class Replica {
     );
     const held = this.accepted.size + this.removing.size + this.expiriesInFlight;
     audit.require(
-      this.isWriting || held + [...this.waiting.values()].length === 0,
+      this.isWriting || (held === 0 && this.requests.isIdle),
       'idleReplicaHoldsNoWrite',
     );
   }
@@ -479,65 +367,6 @@ export class Replica {
   inspect(): Record<string, StoredRecord> {
     return Object.fromEntries(
       this.records instanceof HashTrie ? this.records : this.records.entries(),
-    );
-  }
-
-  /**
-   * Executes a read or write request.
-   * @param coordinators the nodes to reply to
-   */
-  private execute(coordinators: Address[], request: ReplicaRequest): void {
-    const { operation, key, version } = request;
-    const now = this.clock.now();
-    if (operation === 'read') {
-      const isPurged = this.removing.get(key)?.purged !== undefined;
-      const stored = isPurged ? this.records.get(key) : this.get(key);
-      const purgedVersion = stored === undefined ? this.purged.get(key) : undefined;
-      const found = isAlive(stored, now) ? '' : 'no such key';
-      const isHidden = stored !== undefined && this.listener.isHidden?.(stored.version) === true;
-      const reason = isHidden || this.listener.isPromised?.(key) === true ? 'contended' : found;
-      this.reply(coordinators, request, reason, stored, purgedVersion && tombstone(purgedVersion));
-      return;
-    }
-    const latest = this.latest(key);
-    const isLate = this.isLate(key, version);
-    const decision = this.conflicts.decide(request, { latest, now, isLate });
-    const conflict = this.listener.conflictOf?.(request);
-    if (this.isTooFarAhead(version, latest)) this.reply(coordinators, request, 'clock ahead');
-    else if (conflict !== undefined)
-      this.reply(coordinators, request, 'stale', tombstone(conflict));
-    else if (decision === 'exists' || decision === 'no such key') {
-      this.rejectPrecondition(coordinators, request, decision);
-    } else if (decision === 'stale') {
-      this.reply(coordinators, request, 'stale', latest);
-    } else if (decision === 'store' && !this.hasRoomFor(request)) {
-      this.reply(coordinators, request, 'out of memory');
-    } else {
-      this.waiting.set(request, coordinators);
-      const made = recordOf(request);
-      this.write(key, made, { kind: 'request', request, made, before: latest });
-    }
-  }
-
-  /**
-   * Whether a write could bring back a purged key. One with an external timestamp cannot be repeated
-   * with a newer version, so an atomic store rejects it only on the evidence of a purge. A mark above
-   * a recent timestamp is no evidence, because it stems from clocks that were fast.
-   */
-  private isLate(key: string, version: Version): boolean {
-    if (!this.mayHavePurged(key, version)) return false;
-    if (version.storageId !== NO_VERSION.storageId || this.options.atomic !== true) return true;
-    const age = this.clock.now() - version.timestamp;
-    const isMarked =
-      2 * age >= this.options.graceTicks! && this.listener.isBelowPurgeMark?.(version) === true;
-    return isMarked || age >= retentionOf(this.options) || this.purged.supersedes(key, version);
-  }
-
-  private hasRoomFor(request: ReplicaRequest): boolean {
-    const { operation, key, options } = request;
-    return (
-      operation === 'delete' ||
-      this.memory.admitsWrite(this.growth(key, options?.record ?? request))
     );
   }
 
@@ -559,54 +388,6 @@ export class Replica {
   }
 
   /**
-   * Whether a cached reply can be resent. A cached acknowledgment is valid only if this replica
-   * still has the write, which it may have dropped if it left the ring and rejoined.
-   */
-  private isReplyStillValid({ reason, record }: CachedReply, { key }: ReplicaRequest): boolean {
-    if (reason !== '') return true;
-    const { version } = record!;
-    const here = this.get(key);
-    const isHere = here !== undefined && covers(here.version, version);
-    return isHere || this.purged.supersedes(key, version);
-  }
-
-  private storeAgain(
-    from: Address,
-    request: ReplicaRequest,
-    { record, replaced }: CachedReply,
-  ): void {
-    // Ignore the request if the write is older than the tombstone grace period. The key may have
-    // been deleted and its tombstone purged, so storing the write again could resurrect it.
-    if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
-    if (this.mayHavePurged(request.key, record!.version)) return;
-    if (this.listener.conflictOf?.(request) !== undefined) return;
-    this.waiting.set(request, [from]);
-    const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
-    this.write(request.key, record!, purpose);
-  }
-
-  /**
-   * Rejects a request whose precondition fails, such as a create of an existing key. If a write to
-   * the key is in flight, waits for that write first, and executes the request again if the write
-   * fails.
-   */
-  private rejectPrecondition(
-    coordinators: Address[],
-    request: ReplicaRequest,
-    reason: Reason,
-  ): void {
-    const coming = this.accepted.get(request.key);
-    if (coming === undefined) this.reply(coordinators, request, reason);
-    else {
-      this.waiting.set(request, coordinators);
-      coming.then.push((stored) => {
-        if (stored) this.reply(this.takeWaiting(request), request, reason);
-        else this.execute(this.takeWaiting(request), request);
-      });
-    }
-  }
-
-  /**
    * Merges `record` with the current record and writes the result to storage. If a write in flight
    * already covers `record`, waits for it instead, and tries again only if that write fails.
    */
@@ -617,7 +398,7 @@ export class Replica {
         // An accept is not tried again, because a higher ballot may have been promised meanwhile.
         if (stored || purpose.kind === 'accept') this.endWrite(key, purpose, stored);
         else if (purpose.kind !== 'request') this.write(key, record, purpose);
-        else this.execute(this.takeWaiting(purpose.request), purpose.request);
+        else this.requests.retry(purpose.request);
       });
       return;
     }
@@ -650,14 +431,6 @@ export class Replica {
     });
   }
 
-  /** Removes and returns the coordinators that are waiting for a request. */
-  private takeWaiting(request: ReplicaRequest): Address[] {
-    const coordinators = this.waiting.get(request);
-    invariant(coordinators !== undefined, 'a write in flight has a waiting coordinator');
-    this.waiting.delete(request);
-    return coordinators;
-  }
-
   /** Returns the record of the key's latest write in flight, or else its stored record. */
   latest(key: string): StoredRecord | undefined {
     return this.accepted.get(key)?.record ?? this.get(key);
@@ -674,13 +447,8 @@ export class Replica {
   }
 
   private endWrite(key: string, purpose: WriteOrigin, stored: boolean): void {
-    if (purpose.kind === 'request') {
-      const { request, made, before } = purpose;
-      const waiting = this.takeWaiting(request);
-      if (stored) this.reply(waiting, request, '', made, before);
-      else this.reply(waiting, request, 'full');
-      if (stored) this.listener.written(key, request.replicas);
-    } else if (purpose.kind === 'expiry') {
+    if (purpose.kind === 'request') this.requests.onWriteEnded(purpose, stored);
+    else if (purpose.kind === 'expiry') {
       this.expiriesInFlight--;
       // A table keeps listing the deadline until the tombstone is stored.
       if (!stored && this.table === undefined) this.expiryScheduler.onExpiryFailed(key);
@@ -737,89 +505,4 @@ export class Replica {
     if (purged === undefined) recordEvent(this.host, { kind: 'handedOff', key });
     else recordEvent(this.host, { kind: 'purged', key, version: purged });
   }
-
-  /**
-   * Sends the result of a request to its coordinators.
-   * @param waiting the coordinators to reply to
-   */
-  private reply(
-    waiting: readonly Address[],
-    request: ReplicaRequest,
-    reason: Reason,
-    record?: StoredRecord,
-    before?: StoredRecord,
-  ): void {
-    const { client, request: number, operation, key, value } = request;
-    const ok = reason === '';
-    recordEvent(this.host, {
-      kind: 'served',
-      client,
-      request: number,
-      operation,
-      key,
-      value: operation !== 'read' ? value : ok ? record!.value : '',
-      outcome: ok ? 'ok' : 'fail',
-      reason,
-      version: this.get(key)?.version ?? NO_VERSION,
-    });
-    // A request that carries a whole record is idempotent, and its retry may carry another record.
-    const isMerge = request.options?.record !== undefined;
-    const reportsReplaced =
-      operation === 'read'
-        ? before !== undefined
-        : ok && operation === 'put' && !isMerge && this.options.reportsReplaced !== false;
-    const replaced = !reportsReplaced ? undefined : before === undefined ? [] : [before];
-    const carried = { client, request: number, operation, reason, record, replaced };
-    // Do not cache read replies. A retried read may be part of a different quorum after a ring
-    // change, and needs current data.
-    if (operation !== 'read' && !isMerge) this.cacheReply(carried);
-    const reply = replyOf(carried);
-    for (const coordinator of waiting) this.host.send(coordinator, reply);
-  }
-
-  private cacheReply(reply: CachedReply): void {
-    // Transient rejections are not cached, because the write may be retried with a new version.
-    if (this.options.dedupe === false || isTransient(reply.reason)) return;
-    this.replies.add(reply);
-  }
-}
-
-function replyOf({
-  client,
-  request,
-  operation,
-  reason,
-  record,
-  replaced,
-}: CachedReply): ReplicaReply {
-  const ok = reason === '';
-  const reported = operation === 'read' ? record : record && withoutValue(record);
-  return {
-    kind: 'replicaReply',
-    client,
-    request,
-    ok,
-    reason,
-    found: reported === undefined ? [] : [reported],
-    replaced,
-  };
-}
-
-/**
- * Returns a record without its value. Replies to writes omit the value, because the coordinator
- * already has it.
- */
-export function withoutValue({ version, deleted, expiresAt }: StoredRecord): StoredRecord {
-  return { version, deleted, value: '', expiresAt };
-}
-
-function addOnce(addresses: Address[], address: Address): void {
-  if (!addresses.includes(address)) addresses.push(address);
-}
-
-/** The record that a write request stores. */
-export function recordOf({ operation, version, value, options }: ReplicaRequest): StoredRecord {
-  if (options?.record !== undefined) return options.record;
-  if (operation === 'delete') return tombstone(version);
-  return { version, deleted: false, value, expiresAt: storedExpiry(options?.expiresAt) };
 }

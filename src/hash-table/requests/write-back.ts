@@ -5,7 +5,7 @@ import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import type { StoredRecord } from '../../host/stored-record';
 import type { Host } from '../../host/host';
 import type { StabilizationMessage } from '../messages/store-messages';
-import { recordOf } from '../replica/replica';
+import { recordOf } from '../replica/replica-requests';
 import type { CoordinatorOptions } from '../store/store-options';
 import { isReplica } from './quorum';
 import type { CallPolicy, QuorumCall } from './quorum-call';

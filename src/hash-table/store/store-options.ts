@@ -6,7 +6,7 @@ import type { AntiEntropyOptions } from '../repair/anti-entropy';
 import type { HintOptions } from '../repair/hinted-handoff';
 import type { StabilizerOptions } from '../repair/stabilizer';
 import type { MemoryLimitOptions } from '../replica/memory-budget';
-import type { ReplicaOptions } from '../replica/replica';
+import type { ReplicaOptions } from '../replica/replica-options';
 
 /** The replication factor and quorum sizes. */
 export interface QuorumOptions {

@@ -15,7 +15,7 @@ import type { Problem } from '../../scenario/schema/core/tree';
 import { formatKeyPath } from '../../scenario/schema/core/value-resolver';
 import { defaultMaxMemory } from './memory-limit';
 import { findSimulationOnlySettings } from './simulation-only';
-import type { ReplicaRuntimeOptions } from '../../hash-table/replica/replica';
+import type { ReplicaRuntimeOptions } from '../../hash-table/replica/replica-options';
 
 export type { ClusterSettings };
 

@@ -17,6 +17,7 @@ import type { LastWriteWins } from '../../../src/hash-table/conflicts/last-write
 import type { StoredRecord } from '../../../src/host/stored-record';
 import { ReplyCache } from '../../../src/hash-table/replica/reply-cache';
 import { Replica } from '../../../src/hash-table/replica/replica';
+import { ReplicaRequests } from '../../../src/hash-table/replica/replica-requests';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import type { ReplicaRequest } from '../../../src/hash-table/messages/store-messages';
 import { RangeStreamer } from '../../../src/hash-table/streaming/range-streamer';
@@ -189,7 +190,7 @@ const BENDS: readonly Bend[] = [
     // No deletes: a fabricated value would also violate deletesStayDeleted.
     changes: { workload: clients({ mix: { ...MOSTLY_READ, put: 0.2 } }) },
     bend: () => {
-      patchMethod(Replica, 'reply', (original) => {
+      patchMethod(ReplicaRequests, 'reply', (original) => {
         return function (
           asker,
           request,

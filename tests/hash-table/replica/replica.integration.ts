@@ -7,11 +7,11 @@ import {
   NO_VERSION,
 } from '../../../src/hash-table/data/record';
 import type { StoredRecord, Version } from '../../../src/host/stored-record';
-import {
-  Replica,
-  type ReplicaOptions,
-  type ReplicaRuntimeOptions,
-} from '../../../src/hash-table/replica/replica';
+import { Replica } from '../../../src/hash-table/replica/replica';
+import type {
+  ReplicaOptions,
+  ReplicaRuntimeOptions,
+} from '../../../src/hash-table/replica/replica-options';
 import { MemoryStorage } from '../../../src/hash-table/storage/memory-storage';
 import type { StoreServedEvent } from '../../../src/hash-table/messages/store-events';
 import type {
