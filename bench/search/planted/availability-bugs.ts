@@ -23,7 +23,7 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     effect: 'A promise made while most clocks were ahead blocks its key once they are corrected.',
     scenario,
     file: 'hash-table/requests/linearizable/acceptor.ts',
-    right: 'if (this.isClockAhead(proposal, ballot))',
+    right: "if (proposal.kind === 'keyPrepare' && this.isClockAhead(proposal))",
     wrong: 'if (replica.isTooFarAhead(ballot, replica.stateOf(key)))',
   },
   {

@@ -25,8 +25,9 @@ export const BACKGROUND_BUGS: readonly PlantedBug[] = [
     effect: 'An acknowledgment of a value counts as one of the tombstone that its expiry leaves.',
     scenario,
     file: 'hash-table/repair/tombstone-gc.ts',
-    right: 'else if (this.view.lacksScope(from))',
-    wrong: 'else if (scope === undefined)',
+    right: 'const keys = this.outstanding.get(from);',
+    wrong:
+      'if (!scope) for (const kind of PASSES) this.onAcknowledged(from, entries, kind); const keys = this.outstanding.get(from);',
     also: ONE_PASS,
   },
   {

@@ -8,7 +8,6 @@ import { Node, nodeMessages } from '../../../src/node/node';
 import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
 import type { Version } from '../../../src/host/stored-record';
-import type { Peers } from '../../../src/hash-table/ring/peers';
 import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import type { OperationResponse, Operation } from '../../../src/hash-table/messages/store-messages';
 import { cluster } from '../../../src/scenario/builder/cluster';
@@ -37,7 +36,7 @@ const STORE: StoreOptions = {
 export class FullNodes extends FakeWorld<Node> {
   private requests = 0;
 
-  constructor(nodes: number, storeOf: (node: Address) => Partial<StoreOptions>, peers?: Peers) {
+  constructor(nodes: number, storeOf: (node: Address) => Partial<StoreOptions>) {
     const all = Array.from({ length: nodes }, (_, i) => i + 1);
     const { membership, ring: settings } = cluster({
       nodes: 3,
@@ -52,7 +51,6 @@ export class FullNodes extends FakeWorld<Node> {
           membership,
           ring,
           store: { ...STORE, ...storeOf(host.self) },
-          peers,
         }),
       (host) => (host.wallAhead = EPOCH),
     );
