@@ -38,7 +38,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     effect: 'A replica stores an old copy that it did not request, which resurrects a purged key.',
     scenario: 'bench/search/planted/late-hints.yaml',
     file: 'hash-table/store/store.ts',
-    right: 'this.repairs.exchange.mayResurrect(from, copy)',
+    right: 'this.repairs.exchange.mayResurrect(copy)',
     wrong: 'false',
   },
 ];
