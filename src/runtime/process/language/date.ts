@@ -9,8 +9,11 @@ import { wallMs } from './wall-clock';
 
 const { NativeDate } = realm;
 const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];
-const ISO_DATE = /^[+-]?\d{4,6}(-\d\d){0,2}$/;
-const HAS_ZONE = /\dZ$|\b(Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d/i;
+/** A date without a time is in UTC, but only if it has exactly this form. */
+const ISO_DATE = /^(\d{4}|(?!-0{6})[+-]\d{6})(-(0[1-9]|1[0-2])(-(0[1-9]|[12]\d|3[01]))?)?$/;
+/** The name of a zone counts after any number, and an offset after a time. */
+const HAS_ZONE =
+  /\d.*(?<![a-z])(Z|GMT|UTC?|[ECMP][SD]T)(?![a-z])|\d:.*\+|\d:\d+(\.\d+)?-|\d:.*([^\da-z]|[AP]M)-/is;
 
 /** Formats the time for an HTTP header, which does not make the program depend on the clock. */
 export function utcNow(): string {
@@ -18,10 +21,23 @@ export function utcNow(): string {
 }
 
 function parse(input: unknown): number {
-  // Text in parentheses is a comment, even if it names a zone.
-  const text = String(input).replace(/\(.*?(\)|$)/g, ' ');
-  if (ISO_DATE.test(text) || HAS_ZONE.test(text)) return NativeDate.parse(text);
-  return NativeDate.parse(text + (/\dT\d/i.test(text) ? 'Z' : ' UTC'));
+  const text = String(input);
+  const time = NativeDate.parse(text);
+  const bare = withoutComments(text);
+  if (Number.isNaN(time) || ISO_DATE.test(text) || HAS_ZONE.test(bare)) return time;
+  // The engine has assumed the real machine's time zone.
+  return NativeDate.parse(bare + (/\dT\d/i.test(bare) ? 'Z' : ' UTC'));
+}
+
+/** Text in parentheses is a comment, even if it names a zone. Comments can be nested. */
+function withoutComments(text: string): string {
+  let depth = 0;
+  return text.replace(/./gs, (character) => {
+    if (character === '(') depth++;
+    if (depth === 0) return character;
+    if (character === ')') depth--;
+    return ' ';
+  });
 }
 
 function timeOf(args: unknown[]): unknown {
