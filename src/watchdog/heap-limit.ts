@@ -1,6 +1,7 @@
 /** Detects a heap that is about to run out, which would end the process without naming the cause. */
 
 import { collectGarbageNearLimit } from '../os/engine-flags';
+import { oldSpaceBytes } from '../os/old-space';
 
 /** Above this share, V8 ends a process that spends most of its time collecting garbage. */
 const FULL_SHARE = 0.8;
@@ -11,16 +12,9 @@ let limit: number | undefined;
 export function isHeapFull(): boolean {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- it would slow the start of every program
   v8 ??= require('node:v8') as NonNullable<typeof v8>;
-  limit ??= configuredLimit() ?? v8.getHeapStatistics().heap_size_limit;
+  limit ??= oldSpaceBytes();
   if (v8.getHeapStatistics().used_heap_size <= FULL_SHARE * limit) return false;
   // Garbage, such as an earlier run, must not count.
   collectGarbageNearLimit();
   return v8.getHeapStatistics().used_heap_size > FULL_SHARE * limit;
-}
-
-/** V8's own figure includes the young generation, which can be larger than a small configured limit. */
-function configuredLimit(): number | undefined {
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const megabytes = /.*--max.old.space.size=([1-9]\d*)/.exec(flags)?.[1];
-  return megabytes ? Number(megabytes) * 2 ** 20 : undefined;
 }

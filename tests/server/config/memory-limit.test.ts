@@ -4,11 +4,11 @@ import { defaultSettings, readSettings } from '../../../src/server/config/settin
 const MIB = 1024 * 1024;
 
 test.each([
-  [1064, '', 400],
-  [258, '--max-old-space-size=4096 --max_old_space_size=66', 20],
-  [50, '', 1],
-])('a heap of %i MiB with flags "%s" holds %i MiB of records', (heap, flags, records) => {
-  expect(defaultMaxMemory(heap * MIB, flags)).toBe(records * MIB);
+  [1016, 400],
+  [66, 20],
+  [2, 1],
+])('an old space of %i MiB holds %i MiB of records', (oldSpace, records) => {
+  expect(defaultMaxMemory(oldSpace * MIB)).toBe(records * MIB);
 });
 
 test('a configuration file overrides the default', () => {
