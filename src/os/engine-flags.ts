@@ -12,18 +12,8 @@ export function keepMessagesYoung(): void {
 }
 
 /**
- * Short runs of the built-in store have thousands of warm functions and no hot loop. By default,
- * optimizing them takes as long as running them. The flag saves a quarter of a search's CPU time
- * under Node.js 20 and 22, and 3% under Node.js 24. A long run gains nothing from it.
- */
-export function optimizeSparingly(): void {
-  setFlag('--max-inlined-bytecode-size-cumulative=100');
-}
-
-/**
  * V8 would let the heap grow to four times the live data, instead of twice, before it collects
- * garbage. With 50,000 keys or more, the flag costs about 6% of the CPU time. It saves about a fifth
- * of the memory under Node.js 20 and 22, and 3 to 13% under Node.js 24.
+ * garbage. With 100,000 keys, the flag saves about 6% of the memory at the same CPU time.
  */
 export function growHeapSlowly(): void {
   setFlag('--heap-growing-percent=100');

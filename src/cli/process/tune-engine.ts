@@ -1,9 +1,8 @@
 /** Chooses the flags of V8 that suit a command's scenario. */
 
-import { growHeapSlowly, keepMessagesYoung, optimizeSparingly } from '../../os/engine-flags';
+import { growHeapSlowly, keepMessagesYoung } from '../../os/engine-flags';
 import { estimatedMemory } from '../../scenario/model/memory-estimate';
 import type { Scenario } from '../../scenario/model/scenario';
-import { hasUserCode } from '../../scenario/model/under-test';
 
 /** From this size on, very many messages are in flight at any time. */
 const LARGE_CLUSTER_NODES = 50_000;
@@ -13,8 +12,4 @@ const MANY_KEYS = 50_000;
 export function tuneForRun(scenario: Scenario): void {
   if (scenario.cluster.nodes >= LARGE_CLUSTER_NODES) keepMessagesYoung();
   if (estimatedMemory(scenario).keys >= MANY_KEYS) growHeapSlowly();
-}
-
-export function tuneForManyRuns(scenario: Scenario): void {
-  if (scenario.cluster.store !== undefined && !hasUserCode(scenario)) optimizeSparingly();
 }

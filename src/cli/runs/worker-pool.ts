@@ -3,7 +3,6 @@
 import { availableParallelism } from 'node:os';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from '../../common/bundle';
-import { keepMessagesYoung } from '../../os/engine-flags';
 import { yieldToEventLoop } from '../../os/event-loop';
 import { unlessAborted } from '../../run/async/turns';
 
@@ -76,19 +75,13 @@ export async function* runTasks<Data, Result>(
   }
 }
 
-/**
- * Starts a worker thread with a large V8 young generation and pretenuring disabled. A simulation's
- * objects then usually die before they are collected, which makes garbage collection cheap.
- * @param isSilent whether to discard the thread's output
- */
+/** @param isSilent whether to discard the thread's output */
 export function startThread(workerData: WorkerData, isSilent = false): Worker {
-  keepMessagesYoung();
   const worker = new Worker(__filename, {
     workerData,
     stdout: isSilent,
     stderr: isSilent,
     argv: process.argv.slice(2),
-    resourceLimits: { maxYoungGenerationSizeMb: 192 },
   });
   if (isSilent) for (const stream of [worker.stdout, worker.stderr]) stream.resume();
   return worker;

@@ -1,4 +1,4 @@
-import { tuneForManyRuns, tuneForRun } from '../../../src/cli/process/tune-engine';
+import { tuneForRun } from '../../../src/cli/process/tune-engine';
 import { scenarioOf } from '../../support/yaml-files';
 
 const withKeys = (count: number) =>
@@ -23,11 +23,4 @@ test('a small run keeps the flags of V8, so that it saves its bytecode', () => {
 test('a run with many keys limits the growth of the heap', () => {
   tuneForRun(withKeys(100_000));
   expect(setFlag.mock.calls.join()).toMatch(/^--heap-growing[^,]*$/);
-});
-
-test('a search limits inlining only for the built-in store', () => {
-  tuneForManyRuns(scenarioOf('duration: 10s\ncluster: { nodes: 3 }'));
-  expect(setFlag).not.toHaveBeenCalled();
-  tuneForManyRuns(withKeys(100));
-  expect(setFlag.mock.calls.join()).toMatch(/^--max-inlined[^,]*$/);
 });

@@ -23,7 +23,6 @@ import { csvCell, csvRows, formatComparisonTable } from './compare-output';
 import { renderComparisonPage } from './comparison-page';
 import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
-import { tuneForManyRuns } from '../../process/tune-engine';
 import { formatJson } from '../../terminal/json';
 import { untestedInAll } from '../../../application/untested';
 import { exitCodeOf } from '../../../run/result-rules';
@@ -214,7 +213,6 @@ async function planAndRun(file: string, flags: ArgumentsCamelCase<Flags>, output
     printWarning,
   );
   for (const scenario of plan.scenarios) requireMemory(scenario, { concurrentRuns: threads });
-  tuneForManyRuns(plan.scenarios[0]!);
   return { plan, runs: await executeComparison({ file, bytes, variants, seeds, paths }, threads) };
 }
 

@@ -19,7 +19,6 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { requirePositionals } from '../../flags/command';
 import { interceptNextSignal } from '../../../os/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
-import { tuneForManyRuns } from '../../process/tune-engine';
 import type { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { formatCommand, formatFlag, printWarnings } from '../../files/scenario-file';
@@ -103,7 +102,6 @@ export async function searchSeeds(
   if (!isJson) printTitle(scenario, formatSeedRange(part) + shard);
   const left = countOf(part) - begun.found.runs;
   const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
-  if (left > 1) tuneForManyRuns(scenario);
   const signal = interceptNextSignal();
   const timeout = maxMs <= TIMER_MS_MAX ? AbortSignal.timeout(Math.ceil(maxMs)) : undefined;
   // The first seed of a server with libraries would be abandoned, and then run again in a worker.
