@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 45
     steps:
       # The tests of rollbacks build earlier releases from the history.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/setup
@@ -34,8 +34,8 @@ jobs:
     env:
       SCENARIO: ${{ matrix.scenario }}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: make bundles
@@ -45,7 +45,7 @@ jobs:
           ./Application search "testcases/$SCENARIO.yaml" --faults \
             --seeds "$first..$((first + 999))" --out search.json
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: reproducers-${{ matrix.scenario }}
           path: |
@@ -56,8 +56,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: |
@@ -65,7 +65,7 @@ jobs:
           make test-settings SETTINGS="$first..$((first + 299))"
       # A job that times out is canceled, and leaves the setting that did not finish.
       - if: failure() || cancelled()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: reproducers-settings
           path: shrunk
