@@ -1,9 +1,9 @@
 /** The limit of V8's old generation, which is the part of the heap that holds long-lived data. */
 
 const MIB = 2 ** 20;
-/** By default, the young generation has this share of a small heap, up to this size. */
-const YOUNG_SHARE = 3 / 67;
-const YOUNG_BYTES_MAX = 96 * MIB;
+/** By default, a semi-space has this share of a small heap, up to this size. */
+const SEMI_SPACE_SHARE = 1 / 67;
+const SEMI_SPACE_BYTES_MAX = 32 * MIB;
 /** The young generation has two semi-spaces, and as much again as one of them for large objects. */
 const SEMI_SPACES = 3;
 
@@ -24,8 +24,11 @@ export function oldSpaceBytes(
     Math.floor((valueOf('max-old-space-size-percentage') / 100) * (memoryBytes / MIB)) ||
     valueOf('max-old-space-size');
   if (megabytes > 0) return megabytes * MIB;
-  const young = SEMI_SPACES * valueOf('max-semi-space-size') * MIB;
-  return heapBytes - (young || Math.min(YOUNG_BYTES_MAX, Math.round(heapBytes * YOUNG_SHARE)));
+  const semiSpace =
+    valueOf('max-semi-space-size') * MIB ||
+    Math.min(SEMI_SPACE_BYTES_MAX, Math.floor(heapBytes * SEMI_SPACE_SHARE));
+  // V8 rounds it up to a power of two.
+  return heapBytes - SEMI_SPACES * 2 ** Math.ceil(Math.log2(semiSpace));
 }
 
 function usableMemory(): number {

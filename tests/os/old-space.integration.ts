@@ -14,7 +14,7 @@ function heapBytes(memoryBytes: number, flags: string[]): number {
 describe.each([1024 * MIB, 3072 * MIB])('with %i bytes of memory', (memory) => {
   test.each([
     '--no-warnings',
-    '--max-semi-space-size=64',
+    '--max-semi-space-size=48',
     '--max-old-space-size=4096 --max_old_space_size=66',
     '--max-old-space-size-percentage=10 --max-old-space-size=500',
     '--max-old-space-size-percentage 12.5',
