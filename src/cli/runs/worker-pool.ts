@@ -6,12 +6,6 @@ import { IS_BUNDLE } from '../../common/bundle';
 import { yieldToEventLoop } from '../../os/event-loop';
 import { unlessAborted } from '../../run/async/turns';
 
-/**
- * Number of tasks at which it pays to start a worker thread even without parallelism. A worker runs
- * tasks faster than the main thread because `startThread` tunes its garbage collector.
- */
-const MANY_TASKS = 100;
-
 /** The time for which the main thread tries the first task, if that keeps other tasks waiting. */
 const TRIAL_MS = 1500;
 
@@ -57,7 +51,7 @@ export async function* runTasks<Data, Result>(
   signals: readonly AbortSignal[] = [],
   triesFirst = false,
 ): AsyncGenerator<[number, Result]> {
-  if (threads > 1 || (IS_BUNDLE && (work.handlesInterrupts === true || taskCount >= MANY_TASKS))) {
+  if (threads > 1 || (IS_BUNDLE && work.handlesInterrupts === true)) {
     const trial = threads > 1 ? [...signals, AbortSignal.timeout(TRIAL_MS)] : signals;
     const runFirst = async () => (await work.begin(data))(0);
     const result = triesFirst ? await unlessAborted(trial, runFirst) : undefined;
