@@ -3,6 +3,7 @@
  * side.
  */
 
+import './require-browser';
 import { mountComparison } from './comparison';
 import { byId } from './ui/dom';
 import { mountRun } from './mount-run';

@@ -1,5 +1,6 @@
 /** Entry point of the playground: a scenario editor next to a viewer that reruns on every edit. */
 
+import '../require-browser';
 import { formatDurationLiteral } from '../../common/quantities';
 import { formatTime } from '../../common/time-format';
 import { END_OF_TICK } from '../player';
