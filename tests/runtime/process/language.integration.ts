@@ -64,18 +64,13 @@ describe.each([
   });
 });
 
-test('an inconsistent comparator gives the order of Node.js 20 in every engine', () => {
+test('an inconsistent comparator gives the order of Node.js in every engine', () => {
   const native = Reflect.get(Array.prototype, 'sort');
-  const output =
-    outputOf(`let state = 7; const coin = () => (state = state * 48271 % 2147483647) / 2147483647 - 0.5;
-    for (const items of [[...'abcd'], [...'abcdef'], [...'abcdefghijklmnopqrstuvwxyz'], Uint8Array.of(1, 2, 3, 4, 5, 6, 7)])
-      console.log(items.toSorted(coin).join(''), items.sort(coin).join(''));`);
-  expect(output).toEqual([
-    'cbda abcd',
-    'bdfeac fbdeca',
-    'byltzhirmjdgvopnuswkqaxcef amlbqrjhfepcwuxvkdniozytgs',
-    '1234765 5162743',
-  ]);
+  expectSameAsNode({
+    'main.mjs': `let state = 7; const coin = () => (state = state * 48271 % 2147483647) / 2147483647 - 0.5;
+    for (const items of [...Array.from({ length: 64 }, (_, length) => [...Array(length).keys()]), Uint8Array.of(1, 2, 3, 4, 5, 6, 7)])
+      console.log(items.toSorted(coin).join(''), items.sort(coin).join(''));`,
+  });
   expect(Reflect.get(Array.prototype, 'sort')).toBe(native);
 });
 

@@ -9,17 +9,24 @@ type Comparator = (a: unknown, b: unknown) => number;
 type Overtakes = (later: unknown, earlier: unknown) => boolean;
 type Sort = (this: unknown[], compare?: unknown) => unknown[];
 
-/** Below this length, an array gets the order of Node.js 20, whatever the comparator. */
+/** Below this length, an array gets the order of Node.js, whatever the comparator. */
 const MERGE_LENGTH_MIN = 64;
+/** Below this length, Node.js does not look for an ordered run. */
+const RUN_LENGTH_MIN = 8;
 
-/** Keeps or reverses the ordered run at the start, and inserts the other items by binary search. */
-function insertionSort(items: unknown[], overtakes: Overtakes): unknown[] {
-  if (items.length < 2) return items;
+/** Returns the ordered run at the start, reversed if it is descending. */
+function firstRun(items: unknown[], overtakes: Overtakes): unknown[] {
+  if (items.length < RUN_LENGTH_MIN) return items.slice(0, 1);
   const isDescending = overtakes(items[1], items[0]);
   let run = 2;
   while (run < items.length && overtakes(items[run], items[run - 1]) === isDescending) run++;
-  const sorted = isDescending ? items.slice(0, run).reverse() : items.slice(0, run);
-  for (const item of items.slice(run)) {
+  return isDescending ? items.slice(0, run).reverse() : items.slice(0, run);
+}
+
+/** Inserts the items that follow the first run by binary search. */
+function insertionSort(items: unknown[], overtakes: Overtakes): unknown[] {
+  const sorted = firstRun(items, overtakes);
+  for (const item of items.slice(sorted.length)) {
     let low = 0;
     let high = sorted.length;
     while (low < high) {
@@ -58,7 +65,7 @@ function sortArray(array: unknown[], compare: Comparator): unknown[] {
   return array;
 }
 
-/** As in Node.js 20, this only merges, and passes the earlier item first. */
+/** As in Node.js, this only merges, and passes the earlier item first. */
 function sortTypedArray(array: unknown[], compare: Comparator): unknown[] {
   const sorted = mergeSort([...array], (a, b) => Math.sign(compare(b, a)) > 0, 2);
   return Object.assign(array, sorted);
