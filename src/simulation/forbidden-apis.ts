@@ -15,12 +15,23 @@ export const IN_EVERY_RUN: ForbiddenApis = {
   process: 'exit nextTick hrtime uptime cwd memoryUsage cpuUsage',
   'String.prototype': 'localeCompare toLocaleLowerCase toLocaleUpperCase',
   'Number.prototype': 'toLocaleString',
+  'BigInt.prototype': 'toLocaleString',
 };
+
+const TEMPORAL_CLASSES =
+  'Instant ZonedDateTime PlainDate PlainTime PlainDateTime PlainYearMonth PlainMonthDay Duration';
 
 /** Loading these modules takes time, so the guard adds them once a synchronous plug-in is loaded. */
 export const IN_PLUGINS: ForbiddenApis = {
   globalThis: 'navigator localStorage sessionStorage',
   AbortSignal: 'timeout',
+  // A module can create a date while it loads.
+  'Date.prototype': `constructor getFullYear getYear getMonth getDate getDay getHours getMinutes
+    getSeconds getTimezoneOffset setFullYear setYear setMonth setDate setHours setMinutes setSeconds
+    toString toDateString toTimeString toLocaleString toLocaleDateString toLocaleTimeString`,
+  ...Object.fromEntries(
+    TEMPORAL_CLASSES.split(' ').map((name) => [`Temporal.${name}.prototype`, 'toLocaleString']),
+  ),
   'Temporal.Now': 'instant timeZoneId plainDateTimeISO zonedDateTimeISO plainDateISO plainTimeISO',
   process: `resourceUsage threadCpuUsage availableMemory constrainedMemory getActiveResourcesInfo
     getuid geteuid getgid getegid getgroups chdir execve`,
@@ -48,8 +59,10 @@ export const INACCESSIBLE = `crypto Intl performance ${IN_PLUGINS['globalThis']!
 /** What synchronous code uses instead. For the others, only an async plug-in helps. */
 export const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/random|crypto/, 'host.random'],
+  [/locale/i, "a method that does not depend on the machine's locale"],
+  [/^Date\.prototype\.(get|set|to)/, 'a method that works in UTC'],
   [/^Date\.now|^Temporal/, 'host.wallNow(), or host.monotonicNow() for a duration'],
-  [/^Date$/, 'host.wallNow()'],
+  [/^Date\b/, 'host.wallNow()'],
   [/performance|hrtime|uptime/, 'host.monotonicNow()'],
   [/set(Timeout|Interval|Immediate)|timeout/, 'host.setTimer'],
 ];

@@ -217,11 +217,13 @@ function forbid(owner: object, prefix: string, name: string): void {
   // In Jest's sandbox, an assignment makes a built-in enumerable unless it has been defined there.
   const own = getOwnPropertyDescriptor(owner, name);
   if (own?.enumerable === false) defineProperty(owner, name, own);
+  // A module that saves the stub may test for instances, or extend it.
+  Reflect.set(stub, 'prototype', original.prototype);
   forbidStatics(stub, original, shown);
   // Fake timers replace `Date`. Each patch reuses its stub, or programs would seem to have changed it.
   const patch = () => replace(prefix === 'Date.' ? Date : owner, name, stub);
   PATCHES.push(patch);
-  if (!isGlobal) METHOD_PATCHES.push(patch);
+  if (!isGlobal || name === 'Date') METHOD_PATCHES.push(patch);
 }
 
 /** A run that is stepped installs the guard in every tick, and assignment is the fastest way. */
@@ -256,7 +258,7 @@ function throwingStub(shown: string, original: unknown): () => unknown {
   const stub = function (this: unknown, ...args: unknown[]): unknown {
     if (!isGuarded() && typeof original === 'function')
       return (new.target as unknown)
-        ? Reflect.construct(original, args)
+        ? Reflect.construct(original, args, new.target)
         : Reflect.apply(original, this, args);
     const [, replacement] = REPLACEMENTS.find(([pattern]) => pattern.test(shown)) ?? [];
     const advice = replacement === undefined ? ASYNC_ADVICE : `use ${replacement}`;

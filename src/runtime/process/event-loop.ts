@@ -21,7 +21,7 @@ import {
   resetSteps,
   stop,
 } from './execution';
-import { VirtualFunction } from './language/function';
+import { hideNativeConstructors } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { useOverrides } from './language/overrides';
 import { pendingAssertions, reportedRejections, unhandledRejections } from './language/promise';
@@ -90,14 +90,13 @@ export function turn(callback: () => void, site: number): void {
 }
 
 const errorHooks = Error as { stackTraceLimit: number; prepareStackTrace?: unknown };
-const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   watchSharedObjects();
   const { stackTraceLimit, prepareStackTrace } = errorHooks;
   const hadHook = 'prepareStackTrace' in errorHooks;
-  const { constructor } = functionPrototype;
+  const showNativeConstructors = hideNativeConstructors();
   restore = () => {
     undoBuiltInChanges();
     useSort('native');
@@ -105,13 +104,11 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
     releaseStackHook();
     setErrorHooks(stackTraceLimit, prepareStackTrace);
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
-    functionPrototype.constructor = constructor;
+    showNativeConstructors();
   };
   setErrorHooks(ENGINE_FRAMES_MAX, formatStack);
   // An error may have ended the last turn, which can belong to another boot.
   leaveScope();
-  // Any function leads to this constructor, whose code would see the real globals.
-  functionPrototype.constructor = VirtualFunction;
   useSort('own');
   useOverrides(true);
   applyBuiltInChanges(changes, isGuarded);

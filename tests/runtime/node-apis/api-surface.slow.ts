@@ -1,5 +1,5 @@
 /**
- * Walks the API of Node.js 20, and looks for each part of it in the simulator.
+ * Walks the API of Node.js, and looks for each part of it in the simulator.
  * Under the release that `node-api.json` describes, it also fails if that file is out of date.
  */
 

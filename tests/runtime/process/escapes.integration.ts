@@ -8,8 +8,10 @@ test.each([
   ],
   [`await fetch('https://service.invalid')`, 'has HTTP/1.1 but no TLS or HTTP/2'],
   [`require('http2').connect('http://service.invalid')`, 'has HTTP/1.1 but no TLS or HTTP/2'],
-  [`Function('return this')().EventSource()`, 'EventSource is not available'],
-  [`(() => {}).constructor('EventSource()')()`, 'EventSource is not available'],
+  [`Function('return this')().URLPattern()`, 'URLPattern is not available'],
+  [`(() => {}).constructor('URLPattern()')()`, 'URLPattern is not available'],
+  [`(function* () {}).constructor('')`, 'GeneratorFunction is not available'],
+  [`new Intl.DateTimeFormat().format(Temporal.Now.instant())`, 'of a Temporal.Instant is not'],
   [`new WebSocket('wss://service.invalid')`, 'wss in WebSocket is not available'],
   [`require('fs').watch('.')`, 'fs.watch is not available'],
   [`(async () => {}).constructor('')`, 'AsyncFunction is not available'],
@@ -93,12 +95,12 @@ describe.each(['exports.use =', 'export const use ='])('a package with %s', (dec
   });
 });
 
-test('a package that looks for Brotli or EventSource finds neither, but a call stops the run', () => {
+test('a package that looks for Brotli or URLPattern finds neither, but a call stops the run', () => {
   const { output, end } = run({
     'main.js': `const { found, later } = require('prober');\nconsole.log(found.join(), later());\nrequire('zlib').createBrotliCompress();`,
     'node_modules/prober/index.js': `const zlib = require('zlib');
-      exports.found = ['createBrotliCompress' in zlib, typeof zlib.createBrotliDecompress, 'createGzip' in zlib, typeof EventSource];
-      exports.later = () => typeof EventSource;`,
+      exports.found = ['createBrotliCompress' in zlib, typeof zlib.createBrotliDecompress, 'createGzip' in zlib, typeof URLPattern];
+      exports.later = () => typeof URLPattern;`,
   });
   expect(output).toEqual(['false,undefined,true,undefined undefined']);
   expect(end).toMatchObject({

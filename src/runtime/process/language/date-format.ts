@@ -43,6 +43,12 @@ function partsOf(date: Date, options: Options): { type: string; value: string }[
 export const formatDate = (date: Date, options: Options) =>
   partsOf(date, options).reduce((text, { value }) => text + value.replace('\u202F', ' '), '');
 
+function dateOf(time: unknown): Date {
+  const type = Object.prototype.toString.call(time).slice('[object '.length, -1);
+  if (type.startsWith('Temporal.')) rejectApi(`Intl.DateTimeFormat of a ${type}`);
+  return new Date(Number(time));
+}
+
 /** Packages create formats that the program may never use, so only the use of one stops the run. */
 export function DateTimeFormat(locale: unknown = 'en-US', given: Options = {}): object {
   const set = Object.entries(given).filter(([, value]) => value !== undefined);
@@ -62,8 +68,8 @@ export function DateTimeFormat(locale: unknown = 'en-US', given: Options = {}): 
     checked();
   return withStandIns('Intl.DateTimeFormat', {
     __proto__: DateTimeFormat.prototype as object,
-    format: (time: unknown = Date.now()) => formatDate(new Date(Number(time)), checked()),
-    formatToParts: (time: unknown = Date.now()) => partsOf(new Date(Number(time)), checked()),
+    format: (time: unknown = Date.now()) => formatDate(dateOf(time), checked()),
+    formatToParts: (time: unknown = Date.now()) => partsOf(dateOf(time), checked()),
     resolvedOptions() {
       if (hasFields) rejectApi('resolvedOptions of this Intl.DateTimeFormat');
       const defaults = { calendar: 'gregory', numberingSystem: 'latn' };

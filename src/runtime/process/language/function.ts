@@ -1,11 +1,12 @@
 /** A `Function` constructor whose code sees the globals of the process. */
 
 import type { AnyNode } from 'acorn';
+import { setProperty } from '../../built-ins';
 import { changedObjects } from '../../changed-objects';
 import { implicitGlobals, SLOPPY_PROLOGUE, SLOPPY_THIS } from '../../sloppy-mode';
 import { changing } from '../built-in-changes';
 import { realm } from '../current-realm';
-import { refuseFeature } from '../unsupported';
+import { refuseFeature, unsupportedApi } from '../unsupported';
 
 /** The compiler never sees generated code, so these would create native promises. */
 const ASYNCHRONOUS = /\basync\s*(function\b|\*|\(|[\w$]+\s*(=>|\())|\bimport\s*\(/;
@@ -68,3 +69,25 @@ function prepare(code: string, origin: string): string {
 
 VirtualFunction.prototype = Object.getPrototypeOf(VirtualFunction) as object;
 Object.defineProperty(VirtualFunction, 'name', { value: 'Function' });
+
+const generators = Object.getPrototypeOf(function* () {
+  yield;
+}) as object;
+const generatorStandIn = Object.defineProperties(unsupportedApi('GeneratorFunction'), {
+  name: { value: 'GeneratorFunction' },
+  prototype: { value: generators },
+});
+
+/** Any function leads to a constructor whose code would see the real globals. Returns the undo. */
+export function hideNativeConstructors(): () => void {
+  const functions = VirtualFunction.prototype as { constructor: unknown };
+  const { constructor } = functions;
+  const value: unknown = generators.constructor;
+  functions.constructor = VirtualFunction;
+  // This one is read-only.
+  setProperty(generators, 'constructor', { value: generatorStandIn });
+  return () => {
+    functions.constructor = constructor;
+    setProperty(generators, 'constructor', { value });
+  };
+}
