@@ -69,7 +69,7 @@ test('an inconsistent comparator gives the order of Node.js in every engine', ()
   expectSameAsNode({
     'main.mjs': `let state = 7; const coin = () => (state = state * 48271 % 2147483647) / 2147483647 - 0.5;
     for (const items of [...Array.from({ length: 64 }, (_, length) => [...Array(length).keys()]), Uint8Array.of(1, 2, 3, 4, 5, 6, 7)])
-      console.log(items.toSorted(coin).join(''), items.sort(coin).join(''));`,
+      console.log(JSON.stringify([items.toSorted(coin), items.sort(coin)]));`,
   });
   expect(Reflect.get(Array.prototype, 'sort')).toBe(native);
 });

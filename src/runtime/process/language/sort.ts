@@ -11,12 +11,11 @@ type Sort = (this: unknown[], compare?: unknown) => unknown[];
 
 /** Below this length, an array gets the order of Node.js, whatever the comparator. */
 const MERGE_LENGTH_MIN = 64;
-/** Below this length, Node.js does not look for an ordered run. */
+/** Below this length, `sort` in Node.js does not look for an ordered run, although `toSorted` does. */
 const RUN_LENGTH_MIN = 8;
 
 /** Returns the ordered run at the start, reversed if it is descending. */
 function firstRun(items: unknown[], overtakes: Overtakes): unknown[] {
-  if (items.length < RUN_LENGTH_MIN) return items.slice(0, 1);
   const isDescending = overtakes(items[1], items[0]);
   let run = 2;
   while (run < items.length && overtakes(items[run], items[run - 1]) === isDescending) run++;
@@ -24,8 +23,8 @@ function firstRun(items: unknown[], overtakes: Overtakes): unknown[] {
 }
 
 /** Inserts the items that follow the first run by binary search. */
-function insertionSort(items: unknown[], overtakes: Overtakes): unknown[] {
-  const sorted = firstRun(items, overtakes);
+function insertionSort(items: unknown[], overtakes: Overtakes, runLengthMin = 2): unknown[] {
+  const sorted = items.length < runLengthMin ? items.slice(0, 1) : firstRun(items, overtakes);
   for (const item of items.slice(sorted.length)) {
     let low = 0;
     let high = sorted.length;
@@ -52,11 +51,15 @@ function mergeSort(items: unknown[], overtakes: Overtakes, lengthMin: number): u
   );
 }
 
-function sortArray(array: unknown[], compare: Comparator): unknown[] {
+function sortArray(array: unknown[], compare: Comparator, isCopy = false): unknown[] {
   const present: unknown[] = [];
   Array.prototype.forEach.call(array, (item) => present.push(item));
   const defined = present.filter((item) => item !== undefined);
-  const sorted = mergeSort(defined, (a, b) => Math.sign(compare(a, b)) < 0, MERGE_LENGTH_MIN);
+  const overtakes: Overtakes = (a, b) => Math.sign(compare(a, b)) < 0;
+  const sorted =
+    isCopy || defined.length >= RUN_LENGTH_MIN
+      ? mergeSort(defined, overtakes, MERGE_LENGTH_MIN)
+      : insertionSort(defined, overtakes, RUN_LENGTH_MIN);
   // Undefined items follow the others, and holes come last.
   for (let i = 0; i < array.length; i++) {
     if (i < present.length) array[i] = sorted[i];
@@ -86,7 +89,7 @@ function replacements(
     },
     toSorted(compare) {
       if (typeof compare !== 'function') return toSorted.call(this, compare);
-      return sortWith(copy(this as never) as unknown[], compare as Comparator);
+      return sortWith(copy(this as never) as unknown[], compare as Comparator, true);
     },
   };
   return { owner, own, native: { sort, toSorted } };
