@@ -1,7 +1,9 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { totalmem } from 'node:os';
 import { oldSpaceBytes } from '../../src/os/old-space';
-import { ENVIRONMENT } from '../support/cli-program';
+import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../support/cli-program';
 
+const a = tempDirectoryPerTest();
 const MIB = 2 ** 20;
 
 /** Starts Node.js on what looks like a machine with that much memory. */
@@ -25,4 +27,24 @@ describe.each([1024 * MIB, 3072 * MIB])('with %i bytes of memory', (memory) => {
     const heap = heapBytes(memory, given);
     expect(oldSpaceBytes(heap, flags, memory)).toBe(heap - young);
   });
+});
+
+test('a plug-in that fills a heap with a limit in percent stops before V8 aborts', () => {
+  a.here.write('s.yaml', 'protocol: ./hog.js\nduration: 10min\ncluster: { nodes: 1 }');
+  a.here.write(
+    'hog.js',
+    `module.exports = { name: 'hog', ownsNode: true, messages: {}, create(host) {
+      const kept = [], grow = () => (kept.push(Array(500).fill(0.5)), host.setTimer(1, grow));
+      grow();
+      return { onMessage() {}, inspect: () => ({}) }; } };`,
+  );
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  const flag = `--max-old-space-size-percentage=${(100 * 160 * MIB) / memory}`;
+  const { status, stderr } = spawnSync(process.execPath, [flag, APPLICATION, 'run', 's.yaml'], {
+    cwd: a.here.path,
+    env: ENVIRONMENT,
+    encoding: 'utf8',
+  });
+  expect(stderr).toContain('the heap is almost full');
+  expect(status).toBe(2);
 });
