@@ -8,7 +8,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { PACKAGE_ROOT } from '../../../src/common/bundle';
-import { modeledNode } from '../node-releases';
 import { outputOf, run, writeFiles } from '../process/test-machine';
 import { FIND_DIFFERENCES, LIST_PROPERTIES, type Property } from './api-properties';
 import { compareWithNode } from './compare-with-node';
@@ -104,10 +103,9 @@ interface Api {
 }
 
 const cwd = writeFiles({ 'list.js': LIST, 'properties.js': LIST_PROPERTIES });
-const binary = modeledNode();
 const onNode = (file: string): unknown =>
   JSON.parse(
-    execFileSync(binary, ['--no-warnings', file], {
+    execFileSync(process.execPath, ['--no-warnings', file], {
       cwd,
       encoding: 'utf8',
       maxBuffer: 2 ** 24,

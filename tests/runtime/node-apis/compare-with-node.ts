@@ -8,7 +8,6 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { loadScenario, runScenario, type Scenario } from '../../../src';
-import { modeledNode } from '../node-releases';
 import { writeFiles } from '../process/test-machine';
 
 /** The body of an async function, by the name of the case. */
@@ -74,7 +73,6 @@ export function runCases(
   prelude: string,
   bodies: readonly string[],
   settings = '',
-  binary = modeledNode(),
   forms: readonly Form[] = ['plug-in', 'program'],
 ): (index: number) => void {
   const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
@@ -84,7 +82,7 @@ export function runCases(
     'program.js': PROGRAM,
     'plugin.js': PLUGIN.replace('WORDS', JSON.stringify(bodies.map((_, i) => `case${i}`))),
   });
-  const node = spawnSync(binary, ['on-node.js'], {
+  const node = spawnSync(process.execPath, ['on-node.js'], {
     cwd: directory,
     encoding: 'utf8',
     maxBuffer: Infinity,
@@ -137,19 +135,17 @@ export function runCases(
  * On Node.js, the cases run in one process, each in an empty working directory, so they must close
  * what they open, and listen only on loopback. In the simulator, each has its own runs.
  * @param prelude CommonJS code that precedes the cases, such as calls of `require`
- * @param binary the Node.js to compare with, if not the release that the simulator models
  */
 export function compareWithNode(
   prelude: string,
   cases: Cases,
-  binary?: string,
   forms?: readonly Form[],
 ): void {
   const names = Object.keys(cases);
   let expectMatch: (index: number) => void;
 
   beforeAll(() => {
-    expectMatch = runCases(prelude, Object.values(cases), '', binary, forms);
+    expectMatch = runCases(prelude, Object.values(cases), '', forms);
   });
 
   test.each(names)('%s', (name) => {

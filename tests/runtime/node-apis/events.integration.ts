@@ -76,5 +76,5 @@ describe('a program', () => {
       const [{ name, message, type, count }] = await warned;
       log(name, message, type, count);`,
   };
-  compareWithNode(PRELUDE, cases, undefined, ['program']);
+  compareWithNode(PRELUDE, cases, ['program']);
 });

@@ -274,7 +274,7 @@ const casesOf = (kind: 'work' | 'newer') =>
   );
 
 compareWithNode(PRELUDE, casesOf('work'));
-compareWithNode(PRELUDE, casesOf('newer'), process.execPath);
+compareWithNode(PRELUDE, casesOf('newer'));
 
 describe('an option that cannot be simulated', () => {
   const cases = groups.flatMap(([call, { stop = {} }]) =>

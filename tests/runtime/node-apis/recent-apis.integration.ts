@@ -140,7 +140,6 @@ compareWithNode(
       await report('/a');
       return [['ftp://a'], ['a'], [url + '#a'], [url, ['a', 'a']]].map((args) => nameOf(() => new WebSocket(...args)));`,
   },
-  process.execPath,
 );
 
 test('the built-ins of Node.js 26 work', () => {

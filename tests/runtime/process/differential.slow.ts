@@ -1,5 +1,4 @@
 import { trialSeeds } from '../../support/trials';
-import { modeledNode } from '../node-releases';
 import { randomPrograms } from './random-programs';
 import { expectSameAsNode } from './test-machine';
 
@@ -8,7 +7,7 @@ const BATCH = 150;
 test('random programs run their jobs in the order of Node.js', () => {
   const seeds = trialSeeds(16 * BATCH);
   while (seeds.length > 0)
-    expectSameAsNode({ 'main.mjs': randomPrograms(seeds.splice(0, BATCH)) }, 0, modeledNode());
+    expectSameAsNode({ 'main.mjs': randomPrograms(seeds.splice(0, BATCH)) });
 }, 600_000);
 
 const ATTEMPT = `const attempt = (f) => { try { console.log(f()); } catch (e) { console.log(e.name, typeof e.code === 'string' && e.code); } };`;
@@ -73,7 +72,7 @@ test.each(
   }),
 )('%s', (_, source) => {
   const prelude = `import { createRequire } from 'module'; const require = createRequire(import.meta.url);`;
-  expectSameAsNode({ 'main.mjs': `${prelude}${ATTEMPT}\n${source}` }, 0, modeledNode());
+  expectSameAsNode({ 'main.mjs': `${prelude}${ATTEMPT}\n${source}` });
 });
 
 test('listeners run after an uncaught error', () => {

@@ -4,13 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { compileProgram } from '../../../src/runtime/compiler/compile-program';
 import { asyncDefinition } from '../../../src/plugins/loading/async-module';
-import { modeledNode } from '../node-releases';
 import { HELPERS, LANGUAGE_FORMS } from './language-forms';
 import { expectSameAsNode, outputOf, writeFiles } from './test-machine';
-
-function expectSameAsApp(files: Readonly<Record<string, string>>): void {
-  expectSameAsNode(files, 0, modeledNode());
-}
 
 /** Plug-ins are compiled differently. The program runs as the top-level code of one. */
 function expectSameAsPlugin(files: Readonly<Record<string, string>>): void {
@@ -18,7 +13,7 @@ function expectSameAsPlugin(files: Readonly<Record<string, string>>): void {
     await import('./main.mjs');
     export default { name: 'forms', async: true, create() {}, lines };`;
   const cwd = writeFiles({ ...files, 'plugin.mjs': plugin });
-  const real = spawnSync(modeledNode(), ['main.mjs'], { cwd, encoding: 'utf8' });
+  const real = spawnSync(process.execPath, ['main.mjs'], { cwd, encoding: 'utf8' });
   let lines: string[] = [];
   asyncDefinition(compileProgram(join(cwd, 'plugin.mjs'), cwd, {}, true), (exports) => {
     const { default: definition } = exports as { default: { lines: string[] } };
@@ -29,7 +24,7 @@ function expectSameAsPlugin(files: Readonly<Record<string, string>>): void {
 }
 
 describe.each([
-  ['an app', expectSameAsApp],
+  ['an app', expectSameAsNode],
   ['a plug-in', expectSameAsPlugin],
 ])('%s behaves as in Node.js', (_, expectSame) => {
   test.each(Object.entries(LANGUAGE_FORMS))('%s', (_, source) => {

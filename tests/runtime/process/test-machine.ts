@@ -184,18 +184,14 @@ export function run(source: Parameters<typeof compile>[0], respond?: Responder):
   return new TestMachine(compile(source), respond).run();
 }
 
-/**
- * Runs a program, whose entry is the first file, under Node.js and as a virtual process.
- * @param binary the Node.js to compare with, if releases differ in what the program prints
- */
+/** Runs a program, whose entry is the first file, under Node.js and as a virtual process. */
 export function expectSameAsNode(
   files: Readonly<Record<string, string>>,
   exitCode = 0,
-  binary = process.execPath,
 ): void {
   const entry = Object.keys(files)[0]!;
   const cwd = writeFiles(files);
-  const real = spawnSync(binary, [entry], { cwd, env: { TZ: 'UTC' }, encoding: 'utf8' });
+  const real = spawnSync(process.execPath, [entry], { cwd, env: { TZ: 'UTC' }, encoding: 'utf8' });
   expect(real).toMatchObject({ status: exitCode });
   const { output, end } = new TestMachine(compileProgram(entry, cwd)).run();
   expect(end).toEqual(exitCode === 0 ? EXITED : expect.objectContaining({ kind: 'uncaught' }));
