@@ -1,59 +1,36 @@
 /**
  * The stores of `AsyncLocalStorage`. Jobs and timers inherit them from the code that creates them.
  *
- * Promises always carry stores, whereas Node.js 20 tracks them only while a storage is in use. The
- * events of a `zlib` stream see the stores of the code that wrote to it, not of the code that
+ * The events of a `zlib` stream see the stores of the code that wrote to it, not of the code that
  * created it.
  */
 
-export type Context = ReadonlyMap<{ readonly isEnabled: boolean }, unknown> | undefined;
+/** Setting a store makes a new context. Only `disable` changes one, for all who have inherited it. */
+export type Context = Map<object, unknown> | undefined;
 
-/**
- * A source of callbacks, such as a timer or a socket. As in Node.js 20, `enterWith` changes the
- * stores of the active scope, so the later callbacks of the same source see the change.
- */
+/** Something that keeps a context for a later callback, such as a job. */
 export interface Scope {
   context: Context;
 }
 
-export const active = {
-  scope: { context: undefined } as Scope,
+export const active: Scope = { context: undefined };
 
-  /** The stores that a new scope inherits. */
-  get context(): Context {
-    const { context } = this.scope;
-    if (context === undefined) return undefined;
-    for (const key of context.keys())
-      if (!key.isEnabled) return new Map([...context].filter(([each]) => each.isEnabled));
-    return context;
-  },
-};
-
-export const newScope = (): Scope => ({ context: active.context });
-
-export function leaveScope(): void {
-  active.scope = { context: undefined };
-}
-
-export function runInScope<T>(scope: Scope, work: () => T): T {
-  const outer = active.scope;
-  active.scope = scope;
+export function runInContext<T>(context: Context, work: () => T): T {
+  const outer = active.context;
+  active.context = context;
   try {
     return work();
   } finally {
-    active.scope = outer;
+    active.context = outer;
   }
 }
 
-export const runInContext = <T>(context: Context, work: () => T): T =>
-  runInScope({ context }, work);
-
-/** Returns a function whose calls all run in one scope, by default a new one. */
+/** Returns a function whose calls all start in the active context. */
 export function bindContext<A extends unknown[], T>(
   callback: (...args: A) => T,
-  scope = newScope(),
 ): (...args: A) => T {
+  const { context } = active;
   return function (this: unknown, ...args) {
-    return runInScope(scope, () => callback.apply(this, args));
+    return runInContext(context, () => callback.apply(this, args));
   };
 }

@@ -10,7 +10,7 @@ import {
   undoBuiltInChanges,
   watchSharedObjects,
 } from './built-in-changes';
-import { active, leaveScope } from './context';
+import { active } from './context';
 import { host, program, realm } from './current-realm';
 import {
   siteWithCallers,
@@ -21,6 +21,7 @@ import {
   resetSteps,
   stop,
 } from './execution';
+import { givenMessages } from './failed-assertions';
 import { hideNativeConstructors } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { useOverrides } from './language/overrides';
@@ -108,7 +109,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   };
   setErrorHooks(ENGINE_FRAMES_MAX, formatStack);
   // An error may have ended the last turn, which can belong to another boot.
-  leaveScope();
+  active.context = undefined;
   useSort('own');
   useOverrides(true);
   applyBuiltInChanges(changes, isGuarded);
@@ -221,7 +222,7 @@ function exitWhenIdle(): void {
 /** Runs a callback and then all jobs and input. It throws only if the process has stopped. */
 function runCallback(callback: () => unknown): void {
   resetSteps();
-  leaveScope();
+  active.context = undefined;
   attempt(callback);
   drainJobs();
   while (!inputs.isEmpty) {
@@ -235,10 +236,10 @@ let isDraining = false;
 /** Runs the jobs in the middle of a callback, as Node.js does in some. A job cannot run others. */
 export function interleaveJobs(): void {
   if (isDraining) return;
-  const { scope } = active;
+  const { context } = active;
   const { site } = execution;
   drainJobs();
-  active.scope = scope;
+  active.context = context;
   execution.site = site;
 }
 
@@ -265,7 +266,7 @@ function runJobs(): void {
   microtasks.drain();
   if (!ticks.isEmpty) return;
   for (const [promise, { reason, site, context }] of unhandledRejections) {
-    active.scope = { context };
+    active.context = context;
     unhandledRejections.delete(promise);
     reportedRejections.set(promise, () => {
       if (processEvents.listenerCount('rejectionHandled') > 0)
@@ -279,7 +280,8 @@ function runJobs(): void {
 
 /** Adds what a message lacks: an assertion's values, a URL, a package's line, and the causes. */
 function describeError(error: Error & Partial<AssertionError>, depth = 0): string {
-  const { name, message, cause, generatedMessage, operator = '', expected, actual } = error;
+  const message = givenMessages.get(error) ?? error.message;
+  const { name, cause, generatedMessage, operator = '', expected, actual } = error;
   const isEquality =
     generatedMessage === false && /^(strict|deep|deepStrict)Equal$|^==$/.test(operator);
   const values =

@@ -5,11 +5,14 @@ import { host } from './current-realm';
 import { callHost, isObject, siteWithCallers } from './execution';
 
 /** Marks the context of code whose assertions may fail. */
-const EXPECTING = { isEnabled: true };
+const EXPECTING = {};
 const MESSAGE_MAX = 300;
 
 /** The function that withdraws the report of each error. */
 const reported = new WeakMap<object, () => void>();
+
+/** The program's message for an `AssertionError`, to which the error's own may add the values. */
+export const givenMessages = new WeakMap<object, string>();
 
 /** Runs code whose assertions may fail, even in the callbacks and promises that it creates. */
 export function expectingFailures<T>(work: () => T): T {
@@ -41,7 +44,7 @@ export function asserting<T>(evaluate: () => T, counts?: (error: unknown) => boo
   const fail = (error: unknown): never => {
     // An assertion such as `doesNotThrow` may pass on the error of another.
     if (reported.has(error as object) || counts?.(error) === false) throw error;
-    const text = String(Reflect.get(Object(error), 'message') ?? error);
+    const text = givenMessages.get(error as object) ?? String(Reflect.get(Object(error), 'message') ?? error);
     const message = text.replace(/\s+/g, ' ').trim().slice(0, MESSAGE_MAX);
     const withdraw = callHost(() => onAssertionFailed(message, site));
     if (isObject(error)) reported.set(error, withdraw);

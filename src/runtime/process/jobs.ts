@@ -1,6 +1,6 @@
 /** The queues of `nextTick` callbacks, microtasks and input. */
 
-import { active, leaveScope, type Scope } from './context';
+import { active, type Scope } from './context';
 import { callHost, execution, HEAVY_STEPS, spend } from './execution';
 import { invalidType } from './node-errors';
 
@@ -36,7 +36,7 @@ class JobQueue {
     if (job === undefined) return false;
     this.first = job.next;
     execution.site = job.site;
-    active.scope = job;
+    active.context = job.context;
     execution.jobs++;
     spend(1);
     job.run();
@@ -46,7 +46,7 @@ class JobQueue {
   /** If a job throws, the next call continues with the job after it. */
   drain(): void {
     while (!this.isEmpty) this.runNext();
-    leaveScope();
+    active.context = undefined;
   }
 }
 

@@ -1,5 +1,6 @@
 /** The closed list of built-in modules. Each is evaluated when the program first imports it. */
 
+import { Buffer } from 'buffer';
 import { propertyOf, setProperty } from '../built-ins';
 import type { ProcessLink } from '../process-host';
 import { MODULE_SUFFIXES, type ModuleTable, NAMED_FILES, type Probes } from '../realm';
@@ -49,7 +50,7 @@ const link: ProcessLink = {
   },
 };
 
-/** Many libraries import `assert` and never call it, and it is slow to evaluate. */
+/** Many libraries import `assert` and never call it. */
 function lazyAssert(load: () => AnyFunction, expectsError = false): unknown {
   const members = new Map<unknown, unknown>();
   const view: AnyFunction = new Proxy(() => undefined, {
@@ -89,7 +90,7 @@ function lazyAssert(load: () => AnyFunction, expectsError = false): unknown {
   return shareUnread(view, 'assert');
 }
 
-const assert = () => (require('./utilities/assert') as typeof import('./utilities/assert')).assert;
+const assert = () => (require('./assert/assert') as typeof import('./assert/assert')).assert;
 const files = () => require('./fs/fs') as typeof import('./fs/fs');
 const streams = () => require('./streams/stream') as typeof import('./streams/stream');
 const readline = () =>
@@ -121,7 +122,7 @@ const COMPLETE: Record<string, () => unknown> = {
 /** Modules whose other members stop the run. */
 const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ ...(require('./utilities/async-hooks') as object) }),
-  buffer: () => ({ ...(require('buffer') as object), atob, btoa, ...bufferFunctions }),
+  buffer: () => ({ Buffer, atob, btoa, ...bufferFunctions }),
   cluster: () => small().cluster,
   crypto: cryptoModule,
   dgram: () => (require('./net/dgram') as typeof import('./net/dgram')).dgram,

@@ -17,6 +17,7 @@ const ERRNOS = {
   ECONNRESET: -104,
   ETIMEDOUT: -110,
   ECONNREFUSED: -111,
+  ECANCELED: -125,
 };
 
 export interface Peer {

@@ -16,7 +16,7 @@ import { invalidType } from './node-errors';
 import { monotonicMs, timerFunctions } from './timers';
 import { rejectApi, withStandIns } from './unsupported';
 
-const VERSION = '20.19.0';
+const VERSION = '26.15.1';
 
 export const DIRECTORY = WORKING_DIRECTORY;
 

@@ -1,6 +1,6 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
-import { active, newScope } from './context';
+import { active } from './context';
 import { host, realm } from './current-realm';
 import { callHost, execution, stopRunaway } from './execution';
 import { requireCallback } from './jobs';
@@ -58,7 +58,8 @@ export function reportTimersAs(delayMs: number, start: () => void): void {
 class Timeout {
   readonly #id = ++timers.queue.lastId;
   readonly #site = execution.site;
-  readonly #scope = newScope();
+  #context = active.context;
+  #isFiring = false;
   #hasRef = true;
   #isCleared = false;
   #remove: (() => void) | undefined;
@@ -95,8 +96,7 @@ class Timeout {
 
   refresh(): this {
     // A timer that has fired starts anew, with the stores of the caller.
-    if (!timers.queue.active.has(this.#id) && active.scope !== this.#scope)
-      this.#scope.context = active.context;
+    if (!timers.queue.active.has(this.#id) && !this.#isFiring) this.#context = active.context;
     this.#unschedule();
     if (!this.#isCleared) this.#schedule();
     return this;
@@ -120,12 +120,14 @@ class Timeout {
     realm.noteProgress();
     this.#unschedule();
     execution.site = this.#site;
-    active.scope = this.#scope;
+    active.context = this.#context;
+    this.#isFiring = true;
     try {
       this.callback(...this.args);
     } finally {
       // As in Node.js, the next period follows the timers that the callback has started.
       if (this.repeats) this.refresh();
+      this.#isFiring = false;
     }
   }
 
@@ -146,6 +148,8 @@ class Timeout {
   }
 }
 
+class Immediate extends Timeout {}
+
 export type { Timeout };
 
 function delayOf(delay: unknown): number {
@@ -154,6 +158,7 @@ function delayOf(delay: unknown): number {
 }
 
 function clear(timer: unknown): void {
+  if (timer instanceof Immediate) return;
   if (timer instanceof Timeout) timer.close();
   else if (timer) timers.queue.active.get(Number(timer))?.close();
 }
@@ -165,10 +170,12 @@ export const timerFunctions = {
     new Timeout(callback, args, delayOf(delay), true),
   // Time must pass for a program that polls with setImmediate, as it does under Node.js.
   setImmediate: (callback: Callback, ...args: unknown[]) =>
-    new Timeout(callback, args, immediates++ < IMMEDIATES_PER_TURN ? 0 : 1, false),
+    new Immediate(callback, args, immediates++ < IMMEDIATES_PER_TURN ? 0 : 1, false),
   clearTimeout: clear,
   clearInterval: clear,
-  clearImmediate: clear,
+  clearImmediate(timer: unknown): void {
+    if (timer instanceof Immediate) timer.close();
+  },
 };
 
 export function nextTimer(): Timeout | undefined {

@@ -143,4 +143,14 @@ compareWithNode(PRELUDE, {
     log(text('copy') === text('big'));`,
   'files of the project': `log(text(__filename).length, fs.readdirSync(__dirname).filter((name) => name.endsWith('.js')));
     log(fs.statSync(require('url').pathToFileURL(__dirname + '/plugin.js')).size);`,
+  'the dates of a status are getters': `fs.writeFileSync('f', ''), fs.utimesSync('f', 1, 2);
+    const status = fs.statSync('f');
+    return [{ ...status }.mtime, status.mtime, { ...status }.mtime, status.mtime === status.mtime];`,
+  'rmdir is never recursive, and truncate takes no descriptor': `reset();
+    const fd = fs.openSync('t/f', 'r+');
+    for (const form of FORMS)
+      for (const [name, ...args] of [['rmdir', 't/d', { recursive: true }], ['rmdir', 't/empty', { recursive: false }], ['truncate', fd]])
+        try { await form(name)(...args); } catch (error) { log(error.code); }
+    fs.closeSync(fd);
+    return tree();`,
 });

@@ -72,7 +72,7 @@ compareWithNode(PRELUDE, {
       trace(log, 'second', second, 'socket error close').destroy();
       log(await Promise.all([first, third].map(reply)), third.reusedSocket);
     });`,
-  'the callback of end does not get the error of a write': `
+  'the callback of end gets the error of a write': `
     const write = (_bytes, _encoding, done) => done(new Error('broken'));
     const request = http.request({ createConnection: () => new (require('stream').Duplex)({ read() {}, write }) });
     await closed(trace(log, 'request', request, 'finish error close').end(log));`,
@@ -346,4 +346,36 @@ compareWithNode(PRELUDE, {
     log(parsed instanceof url.Url, parsed.query, parsed.path, url.format(parsed), url.resolve('/a/b', 'c'));
     log(url.format({ protocol: 'http', host: 'a', pathname: 'b', query: { c: [1, 2] } }), url.format(new URL('http://a')));
     log(querystring.parse('a=1+2&&b&c=%E2%82%AC%zz=&=d&a=%ff'), querystring.stringify({ a: [1, 'b c'], d: null, e: NaN, f: true }));`,
+  'the body of an upgrade belongs to the request': `
+    const head = 'POST / HTTP/1.1\\r\\nHost: a\\r\\nConnection: upgrade\\r\\nUpgrade: x\\r\\nContent-Length: 4\\r\\n\\r\\n';
+    for (const writes of [[head + 'bodyrest'], [head + 'bo', 'dyrest']]) {
+      const server = http.createServer().on('upgrade', async (request, socket, first) => {
+        log(socket instanceof net.Socket, request.complete, String(first), await textOf(request));
+        socket.end(first.length > 0 ? first : (await once(socket, 'data'))[0]);
+      });
+      log(await answer(server, ...writes));
+    }`,
+  'the writes of one tick form one chunk': `
+    return answer(async (_, response) => {
+      response.write('a'), response.write('bc');
+      log(response.writableCorked, response._headers, response.writeHeader);
+      await sleep(5);
+      response.write('d'), response.end('e');
+    }, GET());`,
+  'informational responses precede the head': `
+    return answer((_, response) => {
+      response.writeInformation(110, { Step: 1 }), response.writeProcessing();
+      try { response.writeHead(204).writeContinue(); } catch (error) { log(error.code); }
+      response.end();
+    }, GET());`,
+  'optimizeEmptyRequests closes a request without a body': `
+    const report = (request, response) => response.end([request.readableEnded, request.destroyed].join());
+    return answer(http.createServer({ optimizeEmptyRequests: true }, report), GET('/', 'Content-Length: 0\\r\\n') + GET());`,
+  'the path of a request': `
+    try { http.request({ createConnection() {} }).path = '/a b'; } catch (error) { log(error.code); }
+    const tunnel = http.request('http://proxy/a:80', { method: 'CONNECT', createConnection() {} });
+    return [tunnel.path, tunnel.getHeader('host')];`,
+  'url.parse rejects an invalid port': `
+    for (const text of ['http://a:b/x', 'git+ssh://git@a:b/c', 'http://[::1]:80/a:b', 'http://u:p@a:/'])
+      await attempt(() => require('url').parse(text).href);`,
 });

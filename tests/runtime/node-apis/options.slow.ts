@@ -63,8 +63,6 @@ interface Group {
   readonly declared: string;
   /** An expression for each option, or for each list of options. */
   readonly work: Readonly<Record<string, string>>;
-  /** The same for the options that Node.js 20 lacks. */
-  readonly newer?: Readonly<Record<string, string>>;
   /** A statement for each option. */
   readonly stop?: Readonly<Record<string, string>>;
   /** The options that no case observes, by the reason for that. */
@@ -99,8 +97,6 @@ const GROUPS: Record<string, Group> = {
       setHost: `request({ setHost: false })`,
       signal: `request({ signal: aborted })`,
       timeout: `request({ timeout: 9000 })`,
-    },
-    newer: {
       setDefaultHeaders: `request({ setDefaultHeaders: false }).then(([status]) => status)`,
     },
     stop: stops((option) => `http.get({ ${option} })`, {
@@ -130,7 +126,7 @@ const GROUPS: Record<string, Group> = {
       ...TCP,
       'the tests of http cover it': 'connectionsCheckingInterval',
       'the suite recent-apis covers it': 'shouldUpgradeCallback',
-      'the run notes that it has no effect': 'optimizeEmptyRequests',
+      'the suite http covers it': 'optimizeEmptyRequests',
     },
   },
   'http.Agent': {
@@ -142,8 +138,6 @@ const GROUPS: Record<string, Group> = {
       maxTotalSockets: `agent({ maxTotalSockets: 1 })`,
       'scheduling timeout': `agent({ scheduling: 'fifo', timeout: 3000 })`,
       'host port': `request((port) => ({ host: 'localhost', port: 1, agent: new http.Agent({ host, port }) }))`,
-    },
-    newer: {
       agentKeepAliveTimeoutBuffer: `agent({ timeout: 9000, agentKeepAliveTimeoutBuffer: 3000 }).then(([, sockets]) => sockets)`,
       defaultPort: `request((defaultPort) => ({ port: undefined, agent: new http.Agent({ defaultPort }) })).then(([status]) => status)`,
       protocol: `request({ agent: new http.Agent({ protocol: 'ftp:' }) })`,
@@ -179,8 +173,6 @@ const GROUPS: Record<string, Group> = {
     work: {
       'host port allowHalfOpen highWaterMark pauseOnConnect': `accepted({ allowHalfOpen: true, highWaterMark: 9, pauseOnConnect: true }, { allowHalfOpen: true })`,
       signal: `(await once(new net.Socket({ signal: aborted }), 'error'))[0].code`,
-    },
-    newer: {
       reusePort: `codeOf(async () => { const servers = [net.createServer(), net.createServer()];
         for (const each of servers) await once(each.listen({ host, port: servers[0].address()?.port ?? 0, reusePort: true }), 'listening');
         return servers.map((each) => each.close().listening); })`,
@@ -254,8 +246,8 @@ function declaredOptions(declared: string): string[] {
 const groups = Object.entries(GROUPS);
 
 test.each(groups)('each declared option of %s is accounted for', (_, group) => {
-  const { work, newer = {}, stop = {}, unobserved = {} } = group;
-  const known = [...Object.keys({ ...work, ...newer, ...stop }), ...Object.values(unobserved)]
+  const { work, stop = {}, unobserved = {} } = group;
+  const known = [...Object.keys({ ...work, ...stop }), ...Object.values(unobserved)]
     .join(' ')
     .split(' ');
   const declared = declaredOptions(group.declared);
@@ -263,18 +255,11 @@ test.each(groups)('each declared option of %s is accounted for', (_, group) => {
   expect(declared.filter((name) => !known.includes(name))).toEqual([]);
 });
 
-const casesOf = (kind: 'work' | 'newer') =>
-  Object.fromEntries(
-    groups.flatMap(([call, group]) =>
-      Object.entries(group[kind] ?? {}).map(([names, code]) => [
-        `${call} follows ${names}`,
-        `return ${code};`,
-      ]),
-    ),
-  );
+const workingCases = groups.flatMap(([call, { work }]) =>
+  Object.entries(work).map(([names, code]) => [`${call} follows ${names}`, `return ${code};`] as const),
+);
 
-compareWithNode(PRELUDE, casesOf('work'));
-compareWithNode(PRELUDE, casesOf('newer'));
+compareWithNode(PRELUDE, Object.fromEntries(workingCases));
 
 describe('an option that cannot be simulated', () => {
   const cases = groups.flatMap(([call, { stop = {} }]) =>

@@ -239,7 +239,7 @@ compareWithNode(PRELUDE, {
     });
     log(await codeOf(() => new Request('http://a:b@c')), await codeOf(() => new Response('', { status: 204 })), await codeOf(() => new Response('', { status: 99 })));
     await serving(() => {}, (url) => fetch(url.replace(/\\d+$/, 6000)).catch(({ cause }) => log(cause.message)));`,
-  'a server that closes waits for a connection that has sent nothing': `
+  'a server that closes ends a connection that has sent nothing': `
     const server = http.createServer();
     await serving(server, async (_, port) => {
       const client = net.connect(port, '127.0.0.1').resume();
@@ -260,4 +260,23 @@ compareWithNode(PRELUDE, {
       const request = http.get(url).on('error', () => {});
       await sleep(100), request.destroy(), await sleep(100);
     });`,
+  'the version and the defaults of Node.js': `
+    const timeout = net.getDefaultAutoSelectFamilyAttemptTimeout();
+    net.setDefaultAutoSelectFamilyAttemptTimeout(1);
+    log(net.getDefaultAutoSelectFamilyAttemptTimeout()), net.setDefaultAutoSelectFamilyAttemptTimeout(timeout);
+    return [parseInt(process.versions.node), navigator.userAgent, timeout, Buffer.poolSize];`,
+  'removed APIs are missing': `
+    const fs = require('fs');
+    return [util.isDate, util.isBuffer, util.log, require('buffer').SlowBuffer, fs.F_OK, require('timers').enroll, require('assert').CallTracker,
+      new Readable().asIndexedPairs, crypto.createCipher, process.assert].map((each) => typeof each);`,
+  'a search in a Buffer can have an end': `
+    const bytes = Buffer.from('abcabc');
+    return ['indexOf', 'lastIndexOf', 'includes'].map((name) => [[0, 2], [0, 3], [5, 4], [-4, 5], [1, 'utf8'], [0, -1]].map((args) => bytes[name]('bc', ...args)));`,
+  'combined signals are aborted before any listener runs': `
+    const controller = new AbortController(), inner = AbortSignal.any([controller.signal]), outer = AbortSignal.any([inner]);
+    for (const [name, signal] of Object.entries({ outer, inner, source: controller.signal })) signal.addEventListener('abort', () => log(name, outer.aborted));
+    controller.abort();
+    return [events.listenerCount(inner, 'abort'), await codeOf(() => events.once(inner, 'abort', null))];`,
+  'a timer and an immediate each ignore the function that clears the other': `
+    await Promise.all([new Promise((resolve) => clearImmediate(setTimeout(resolve))), new Promise((resolve) => clearTimeout(setImmediate(resolve)))]);`,
 });

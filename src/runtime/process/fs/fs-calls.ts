@@ -3,10 +3,8 @@
  * Node.js would make. An asynchronous form waits for the disk there, so other work or a crash can
  * come between the steps of a call such as `writeFile`.
  *
- * If a descriptor does not allow a call, even an empty read or write fails, and `readFile` passes
- * the read's error to its callback. Node.js 20 can ignore these errors or report others. Also
- * unlike there, a directory has an `nlink` of 1, `copyFile` from a directory leaves the target
- * unchanged, and a recursive `readdir` passes its error to the callback instead of throwing it.
+ * Unlike in Node.js, even an empty read or write fails if its descriptor does not allow it, a
+ * directory has an `nlink` of 1, and `copyFile` from a directory leaves the target unchanged.
  */
 
 import { Buffer } from 'buffer';
@@ -14,7 +12,7 @@ import type { DiskError } from '../../../simulation/disk';
 import { canWrite, type FileAttributes, type FileStatus } from '../../machine/system-calls';
 import { failure, integerOf } from '../node-errors';
 import { stderr, stdout } from '../utilities/console';
-import { rejectApi } from '../unsupported';
+import { rejectApi, rejectOptions } from '../unsupported';
 import { type Call, fileCall, fileError, unless } from './file-call';
 import {
   bytesOf,
@@ -109,10 +107,22 @@ export class Stats extends Typed {
       size,
       blocks: 8 * Math.ceil(size / 4096),
     });
-    const times = { atime: atimeMs, mtime: mtimeMs, ctime: ctimeMs, birthtime: birthtimeMs };
-    for (const [name, ms] of Object.entries(times))
-      Object.assign(this, { [`${name}Ms`]: ms, [name]: new Date(ms) });
+    Object.assign(this, { atimeMs, mtimeMs, ctimeMs, birthtimeMs });
   }
+}
+
+// A date becomes an own field, which a copy or JSON includes, only once it has been read.
+for (const name of ['atime', 'mtime', 'ctime', 'birthtime']) {
+  const flags = { enumerable: true, configurable: true };
+  Object.defineProperty(Stats.prototype, name, {
+    ...flags,
+    get(this: Record<string, unknown>) {
+      return (this[name] = new Date(Math.round(Number(this[`${name}Ms`]))));
+    },
+    set(this: Stats, value: unknown) {
+      Object.defineProperty(this, name, { ...flags, value, writable: true });
+    },
+  });
 }
 
 function statsOf(status: FileStatus, { bigint }: Options): Stats {
@@ -212,6 +222,7 @@ function* ftruncate(fd: number, given: unknown = 0): Steps<void> {
 
 function* readFile(file: unknown, given?: unknown): Steps<Buffer | string> {
   const options = optionsOf(given);
+  rejectOptions('fs.readFile', options, ['buffer']);
   requireNotAborted(options);
   const bytes = yield* withFile(file, options.flag, undefined, (fd) => readBytes(fd, Infinity));
   requireNotAborted(options);
@@ -273,8 +284,17 @@ function* unlink(given: unknown): Steps<void> {
 }
 
 function* rmdir(given: unknown, options?: Options): Steps<void> {
+  if (options?.recursive !== undefined) {
+    const message = `The property 'options.recursive' is no longer supported. Received ${options.recursive}`;
+    throw failure('ERR_INVALID_ARG_VALUE', message, TypeError);
+  }
   const [path, call] = yield* begin('write', 'rmdir', given);
-  for (const [name] of options?.recursive ? fileCall(call, 'scandir', path) : [])
+  fileCall(call, 'rmdir', path);
+}
+
+function* removeTree(given: unknown): Steps<void> {
+  const [path, call] = yield* begin('write', 'rmdir', given);
+  for (const [name] of fileCall(call, 'scandir', path))
     yield* rm(`${path}/${name}`, { recursive: true, force: true });
   fileCall(call, 'rmdir', path);
 }
@@ -282,7 +302,7 @@ function* rmdir(given: unknown, options?: Options): Steps<void> {
 function* rm(path: unknown, { force, recursive }: Options = {}): Steps<void> {
   try {
     if (!(yield* existing('lstat', path)).isDirectory) yield* unlink(path);
-    else if (recursive) yield* rmdir(path, { recursive });
+    else if (recursive) yield* removeTree(path);
     else {
       const message = `Path is a directory: rm returned EISDIR (is a directory) ${pathOf(path)}`;
       const fields = { path: pathOf(path), syscall: 'rm', errno: 21 };
@@ -303,7 +323,7 @@ function* readdir(given: unknown, givenOptions?: unknown, syscall = 'scandir'): 
   for (const prefix of prefixes) {
     const parentPath = prefix ? join(path, prefix, '.') : path;
     for (const [name, isDirectory] of fileCall(call, 'scandir', parentPath)) {
-      const fields = { name: encodeName(name, options), parentPath, path: parentPath };
+      const fields = { name: encodeName(name, options), parentPath };
       if (options.withFileTypes) found.push(Object.assign(new Dirent(isDirectory), fields));
       else found.push(encodeName(prefix + name, options));
       if (options.recursive && isDirectory) prefixes.push(`${prefix}${name}/`);
@@ -313,7 +333,9 @@ function* readdir(given: unknown, givenOptions?: unknown, syscall = 'scandir'): 
 }
 
 function* stat(syscall: string, path: unknown, given?: unknown): Steps {
-  return statsOf(yield* existing(syscall, path), optionsOf(given));
+  const options = optionsOf(given);
+  requireNotAborted(options);
+  return statsOf(yield* existing(syscall, path), options);
 }
 
 function* realpath(syscall: string, path: unknown, options?: unknown): Steps {
@@ -396,7 +418,7 @@ export const ON_PATHS = {
   appendFile: (file: unknown, data: unknown, options?: unknown) =>
     writeFile(file, data, options, 'a'),
   truncate: (path: unknown, size?: unknown) =>
-    withFile(path, 'r+', undefined, (fd) => ftruncate(fd, size)),
+    withFile(pathOf(path), 'r+', undefined, (fd) => ftruncate(fd, size)),
   stat: stat.bind(undefined, 'stat'),
   lstat: stat.bind(undefined, 'lstat'),
   *access(path: unknown, mode = 0): Steps<void> {

@@ -2,7 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
-import { active, newScope } from '../context';
+import { active } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { requireCallback } from '../jobs';
@@ -28,6 +28,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 
 const CALLS = { ...ON_PATHS, ...ON_DESCRIPTORS } as Record<string, (...args: unknown[]) => Steps>;
 const PROMISIFIED = Symbol.for('nodejs.util.promisify.custom');
+const NO_ENTRY = /ENOENT|ENOTDIR/;
 const READ_BYTES = 16_384;
 const WRITE_BYTES = 512 * 1024;
 /** These calls also give back their buffer. Their promises have the two results under these names. */
@@ -47,11 +48,11 @@ function runNow(steps: Steps): unknown {
 /** Throws if the arguments are invalid. Otherwise, it calls `done`, at once only if aborted. */
 function runLater(steps: Steps, done: Done): void {
   const { site } = execution;
-  const scope = newScope();
+  const { context } = active;
   const proceed = (step: ReturnType<Steps['next']>) => {
     if (step.done) return;
     const resume = () => {
-      active.scope = scope;
+      active.context = context;
       keepAlive(steps, false);
       let next;
       try {
@@ -92,7 +93,7 @@ function syncForm(name: string, call: (...args: unknown[]) => Steps): AnyFunctio
     const run = () => runNow(call(...args));
     const mayBeMissing =
       (name === 'stat' || name === 'lstat') && optionsOf(args[1]).throwIfNoEntry === false;
-    return mayBeMissing ? unless(/ENOENT/, run) : run();
+    return mayBeMissing ? unless(name === 'stat' ? NO_ENTRY : /ENOENT/, run) : run();
   };
 }
 
@@ -103,7 +104,7 @@ function callbackForm(name: string, call = CALLS[name]!): AnyFunction {
     requireCallback(done);
     const args = withBuffer(name, given);
     runLater(call(...args), (error, result) => {
-      const isMissing = name === 'stat' && (error as { code?: string } | null)?.code === 'ENOENT';
+      const isMissing = name === 'stat' && NO_ENTRY.test(String((error as NodeJS.ErrnoException | null)?.code));
       if (isMissing && optionsOf(args[1]).throwIfNoEntry === false) done(null, undefined);
       else if (RESULTS[name]) done(error, result ?? 0, args[1]);
       else if (result === undefined) done(error);

@@ -5,7 +5,7 @@ import { Readable, Stream } from 'stream';
 import { defineFields, setFields } from '../read-only-fields';
 import { consumers, web } from '../streams/stream';
 import type { WebReadable } from '../streams/web-streams';
-import { AbortSignal, DOMException } from '../utilities/abort';
+import { AbortSignal } from '../utilities/abort';
 import { validateHeaderName, validateHeaderValue } from './http-outgoing';
 import { rejectApi, rejectOptions } from '../unsupported';
 
@@ -165,8 +165,7 @@ class Body {
   }
 
   async bytes(): Promise<Uint8Array> {
-    if (!this.bodyUsed && signalsOfResponses.get(this)?.aborted)
-      throw new DOMException('The operation was aborted.', 'AbortError');
+    if (!this.bodyUsed) signalsOfResponses.get(this)?.throwIfAborted();
     const source = Body.take(this) ?? Buffer.alloc(0);
     return new Uint8Array(source instanceof Readable ? await consumers.buffer(source) : source);
   }

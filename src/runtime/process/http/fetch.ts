@@ -23,6 +23,7 @@ import {
 import { Agent, agentPerBoot, keepAliveHintMs } from './http-agent';
 import { ClientRequest } from './http-client';
 import { type IncomingMessage, pairsOf } from './http-incoming';
+import { isToken } from './http-outgoing';
 import { failedRequests, isObject } from '../execution';
 import { failure } from '../node-errors';
 import { rejectApi } from '../unsupported';
@@ -35,10 +36,6 @@ const SILENCE_TIMEOUT_MS = 300_000;
 /** An idle connection is closed `margin` before the time that the server has announced. */
 const IDLE_MS = { default: 4000, margin: 2000, max: 600_000 };
 
-function rejectStrayBytes(this: Socket): void {
-  this.destroy();
-}
-
 class Pool extends Agent {
   override keepSocketAlive(socket: Socket): boolean {
     const hintMs = keepAliveHintMs(socket);
@@ -46,12 +43,7 @@ class Pool extends Agent {
     if (idleMs <= 0) return false;
     // A search would take a shorter time for the timeout of a request.
     reportTimersAs(IDLE_MS.default, () => socket.setTimeout(Math.min(idleMs, IDLE_MS.max)));
-    socket.on('data', rejectStrayBytes);
     return true;
-  }
-
-  override reuseSocket(socket: Socket): void {
-    socket.off('data', rejectStrayBytes);
   }
 }
 
@@ -83,10 +75,13 @@ const BODY_HEADERS = 'type length encoding language location'
   .map((name) => `content-${name}`);
 const CREDENTIALS = ['authorization', 'proxy-authorization', 'cookie'];
 
-type CodedError = Error & { code?: string };
+type CodedError = Error & { code?: string | undefined; reason?: string };
 
 const named = (name: string, code: string, message: string) =>
   Object.assign(failure(`UND_ERR_${code}`, message), { name: `${name}Error` });
+
+const lengthMismatch = () =>
+  named('ResponseContentLengthMismatch', 'RES_CONTENT_LENGTH_MISMATCH', 'Response body length does not match content-length header');
 
 /** Translates an error of `http`, where a reset differs from a close by its system call. */
 function networkError(message: string, cause: CodedError): Error {
@@ -94,7 +89,11 @@ function networkError(message: string, cause: CodedError): Error {
     cause = named('Socket', 'SOCKET', 'other side closed');
   else if (cause.code === 'HPE_HEADER_OVERFLOW')
     cause = named('HeadersOverflow', 'HEADERS_OVERFLOW', 'Headers Overflow Error');
-  else if (String(cause.code).startsWith('HPE_')) cause.name = 'HTTPParserError';
+  else if (cause.code === 'HPE_UNEXPECTED_CONTENT_LENGTH') cause = lengthMismatch();
+  else if (String(cause.code).startsWith('HPE_')) {
+    const text = `Response does not match the HTTP/1.1 protocol (${String(cause.reason)})`;
+    cause = Object.assign(new Error(text), { name: 'HTTPParserError', code: undefined });
+  }
   return new TypeError(message, { cause });
 }
 
@@ -112,7 +111,7 @@ function objection(port: string, headers: Headers, body: unknown): Error | undef
   if (BLOCKED_PORTS.includes(port)) return new Error('bad port');
   const name = ['transfer-encoding', 'keep-alive', 'upgrade'].find((each) => headers.has(each));
   if (name) return failure('UND_ERR_INVALID_ARG', `invalid ${name} header`);
-  if (!/^(close|keep-alive)$/i.test(headers.get('connection') ?? 'close'))
+  if (!(headers.get('connection') ?? 'close').split(',').every((each) => isToken(each.trim())))
     return failure('UND_ERR_INVALID_ARG', 'invalid connection header');
   if (headers.has('expect')) return failure('UND_ERR_NOT_SUPPORTED', 'expect header not supported');
   const length = headers.get('content-length');
@@ -170,7 +169,7 @@ function exchange(
   signal.throwIfAborted();
   const problem = objection(port, headers, body);
   if (problem) throw networkError('fetch failed', problem);
-  const closes = method === 'HEAD' || /^close$/i.test(headers.get('connection') ?? '');
+  const closes = method === 'HEAD' || /(^|,) *close *(,|$)/i.test(headers.get('connection') ?? '');
   const all = [
     ['host', host],
     ['connection', closes ? 'close' : 'keep-alive'],
@@ -244,11 +243,9 @@ function exchange(
       // A complete response cancels the rest of an upload.
       message.on('end', () => request.finished || request.destroy()).pipe(first);
       message.on('error', (error: Error) => {
-        const mismatch = 'Response body length does not match content-length header';
         if (!endsBody(error)) onError(error);
         else if (message.headers['content-length'] === undefined) first.end(message.read());
-        else
-          onError(named('ResponseContentLengthMismatch', 'RES_CONTENT_LENGTH_MISMATCH', mismatch));
+        else onError(lengthMismatch());
       });
       content.on('error', () => undefined).on('close', () => message.destroy());
       content.on('close', forgetSignal);

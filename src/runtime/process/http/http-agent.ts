@@ -14,6 +14,7 @@ export interface Target {
   readonly port?: number | string | undefined;
   readonly path?: string | undefined;
   readonly timeout?: number | undefined;
+  readonly highWaterMark?: number | undefined;
 }
 
 /** What an agent needs of a `ClientRequest`. */
@@ -45,6 +46,11 @@ export function connectWith(connect: Connect, target: Target, done: Parameters<C
   };
   const socket = connect(target, once);
   if (socket) once(null, socket);
+}
+
+/** Bytes that arrive on a free connection would pass for the response to its next request. */
+function rejectStrayBytes(this: Socket): void {
+  this.destroy();
 }
 
 /** Returns how long the server has said that it keeps an idle connection open. */
@@ -112,7 +118,9 @@ export class Agent extends EventEmitter {
     const free = this.freeSockets[name]?.filter(({ writable }) => writable);
     const reused = free?.at(this.options.scheduling === 'fifo' ? 0 : -1);
     if (reused) {
-      this.reuseSocket(reused, request);
+      const { highWaterMark = reused.writableHighWaterMark } = { ...target, ...this.options };
+      Object.assign(Reflect.get(reused, '_writableState') as object, { highWaterMark });
+      this.reuseSocket(reused.off('data', rejectStrayBytes), request);
       this.#lend(remove(this.freeSockets, name, reused)!, request, target);
     } else if (
       (this.sockets[name]?.length ?? 0) >= this.maxSockets ||
@@ -170,7 +178,7 @@ export class Agent extends EventEmitter {
           socket._httpMessage &&
           this.keepSocketAlive(socket)
         ) {
-          socket._httpMessage = null;
+          socket.on('data', rejectStrayBytes)._httpMessage = null;
           release(true);
         } else socket.destroy();
       },

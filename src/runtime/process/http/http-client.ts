@@ -48,9 +48,16 @@ const USUALLY_WITHOUT_BODY = /^(GET|HEAD|DELETE|OPTIONS|TRACE|CONNECT)$/;
 
 const hangUp = () => failure('ECONNRESET', 'socket hang up');
 
+const aborted = (cause?: Error) =>
+  Object.assign(new Error('aborted', cause && { cause }), { code: 'ECONNRESET' });
+
 function optionsOf([first, second]: unknown[]): Options {
   const url = typeof first === 'string' ? new URL(first) : first;
-  const given = url instanceof URL ? { ...urlToHttpOptions(url), ...(second as object) } : url;
+  const isTunnel = /^connect$/i.test((second as Options | undefined)?.method ?? '');
+  // The target of a tunnel, such as `a:80`, has no slash.
+  const target = url instanceof URL && isTunnel && { path: url.pathname.slice(1) + url.search };
+  const given =
+    url instanceof URL ? { ...urlToHttpOptions(url), ...target, ...(second as object) } : url;
   // Libraries pass null or an empty string for what a URL lacks.
   const entries = Object.entries(given ?? {});
   return Object.fromEntries(entries.filter(([, value]) => value !== null && value !== ''));
@@ -58,7 +65,6 @@ function optionsOf([first, second]: unknown[]): Options {
 
 export class ClientRequest extends OutgoingMessage {
   method: string;
-  path: string;
   readonly host: string;
   readonly protocol: string;
   readonly agent: Agent | undefined;
@@ -69,6 +75,9 @@ export class ClientRequest extends OutgoingMessage {
   /** A pooled socket has the context of the request that opened it. */
   readonly #context = active.context;
   #endCall: EndCall | undefined;
+  #path = '/';
+  /** The first error of the socket. */
+  #error: Error | undefined;
 
   constructor(...args: unknown[]) {
     super();
@@ -82,21 +91,19 @@ export class ClientRequest extends OutgoingMessage {
       const message = `Protocol "${this.protocol}" not supported. Expected "${expected}"`;
       throw failure('ERR_INVALID_PROTOCOL', message, TypeError);
     }
-    if (/[^\x21-\xff]/.test(path)) {
-      const message = 'Request path contains unescaped characters';
-      throw failure('ERR_UNESCAPED_CHARACTERS', message, TypeError);
-    }
+    this.path = path;
     validateHeaderName(method, 'Method');
     this.method = method.toUpperCase();
-    this.path = path;
+    this._highWaterMark = options.highWaterMark ?? this._highWaterMark;
     const host = (this.host = options.hostname ?? options.host ?? 'localhost');
     this.#endCall = simulator.onRequest?.(host, labelOf(this.method, path), currentSite());
     const defaultPort = options.defaultPort ?? this.agent?.defaultPort ?? 80;
     const port = Number(options.port ?? defaultPort);
     this._setAll(options.headers);
     const name = host.includes(':') ? `[${host}]` : host;
+    const authority = port === defaultPort ? name : `${name}:${port}`;
     if ((options.setHost ?? options.setDefaultHeaders) !== false && !this.hasHeader('host'))
-      this.setHeader('Host', port === defaultPort ? name : `${name}:${port}`);
+      this.setHeader('Host', this.method === 'CONNECT' && options.path ? path : authority);
     if (auth !== undefined && !this.hasHeader('authorization'))
       this.setHeader('Authorization', `Basic ${Buffer.from(auth).toString('base64')}`);
     this.shouldKeepAlive =
@@ -123,6 +130,16 @@ export class ClientRequest extends OutgoingMessage {
     }
   }
 
+  get path(): string {
+    return this.#path;
+  }
+
+  set path(path: string) {
+    const message = 'Request path contains unescaped characters';
+    if (/[^\x21-\xff]/.test(path)) throw failure('ERR_UNESCAPED_CHARACTERS', message, TypeError);
+    this.#path = path;
+  }
+
   _implicitHeader(): void {
     for (const each of [this, this.#options]) rejectOptions('http', each, UNSUPPORTED_OPTIONS);
     const defaults: Pairs = [['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']];
@@ -136,9 +153,9 @@ export class ClientRequest extends OutgoingMessage {
     runInContext(this.#context, () => {
       // The socket may fail before the next tick.
       const release = socket && this.#listenTo(socket);
+      if (socket) socket._httpMessage = this;
       nextTick(() => {
         if (socket && !this.destroyed) {
-          socket._httpMessage = this;
           this.emit('socket', (this.socket = socket));
           if (socket.writable) this._flush();
           return;
@@ -175,13 +192,14 @@ export class ClientRequest extends OutgoingMessage {
     const listeners = Object.entries({
       // An error from `destroy` has the context of that call.
       error: (error: Error) => {
+        this.#error ??= error;
         ('syscall' in Object(error) ? onSystemEvent : disconnect)(error);
       },
       end: onSystemEvent,
       close: bindContext(() => {
         this.destroyed = true;
         if (!this.res) disconnect();
-        else if (!this.res.complete) this.res.destroy(failure('ECONNRESET', 'aborted'));
+        else if (!this.res.complete) this.res.destroy(aborted(this.errored ?? this.#error));
         this._emitClose();
         stopReading();
       }),
@@ -194,7 +212,7 @@ export class ClientRequest extends OutgoingMessage {
     const onEnd = () => {
       if (!this.shouldKeepAlive) {
         if (socket.writable) socket.end(() => socket.destroy());
-      } else if (!this.writableFinished) this.once('finish', onEnd);
+      } else if (!this.writableFinished) this.once('finish', () => this.destroyed || onEnd());
       else {
         release();
         this.destroyed = true;
@@ -214,8 +232,11 @@ export class ClientRequest extends OutgoingMessage {
       },
       onHead: (response, keepsAlive) => {
         const status = response.statusCode!;
-        if (this.res) socket.destroy();
-        else if ((response.upgrade ||= this.method === 'CONNECT')) return 'upgrade';
+        if (this.res) {
+          socket.destroy();
+          return 'nothing';
+        }
+        if ((response.upgrade ||= this.method === 'CONNECT')) return 'upgrade';
         else if (status >= 100 && status < 200 && status !== 101) {
           if (status === 100) this.emit('continue');
           this.emit('information', response);
@@ -253,6 +274,11 @@ export class ClientRequest extends OutgoingMessage {
     this.#settle('was aborted');
     if (!this.destroyed) this.res?._dump();
     return super.destroy(error);
+  }
+
+  /** A finished exchange leaves its socket to the next request. */
+  protected override _disconnect(error: Error | undefined): void {
+    if (!this.writableFinished || !this.res?.complete) this.socket?.destroy(error);
   }
 
   abort(): void {

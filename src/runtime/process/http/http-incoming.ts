@@ -91,16 +91,6 @@ export class IncomingMessage extends Readable {
     return controllerOf(this).signal;
   }
 
-  /** Programs for Node.js 20 add their own. */
-  set signal(value: unknown) {
-    Object.defineProperty(this, 'signal', {
-      value,
-      enumerable: true,
-      writable: true,
-      configurable: true,
-    });
-  }
-
   get headersDistinct(): object {
     return distinct(this.rawHeaders);
   }
@@ -123,7 +113,16 @@ export class IncomingMessage extends Readable {
   /** Discards the rest of the body. */
   _dump(): void {
     this._dumped = true;
-    this.removeAllListeners('data').resume();
+    this.removeAllListeners('data');
+    if (this.complete && !this.destroyed && this.readableLength === 0) this.read(0);
+    else this.resume();
+  }
+
+  /** Closes a message without a body, and emits no event for that. */
+  _dumpAndCloseReadable(): void {
+    const states = ['ended', 'endEmitted', 'destroyed', 'closed', 'closeEmitted'];
+    this._dumped = true;
+    for (const name of states) Reflect.set(this._readableState, name, true);
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
@@ -139,7 +138,8 @@ export class IncomingMessage extends Readable {
     }
     if (this.aborted && this.socket?.destroyed === false)
       finished(this.socket.destroy(error ?? undefined), report);
-    else report();
+    else if (error || this.aborted) report();
+    else done(null);
   }
 }
 
@@ -156,6 +156,8 @@ interface Reader {
   /** Called where Node.js runs its jobs within a read, such as after each part of a body. */
   runJobs?(): void;
   onUpgrade(message: IncomingMessage, rest: Buffer): void;
+  /** Called after each read that leaves the body of an upgrade incomplete. */
+  onUpgradeBody?(message: IncomingMessage): void;
   onError(error: Error): void;
   /** Called after each chunk and each message, with the part of a message that is incomplete. */
   onWait?(part: Part): void;
@@ -197,12 +199,16 @@ export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => 
   });
   const onData = bindContext((bytes: Buffer) => {
     const used = parser.read(bytes);
+    if (parser.state === 'stopped') return;
     if (parser.error) reader.onError(parser.error);
     else if (parser.state === 'upgraded') {
       Reflect.set(socket.off('data', onData), 'readableFlowing', null);
       reader.onUpgrade(message!, bytes.subarray(used));
     } else if (message?.complete && message.statusCode! >= 200) socket.off('data', onData);
-    else if (parser.incomplete) reader.onWait?.(parser.incomplete);
+    else if (parser.incomplete) {
+      reader.onWait?.(parser.incomplete);
+      if (message?.upgrade) reader.onUpgradeBody?.(message);
+    }
   });
   socket.on('data', onData).resume();
   return bindContext(() => {

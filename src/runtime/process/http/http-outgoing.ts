@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
-import { Stream } from 'stream';
+import { getDefaultHighWaterMark, Stream } from 'stream';
 import { type Pairs, pairsOf } from './http-incoming';
 import { nextTick } from '../jobs';
 import { labelNextWrite } from '../net/net';
@@ -17,10 +17,11 @@ export type HeaderList = Record<string, Value> | readonly Value[];
 
 /** The number of characters of a body that reports show. */
 const SUMMARY_LENGTH = 60;
-const HIGH_WATER_MARK = 16_384;
+
+export const isToken = (text: string) => /^[\w^`!#$%&'*+.|~-]+$/.test(text);
 
 export function validateHeaderName(name: unknown, label = 'Header name'): void {
-  if (typeof name === 'string' && /^[\w^`!#$%&'*+.|~-]+$/.test(name)) return;
+  if (typeof name === 'string' && isToken(name)) return;
   const message = `${label} must be a valid HTTP token ["${String(name)}"]`;
   throw failure('ERR_INVALID_HTTP_TOKEN', message, TypeError);
 }
@@ -34,7 +35,13 @@ export function validateHeaderValue(name: string, value: Value | undefined): voi
     throw failure('ERR_INVALID_CHAR', `Invalid character in header content ["${name}"]`, TypeError);
 }
 
-function linesOf(headers: Iterable<readonly [string, Value]>): string {
+/** Takes an object, a list of pairs, or a list in which names and values alternate. */
+export function headerPairs(headers?: HeaderList | Pairs<Value> | null): Pairs<Value> {
+  if (!Array.isArray(headers)) return Object.entries(headers ?? {}) as Pairs<Value>;
+  return Array.isArray(headers[0]) ? headers : pairsOf(headers as Value[]);
+}
+
+export function linesOf(headers: Iterable<readonly [string, Value]>): string {
   let lines = '';
   for (const [name, value] of headers) {
     if (!Array.isArray(value)) lines += `${name}: ${value as string}\r\n`;
@@ -51,6 +58,8 @@ function summaryOf(body: Buffer): string {
   return start === text ? text : `${start}...`;
 }
 
+const destroyed = (method: string) =>
+  failure('ERR_STREAM_DESTROYED', `Cannot call ${method} after a stream was destroyed`);
 const latin1 = (text: string) => Buffer.from(text, 'latin1');
 const callbackOf = (args: unknown[]) =>
   args.find((each) => typeof each === 'function') as Done | undefined;
@@ -88,7 +97,14 @@ export abstract class OutgoingMessage extends Stream {
   #label: string | undefined;
   /** The writes of one tick leave together. `body` is the part of `bytes` that reports show. */
   readonly #output: { bytes: Buffer[]; body: Buffer; done: Done | undefined }[] = [];
+  /** The writes that will form one chunk of the chunked encoding, once the message is uncorked. */
+  #chunk: { readonly parts: Buffer[]; readonly callbacks: Done[]; size: number } | undefined;
   #needsDrain = false;
+  /** How sending the last bytes has ended: null for success. */
+  #outcome: Error | null | undefined;
+  readonly #endCallbacks: Done[] = [];
+  /** It applies while the message has no socket. */
+  protected _highWaterMark = getDefaultHighWaterMark(false);
 
   abstract _implicitHeader(): void;
 
@@ -100,10 +116,6 @@ export abstract class OutgoingMessage extends Stream {
     return this.socket;
   }
 
-  get _headers(): object {
-    return this.getHeaders();
-  }
-
   get closed(): boolean {
     return this._closed;
   }
@@ -113,15 +125,18 @@ export abstract class OutgoingMessage extends Stream {
   }
 
   get writableFinished(): boolean {
-    return this.finished && this.writableLength === 0;
+    return this.#outcome === null;
   }
 
   get writableLength(): number {
-    return this.outputSize + (this.socket?.writableLength ?? 0);
+    const size = this.#chunk?.size ?? 0;
+    const head = this._headerSent ? '' : (this._header ?? '');
+    const chunkSize = size && size + `${head}${size.toString(16)}\r\n\r\n`.length;
+    return this.outputSize + chunkSize + (this.socket?.writableLength ?? 0);
   }
 
   get writableHighWaterMark(): number {
-    return this.socket?.writableHighWaterMark ?? HIGH_WATER_MARK;
+    return this.socket?.writableHighWaterMark ?? this._highWaterMark;
   }
 
   get writableNeedDrain(): boolean {
@@ -150,11 +165,8 @@ export abstract class OutgoingMessage extends Stream {
     return this._setAll([...headers]);
   }
 
-  /** Takes an object, a list of pairs, or a list in which names and values alternate. */
   protected _setAll(headers?: HeaderList | Pairs<Value> | null): this {
-    let pairs = Object.entries(headers ?? {}) as Pairs<Value>;
-    if (Array.isArray(headers))
-      pairs = Array.isArray(headers[0]) ? headers : pairsOf(headers as Value[]);
+    const pairs = headerPairs(headers);
     for (const [name] of pairs) this.removeHeader(name);
     for (const [name, value] of pairs) this.appendHeader(name, value);
     return this;
@@ -244,6 +256,7 @@ export abstract class OutgoingMessage extends Stream {
 
   uncork(): void {
     if (this.writableCorked > 0) this.writableCorked--;
+    if (this.writableCorked === 0) this.#endChunk();
     this._flush();
   }
 
@@ -256,9 +269,14 @@ export abstract class OutgoingMessage extends Stream {
       if (done) nextTick(done.bind(undefined, undefined));
       return true;
     }
-    if (this.socket && this.#output.length === 0) nextTick(this._flush.bind(this));
-    this.#enqueue(body, done);
-    const hasRoom = !this.socket?.destroyed && this.writableLength < this.writableHighWaterMark;
+    if (this.socket && this.writableCorked === 0) {
+      this.cork();
+      nextTick(this.uncork.bind(this));
+    }
+    const isBuffered = this.#addToChunk(body, done);
+    if (!isBuffered) this.#enqueue(body, done);
+    const isOpen = isBuffered || !this.socket?.destroyed;
+    const hasRoom = isOpen && this.writableLength < this.writableHighWaterMark;
     this.#needsDrain ||= !hasRoom;
     return hasRoom;
   }
@@ -268,19 +286,20 @@ export abstract class OutgoingMessage extends Stream {
     const hasChunk = !!args[0] && args[0] !== done;
     if (this.finished && hasChunk) {
       if (!this.destroyed) this.#rejectWrite(done);
-    } else if (this.writableFinished)
-      done?.(failure('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'));
-    else if (done) this.once('finish', done);
+    } else if (done) this.#awaitEnd(done);
     if (this.finished) return this;
     const body = bodyOf(hasChunk && !this.destroyed ? args[0] : '', args[1]);
     if (this._header === null && !(hasChunk && this.destroyed)) {
       this._contentLength = body.length;
       this._implicitHeader();
     }
-    const finish = () => this.socket?._hadError ?? this.emit('finish');
+    const rest = !this._hasBody || this.#addToChunk(body) ? latin1('') : body;
+    this.#endChunk();
+    const finish = this.#finish.bind(this);
     const last = this.chunkedEncoding ? `0\r\n${linesOf(this.#trailers)}` : '';
-    if (this._headerSent && !hasChunk && !last && this.writableLength === 0) nextTick(finish);
-    else this.#enqueue(this._hasBody ? body : latin1(''), finish, last);
+    if (this._headerSent && !hasChunk && !last && this.writableLength === 0)
+      nextTick(finish.bind(undefined, undefined));
+    else this.#enqueue(rest, finish, last);
     this.finished = true;
     this.writableCorked = 0;
     this._flush();
@@ -291,8 +310,14 @@ export abstract class OutgoingMessage extends Stream {
     if (this.destroyed) return this;
     this.destroyed = true;
     this.errored = error;
-    this._withSocket((socket) => socket.destroy(error));
+    this.#endChunk();
+    this._disconnect(error);
     return this;
+  }
+
+  protected _disconnect(error: Error | undefined): void {
+    if (this.socket) this.socket.destroy(error);
+    else nextTick(this._emitClose.bind(this));
   }
 
   _emitClose(): void {
@@ -306,10 +331,46 @@ export abstract class OutgoingMessage extends Stream {
     this.emit('drain');
   }
 
+  #awaitEnd(done: Done): void {
+    if (this.#outcome === undefined) this.#endCallbacks.push(done);
+    else if (this.#outcome) nextTick(done.bind(undefined, this.#outcome));
+    else done(failure('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'));
+  }
+
+  #finish(error?: Error | null): void {
+    error ??= this.errored ?? this.socket?.errored;
+    const outcome = (this.#outcome = error ?? (this.socket?._hadError ? destroyed('end') : null));
+    for (const done of this.#endCallbacks.splice(0)) done(outcome);
+    if (outcome === null) this.emit('finish');
+  }
+
+  /** Returns whether the write has become part of a chunk. */
+  #addToChunk(body: Buffer, done?: Done): boolean {
+    const isPart = body.length > 0 || this.#chunk !== undefined;
+    if (!this.chunkedEncoding || this.writableCorked === 0 || !isPart) return false;
+    const chunk = (this.#chunk ??= { parts: [], callbacks: [], size: 0 });
+    chunk.parts.push(body);
+    chunk.size += body.length;
+    if (done) chunk.callbacks.push(done);
+    return true;
+  }
+
+  #endChunk(): void {
+    if (this.#chunk === undefined) return;
+    const { parts, callbacks } = this.#chunk;
+    const done: Done = (error) => {
+      for (const callback of callbacks) callback(error);
+    };
+    this.#chunk = undefined;
+    if (this.destroyed || this.socket?.destroyed)
+      nextTick(done.bind(undefined, this.errored ?? this.socket?.errored ?? destroyed('write')));
+    else this.#enqueue(Buffer.concat(parts), done);
+  }
+
   #rejectWrite(done: Done | undefined): false {
     const error = this.finished
       ? failure('ERR_STREAM_WRITE_AFTER_END', 'write after end')
-      : failure('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed');
+      : destroyed('write');
     nextTick(() => {
       done?.(error);
       if (!this.destroyed) this.emit('error', error);

@@ -1,5 +1,6 @@
 /** Splits bytes into HTTP/1 messages. It rejects what Node.js rejects, with the same codes. */
 
+import { Buffer } from 'buffer';
 import { NODE_API } from '../complete-api';
 import { failure } from '../node-errors';
 
@@ -16,8 +17,8 @@ export interface Head {
   readonly keepsAlive: boolean;
 }
 
-/** What follows a head. After an upgrade, the bytes are not HTTP. */
-export type Next = 'body' | 'no body' | 'upgrade';
+/** What follows a head. After an upgrade, and the body of its request, the bytes are not HTTP. */
+export type Next = 'body' | 'no body' | 'upgrade' | 'nothing';
 export type Kind = 'request' | 'response';
 
 interface Sink {
@@ -27,7 +28,8 @@ interface Sink {
 }
 
 type Line = Kind | 'header' | 'chunk size' | 'chunk end' | 'trailer' | 'closed';
-type Defect = readonly [pattern: Pick<RegExp, 'test'>, code: string];
+type Problem = readonly [code: string, reason: string];
+type Defect = readonly [pattern: Pick<RegExp, 'test'>, ...Problem];
 
 const LINE_FEED = 10;
 
@@ -36,35 +38,36 @@ const startsWithNone = (words: string[]) => ({
 });
 
 const FIELD_DEFECTS: Defect[] = [
-  [/^(?!\r)(:|[^:]*[^:\w^`!#$%&'*+.|~-])|[^\t\r\n -~\x80-\xff]/, 'INVALID_HEADER_TOKEN'],
-  [/[^\r]\n/, 'CR_EXPECTED'],
-  [/\r[^\n]/, 'LF_EXPECTED'],
-  [/^content-length:(?!\s*\d*[ \t]*$|\s*\d+\s*$)/i, 'INVALID_CONTENT_LENGTH'],
+  [/^(?!\r)(:|[^:]*[^:\w^`!#$%&'*+.|~-])/, 'INVALID_HEADER_TOKEN', 'Invalid header token'],
+  [/[^\t\r\n -~\x80-\xff]/, 'INVALID_HEADER_TOKEN', 'Invalid header value char'],
+  [/[^\r]\n/, 'CR_EXPECTED', 'Missing expected CR after header value'],
+  [/\r[^\n]/, 'LF_EXPECTED', 'Missing expected LF after header value'],
+  [/^content-length:(?!\s*\d*[ \t]*$|\s*\d+\s*$)/i, 'INVALID_CONTENT_LENGTH', 'Invalid character in Content-Length'],
 ];
 
 /** The patterns also apply to incomplete lines, because stray bytes seldom end with a line break. */
 const DEFECTS: Record<Line, Defect[]> = {
   request: [
-    [startsWithNone(METHODS.map((method) => `${method} `)), 'INVALID_METHOD'],
-    [/^(?!CONNECT)\S+ +(?![ /*]|[a-z]+:|[a-z]*$)/i, 'INVALID_URL'],
-    [/^\S+ +[^ ]+ +(?!HTTP\/|H?T?T?P?$| )/, 'INVALID_CONSTANT'],
-    [/^(?!.* HTTP\/(0\.9|1\.[01]|2\.0)\r\n)[^]*\n/, 'INVALID_VERSION'],
+    [startsWithNone(METHODS.map((method) => `${method} `)), 'INVALID_METHOD', 'Invalid method encountered'],
+    [/^(?!CONNECT)\S+ +(?![ /*]|[a-z]+:|[a-z]*$)/i, 'INVALID_URL', 'Invalid characters in url'],
+    [/^\S+ +[^ ]+ +(?!HTTP\/|H?T?T?P?$| )/, 'INVALID_CONSTANT', 'Expected HTTP/, RTSP/ or ICE/'],
+    [/^(?!.* HTTP\/(0\.9|1\.[01]|2\.0)\r\n)[^]*\n/, 'INVALID_VERSION', 'Invalid HTTP version'],
   ],
   response: [
-    [startsWithNone(['HTTP/']), 'INVALID_CONSTANT'],
-    [/^HTTP\/(?!(0\.9|1\.[01]|2\.0)( |$)|(\d\.?)?$)/, 'INVALID_VERSION'],
-    [/^\S+ (?!\d{3}\s|\d{0,3}$)/, 'INVALID_STATUS'],
-    [/[^\r]\n/, 'CR_EXPECTED'],
+    [startsWithNone(['HTTP/']), 'INVALID_CONSTANT', 'Expected HTTP/, RTSP/ or ICE/'],
+    [/^HTTP\/(?!(0\.9|1\.[01]|2\.0)( |$)|(\d\.?)?$)/, 'INVALID_VERSION', 'Invalid HTTP version'],
+    [/^\S+ (?!\d{3}\s|\d{0,3}$)/, 'INVALID_STATUS', 'Invalid status code'],
+    [/[^\r]\n/, 'CR_EXPECTED', 'Missing expected CR after response line'],
   ],
   header: FIELD_DEFECTS,
-  'chunk size': [[/^(?![\da-f]+(;|\r|$))/i, 'INVALID_CHUNK_SIZE']],
-  'chunk end': [[startsWithNone(['\r\n']), 'STRICT']],
+  'chunk size': [[/^(?![\da-f]+(;|\r|$))/i, 'INVALID_CHUNK_SIZE', 'Invalid character in chunk size']],
+  'chunk end': [[startsWithNone(['\r\n']), 'STRICT', 'Expected LF after chunk data']],
   trailer: FIELD_DEFECTS,
-  closed: [[/./, 'CLOSED_CONNECTION']],
+  closed: [[/./, 'CLOSED_CONNECTION', 'Data after `Connection: close`']],
 };
 
 export class Parser {
-  state: Line | 'body' | 'chunk' | 'upgraded';
+  state: Line | 'body' | 'chunk' | 'upgraded' | 'stopped';
   error: Error | undefined;
   #line = '';
   #start: string[] = [];
@@ -73,6 +76,9 @@ export class Parser {
   /** The bytes that remain of a body or a chunk. Infinity if the connection's end delimits them. */
   #remaining = 0;
   #keepsAlive = true;
+  #isUpgrade = false;
+  /** The chunks of one read are passed on together. */
+  readonly #body: Buffer[] = [];
 
   constructor(
     private readonly kind: Kind,
@@ -93,11 +99,11 @@ export class Parser {
     let end = 0;
     for (let start = 0; end < bytes.length && !this.error; start = end) {
       const { state } = this;
-      if (state === 'upgraded') break;
+      if (state === 'upgraded' || state === 'stopped') break;
       if (state === 'body' || state === 'chunk') {
         end = Math.min(bytes.length, start + this.#remaining);
         this.#remaining -= end - start;
-        this.sink.onBody(bytes.subarray(start, end));
+        this.#body.push(bytes.subarray(start, end));
         if (this.#remaining > 0) continue;
         if (state === 'body') this.#complete();
         else this.state = 'chunk end';
@@ -106,41 +112,41 @@ export class Parser {
         this.#readLine(state, this.#line + bytes.toString('latin1', start, end));
       }
     }
+    this.#passBody();
     return end;
   }
 
   /** Handles the end of the connection. */
   finish(): void {
     if (this.state === 'body' && this.#remaining === Infinity) this.#complete();
-    else if (this.incomplete) this.#reject('INVALID_EOF_STATE');
+    else if (this.incomplete && this.state !== 'stopped') this.#reject('INVALID_EOF_STATE', 'Invalid EOF state');
   }
 
   #isBetweenMessages(): boolean {
     return this.state === this.kind || this.state === 'closed';
   }
 
-  #reject(code: string): void {
-    const reason = code[0]! + code.slice(1).toLowerCase().replaceAll('_', ' ');
-    this.error ??= failure(`HPE_${code}`, `Parse Error: ${reason}`);
+  #reject(...[code, reason]: Problem): void {
+    this.error ??= Object.assign(failure(`HPE_${code}`, `Parse Error: ${reason}`), { reason });
   }
 
   #readLine(state: Line, line: string): void {
     if (this.#isBetweenMessages() && /^[\r\n]+$/.test(line)) return;
-    const defect =
-      DEFECTS[state].find(([pattern]) => pattern.test(line))?.[1] ?? this.#conflictOf(line);
+    const defect = DEFECTS[state].find(([pattern]) => pattern.test(line));
+    const problem: Problem | undefined = defect ? [defect[1], defect[2]] : this.#conflictOf(line);
     this.#line = line.endsWith('\n') ? '' : line;
-    if (defect) this.#reject(defect);
+    if (problem) this.#reject(...problem);
     else if (this.#line === '') this.#onLine(line.slice(0, -2));
-    if (this.#headBytes + this.#line.length >= this.maxHeaderSize) this.#reject('HEADER_OVERFLOW');
+    if (this.#headBytes + this.#line.length >= this.maxHeaderSize) this.#reject('HEADER_OVERFLOW', 'Header overflow');
   }
 
   /** A message must say in only one way where its body ends. */
-  #conflictOf(line: string): string | undefined {
+  #conflictOf(line: string): Problem | undefined {
     if (/^transfer-encoding:/i.test(line) && this.#field('content-length'))
-      return 'INVALID_TRANSFER_ENCODING';
+      return ['INVALID_TRANSFER_ENCODING', "Transfer-Encoding can't be present with Content-Length"];
     if (!/^content-length: *\d/i.test(line)) return undefined;
-    if (this.#field('content-length')) return 'UNEXPECTED_CONTENT_LENGTH';
-    return this.#field('transfer-encoding') ? 'INVALID_CONTENT_LENGTH' : undefined;
+    if (this.#field('content-length')) return ['UNEXPECTED_CONTENT_LENGTH', 'Duplicate Content-Length'];
+    return this.#field('transfer-encoding') ? ['INVALID_CONTENT_LENGTH', "Content-Length can't be present with Transfer-Encoding"] : undefined;
   }
 
   #onLine(line: string): void {
@@ -187,14 +193,22 @@ export class Parser {
       upgrade: start[0] === 'CONNECT' || (isOffer && (isRequest || start[1] === '101')),
       keepsAlive: this.#keepsAlive && (isEmpty || isChunked || length < Infinity),
     });
-    if (next !== 'body' || isEmpty || (length === 0 && !coding)) this.#complete();
-    else if (isRequest && coding && !isChunked) this.#reject('INVALID_TRANSFER_ENCODING');
+    this.#isUpgrade = next === 'upgrade';
+    const mayHaveBody = this.#isUpgrade ? isRequest && start[0] !== 'CONNECT' : next === 'body';
+    if (next === 'nothing') this.state = 'stopped';
+    else if (!mayHaveBody || isEmpty || (length === 0 && !coding)) this.#complete();
+    else if (isRequest && coding && !isChunked) this.#reject('INVALID_TRANSFER_ENCODING', 'Request has invalid `Transfer-Encoding`');
     else this.state = isChunked ? 'chunk size' : 'body';
-    if (next === 'upgrade') this.state = 'upgraded';
+  }
+
+  #passBody(): void {
+    const parts = this.#body.splice(0);
+    if (parts.length > 0) this.sink.onBody(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
   }
 
   #complete(): void {
-    this.state = this.#keepsAlive ? this.kind : 'closed';
+    this.#passBody();
+    this.state = this.#isUpgrade ? 'upgraded' : this.#keepsAlive ? this.kind : 'closed';
     this.sink.onComplete(this.#fields.splice(0));
   }
 }

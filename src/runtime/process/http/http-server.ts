@@ -2,6 +2,7 @@
 
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
+import { Buffer } from 'buffer';
 import { omitUndefined } from '../../../common/omit-undefined';
 import { utcNow } from '../language/date';
 import {
@@ -15,16 +16,19 @@ import {
 } from './http-incoming';
 import {
   type HeaderList,
+  headerPairs,
+  linesOf,
+  validateHeaderName,
   type HttpSocket,
   OutgoingMessage,
   validateHeaderValue,
 } from './http-outgoing';
 import { STATUS_CODES } from './http-parser';
-import { noteDifference } from '../differences';
+import { UpgradeStream } from './upgrade-stream';
 import { interleaveJobs } from '../event-loop';
 import { nextTick } from '../jobs';
 import { net } from '../net/net';
-import { failure, invalidType, outOfRange } from '../node-errors';
+import { failure, integerOf, invalidType, outOfRange } from '../node-errors';
 import { monotonicMs, type Timeout, timerFunctions } from '../timers';
 import { rejectOptions, unsupportedApi } from '../unsupported';
 
@@ -35,6 +39,8 @@ const ERROR_STATUS: Record<string, number> = {
   HPE_HEADER_OVERFLOW: 431,
   ERR_HTTP_REQUEST_TIMEOUT: 408,
 };
+
+const isLimit = (timeMs: number) => Number.isFinite(timeMs) && timeMs > 0;
 
 export const labelOf = (method: string, url = '') => `${method} ${url.split('?')[0]!}`;
 
@@ -87,13 +93,28 @@ export class ServerResponse extends OutgoingMessage {
     return this;
   }
 
-  writeContinue(): void {
-    this._sent100 = true;
-    this._withSocket((socket) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'));
+  writeInformation(status: number, headers?: HeaderList | null, done?: () => void): boolean {
+    this._requireNoHead('write');
+    if (integerOf(status, 'statusCode', 199) < 100) throw outOfRange('statusCode');
+    if (status === 101)
+      throw failure('ERR_HTTP_INVALID_STATUS_CODE', 'Invalid status code: 101', RangeError);
+    const head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
+    const pairs = headerPairs(headers);
+    for (const [name, value] of pairs) {
+      validateHeaderName(name);
+      validateHeaderValue(name, value);
+    }
+    this._withSocket((socket) => socket.write(head + linesOf(pairs), 'latin1', done));
+    return true;
   }
 
-  writeProcessing(): void {
-    this._withSocket((socket) => socket.write('HTTP/1.1 102 Processing\r\n\r\n'));
+  writeContinue(done?: () => void): void {
+    this.writeInformation(100, null, done);
+    this._sent100 = true;
+  }
+
+  writeProcessing(done?: () => void): void {
+    this.writeInformation(102, null, done);
   }
 
   assignSocket(socket: HttpSocket): void {
@@ -119,7 +140,10 @@ const DEFAULTS = {
   ...TIMES_MS,
   maxHeaderSize: MAX_HEADER_SIZE,
   requireHostHeader: true,
-  shouldUpgradeCallback: undefined as ((request: IncomingMessage) => boolean) | undefined,
+  optimizeEmptyRequests: false,
+  shouldUpgradeCallback(this: EventEmitter, _request: IncomingMessage): unknown {
+    return this.listenerCount('upgrade') > 0;
+  },
   IncomingMessage,
   ServerResponse,
 };
@@ -136,18 +160,18 @@ export class Server extends NetServer {
   declare headersTimeout: number;
   declare requestTimeout: number;
   declare connectionsCheckingInterval: number;
+  shouldUpgradeCallback: typeof DEFAULTS.shouldUpgradeCallback;
   #listeningSinceMs = 0;
   readonly #options: typeof DEFAULTS;
-  /** Each function says whether its connection is idle. One that has yet to send a request is not. */
+  /** Each function says whether its connection is idle. */
   readonly #connections = new Map<Socket, () => boolean>();
 
   constructor(...args: unknown[]) {
     const given = omitUndefined({ ...(typeof args[0] === 'object' && args[0]) });
     super({ ...given, allowHalfOpen: true });
     rejectOptions('http', given, UNSUPPORTED_OPTIONS);
-    if (Reflect.get(given, 'optimizeEmptyRequests'))
-      noteDifference('sets optimizeEmptyRequests, which has no effect');
     this.#options = { ...DEFAULTS, ...given };
+    this.shouldUpgradeCallback = Reflect.get(this.#options, 'shouldUpgradeCallback');
     for (const name of Object.keys(TIMES_MS) as (keyof typeof TIMES_MS)[]) {
       this[name] = this.#options[name];
       if (typeof this[name] !== 'number') throw invalidType(name, 'number');
@@ -179,15 +203,11 @@ export class Server extends NetServer {
     for (const socket of this.#connections.keys()) socket.destroy();
   }
 
-  #shouldUpgrade(request: IncomingMessage): boolean {
-    const { shouldUpgradeCallback: decide } = this.#options;
-    return decide ? decide.call(this, request) : this.listenerCount('upgrade') > 0;
-  }
-
   #serve(socket: Socket): void {
     /** The unfinished responses. The first one has the socket. */
     const responses: ServerResponse[] = [];
     let requests = 0;
+    let upgraded: UpgradeStream | undefined;
     let deadline: Timeout | undefined;
     let startMs: number | undefined;
     rejectOptions('http', this, UNSUPPORTED_OPTIONS);
@@ -195,9 +215,7 @@ export class Server extends NetServer {
     const onWait = (part: Part) => {
       deadline?.close();
       startMs = part && (startMs ?? monotonicMs());
-      const limits = [this.requestTimeout, part === 'head' ? this.headersTimeout : 0].filter(
-        Boolean,
-      );
+      const limits = [this.requestTimeout, part === 'head' ? this.headersTimeout : 0].filter(isLimit);
       if (startMs === undefined || limits.length === 0) return;
       // Node.js notices an expired limit only at its next periodic check.
       const dueMs = startMs + Math.min(...limits);
@@ -220,7 +238,7 @@ export class Server extends NetServer {
       nextTick(response._emitClose.bind(response));
       if (!response.shouldKeepAlive) socket.end(() => socket.destroy());
       else if (responses.length > 0) responses[0]!.assignSocket(socket);
-      else if (this.keepAliveTimeout > 0)
+      else if (isLimit(this.keepAliveTimeout))
         socket.setTimeout(this.keepAliveTimeout + this.keepAliveTimeoutBuffer);
     };
     const listeners = Object.entries({
@@ -245,6 +263,7 @@ export class Server extends NetServer {
           req.destroy(failure('ECONNRESET', 'aborted'));
           controllerOf(req).abort();
         }
+        for (const waiting of responses.slice(1)) waiting.destroy(failure('ECONNRESET', 'aborted'));
       },
     });
     const expire = () => {
@@ -261,34 +280,44 @@ export class Server extends NetServer {
         if (socket instanceof net.Socket) interleaveJobs();
       },
       onHead: (request, keepsAlive) => {
+        if (socket.destroyed) return 'nothing';
         socket.setTimeout(this.timeout);
-        if (request.upgrade && (request.method === 'CONNECT' || this.#shouldUpgrade(request)))
+        if (request.upgrade && (request.method === 'CONNECT' || this.shouldUpgradeCallback(request)))
           return 'upgrade';
         request.upgrade = false;
         const response = new this.#options.ServerResponse(request).on('finish', onFinish);
         response.shouldKeepAlive = keepsAlive;
         response._maxRequestsPerSocket = this.maxRequestsPerSocket;
         response._keepAliveTimeout = this.keepAliveTimeout;
+        const hasBody = 'content-length' in request.headers || 'transfer-encoding' in request.headers;
+        if (this.#options.optimizeEmptyRequests && !hasBody) request._dumpAndCloseReadable();
         if (responses.push(response) === 1) response.assignSocket(socket);
         // Only the requests that pass these two tests count toward `maxRequestsPerSocket`.
         if (request.httpVersion !== '1.1') this.emit('request', request, response);
         else if (request.headers['host'] === undefined && this.#options.requireHostHeader)
           response.writeHead(400, { Connection: 'close' }).end();
         else this.#dispatch(request, response, ++requests);
-        return 'body';
+        // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- a listener may destroy it
+        return socket.destroyed ? 'nothing' : 'body';
+      },
+      onUpgradeBody: (request) => {
+        if (upgraded) return;
+        upgraded = new UpgradeStream(socket, request);
+        if (!this.emit('upgrade', request, upgraded, Buffer.alloc(0))) socket.destroy();
       },
       onUpgrade: (request, rest) => {
         onWait(undefined);
         for (const [name, listener] of listeners) socket.off(name, listener);
         this.#connections.delete(socket);
-        if (!this.emit(eventOf(request), request, socket, rest)) socket.destroy();
+        if (upgraded) upgraded._forward(rest);
+        else if (!this.emit(eventOf(request), request, socket, rest)) socket.destroy();
       },
     });
     for (const [name, listener] of listeners) socket.on(name, listener);
     onWait('head');
     this.#connections.set(
       Object.assign(socket.setTimeout(this.timeout), { server: this }),
-      () => startMs === undefined && responses.every(({ finished }) => finished),
+      () => (startMs === undefined || socket.bytesRead === 0) && responses.every(({ finished }) => finished),
     );
   }
 

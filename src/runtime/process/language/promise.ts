@@ -52,8 +52,6 @@ export class VirtualPromise {
   #value: unknown;
   #reactions: Reaction[] | undefined;
   readonly #site = execution.site;
-  /** The stores that a thenable which resolves it, or a listener for its rejection, sees. */
-  #context = active.context;
 
   static {
     isPending = (value) => isObject(value) && #state in value && value.#state === 'pending';
@@ -86,7 +84,6 @@ export class VirtualPromise {
           isRejected = true;
         }
       }
-      if (derived === undefined) next.#context = active.context;
       if (derived !== undefined) (isRejected ? derived.reject : derived.resolve)(value);
       else if (isRejected) next.#settle('rejected', value);
       else next.#resolve(value);
@@ -153,7 +150,7 @@ export class VirtualPromise {
     const follow = () => {
       this.#execute((then as Executor).bind(value));
     };
-    microtasks.add(follow, execution.site, { context: this.#context });
+    microtasks.add(follow);
   }
 
   #settle(state: 'fulfilled' | 'rejected', value: unknown): void {
@@ -163,7 +160,7 @@ export class VirtualPromise {
       // A client rejects a command while it reads its socket, but the command's origin matters.
       const site = originOf(value, this.#site);
       if (this.#reactions === undefined)
-        unhandledRejections.set(this, { reason: value, site, context: this.#context });
+        unhandledRejections.set(this, { reason: value, site, context: active.context });
     }
     for (const each of this.#reactions ?? []) microtasks.add(each.run, each.site, each);
     this.#reactions = undefined;

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'events';
 import type { HostListener, HostSocket, SocketEvents } from '../../machine/system-calls';
-import { active, newScope, type Scope } from '../context';
+import { active, type Context } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { nextTick } from '../jobs';
@@ -61,7 +61,7 @@ export class Server extends EventEmitter {
     if (name === '::') rejectOptions('net', args[0], ['ipv6Only']);
     const port = portOf(given ?? 0);
     const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
-    const accept = this.#accept.bind(this, execution.site, newScope());
+    const accept = this.#accept.bind(this, execution.site, active.context);
     this.#listener?.close();
     const bound = systemCall((machine) => machine.listen({ address, port, isShared }, accept));
     const listener = (this.#listener = typeof bound === 'string' ? undefined : bound);
@@ -85,11 +85,11 @@ export class Server extends EventEmitter {
     return this;
   }
 
-  #accept(site: number, scope: Scope, connection: HostSocket): SocketEvents {
+  #accept(site: number, context: Context, connection: HostSocket): SocketEvents {
     const socket = new Socket({ ...this.#options, allowHalfOpen: this.allowHalfOpen });
     const events = adopt(socket, connection, site);
     turn(() => {
-      active.scope = scope;
+      active.context = context;
       if (this.#connections >= (this.maxConnections ?? Infinity)) {
         socket.destroy();
         this.emit('drop', connection.addresses);

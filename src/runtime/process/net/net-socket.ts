@@ -15,16 +15,16 @@ import type {
   WriteLabel,
 } from '../../machine/system-calls';
 import { takeCommandOrigins } from '../redis/command-sites';
-import { active, bindContext, newScope, type Scope } from '../context';
+import { active, bindContext, type Context, runInContext } from '../context';
 import { program } from '../current-realm';
 import { noteDifference } from '../differences';
 import { keepAlive, turn } from '../event-loop';
-import { callHost, execution, refuse } from '../execution';
+import { callHost, execution, isObject, refuse } from '../execution';
 import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { type Timeout, timerFunctions } from '../timers';
 import { rejectOptions } from '../unsupported';
-// It corrects `Duplex.prototype.destroy`.
+// It corrects the methods of `Duplex`.
 import '../streams/stream';
 import { lookup } from './dns';
 import { systemCall } from '../system-call';
@@ -34,7 +34,6 @@ type Write = [origins: CommandOrigin[], label: WriteLabel | undefined, site: num
 
 interface Internals {
   _undestroy(): void;
-  readonly _writableState: { needDrain: boolean };
 }
 
 interface Target {
@@ -72,7 +71,7 @@ export class Socket extends Duplex {
   server: { _release(): void } | undefined;
   #connection: HostSocket | undefined;
   /** The stores that the connection's events see. An accepted connection has none. */
-  #scope: Scope = { context: undefined };
+  #context: Context;
   #peer: Peer | undefined;
   #knownPeer: Peer | undefined;
   #isReading = false;
@@ -178,7 +177,7 @@ export class Socket extends Duplex {
     (this as unknown as Internals)._undestroy();
     const listener = args.at(-1);
     if (typeof listener === 'function') this.once('connect', listener as () => void);
-    this.#scope = newScope();
+    this.#context = active.context;
     this.#knownPeer = undefined;
     this.#bytesRead = this.#bytesSent = 0;
     const events = this.#events(execution.site, { address: name, port });
@@ -218,8 +217,7 @@ export class Socket extends Duplex {
       turn(() => {
         if (this.#connection !== connection) return;
         this.#idleTimer?.refresh();
-        // What `enterWith` sets on 'connect' does not reach later events.
-        active.scope = this.connecting ? { ...this.#scope } : this.#scope;
+        active.context = this.#context;
         callback();
       }, site);
     };
@@ -267,13 +265,7 @@ export class Socket extends Duplex {
       return false;
     }
     this.#writes.push(this.#describeWrite());
-    const state = (this as unknown as Internals)._writableState;
-    const { needDrain } = state;
-    const hasRoom = super.write(...(args as [unknown]));
-    if (hasRoom || this.writableLength > 0) return hasRoom;
-    // A chunk that the kernel takes at once causes no backpressure, whatever its size.
-    state.needDrain = needDrain;
-    return this.writable;
+    return super.write(...(args as [unknown]));
   }
 
   #describeWrite(): Write {
@@ -326,7 +318,8 @@ export class Socket extends Duplex {
   }
 
   override _final(done: Done): void {
-    if (this.pending) this.once('connect', this._final.bind(this, done));
+    if (this.connecting) this.once('connect', this._final.bind(this, done));
+    else if (this.#connection === undefined) done();
     else {
       callHost(() => this.#connection?.end());
       timerFunctions.setImmediate(done.bind(undefined, null));
@@ -359,10 +352,9 @@ export class Socket extends Duplex {
     this.#writes = [];
     keepAlive(this, false);
     done(error);
-    // Node.js 20 reports no error for the write that it cuts short.
-    if (write) timerFunctions.setImmediate(write.bind(undefined, null));
+    if (write) timerFunctions.setImmediate(write.bind(undefined, systemError('write', 'ECANCELED')));
     const close = () => this.emit('close', error !== null);
-    if (connection) timerFunctions.setImmediate(bindContext(close, this.#scope));
+    if (connection) runInContext(this.#context, () => timerFunctions.setImmediate(close));
     else nextTick(() => this.emit('close'));
     this.server?._release();
   }
@@ -401,7 +393,11 @@ export class Socket extends Duplex {
     return this;
   }
 
-  setKeepAlive(isEnabled = false, delayMs = 0): this {
+  setKeepAlive(first: unknown = false, ...rest: (number | undefined)[]): this {
+    const listed = { enable: first, initialDelay: rest[0], interval: rest[1], count: rest[2] };
+    const options = isObject(first) ? (first as typeof listed) : listed;
+    const { enable: isEnabled, initialDelay: delayMs = 0 } = options;
+    rejectOptions('net.Socket.setKeepAlive', options, ['interval', 'count']);
     const periodMs = delayMs >= KEEP_ALIVE_MS.min ? delayMs : KEEP_ALIVE_MS.default;
     this.#keepAliveMs = isEnabled ? periodMs : undefined;
     if (!this.pending) callHost(() => this.#connection!.setKeepAlive?.(this.#keepAliveMs));

@@ -4,6 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 import { EventEmitter } from 'events';
 import { StringDecoder } from 'string_decoder';
 import { nextTick } from '../jobs';
+import { failure } from '../node-errors';
 import { monotonicMs } from '../timers';
 import { rejectOptions } from '../unsupported';
 import type { AbortSignal } from '../utilities/abort';
@@ -49,7 +50,7 @@ class LineReader extends EventEmitter {
         if (pairedUntilMs >= 0 && monotonicMs() <= pairedUntilMs) text = text.replace(/^\n/, '');
         const delayMs = Math.max(crlfDelay, CRLF_DELAY_MIN_MS);
         pairedUntilMs = text.endsWith('\r') ? monotonicMs() + delayMs : -1;
-        const lines = text.split(/\r\n|[\r\n]/);
+        const lines = text.split(/\r\n|[\r\n\u2028\u2029]/);
         lines[0] = partial + lines[0]!;
         partial = lines.pop()!;
         for (const line of lines) this.emit('line', line);
@@ -78,6 +79,7 @@ class LineReader extends EventEmitter {
   }
 
   #setPaused(paused: boolean, action: 'pause' | 'resume'): this {
+    if (this.closed) throw failure('ERR_USE_AFTER_CLOSE', 'readline was closed');
     if (this.paused === paused) return this;
     this.input[action]();
     this.paused = paused;
@@ -86,12 +88,13 @@ class LineReader extends EventEmitter {
   }
 
   close(): void {
+    if (this.closed) return;
     this.pause().closed = true;
     this.emit('close');
   }
 
   [Symbol.dispose](): void {
-    if (!this.closed) this.close();
+    this.close();
   }
 
   setPrompt(prompt: string): void {
@@ -99,7 +102,8 @@ class LineReader extends EventEmitter {
   }
 
   prompt(): void {
-    this.resume().output?.write(this.#prompt);
+    if (this.paused) this.resume();
+    this.output?.write(this.#prompt);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator {

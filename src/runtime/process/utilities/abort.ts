@@ -156,6 +156,10 @@ function callOnAbort(this: AbortSignal, event: Event): void {
   this.onabort?.(event);
 }
 
+/** A result of `AbortSignal.any` depends directly on the signals that are not such results. */
+const rootsOf = new WeakMap<AbortSignal, AbortSignal[]>();
+const dependents = new WeakMap<AbortSignal, AbortSignal[]>();
+
 export class AbortSignal extends EventTarget {
   declare readonly aborted: boolean;
   declare readonly reason: unknown;
@@ -189,10 +193,12 @@ export class AbortSignal extends EventTarget {
 
   static any(sources: Iterable<AbortSignal>): AbortSignal {
     const signal = new AbortSignal();
-    for (const source of sources) {
-      if (source.aborted) return abort(signal, source.reason);
-      source.addEventListener('abort', () => abort(signal, source.reason), { signal });
-    }
+    const all = [...sources];
+    const aborted = all.find((source) => source.aborted);
+    if (aborted) return abort(signal, aborted.reason);
+    const roots = new Set(all.flatMap((source) => rootsOf.get(source) ?? source));
+    rootsOf.set(signal, [...roots]);
+    for (const root of roots) dependents.getOrInsert(root, []).push(signal);
     return signal;
   }
 }
@@ -210,7 +216,10 @@ function abort(
   reason: unknown = new DOMException('This operation was aborted', 'AbortError'),
 ): AbortSignal {
   if (signal.aborted) return signal;
-  setFields(signal, { aborted: true, reason }).dispatchEvent(new Event('abort'));
+  const all = [signal, ...(dependents.get(signal) ?? [])].filter(({ aborted }) => !aborted);
+  // All are aborted before the first listener runs.
+  for (const each of all) setFields(each, { aborted: true, reason });
+  for (const each of all) each.dispatchEvent(new Event('abort'));
   return signal;
 }
 

@@ -1,11 +1,11 @@
 /** The module `async_hooks`, without the hooks. */
 
-import { active, bindContext, newScope, runInScope } from '../context';
+import { active, bindContext, runInContext } from '../context';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
 export class AsyncResource {
-  readonly #scope = newScope();
+  readonly #context = active.context;
 
   static bind(callback: AnyFunction, _type?: string, self?: unknown): AnyFunction {
     return new AsyncResource().bind(callback, self);
@@ -13,12 +13,12 @@ export class AsyncResource {
 
   bind(callback: AnyFunction, self?: unknown): AnyFunction {
     const target = self === undefined ? callback : callback.bind(self);
-    const bound = bindContext(target, this.#scope);
+    const bound = runInContext(this.#context, () => bindContext(target));
     return Object.defineProperty(bound, 'length', { value: callback.length });
   }
 
   runInAsyncScope(callback: AnyFunction, self?: unknown, ...args: unknown[]): unknown {
-    return runInScope(this.#scope, () => callback.apply(self, args));
+    return runInContext(this.#context, () => callback.apply(self, args));
   }
 
   emitDestroy(): this {
@@ -27,22 +27,16 @@ export class AsyncResource {
 }
 
 export class AsyncLocalStorage {
-  readonly #key = { isEnabled: false };
   readonly #defaultValue: unknown;
-  #name: string;
+  readonly #name: string;
 
-  constructor({ defaultValue, name = '' }: { defaultValue?: unknown; name?: string } = {}) {
+  constructor({ defaultValue, name = '' }: { defaultValue?: unknown; name?: unknown } = {}) {
     this.#defaultValue = defaultValue;
-    this.#name = name;
+    this.#name = String(name);
   }
 
   get name(): string {
     return this.#name;
-  }
-
-  /** Programs for Node.js 20 can add such a field. */
-  set name(name: string) {
-    this.#name = name;
   }
 
   static bind(callback: AnyFunction): AnyFunction {
@@ -54,50 +48,40 @@ export class AsyncLocalStorage {
   }
 
   getStore(): unknown {
-    return this.#key.isEnabled ? this.#stored() : this.#defaultValue;
+    return active.context?.has(this) ? active.context.get(this) : this.#defaultValue;
   }
 
   run(store: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
-    if (Object.is(store, this.getStore())) return callback(...args);
-    const outer = this.#stored();
-    this.#key.isEnabled = true;
-    this.#set(store);
+    const outer = this.getStore();
+    if (Object.is(store, outer)) return callback(...args);
+    // What the callback enters into another storage outlasts the call.
+    this.enterWith(store);
     try {
       return callback(...args);
     } finally {
-      this.#set(outer);
+      this.enterWith(outer);
     }
   }
 
-  /** In Node.js 20, this only hides the store, and a `run` in the callback reveals it again. */
   exit(callback: AnyFunction, ...args: unknown[]): unknown {
-    if (this.#defaultValue !== undefined) return this.run(undefined, callback, ...args);
-    const { isEnabled } = this.#key;
-    this.disable();
-    try {
-      return callback(...args);
-    } finally {
-      this.#key.isEnabled ||= isEnabled;
-    }
+    return this.run(undefined, callback, ...args);
   }
 
   enterWith(store: unknown): void {
-    this.#key.isEnabled = true;
-    this.#set(store);
+    active.context = new Map(active.context).set(this, store);
+  }
+
+  withScope(store: unknown): object {
+    let outer = [this.getStore()];
+    const dispose = () => {
+      for (const each of outer) this.enterWith(each);
+      outer = [];
+    };
+    this.enterWith(store);
+    return { dispose, [Symbol.dispose]: dispose };
   }
 
   disable(): void {
-    this.#key.isEnabled = false;
-  }
-
-  #stored(): unknown {
-    const { context } = active.scope;
-    return context?.has(this.#key) ? context.get(this.#key) : this.#defaultValue;
-  }
-
-  #set(store: unknown): void {
-    const stores = new Map(active.scope.context).set(this.#key, store);
-    if (Object.is(store, this.#defaultValue)) stores.delete(this.#key);
-    active.scope.context = stores;
+    active.context?.delete(this);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The package `buffer`, with what it lacks of Node.js 20.
+ * The package `buffer`, with what it lacks of Node.js.
  *
  * Text that is not valid hexadecimal can decode to other bytes than in Node.js.
  */
@@ -20,7 +20,7 @@ export function bytesOf(data: unknown, name: string, encoding?: BufferEncoding):
 }
 
 /** Node.js copies fewer bytes than this into a shared pool. */
-const POOLED_BYTES = 4096;
+const POOLED_BYTES = 32_768;
 /** The Buffers that Node.js never takes from its pool, whatever its size. */
 const unpooled = new WeakSet();
 
@@ -53,6 +53,22 @@ function checkOffsets(prototype: Record<string, Method>): void {
       return method.apply(this, args);
     };
   }
+}
+
+/** The package takes the third argument, which is where a search ends, for an encoding. */
+function limitSearches(prototype: Record<string, Method>): void {
+  for (const name of ['indexOf', 'lastIndexOf']) {
+    const search = prototype[name]!;
+    prototype[name] = function (value, offset, end, encoding) {
+      if (typeof end !== 'number') return search.call(this, value, offset, end ?? encoding);
+      const start = Number(offset) < 0 ? this.length + Number(offset) : offset;
+      const from = Number(start) < 0 ? offset : start;
+      return search.call(this.subarray(0, Math.max(end, 0)), value, from, encoding);
+    };
+  }
+  prototype['includes'] = function (...args) {
+    return prototype['indexOf']!.apply(this, args) !== -1;
+  };
 }
 
 export function completeBuffer(): void {
@@ -98,6 +114,8 @@ export function completeBuffer(): void {
     return isInvalid ? decode(this.subarray(Math.max(start, 0), end)) : text;
   };
   checkOffsets(prototype);
+  limitSearches(prototype);
+  Buffer.poolSize = 2 * POOLED_BYTES;
   for (const name of ['readBigUInt64LE', 'readBigUInt64BE', 'writeBigUInt64LE', 'writeBigUInt64BE'])
     prototype[name.replace('UInt', 'Uint')] = prototype[name]!;
   // These are undocumented, but the parsers of database clients call them.

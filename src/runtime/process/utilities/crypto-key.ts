@@ -77,9 +77,10 @@ export const hashOf = ({ hash }: Algorithm) => algorithmOf(hash!, BLOCK_BITS).na
 
 export function newKey(secret: Buffer, ...[given, extractable, listed]: KeySettings): CryptoKey {
   const algorithm = algorithmOf(given);
-  const usages = [...new Set(listed)];
+  const wanted = [...listed];
   const { name, length = secret.length * 8 } = algorithm;
-  if (usages.length === 0 || !usages.every((usage) => USAGES[name]!.includes(usage)))
+  const usages = USAGES[name]!.filter((usage) => wanted.includes(usage));
+  if (usages.length === 0 || !wanted.every((usage) => usages.includes(usage)))
     throw new DOMException(`Unsupported key usage for a ${name} key`, 'SyntaxError');
   if (name !== 'HMAC' && extractable)
     throw new DOMException(`${name} keys are not extractable`, 'SyntaxError');
@@ -107,7 +108,7 @@ interface Jwk {
 
 export function toJwk({ usages, algorithm, [SECRET]: secret }: CryptoKey): Jwk {
   const alg = hashOf(algorithm).replace('SHA-', 'HS');
-  return { key_ops: usages, ext: true, kty: 'oct', k: secret.toString('base64url'), alg };
+  return { key_ops: usages, ext: true, alg, kty: 'oct', k: secret.toString('base64url') };
 }
 
 export function fromJwk(jwk: Jwk, ...settings: KeySettings): CryptoKey {

@@ -24,6 +24,12 @@ function requireSignal(signal: unknown): void {
   if (!('aborted' in Object(signal))) throw invalidType('signal', 'AbortSignal');
 }
 
+function requireOptions(options: unknown): void {
+  if (typeof options !== 'object' || options === null) throw invalidType('options', 'object');
+  const { signal } = options as OnOptions;
+  if (signal !== undefined) requireSignal(signal);
+}
+
 /** Returns a function that removes the listeners. */
 function listen(source: Source, listeners: [name: string, Listener][]): () => void {
   const callAll = (method: string, ofTarget: 'addEventListener' | 'removeEventListener') => {
@@ -40,9 +46,9 @@ function listen(source: Source, listeners: [name: string, Listener][]): () => vo
 const onError = (source: Source, name: string, listener: Listener): [string, Listener][] =>
   name !== 'error' && isEmitter(source, 'on') ? [['error', listener]] : [];
 
-function once(source: Source, name: string, options?: { signal?: AbortSignal }): Promise<unknown> {
-  return abortable(options?.signal, (resolve, reject) => {
-    if (options?.signal !== undefined) requireSignal(options.signal);
+function once(source: Source, name: string, options: { signal?: AbortSignal } = {}): Promise<unknown> {
+  return abortable((Object(options) as typeof options).signal, (resolve, reject) => {
+    requireOptions(options);
     const listener: Listener = (...args) => {
       resolve(args);
     };
@@ -66,8 +72,8 @@ function waterMarkOf(given: number, name: string): number {
 }
 
 export function on(source: Source, name: string, options: OnOptions = {}) {
+  requireOptions(options);
   const { signal, close = [], highWatermark = Number.MAX_SAFE_INTEGER, lowWatermark = 1 } = options;
-  if (signal !== undefined) requireSignal(signal);
   if (signal?.aborted) throw abortError(signal);
   const highWaterMark = waterMarkOf(options.highWaterMark ?? highWatermark, 'highWaterMark');
   const lowWaterMark = waterMarkOf(options.lowWaterMark ?? lowWatermark, 'lowWaterMark');
@@ -98,6 +104,7 @@ export function on(source: Source, name: string, options: OnOptions = {}) {
   };
   const fail: Listener = (...given) => {
     errors ??= given as Error[];
+    isPaused = false;
     for (const remove of removers) remove?.();
     for (const reader of readers.splice(0)) reader(next());
   };
@@ -146,6 +153,10 @@ export const events = Object.assign(EventEmitter, {
   kMaxEventTargetListeners: Symbol('events.maxEventTargetListeners'),
   getEventListeners: (source: Source, name: string) =>
     isEmitter(source, 'listeners') ? source.listeners(name) : listenersOf(source, name),
+  listenerCount: (source: Source, name: string) =>
+    isEmitter(source, 'listenerCount')
+      ? source.listenerCount(name)
+      : listenersOf(source, name).length,
   getMaxListeners(source: Source): number {
     if (isEmitter(source, 'getMaxListeners')) return source.getMaxListeners();
     const byDefault = source instanceof AbortSignal ? 0 : EventEmitter.defaultMaxListeners;

@@ -65,7 +65,7 @@ const NAVIGATOR = {
   language: 'en-US',
   languages: Object.freeze(['en-US']),
   platform: 'Linux x86_64',
-  userAgent: 'Node.js/20',
+  userAgent: 'Node.js/26',
 };
 
 export function Navigator(): never {

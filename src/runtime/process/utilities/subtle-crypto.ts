@@ -64,8 +64,7 @@ const METHODS = {
     isJwk(format) ? fromJwk(data, ...settings) : newKey(copyOf(data), ...settings),
   exportKey(format: string, key: CryptoKey): object {
     if (key.extractable) return isJwk(format) ? toJwk(key) : toArrayBuffer(key[SECRET]);
-    // Node.js 20 deviates from the standard with this name.
-    throw new DOMException('key is not extractable', 'InvalidAccessException');
+    throw new DOMException('key is not extractable', 'InvalidAccessError');
   },
   sign: (given: Given, key: CryptoKey, data: unknown) =>
     toArrayBuffer(mac(given, key, data, 'sign')),

@@ -5,13 +5,10 @@ import { virtualProcess } from '../process';
 import { unescape } from './querystring';
 import { rejectApi } from '../unsupported';
 
-type Legacy = { Url: unknown } & Record<
-  'parse' | 'format' | 'resolve',
-  (...args: unknown[]) => unknown
->;
+type Legacy = typeof import('./legacy-url').legacyUrl;
 
 /** The package is slow to evaluate, and many programs need only `URL`. */
-const legacy = () => require('url') as Legacy;
+const legacy = () => (require('./legacy-url') as { legacyUrl: Legacy }).legacyUrl;
 
 export function urlToHttpOptions(url: URL): object {
   const { protocol, hash, search, pathname, href, port, username, password } = url;

@@ -15,11 +15,9 @@ import { format, inspect, inspected, promisify } from './util';
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 const packaged = () =>
-  asPackage(() => require('util') as typeof NodeUtil & Record<string, AnyFunction>);
+  asPackage(() => require('util') as typeof NodeUtil);
 
-const FROM_PACKAGE =
-  `callbackify isArray isBoolean isDate isError isFunction isNull isNullOrUndefined
-  isNumber isObject isPrimitive isRegExp isString isSymbol isUndefined`.split(/\s+/);
+const comparisons = () => require('../assert/deep-equal') as typeof import('../assert/deep-equal');
 
 // eslint-disable-next-line no-control-regex -- a terminal's commands start with an escape
 const CONTROL_SEQUENCE = /\x1b(\[[0-?]*[ -/]*[@-~]|\].*?(\x07|\x1b\\))/g;
@@ -91,9 +89,8 @@ export const util = {
   styleText,
   format: noted('format', format),
   inspect: Object.assign(noted('inspect', inspect), { custom: inspect.custom }),
-  ...Object.fromEntries(
-    FROM_PACKAGE.map((name) => [name, (value: unknown) => packaged()[name]!(value)]),
-  ),
+  callbackify: (original: () => Promise<unknown>) => packaged().callbackify(original),
+  isArray: Array.isArray,
   formatWithOptions: (_options: object, ...args: unknown[]) =>
     noted('formatWithOptions', format)(...args),
   inherits(child: AnyFunction, parent: AnyFunction): void {
@@ -102,14 +99,10 @@ export const util = {
   },
   _extend: (target: object, source: unknown) =>
     typeof source === 'object' ? Object.assign(target, source) : target,
-  isBuffer: (value: unknown) => Buffer.isBuffer(value),
-  isDeepStrictEqual(actual: unknown, expected: unknown, skipPrototype?: unknown): boolean {
-    // As the callback of an array's method, this receives an index or the array.
-    if (skipPrototype === true)
-      rejectOptions('util.isDeepStrictEqual', { skipPrototype }, ['skipPrototype']);
-    const { comparisons } = require('./assert') as typeof import('./assert');
-    return comparisons.isDeepStrictEqual(actual, expected);
-  },
+  isDeepStrictEqual: (actual: unknown, expected: unknown, skipPrototype?: unknown) =>
+    comparisons().isDeepEqual(actual, expected, skipPrototype ? 'contents' : 'strict'),
+  isPartialDeepStrictEqual: (actual: unknown, expected: unknown) =>
+    comparisons().isDeepEqual(actual, expected, 'partial'),
   parseArgs(config?: NodeUtil.ParseArgsConfig): unknown {
     rejectOptions('util.parseArgs', config, ['allowNegative']);
     try {

@@ -1,12 +1,8 @@
 import { type Choices, compareGenerated } from './compare-generated';
 
-/**
- * Node.js tracks promises only while some storage is enabled, so one always is. `later` lets the
- * case wait for a callback.
- */
+/** `later` lets the case wait for a callback. */
 const PRELUDE = `const { AsyncLocalStorage, AsyncResource } = require('async_hooks'), fs = require('fs');
   const { EventEmitter, once } = require('events'), timers = require('timers/promises');
-  new AsyncLocalStorage().run(1, () => {});
   let pending;
   function later(work) {
     let done;
@@ -26,6 +22,7 @@ const CALLS = [
   'a.run(a.getStore(), f)',
   'a.run(undefined, f)',
   'a.exit(f)',
+  'const s = a.withScope(ID); f(); s.dispose(); b.enterWith(ID); s.dispose()',
   'b.exit(f)',
   'try { a.run(ID, () => { f(); throw 0; }); } catch {}',
   'const g = AsyncResource.bind(f); a.run(ID, g); g()',

@@ -32,9 +32,7 @@ const PRELUDE = `const fs = require('fs'), { relative } = require('path');
   const readable = (fd) => (fs.readSync(fd, Buffer.alloc(1), 0, 1, 0), fd);
   // A move onto an ancestor is one mistake, and a final slash another. POSIX allows either error.
   const oneMistake = (...paths) => relative(...paths.map(String)).endsWith('..') ? paths.map((path) => String(path).replace(/[/]$/, '')) : paths;
-  // Node.js 20 has this option only in statSync. The suite recent-apis compares the other forms.
-  const stat = (api, path, throwIfNoEntry) => api === sync || throwIfNoEntry ? api.stat(path, { throwIfNoEntry })
-    : api.stat(path, { throwIfNoEntry }).catch((error) => { if (error.code !== 'ENOENT') throw error; });
+  const stat = (api, path, throwIfNoEntry) => api.stat(path, { throwIfNoEntry });
   const onlyCode = (error) => error.code;
   const tree = () => fs.readdirSync('t', { recursive: true }).sort()
     .map((name) => fs.statSync('t/' + name).isFile() ? name + '=' + fs.readFileSync('t/' + name) : name).join();`;
