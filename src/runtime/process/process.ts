@@ -105,7 +105,7 @@ export const virtualProcess = Object.assign(processEvents, {
   ppid: 1,
   argv0: 'node',
   config: { variables: {} },
-  features: {},
+  features: { require_module: true, typescript: 'strip' },
   title: 'node',
   platform: 'linux',
   arch: 'x64',

@@ -153,4 +153,10 @@ compareWithNode(PRELUDE, {
         try { await form(name)(...args); } catch (error) { log(error.code); }
     fs.closeSync(fd);
     return tree();`,
+  'realpath needs each part of its path, and read a valid position': `reset();
+    const fd = fs.openSync('t/f'), codeOf = (work) => { try { return work(); } catch (error) { return error.code; } };
+    log(['t/no/../f', 't/f/../f', 't/d/../f'].map((path) => codeOf(() => fs.realpathSync(path).slice(-3))));
+    log([-2, -1, 'a', 1.5, 1n].map((position) => codeOf(() => fs.readSync(fd, Buffer.alloc(1), 0, 1, position))));
+    fs.closeSync(fd);
+    return fs.statSync('t/f', { signal: AbortSignal.abort() }).size;`,
 });

@@ -20,6 +20,18 @@ compareWithNode(
     'pipeline refuses a destroyed target': `
       await attempt(() => void stream.pipeline(filled(), new PassThrough().destroy(), () => {}));
       await attempt(() => stream.promises.pipeline(filled(), new PassThrough().destroy()));`,
+    'a pipeline that fails waits for its streams to close': `
+      for (const pipeline of [require('util').promisify((...args) => stream.pipeline(...args)), stream.promises.pipeline]) {
+        const target = new Writable({ destroy: (error, done) => setTimeout(done, 5, error) });
+        await pipeline(new Readable({ read() { this.destroy(new Error('lost')); } }), target).catch((error) => log(error, target.closed));
+      }`,
+    'the callbacks of write and end': `
+      for (const method of ['write', 'end']) log(await new Promise((resolve) => new PassThrough()[method]('a', resolve)));
+      const failing = new Writable({ autoDestroy: false, write: (_chunk, _encoding, done) => done(new Error('full')) });
+      failing.write('a'), await once(failing, 'error');
+      return [await new Promise((resolve) => failing.end(resolve)), await filled()[Symbol.asyncDispose]()];`,
+    'an encoding that is set after the end also decodes a partial character': `
+      return filled(Buffer.from([0xe2]), null).setEncoding('utf8').read();`,
     'a chunk that the target of a pipe rejects destroys it': `
       const [error] = await once(Readable.from([1]).pipe(new PassThrough()), 'error');
       return error.code;`,

@@ -279,4 +279,12 @@ compareWithNode(PRELUDE, {
     return [events.listenerCount(inner, 'abort'), await codeOf(() => events.once(inner, 'abort', null))];`,
   'a timer and an immediate each ignore the function that clears the other': `
     await Promise.all([new Promise((resolve) => clearImmediate(setTimeout(resolve))), new Promise((resolve) => clearTimeout(setImmediate(resolve)))]);`,
+  'the edges of small functions': `
+    const target = new EventTarget();
+    target.addEventListener('a', (event) => event.preventDefault(), { passive: true });
+    for (const work of [() => target.dispatchEvent(new Event('a', { cancelable: true })), () => Buffer.alloc(3).asciiWrite('abc', 1, 9),
+      () => Buffer.from('ab').copy(new Uint16Array(1)), () => structuredClone(new DOMException('a', 'AbortError')).name,
+      () => crypto.hkdfSync('sha1', 'a', '', '', 0), () => require('url').pathToFileURL('/a|[b]~').href, () => require('dns').promises.lookup(''),
+      () => new Request('http://a', { method: 'query' }).method, () => process.features.require_module,
+      () => new http.Agent({ agentKeepAliveTimeoutBuffer: -1 }).agentKeepAliveTimeoutBuffer]) log(await codeOf(work));`,
 });

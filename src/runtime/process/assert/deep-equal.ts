@@ -17,7 +17,7 @@ const isEnumerable = (owner: object, key: PropertyKey) =>
   Object.prototype.propertyIsEnumerable.call(owner, key);
 const isIndex = (key: PropertyKey) => typeof key === 'string' && /^(0|[1-9]\d*)$/.test(key);
 
-/** The elements of a view are left out, because listing their keys is slow. */
+/** Leaves out the names of a view's properties, because listing them also lists every index. */
 export function keysOf(value: object): (string | symbol)[] {
   const keys = ArrayBuffer.isView(value)
     ? Object.getOwnPropertySymbols(value)

@@ -100,14 +100,10 @@ export class Stats extends Typed {
     const { isDirectory, size, ino, nlink, mode, atimeMs, mtimeMs, ctimeMs, birthtimeMs } = status;
     super(isDirectory);
     const type = isDirectory ? S_IFDIR : S_IFREG;
-    const fixed = { dev: 1, nlink, uid: 0, gid: 0, rdev: 0, blksize: 4096 };
-    Object.assign(this, fixed, {
-      ino,
-      mode: type | mode,
-      size,
-      blocks: 8 * Math.ceil(size / 4096),
-    });
-    Object.assign(this, { atimeMs, mtimeMs, ctimeMs, birthtimeMs });
+    const fixed = { uid: 0, gid: 0, rdev: 0, blksize: 4096 };
+    const sizes = { size, blocks: 8 * Math.ceil(size / 4096) };
+    const times = { atimeMs, mtimeMs, ctimeMs, birthtimeMs };
+    Object.assign(this, { dev: 1, mode: type | mode, nlink }, fixed, { ino }, sizes, times);
   }
 }
 
@@ -194,7 +190,7 @@ function* readBytes(fd: number, length: number, position?: number): Steps<Uint8A
 
 function* read(fd: number, buffer: unknown, ...args: unknown[]): Steps<number> {
   if (typeof buffer === 'string') invalid('TYPE', 'buffer', 'a Buffer or a typed array');
-  const [target, position] = sliceOf(buffer, args);
+  const [target, position] = sliceOf(buffer, args, true);
   const bytes = yield* readBytes(fd, target.length, position);
   target.set(bytes);
   return bytes.length;
@@ -342,7 +338,14 @@ function* realpath(syscall: string, path: unknown, options?: unknown): Steps {
   return encodeName((yield* existing(syscall, path)).path, optionsOf(options));
 }
 
-/** Unlike `fs.realpath`, this does not first remove `..` from the text of the path. */
+/** Each part of the path must exist, but `.`, `..` and a slash may follow even a file. */
+function* lenientRealpath(given: unknown, options?: unknown): Steps {
+  const path = pathOf(given);
+  for (const { index } of path.matchAll(/\/\.\.(?=\/|$)/g))
+    yield* existing('lstat', join(path.slice(0, index), '.'));
+  return yield* realpath('lstat', join(path, '.'), options);
+}
+
 export const nativeRealpath = realpath.bind(undefined, 'realpath');
 
 function timesOf(times: unknown[]): Partial<FileAttributes> {
@@ -426,8 +429,7 @@ export const ON_PATHS = {
     const isExecutable = status.isDirectory || (status.mode & 0o111) !== 0;
     if (mode & X_OK && !isExecutable) throw fileError('EACCES', ['access', pathOf(path)]);
   },
-  realpath: (path: unknown, options?: unknown) =>
-    realpath('lstat', join(pathOf(path), '.'), options),
+  realpath: lenientRealpath,
   *readlink(path: unknown): Steps {
     yield* existing('readlink', path);
     throw fileError('EINVAL', ['readlink', pathOf(path)]);

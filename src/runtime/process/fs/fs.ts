@@ -90,10 +90,11 @@ function withBuffer(name: string, args: unknown[]): unknown[] {
 
 function syncForm(name: string, call: (...args: unknown[]) => Steps): AnyFunction {
   return (...args) => {
-    const run = () => runNow(call(...args));
-    const mayBeMissing =
-      (name === 'stat' || name === 'lstat') && optionsOf(args[1]).throwIfNoEntry === false;
-    return mayBeMissing ? unless(name === 'stat' ? NO_ENTRY : /ENOENT/, run) : run();
+    if (name !== 'stat' && name !== 'lstat') return runNow(call(...args));
+    // Only the other forms have the option `signal`.
+    const { bigint, throwIfNoEntry } = optionsOf(args[1]);
+    const run = () => runNow(call(args[0], { bigint }));
+    return throwIfNoEntry === false ? unless(name === 'stat' ? NO_ENTRY : /ENOENT/, run) : run();
   };
 }
 

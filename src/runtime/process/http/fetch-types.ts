@@ -241,7 +241,7 @@ export class Request extends Body {
       fields[name] = init?.[name as 'mode'] ?? base?.[name as 'mode'] ?? value;
     setFields<Request>(this, fields);
     // Any other method, even `patch`, is sent as it is written.
-    if (/^(DELETE|GET|HEAD|OPTIONS|POST|PUT)$/i.test(this.method))
+    if (/^(DELETE|GET|HEAD|OPTIONS|POST|PUT|QUERY)$/i.test(this.method))
       setFields<Request>(this, { method: this.method.toUpperCase() });
     if (/^(CONNECT|TRACE|TRACK)$/i.test(this.method))
       throw new TypeError(`'${this.method}' HTTP method is unsupported.`);

@@ -85,7 +85,9 @@ export class Agent extends EventEmitter {
     this.maxFreeSockets = Number(options.maxFreeSockets) || 256;
     this.maxTotalSockets = options.maxTotalSockets ?? Infinity;
     this.keepAliveMsecs = Number(options.keepAliveMsecs) || 1000;
-    this.agentKeepAliveTimeoutBuffer = options.agentKeepAliveTimeoutBuffer ?? KEEP_ALIVE_MARGIN_MS;
+    const { agentKeepAliveTimeoutBuffer: marginMs = NaN } = options;
+    const isValid = Number.isFinite(marginMs) && marginMs >= 0;
+    this.agentKeepAliveTimeoutBuffer = isValid ? marginMs : KEEP_ALIVE_MARGIN_MS;
     rejectOptions('proxyEnv', options.proxyEnv, ['HTTP_PROXY', 'http_proxy']);
   }
 

@@ -1,6 +1,7 @@
 /** The modules `dns` and `dns/promises`. */
 
 import { nextTick } from '../jobs';
+import { failure } from '../node-errors';
 import { systemCall } from '../system-call';
 import { rejectApi } from '../unsupported';
 
@@ -8,6 +9,10 @@ type Options = { readonly all?: boolean; readonly family?: unknown } | number | 
 
 /** Any other name is its own address, so that connecting to an unknown one stops the run. */
 function entryOf(name: string, options?: Options) {
+  if (!name) {
+    const message = "The argument 'hostname' must be a non-empty string. Received ''";
+    throw failure('ERR_INVALID_ARG_VALUE', message, TypeError);
+  }
   const family = typeof options === 'object' ? options?.family : options;
   if ((family === 6 || family === 'IPv6') && !name.includes(':')) rejectApi('dns.lookup for IPv6');
   const address =
@@ -25,7 +30,10 @@ export function lookup(name: string, ...args: unknown[]): void {
 
 export const dnsPromises = {
   lookup: (name: string, options?: Options) =>
-    Promise.resolve(wantsAll(options) ? [entryOf(name, options)] : entryOf(name, options)),
+    new Promise((resolve) => {
+      const entry = entryOf(name, options);
+      resolve(wantsAll(options) ? [entry] : entry);
+    }),
 };
 
 Object.assign(lookup, { [Symbol.for('nodejs.util.promisify.custom')]: dnsPromises.lookup });

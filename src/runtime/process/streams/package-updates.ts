@@ -6,6 +6,7 @@
 import type * as NodeStream from 'node:stream';
 import { EventEmitter } from 'events';
 import { bindContext } from '../context';
+import { nextTick } from '../jobs';
 import { failure } from '../node-errors';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
@@ -27,8 +28,8 @@ interface ReadableState
   > {
   length: number;
   awaitDrainWriters: Set<unknown> | object | null;
-  readonly decoder: object | null;
-  readonly buffer: { first(): Buffer; shift(): Buffer };
+  readonly decoder: { end(): string } | null;
+  readonly buffer: { first(): Buffer; shift(): Buffer; push(text: string): void };
 }
 
 type Readable = NodeStream.Readable & { readonly _readableState: ReadableState };
@@ -44,7 +45,7 @@ const packaged = {
   ...(stream.Readable.prototype as object),
   ...(stream.Writable.prototype as object),
   pipe: Reflect.get(stream.Readable.prototype, 'pipe'),
-} as Record<'read' | 'write' | 'pause' | 'resume' | 'pipe' | 'destroy', AnyFunction>;
+} as Record<'read' | 'setEncoding' | 'write' | 'end' | 'pause' | 'resume' | 'pipe' | 'destroy', AnyFunction>;
 
 stream.setDefaultHighWaterMark(false, 65_536);
 // Any view of bytes is a chunk.
@@ -92,6 +93,15 @@ Object.assign(stream.Readable.prototype, {
     const mayJoin = size === undefined && !objectMode && !decoder && !this.readableFlowing;
     return mayJoin ? readChunk(this) : packaged.read.call(this, size);
   },
+  setEncoding(this: Readable, encoding: string): unknown {
+    const state = this._readableState;
+    packaged.setEncoding.call(this, encoding);
+    // No more bytes will complete a partial character.
+    const rest = state.ended ? state.decoder!.end() : '';
+    if (rest !== '') state.buffer.push(rest);
+    state.length += rest.length;
+    return this;
+  },
   pause(this: Readable): unknown {
     return this.destroyed ? this : packaged.pause.call(this);
   },
@@ -117,6 +127,10 @@ Object.assign(stream.Readable.prototype, {
     return target;
   },
 });
+const disposeReadable = Reflect.get(stream.Readable.prototype, Symbol.asyncDispose);
+stream.Readable.prototype[Symbol.asyncDispose] = async function () {
+  await disposeReadable.call(this);
+};
 Reflect.deleteProperty(stream.Readable.prototype, 'asIndexedPairs');
 Reflect.set(stream.Readable.prototype, 'compose', function compose(
   this: Readable,
@@ -127,10 +141,25 @@ Reflect.set(stream.Readable.prototype, 'compose', function compose(
   return options?.signal ? stream.addAbortSignal(options.signal, composed) : composed;
 });
 
+/** Replaces the callback, which is the last argument if there is one. */
+function withCallback(args: unknown[], change: (callback: AnyFunction) => unknown): unknown[] {
+  return typeof args.at(-1) === 'function' ? args.with(-1, change(args.at(-1) as AnyFunction)) : args;
+}
+
+const nullOnSuccess = (callback: AnyFunction) => (error?: Error) => callback(error ?? null);
+
+function end(this: Writable, ...args: unknown[]): unknown {
+  // The package would never call back if the stream has failed but is not destroyed.
+  if (!this.errored || this.destroyed || typeof args.at(-1) !== 'function')
+    return packaged.end.apply(this, withCallback(args, nullOnSuccess));
+  nextTick(args.pop() as AnyFunction, this.errored);
+  return packaged.end.apply(this, args);
+}
+
 /** A write that completes at once causes no backpressure, whatever its size. */
 function write(this: Writable, ...args: unknown[]): boolean {
   const { needDrain } = this._writableState;
-  if (packaged.write.apply(this, args)) return true;
+  if (packaged.write.apply(this, withCallback(args, nullOnSuccess))) return true;
   if (this.writableLength >= Math.max(this.writableHighWaterMark, 1)) return false;
   this._writableState.needDrain = needDrain;
   return !this.writableEnded && !this.destroyed && !this.errored;
@@ -138,6 +167,7 @@ function write(this: Writable, ...args: unknown[]): boolean {
 
 Object.assign(stream.Writable.prototype, {
   write,
+  end,
   async [Symbol.asyncDispose](this: Writable) {
     const { abortError } = require('../utilities/abort') as typeof import('../utilities/abort');
     if (!this.destroyed) this.destroy(this.writableFinished ? undefined : abortError());
@@ -148,31 +178,53 @@ Object.assign(stream.Writable.prototype, {
   },
 });
 // Without this `destroy`, a destroyed Duplex never calls the callbacks of its buffered writes.
-Object.assign(stream.Duplex.prototype, { write, destroy: packaged.destroy });
-
-function requireOpenTargets(args: unknown[]): void {
-  const [, ...targets] = args.flat() as (Partial<Writable> | undefined)[];
-  if (targets.some((each) => each?.closed === true || each?.destroyed))
-    throw failure('ERR_STREAM_UNABLE_TO_PIPE', 'Cannot pipe to a closed or destroyed stream');
-}
-
-/** The callback, which is the last argument, gets the stores of the caller. */
-const withContext = (args: unknown[]) =>
-  typeof args.at(-1) === 'function' ? args.with(-1, bindContext(args.at(-1) as AnyFunction)) : args;
+Object.assign(stream.Duplex.prototype, { write, end, destroy: packaged.destroy });
 
 const { finished, pipeline } = stream as unknown as Record<'finished' | 'pipeline', AnyFunction>;
 const pipelinePromise = promises['pipeline']!;
 
+/** Checks the arguments of `pipeline`, and returns the streams among them. */
+function stagesOf(args: unknown[]): Writable[] {
+  const [source, ...targets] = args.flat().map(Object) as Writable[];
+  if (targets.some((each) => each.closed || each.destroyed))
+    throw failure('ERR_STREAM_UNABLE_TO_PIPE', 'Cannot pipe to a closed or destroyed stream');
+  return [source!, ...targets].filter((each) => each instanceof stream.Stream);
+}
+
+/** A pipeline that has failed reports that only when its streams have released their resources. */
+function afterClosing(stages: Writable[], report: () => void): void {
+  const open = stages.filter((each) => each.destroyed && Reflect.get(each, 'closed') === false);
+  let waiting = open.length;
+  if (waiting === 0) report();
+  for (const each of open)
+    finished(each, () => {
+      if (--waiting === 0) report();
+    });
+}
+
 promises['pipeline'] = (...args) =>
   new Promise((resolve, reject) => {
-    requireOpenTargets(args);
-    (pipelinePromise(...args) as Promise<unknown>).then(resolve, reject);
+    const stages = stagesOf(args);
+    (pipelinePromise(...args) as Promise<unknown>).then(resolve, (error: unknown) => {
+      afterClosing(stages, reject.bind(undefined, error));
+    });
   });
-for (const [name, call] of Object.entries({ finished, pipeline })) {
-  const wrapper = (...args: unknown[]) => {
-    if (call === pipeline) requireOpenTargets(args);
-    return call(...withContext(args));
-  };
+
+// The callbacks get the stores of the caller.
+const withCallbacks: Record<string, AnyFunction> = {
+  finished: (...args) => finished(...withCallback(args, bindContext)),
+  pipeline(...args) {
+    const stages = stagesOf(args);
+    const delayed = (callback: AnyFunction) => {
+      const report = bindContext(callback);
+      return (error?: Error, ...rest: unknown[]) => {
+        afterClosing(error ? stages : [], () => report(error, ...rest));
+      };
+    };
+    return pipeline(...withCallback(args, delayed));
+  },
+};
+for (const [name, call] of Object.entries(withCallbacks)) {
   const promisified = { [Symbol.for('nodejs.util.promisify.custom')]: promises[name] };
-  Reflect.set(stream, name, Object.assign(wrapper, promisified));
+  Reflect.set(stream, name, Object.assign(call, promisified));
 }

@@ -1,9 +1,4 @@
-/**
- * The modules `stream` and `stream/consumers`.
- *
- * Unlike in Node.js, `end` does not call its callback if the stream has failed but is not
- * destroyed.
- */
+/** The modules `stream` and `stream/consumers`. */
 
 import { Buffer } from 'buffer';
 import './package-updates';

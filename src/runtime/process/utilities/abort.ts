@@ -36,6 +36,8 @@ export class DOMException extends Error {
 type EventInit = Partial<Record<'bubbles' | 'cancelable' | 'composed', boolean>>;
 
 const stoppedEvents = new WeakSet<Event>();
+/** The events that a passive listener is handling. */
+const passiveEvents = new WeakSet<Event>();
 
 export class Event {
   target: EventTarget | null = null;
@@ -56,7 +58,7 @@ export class Event {
   }
 
   preventDefault(): void {
-    this.defaultPrevented = this.cancelable;
+    if (!passiveEvents.has(this)) this.defaultPrevented = this.cancelable;
   }
 
   stopImmediatePropagation(): void {
@@ -94,7 +96,7 @@ export class ErrorEvent extends Event {
   }
 }
 
-type ListenerOptions = boolean | { once?: boolean; capture?: boolean; signal?: AbortSignal };
+type ListenerOptions = boolean | { once?: boolean; capture?: boolean; passive?: boolean; signal?: AbortSignal };
 
 const optionsOf = (given?: ListenerOptions) =>
   typeof given === 'boolean' ? { capture: given } : (given ?? {});
@@ -102,7 +104,7 @@ const optionsOf = (given?: ListenerOptions) =>
 export let listenersOf: (target: EventTarget, type: string) => Listener[];
 
 export class EventTarget {
-  #listeners: readonly { type: string; listener: Listener; once: boolean; capture: boolean }[] = [];
+  #listeners: readonly ({ type: string; listener: Listener } & Record<'once' | 'capture' | 'passive', boolean>)[] = [];
 
   static {
     listenersOf = (target, type) =>
@@ -112,9 +114,9 @@ export class EventTarget {
   }
 
   addEventListener(type: string, listener: Listener, given?: ListenerOptions): void {
-    const { once = false, capture = false, signal } = optionsOf(given);
+    const { once = false, capture = false, passive = false, signal } = optionsOf(given);
     if (signal?.aborted === true || this.#find(type, listener, capture)) return;
-    this.#listeners = [...this.#listeners, { type, listener, once, capture }];
+    this.#listeners = [...this.#listeners, { type, listener, once, capture, passive }];
     signal?.addEventListener('abort', () => {
       this.removeEventListener(type, listener, capture);
     });
@@ -138,6 +140,7 @@ export class EventTarget {
       if (type !== event.type || !this.#listeners.includes(entry)) continue;
       if (stoppedEvents.has(event)) break;
       if (once) this.removeEventListener(type, listener, capture);
+      if (entry.passive) passiveEvents.add(event);
       try {
         if (typeof listener === 'function') listener.call(this, event);
         else listener.handleEvent(event);
@@ -146,6 +149,7 @@ export class EventTarget {
           throw error;
         });
       }
+      passiveEvents.delete(event);
     }
     event.currentTarget = null;
     return !event.defaultPrevented;

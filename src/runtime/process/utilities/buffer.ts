@@ -113,6 +113,13 @@ export function completeBuffer(): void {
     const isInvalid = text.includes('\uFFFD') && /^(utf-?8)?$/i.test(encoding ?? '');
     return isInvalid ? decode(this.subarray(Math.max(start, 0), end)) : text;
   };
+  const copy = prototype['copy']!;
+  prototype['copy'] = function (target, ...range) {
+    const view = target as Uint8Array;
+    const isOtherView = ArrayBuffer.isView(target) && !Buffer.isBuffer(target);
+    const bytes = isOtherView ? Buffer.from(view.buffer, view.byteOffset, view.byteLength) : target;
+    return copy.call(this, bytes, ...range);
+  };
   checkOffsets(prototype);
   limitSearches(prototype);
   Buffer.poolSize = 2 * POOLED_BYTES;
@@ -132,12 +139,13 @@ export function completeBuffer(): void {
       return this.toString(encoding, start as number, end as number);
     };
     prototype[`${encoding}Write`] = function (text, offset = 0, length) {
-      return this.write(
-        text as string,
-        offset as number,
-        (length ?? this.length) as number,
-        encoding,
-      );
+      const room = this.length - (offset as number);
+      const isChecked = /ascii|latin1|utf8/.test(encoding);
+      if (room < 0 || (isChecked && (length as number) > room)) {
+        const message = `"${room < 0 ? 'offset' : 'length'}" is outside of buffer bounds`;
+        throw failure('ERR_BUFFER_OUT_OF_BOUNDS', message, RangeError);
+      }
+      return this.write(text as string, offset as number, (length ?? room) as number, encoding);
     };
   }
 }

@@ -31,7 +31,7 @@ const USAGES: Record<string, string[]> = {
   PBKDF2: DERIVING,
   HKDF: DERIVING,
 };
-const CIPHER_OR_SIGNATURE = /^(AES|RSA|EC|ED|X\d)/;
+const UNSUPPORTED = /^(AES|RSA|EC|ED|X\d|ML-|CHACHA|ARGON2|KMAC|KT\d|SHA3|(C|TURBO)SHAKE)/;
 
 /** It is an own, enumerable property, so that `assert.deepStrictEqual` compares it. */
 const FIELDS = Symbol('fields');
@@ -68,7 +68,7 @@ export function algorithmOf(given: Given, known: object = USAGES): Algorithm {
   const algorithm = typeof given === 'string' ? { name: given } : given;
   const name = algorithm.name.toUpperCase();
   if (name in known) return { ...algorithm, name };
-  if (CIPHER_OR_SIGNATURE.test(name))
+  if (UNSUPPORTED.test(name))
     refuse(`the algorithm ${algorithm.name} of crypto.subtle is not available in the simulation`);
   throw new DOMException('Unrecognized algorithm name', 'NotSupportedError');
 }
@@ -84,9 +84,11 @@ export function newKey(secret: Buffer, ...[given, extractable, listed]: KeySetti
     throw new DOMException(`Unsupported key usage for a ${name} key`, 'SyntaxError');
   if (name !== 'HMAC' && extractable)
     throw new DOMException(`${name} keys are not extractable`, 'SyntaxError');
+  if (name === 'HMAC' && length % 8 !== 0)
+    refuse('an HMAC key whose length is not whole bytes is not available in the simulation');
   if (name === 'HMAC' && (length === 0 || length !== secret.length * 8))
     throw new DOMException('Invalid key length', 'DataError');
-  const ofHmac = name === 'HMAC' && { hash: { name: hashOf(algorithm) }, length };
+  const ofHmac = name === 'HMAC' && { length, hash: { name: hashOf(algorithm) } };
   const fields = { type: 'secret', algorithm: { name, ...ofHmac }, extractable, usages };
   return Object.assign(new CryptoKey(), { [SECRET]: secret, [FIELDS]: fields });
 }

@@ -129,11 +129,16 @@ export function afterComputing(callback: unknown, ...results: unknown[]): void {
   timerFunctions.setTimeout(callback as () => void, 1, ...results);
 }
 
+function outputLength(bytes: number): number {
+  if (bytes === 0) throw new Error('Deriving bits failed');
+  return bytes;
+}
+
 const DERIVATIONS = {
-  pbkdf2: (password: unknown, salt: unknown, c: number, dkLen: number, hash: string) =>
-    encoded(noble.pbkdf2()(algorithmOf(hash), keyBytes(password), keyBytes(salt), { c, dkLen })),
+  pbkdf2: (password: unknown, salt: unknown, c: number, length: number, hash: string) =>
+    encoded(noble.pbkdf2()(algorithmOf(hash), keyBytes(password), keyBytes(salt), { c, dkLen: outputLength(length) })),
   hkdf: (hash: string, key: unknown, salt: unknown, info: unknown, length: number) =>
-    noble.hkdf()(algorithmOf(hash), keyBytes(key), keyBytes(salt), keyBytes(info), length).buffer,
+    noble.hkdf()(algorithmOf(hash), keyBytes(key), keyBytes(salt), keyBytes(info), outputLength(length)).buffer,
 };
 
 export const nodeCrypto: Record<string, unknown> = {

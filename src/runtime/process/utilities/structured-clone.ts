@@ -35,7 +35,8 @@ export function structuredClone(root: unknown, options?: { transfer?: unknown[] 
     } else if (value instanceof Set) {
       const copy = keep(new Set());
       for (const item of value) copy.add(clone(item));
-    } else if (value instanceof Error) {
+    } else if (value instanceof DOMException) keep(new DOMException(value.message, value.name));
+    else if (value instanceof Error) {
       const type = ERRORS.find(({ name }) => name === value.name) ?? Error;
       const copy = keep(new type(value.message, value));
       if ('cause' in value) copy.cause = clone(value.cause);

@@ -39,6 +39,7 @@ function derive(algorithm: Algorithm, key: CryptoKey, bits: number | null, usage
   const isHkdf = key.algorithm.name === 'HKDF';
   if (bits === null || bits % 8 !== 0 || (!isHkdf && iterations === 0))
     throw new DOMException('Invalid length or number of iterations', 'OperationError');
+  if (bits === 0) return copyOf(new ArrayBuffer(0));
   return isHkdf
     ? copyOf(crypto.hkdfSync(hash, secret, copyOf(salt), copyOf(info), bits / 8))
     : crypto.pbkdf2Sync(secret, copyOf(salt), iterations!, bits / 8, hash);

@@ -32,6 +32,8 @@ function domainToASCII(hostname: string): string {
   return setOn('ws://a') === setOn('ws://b') ? setOn('ws://a') : '';
 }
 
+const percentEncoded = (character: string) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`;
+
 export const url = {
   URL,
   URLSearchParams,
@@ -57,7 +59,7 @@ export const url = {
   },
   pathToFileURL: (path: string) =>
     new URL(
-      path.replace(/[%?#\\]/g, encodeURIComponent).replace(/^(?!\/)/, './'),
+      path.replace(/[%?#\\|[\]~]/g, percentEncoded).replace(/^(?!\/)/, './'),
       `file://${virtualProcess.cwd()}/`,
     ),
 };
