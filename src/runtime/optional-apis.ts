@@ -17,13 +17,13 @@ export const OPTIONAL_NAMES: ReadonlySet<string> = new Set(
   getCertificateCompressionAlgorithms getCompileCacheDir getCppHeapStatistics getMacs
   getMaxZipContentSize getSourceMapsSupport getSystemErrorMessage getTypeOfService glob globSync
   importHistogram initMessageEvent isFloat16Array isLatin1 isMarkedAsUntransferable
-  isPartialDeepStrictEqual isStringOneByteRepresentation isValidHeaderName isValidHeaderValue locks
-  markPromiseAsHandled mkstemp mkstempSync openAsBlobSync parsePKCS12 partialDeepStrictEqual promising
+  isStringOneByteRepresentation isValidHeaderName isValidHeaderValue locks
+  markPromiseAsHandled mkstemp mkstempSync openAsBlobSync parsePKCS12 promising
   randomUUIDv7 registerHooks resolveTlsa sessionStorage setDefaultCACertificates setGlobalProxyFromEnv
   setHeapProfileNearHeapLimit setMaxZipContentSize setSourceMapsSupport setTraceSigInt
   setTypeOfService startCpuProfile startHeapProfile stringLength stripTypeScriptTypes supports
-  textStream threadCpuUsage throttle toCryptoKey websocketMask websocketUnmask withScope
-  withStoreScope writeInformation writeKnownBuffer zipFiles zstdCompress zstdCompressSync
+  textStream threadCpuUsage throttle toCryptoKey websocketMask websocketUnmask
+  withStoreScope writeKnownBuffer zipFiles zstdCompress zstdCompressSync
   zstdDecompress zstdDecompressSync`.split(/\s+/),
 );
 

@@ -179,7 +179,7 @@ describe.each([
     [`new (class extends fs.Utf8Stream {})()`, 'fs.Utf8Stream'],
     [`zlib.crc32c('a')`, 'zlib.crc32c'],
     [`navigator.locks.request('a')`, 'navigator.locks.request'],
-    [`require('assert').partialDeepStrictEqual(1, 1)`, 'assert.partialDeepStrictEqual'],
+    [`new (require('assert').Assert)()`, 'assert.Assert'],
     [`new (require('node:sqlite').DatabaseSync)(':memory:')`, 'sqlite.DatabaseSync'],
   ])('stops by name at %s', (source, name) => {
     const message: unknown = expect.stringContaining(`${name} is not available`);
