@@ -44,7 +44,8 @@ export function asserting<T>(evaluate: () => T, counts?: (error: unknown) => boo
   const fail = (error: unknown): never => {
     // An assertion such as `doesNotThrow` may pass on the error of another.
     if (reported.has(error as object) || counts?.(error) === false) throw error;
-    const text = givenMessages.get(error as object) ?? String(Reflect.get(Object(error), 'message') ?? error);
+    const text =
+      givenMessages.get(error as object) ?? String(Reflect.get(Object(error), 'message') ?? error);
     const message = text.replace(/\s+/g, ' ').trim().slice(0, MESSAGE_MAX);
     const withdraw = callHost(() => onAssertionFailed(message, site));
     if (isObject(error)) reported.set(error, withdraw);

@@ -26,8 +26,9 @@ export const virtualProcess: VirtualProcess = {
       checkTimeZone(host.env['TZ']);
       const code = execution.onBlock ? activateProbes(program.code) : program.code;
       const main = (realm.evaluate(code, '$sim', probes) as () => unknown)();
-      if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
-      // Node.js evaluates an ES module in a promise job, so other jobs precede `nextTick` callbacks.
+      if (main === undefined) return;
+      awaitMain(main as PromiseLike<unknown>);
+      // Node.js evaluates such a module in a promise job, so other jobs precede `nextTick` callbacks.
       if (program.isModule) microtasks.drain();
     }, -1);
   },

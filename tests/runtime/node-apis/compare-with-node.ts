@@ -136,11 +136,7 @@ export function runCases(
  * what they open, and listen only on loopback. In the simulator, each has its own runs.
  * @param prelude CommonJS code that precedes the cases, such as calls of `require`
  */
-export function compareWithNode(
-  prelude: string,
-  cases: Cases,
-  forms?: readonly Form[],
-): void {
+export function compareWithNode(prelude: string, cases: Cases, forms?: readonly Form[]): void {
   const names = Object.keys(cases);
   let expectMatch: (index: number) => void;
 

@@ -112,6 +112,7 @@ const GROUPS: Record<string, Group> = {
       'headersTimeout requestTimeout': `limits({ headersTimeout: 7, requestTimeout: 9 })`,
       highWaterMark: `server({ highWaterMark: 999 })`,
       keepAliveTimeout: `server({ keepAliveTimeout: 9000 })`,
+      keepAliveTimeoutBuffer: `http.createServer({ keepAliveTimeoutBuffer: 7 }).keepAliveTimeoutBuffer`,
       maxHeaderSize: `server({ maxHeaderSize: 20 })`,
       requireHostHeader: `server({ requireHostHeader: false }, { setHost: false })`,
     },
@@ -119,9 +120,6 @@ const GROUPS: Record<string, Group> = {
       ...PARSER,
       rejectNonStandardBodyWrites: 'true',
     }),
-    newer: {
-      keepAliveTimeoutBuffer: `http.createServer({ keepAliveTimeoutBuffer: 7 }).keepAliveTimeoutBuffer`,
-    },
     unobserved: {
       ...TCP,
       'the tests of http cover it': 'connectionsCheckingInterval',
@@ -256,7 +254,9 @@ test.each(groups)('each declared option of %s is accounted for', (_, group) => {
 });
 
 const workingCases = groups.flatMap(([call, { work }]) =>
-  Object.entries(work).map(([names, code]) => [`${call} follows ${names}`, `return ${code};`] as const),
+  Object.entries(work).map(
+    ([names, code]) => [`${call} follows ${names}`, `return ${code};`] as const,
+  ),
 );
 
 compareWithNode(PRELUDE, Object.fromEntries(workingCases));

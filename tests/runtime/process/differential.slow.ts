@@ -6,8 +6,7 @@ const BATCH = 150;
 
 test('random programs run their jobs in the order of Node.js', () => {
   const seeds = trialSeeds(16 * BATCH);
-  while (seeds.length > 0)
-    expectSameAsNode({ 'main.mjs': randomPrograms(seeds.splice(0, BATCH)) });
+  while (seeds.length > 0) expectSameAsNode({ 'main.mjs': randomPrograms(seeds.splice(0, BATCH)) });
 }, 600_000);
 
 const ATTEMPT = `const attempt = (f) => { try { console.log(f()); } catch (e) { console.log(e.name, typeof e.code === 'string' && e.code); } };`;

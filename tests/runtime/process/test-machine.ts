@@ -185,10 +185,7 @@ export function run(source: Parameters<typeof compile>[0], respond?: Responder):
 }
 
 /** Runs a program, whose entry is the first file, under Node.js and as a virtual process. */
-export function expectSameAsNode(
-  files: Readonly<Record<string, string>>,
-  exitCode = 0,
-): void {
+export function expectSameAsNode(files: Readonly<Record<string, string>>, exitCode = 0): void {
   const entry = Object.keys(files)[0]!;
   const cwd = writeFiles(files);
   const real = spawnSync(process.execPath, [entry], { cwd, env: { TZ: 'UTC' }, encoding: 'utf8' });

@@ -15,7 +15,10 @@ import { showValue } from './show-value';
 type Test = (actual: unknown, expected: unknown) => boolean;
 
 /** Reads the last arguments of an assertion: a format and its values, a function, or an error. */
-function messageOf([given, ...values]: unknown[], { actual, expected }: Failure): string | undefined {
+function messageOf(
+  [given, ...values]: unknown[],
+  { actual, expected }: Failure,
+): string | undefined {
   if (typeof given === 'string') return format(given, ...values);
   if (typeof given !== 'function' && !(given instanceof Error))
     throw invalidType('message', 'string or function');
@@ -63,7 +66,10 @@ const matching =
     if (typeof actual === 'string' && expected.test(actual) === wanted) return;
     let message = `The "string" argument must be of type string. Received type ${typeof actual} (${showValue(actual)})`;
     if (typeof actual === 'string')
-      message = mismatchOf(actual, expected).replace('did not', wanted ? '$&' : 'was expected to not');
+      message = mismatchOf(actual, expected).replace(
+        'did not',
+        wanted ? '$&' : 'was expected to not',
+      );
     fail({ actual, expected, operator, message }, rest[0] ? rest : []);
   };
 

@@ -32,7 +32,8 @@ function difference({ actual, expected, operator = '', message }: Failure): stri
   let heading = HEADINGS[operator]!;
   if (operator === 'strictEqual' && (areObjects || areFunctions))
     heading = 'Expected "actual" to be reference-equal to "expected":';
-  const titled = (title: string, text: string) => `${message === '' ? title : (message ?? title)}\n${text}`;
+  const titled = (title: string, text: string) =>
+    `${message === '' ? title : (message ?? title)}\n${text}`;
   if (areObjects || `${a}${b}`.includes('\n'))
     return a === b
       ? titled('Values have same structure but are not reference-equal:', `\n${a}\n`)
@@ -50,8 +51,15 @@ function unwantedEquality({ actual, operator }: Failure): string {
   const text = showValue(actual);
   let claim = 'not to be strictly deep-equal to:';
   if (operator === 'notStrictEqual')
-    claim = Object(actual) === actual ? 'not to be reference-equal to "expected":' : 'to be strictly unequal to:';
-  const value = text.includes('\n') ? `\n\n${text}\n` : text.length > 5 ? `\n\n${text}` : ` ${text}`;
+    claim =
+      Object(actual) === actual
+        ? 'not to be reference-equal to "expected":'
+        : 'to be strictly unequal to:';
+  const value = text.includes('\n')
+    ? `\n\n${text}\n`
+    : text.length > 5
+      ? `\n\n${text}`
+      : ` ${text}`;
   return `Expected "actual" ${claim}${value}`;
 }
 
@@ -62,7 +70,9 @@ function messageOf(failure: Failure): string {
   if (/^not(Deep)?StrictEqual$/.test(operator)) return unwantedEquality(failure);
   const [a, b] = [actual, expected]
     .map((each) => showValue(each))
-    .map((text) => (text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX - 3)}...` : text));
+    .map((text) =>
+      text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX - 3)}...` : text,
+    );
   if (operator === 'deepEqual')
     return `Expected values to be loosely deep-equal:\n\n${a}\n\nshould loosely deep-equal\n\n${b}`;
   if (operator !== 'notDeepEqual') return `${a} ${operator} ${b}`;

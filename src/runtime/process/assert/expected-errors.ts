@@ -23,7 +23,9 @@ function outcomeOf(work: unknown): Outcome {
 }
 
 async function laterOutcomeOf(work: unknown): Promise<Outcome> {
-  const result = (typeof work === 'function' ? (work as () => unknown)() : work) as Promise<unknown>;
+  const result = (
+    typeof work === 'function' ? (work as () => unknown)() : work
+  ) as Promise<unknown>;
   const { then, catch: onError } = Object(result) as Record<string, unknown>;
   if (typeof then !== 'function' || typeof onError !== 'function') {
     if (result === work) throw invalidType('promiseFn', 'function or an instance of Promise');
@@ -48,7 +50,8 @@ function objectionOfValidator(error: unknown, validate: Validator): string | und
     const start = `The error is expected to be an instance of "${name}". Received `;
     if (!(error instanceof Error)) return `${start}"${showValue(error)}"`;
     const type = error.constructor.name;
-    const found = type === name ? 'an error with identical name but a different prototype.' : `"${type}"`;
+    const found =
+      type === name ? 'an error with identical name but a different prototype.' : `"${type}"`;
     return start + found + (error.message && `\n\nError message:\n\n${error.message}`);
   }
   const result = validate.call({}, error);
@@ -88,7 +91,9 @@ function objectionTo(error: unknown, expected: object): string | undefined {
 }
 
 /** Reads the optional arguments `error` and `message`. */
-function expectationOf(args: unknown[]): [expected: object | undefined, message: Failure['message']] {
+function expectationOf(
+  args: unknown[],
+): [expected: object | undefined, message: Failure['message']] {
   const [expected, message] = typeof args[0] === 'string' ? [undefined, args[0]] : args;
   const isAbsent = expected === undefined || expected === null;
   if (!isAbsent && !isObject(expected)) throw invalidType('error', ACCEPTED);
@@ -106,7 +111,10 @@ function requireError(operator: string, outcome: Outcome, args: unknown[]): void
     const message = `Missing expected ${nounOf(operator)}${name && ` (${name})`}${given ? `: ${given}` : '.'}`;
     throw new AssertionError({ expected, operator, message });
   }
-  if (typeof args[0] === 'string' && given === (isObject(actual) ? (actual as Error).message : actual)) {
+  if (
+    typeof args[0] === 'string' &&
+    given === (isObject(actual) ? (actual as Error).message : actual)
+  ) {
     const message = `The "error/message" argument is ambiguous. The error message "${args[0]}" is identical to the message.`;
     throw failure('ERR_AMBIGUOUS_ARGUMENT', message, TypeError);
   }

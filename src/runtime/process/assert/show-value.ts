@@ -20,8 +20,10 @@ function showPrimitive(value: unknown, depth: number): string {
 
 /** Returns the text of an object that needs no braces unless it has properties. */
 function atomOf(value: object): string | undefined {
-  if (typeof value === 'function') return `[Function${value.name ? `: ${value.name}` : ' (anonymous)'}]`;
-  if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'Invalid Date' : value.toISOString();
+  if (typeof value === 'function')
+    return `[Function${value.name ? `: ${value.name}` : ' (anonymous)'}]`;
+  if (value instanceof Date)
+    return Number.isNaN(value.getTime()) ? 'Invalid Date' : value.toISOString();
   if (value instanceof RegExp || value instanceof URL) return String(value);
   if (value instanceof Error) return `[${Error.prototype.toString.call(value)}]`;
   const box = [Number, String, Boolean].find((type) => value instanceof type);

@@ -60,13 +60,18 @@ export function bytesOf(data: unknown, encoding?: unknown): Uint8Array {
 }
 
 /** Returns the bytes and the position that the arguments of `read` or `write` select. */
-export function sliceOf(data: unknown, args: unknown[], isRead = false): [Uint8Array, number | undefined] {
+export function sliceOf(
+  data: unknown,
+  args: unknown[],
+  isRead = false,
+): [Uint8Array, number | undefined] {
   if (typeof data === 'string') return [bytesOf(data, args[1]), positionOf(args[0])];
   const listed = { offset: args[0], length: args[1], position: args[2] };
   const { offset, length, position } =
     Object(args[0]) === args[0] ? (args[0] as typeof listed) : listed;
   // A write takes any invalid position for the current one.
-  if (isRead && typeof position !== 'bigint' && position !== -1) integerOf(position ?? 0, 'position');
+  if (isRead && typeof position !== 'bigint' && position !== -1)
+    integerOf(position ?? 0, 'position');
   const all = bytesOf(data);
   const rest = all.subarray(integerOf(offset ?? 0, 'offset', all.length));
   return [

@@ -105,7 +105,8 @@ function callbackForm(name: string, call = CALLS[name]!): AnyFunction {
     requireCallback(done);
     const args = withBuffer(name, given);
     runLater(call(...args), (error, result) => {
-      const isMissing = name === 'stat' && NO_ENTRY.test(String((error as NodeJS.ErrnoException | null)?.code));
+      const isMissing =
+        name === 'stat' && NO_ENTRY.test(String((error as NodeJS.ErrnoException | null)?.code));
       if (isMissing && optionsOf(args[1]).throwIfNoEntry === false) done(null, undefined);
       else if (RESULTS[name]) done(error, result ?? 0, args[1]);
       else if (result === undefined) done(error);

@@ -81,7 +81,11 @@ const named = (name: string, code: string, message: string) =>
   Object.assign(failure(`UND_ERR_${code}`, message), { name: `${name}Error` });
 
 const lengthMismatch = () =>
-  named('ResponseContentLengthMismatch', 'RES_CONTENT_LENGTH_MISMATCH', 'Response body length does not match content-length header');
+  named(
+    'ResponseContentLengthMismatch',
+    'RES_CONTENT_LENGTH_MISMATCH',
+    'Response body length does not match content-length header',
+  );
 
 /** Translates an error of `http`, where a reset differs from a close by its system call. */
 function networkError(message: string, cause: CodedError): Error {

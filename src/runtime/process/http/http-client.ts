@@ -23,6 +23,7 @@ import {
 } from './http-outgoing';
 import { labelOf } from './http-server';
 import { nextTick } from '../jobs';
+import { renewContext } from '../net/net';
 import { failure } from '../node-errors';
 import { rejectOptions } from '../unsupported';
 import { urlToHttpOptions } from '../utilities/url';
@@ -72,7 +73,7 @@ export class ClientRequest extends OutgoingMessage {
   aborted = false;
   reusedSocket = false;
   readonly #options: Options;
-  /** A pooled socket has the context of the request that opened it. */
+  /** A request that waits for a socket gets it in the context of another. */
   readonly #context = active.context;
   #endCall: EndCall | undefined;
   #path = '/';
@@ -153,7 +154,7 @@ export class ClientRequest extends OutgoingMessage {
     runInContext(this.#context, () => {
       // The socket may fail before the next tick.
       const release = socket && this.#listenTo(socket);
-      if (socket) socket._httpMessage = this;
+      if (socket) renewContext(Object.assign(socket, { _httpMessage: this }));
       nextTick(() => {
         if (socket && !this.destroyed) {
           this.emit('socket', (this.socket = socket));

@@ -334,7 +334,8 @@ export abstract class OutgoingMessage extends Stream {
   #awaitEnd(done: Done): void {
     if (this.#outcome === undefined) this.#endCallbacks.push(done);
     else if (this.#outcome) nextTick(done.bind(undefined, this.#outcome));
-    else done(failure('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'));
+    else
+      done(failure('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'));
   }
 
   #finish(error?: Error | null): void {

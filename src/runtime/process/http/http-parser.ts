@@ -42,13 +42,21 @@ const FIELD_DEFECTS: Defect[] = [
   [/[^\t\r\n -~\x80-\xff]/, 'INVALID_HEADER_TOKEN', 'Invalid header value char'],
   [/[^\r]\n/, 'CR_EXPECTED', 'Missing expected CR after header value'],
   [/\r[^\n]/, 'LF_EXPECTED', 'Missing expected LF after header value'],
-  [/^content-length:(?!\s*\d*[ \t]*$|\s*\d+\s*$)/i, 'INVALID_CONTENT_LENGTH', 'Invalid character in Content-Length'],
+  [
+    /^content-length:(?!\s*\d*[ \t]*$|\s*\d+\s*$)/i,
+    'INVALID_CONTENT_LENGTH',
+    'Invalid character in Content-Length',
+  ],
 ];
 
 /** The patterns also apply to incomplete lines, because stray bytes seldom end with a line break. */
 const DEFECTS: Record<Line, Defect[]> = {
   request: [
-    [startsWithNone(METHODS.map((method) => `${method} `)), 'INVALID_METHOD', 'Invalid method encountered'],
+    [
+      startsWithNone(METHODS.map((method) => `${method} `)),
+      'INVALID_METHOD',
+      'Invalid method encountered',
+    ],
     [/^(?!CONNECT)\S+ +(?![ /*]|[a-z]+:|[a-z]*$)/i, 'INVALID_URL', 'Invalid characters in url'],
     [/^\S+ +[^ ]+ +(?!HTTP\/|H?T?T?P?$| )/, 'INVALID_CONSTANT', 'Expected HTTP/, RTSP/ or ICE/'],
     [/^(?!.* HTTP\/(0\.9|1\.[01]|2\.0)\r\n)[^]*\n/, 'INVALID_VERSION', 'Invalid HTTP version'],
@@ -60,7 +68,9 @@ const DEFECTS: Record<Line, Defect[]> = {
     [/[^\r]\n/, 'CR_EXPECTED', 'Missing expected CR after response line'],
   ],
   header: FIELD_DEFECTS,
-  'chunk size': [[/^(?![\da-f]+(;|\r|$))/i, 'INVALID_CHUNK_SIZE', 'Invalid character in chunk size']],
+  'chunk size': [
+    [/^(?![\da-f]+(;|\r|$))/i, 'INVALID_CHUNK_SIZE', 'Invalid character in chunk size'],
+  ],
   'chunk end': [[startsWithNone(['\r\n']), 'STRICT', 'Expected LF after chunk data']],
   trailer: FIELD_DEFECTS,
   closed: [[/./, 'CLOSED_CONNECTION', 'Data after `Connection: close`']],
@@ -119,7 +129,8 @@ export class Parser {
   /** Handles the end of the connection. */
   finish(): void {
     if (this.state === 'body' && this.#remaining === Infinity) this.#complete();
-    else if (this.incomplete && this.state !== 'stopped') this.#reject('INVALID_EOF_STATE', 'Invalid EOF state');
+    else if (this.incomplete && this.state !== 'stopped')
+      this.#reject('INVALID_EOF_STATE', 'Invalid EOF state');
   }
 
   #isBetweenMessages(): boolean {
@@ -137,16 +148,23 @@ export class Parser {
     this.#line = line.endsWith('\n') ? '' : line;
     if (problem) this.#reject(...problem);
     else if (this.#line === '') this.#onLine(line.slice(0, -2));
-    if (this.#headBytes + this.#line.length >= this.maxHeaderSize) this.#reject('HEADER_OVERFLOW', 'Header overflow');
+    if (this.#headBytes + this.#line.length >= this.maxHeaderSize)
+      this.#reject('HEADER_OVERFLOW', 'Header overflow');
   }
 
   /** A message must say in only one way where its body ends. */
   #conflictOf(line: string): Problem | undefined {
     if (/^transfer-encoding:/i.test(line) && this.#field('content-length'))
-      return ['INVALID_TRANSFER_ENCODING', "Transfer-Encoding can't be present with Content-Length"];
+      return [
+        'INVALID_TRANSFER_ENCODING',
+        "Transfer-Encoding can't be present with Content-Length",
+      ];
     if (!/^content-length: *\d/i.test(line)) return undefined;
-    if (this.#field('content-length')) return ['UNEXPECTED_CONTENT_LENGTH', 'Duplicate Content-Length'];
-    return this.#field('transfer-encoding') ? ['INVALID_CONTENT_LENGTH', "Content-Length can't be present with Transfer-Encoding"] : undefined;
+    if (this.#field('content-length'))
+      return ['UNEXPECTED_CONTENT_LENGTH', 'Duplicate Content-Length'];
+    return this.#field('transfer-encoding')
+      ? ['INVALID_CONTENT_LENGTH', "Content-Length can't be present with Transfer-Encoding"]
+      : undefined;
   }
 
   #onLine(line: string): void {
@@ -197,7 +215,8 @@ export class Parser {
     const mayHaveBody = this.#isUpgrade ? isRequest && start[0] !== 'CONNECT' : next === 'body';
     if (next === 'nothing') this.state = 'stopped';
     else if (!mayHaveBody || isEmpty || (length === 0 && !coding)) this.#complete();
-    else if (isRequest && coding && !isChunked) this.#reject('INVALID_TRANSFER_ENCODING', 'Request has invalid `Transfer-Encoding`');
+    else if (isRequest && coding && !isChunked)
+      this.#reject('INVALID_TRANSFER_ENCODING', 'Request has invalid `Transfer-Encoding`');
     else this.state = isChunked ? 'chunk size' : 'body';
   }
 

@@ -215,7 +215,9 @@ export class Server extends NetServer {
     const onWait = (part: Part) => {
       deadline?.close();
       startMs = part && (startMs ?? monotonicMs());
-      const limits = [this.requestTimeout, part === 'head' ? this.headersTimeout : 0].filter(isLimit);
+      const limits = [this.requestTimeout, part === 'head' ? this.headersTimeout : 0].filter(
+        isLimit,
+      );
       if (startMs === undefined || limits.length === 0) return;
       // Node.js notices an expired limit only at its next periodic check.
       const dueMs = startMs + Math.min(...limits);
@@ -282,14 +284,18 @@ export class Server extends NetServer {
       onHead: (request, keepsAlive) => {
         if (socket.destroyed) return 'nothing';
         socket.setTimeout(this.timeout);
-        if (request.upgrade && (request.method === 'CONNECT' || this.shouldUpgradeCallback(request)))
+        if (
+          request.upgrade &&
+          (request.method === 'CONNECT' || this.shouldUpgradeCallback(request))
+        )
           return 'upgrade';
         request.upgrade = false;
         const response = new this.#options.ServerResponse(request).on('finish', onFinish);
         response.shouldKeepAlive = keepsAlive;
         response._maxRequestsPerSocket = this.maxRequestsPerSocket;
         response._keepAliveTimeout = this.keepAliveTimeout;
-        const hasBody = 'content-length' in request.headers || 'transfer-encoding' in request.headers;
+        const hasBody =
+          'content-length' in request.headers || 'transfer-encoding' in request.headers;
         if (this.#options.optimizeEmptyRequests && !hasBody) request._dumpAndCloseReadable();
         if (responses.push(response) === 1) response.assignSocket(socket);
         // Only the requests that pass these two tests count toward `maxRequestsPerSocket`.
@@ -317,7 +323,9 @@ export class Server extends NetServer {
     onWait('head');
     this.#connections.set(
       Object.assign(socket.setTimeout(this.timeout), { server: this }),
-      () => (startMs === undefined || socket.bytesRead === 0) && responses.every(({ finished }) => finished),
+      () =>
+        (startMs === undefined || socket.bytesRead === 0) &&
+        responses.every(({ finished }) => finished),
     );
   }
 

@@ -29,11 +29,21 @@ function asyncIteratorOf(value: unknown): Source {
       new VirtualPromise((resolve, reject) => {
         if (iterator[method]) {
           const { done, value } = resultOf(iterator[method](...sent));
+          const fail = (error: unknown) => {
+            try {
+              if (!done && method !== 'return') iterator.return?.();
+            } catch {
+              // The rejection takes precedence.
+            }
+            reject(error);
+          };
           VirtualPromise.resolve(value).then((value: unknown) => {
             resolve({ value, done });
-          }, reject);
-        } else if (method === 'throw') reject(sent[0]);
-        else resolve({ value: sent[0], done: true });
+          }, fail);
+        } else if (method === 'throw') {
+          if (iterator.return) resultOf(iterator.return());
+          throw new TypeError("The iterator does not provide a 'throw' method.");
+        } else resolve({ value: sent[0], done: true });
       });
   return { next: adapt('next'), return: adapt('return'), throw: adapt('throw') };
 }

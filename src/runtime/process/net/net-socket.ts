@@ -62,6 +62,8 @@ const closedError = () => failure('ERR_SOCKET_CLOSED', 'Socket is closed');
 
 /** Names the next write of a socket in faults, schedules and reports. */
 export let labelNextWrite: (socket: object, label: WriteLabel) => void;
+/** Makes the later events of a connected socket see the active stores. */
+export let renewContext: (socket: object) => void;
 /** Gives a new socket a connection that a server has accepted. */
 export let adopt: (socket: Socket, connection: HostSocket, site: number) => SocketEvents;
 
@@ -89,6 +91,9 @@ export class Socket extends Duplex {
   static {
     labelNextWrite = (socket, label) => {
       if (#label in socket) socket.#label = label;
+    };
+    renewContext = (socket) => {
+      if (#context in socket && !socket.connecting) socket.#context = active.context;
     };
     adopt = (socket, connection, site) => {
       socket.#connection = connection;
@@ -352,7 +357,8 @@ export class Socket extends Duplex {
     this.#writes = [];
     keepAlive(this, false);
     done(error);
-    if (write) timerFunctions.setImmediate(write.bind(undefined, systemError('write', 'ECANCELED')));
+    if (write)
+      timerFunctions.setImmediate(write.bind(undefined, systemError('write', 'ECANCELED')));
     const close = () => this.emit('close', error !== null);
     if (connection) runInContext(this.#context, () => timerFunctions.setImmediate(close));
     else nextTick(() => this.emit('close'));

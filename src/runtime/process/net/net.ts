@@ -5,7 +5,7 @@ import { integerOf } from '../node-errors';
 import { Server } from './net-server';
 import { Socket, targetOf } from './net-socket';
 
-export { labelNextWrite } from './net-socket';
+export { labelNextWrite, renewContext } from './net-socket';
 
 const connect = (...args: unknown[]) => new Socket(targetOf(args)).connect(...args);
 const createServer = (...args: ConstructorParameters<typeof Server>) => new Server(...args);

@@ -12,20 +12,19 @@ import { failure } from '../node-errors';
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 /** The private fields of a readable stream in the package. */
-interface ReadableState
-  extends Record<
-    | 'objectMode'
-    | 'ended'
-    | 'reading'
-    | 'sync'
-    | 'constructed'
-    | 'needReadable'
-    | 'emittedReadable'
-    | 'dataEmitted'
-    | 'errorEmitted'
-    | 'closeEmitted',
-    boolean
-  > {
+interface ReadableState extends Record<
+  | 'objectMode'
+  | 'ended'
+  | 'reading'
+  | 'sync'
+  | 'constructed'
+  | 'needReadable'
+  | 'emittedReadable'
+  | 'dataEmitted'
+  | 'errorEmitted'
+  | 'closeEmitted',
+  boolean
+> {
   length: number;
   awaitDrainWriters: Set<unknown> | object | null;
   readonly decoder: { end(): string } | null;
@@ -45,7 +44,10 @@ const packaged = {
   ...(stream.Readable.prototype as object),
   ...(stream.Writable.prototype as object),
   pipe: Reflect.get(stream.Readable.prototype, 'pipe'),
-} as Record<'read' | 'setEncoding' | 'write' | 'end' | 'pause' | 'resume' | 'pipe' | 'destroy', AnyFunction>;
+} as Record<
+  'read' | 'setEncoding' | 'write' | 'end' | 'pause' | 'resume' | 'pipe' | 'destroy',
+  AnyFunction
+>;
 
 stream.setDefaultHighWaterMark(false, 65_536);
 // Any view of bytes is a chunk.
@@ -132,18 +134,20 @@ stream.Readable.prototype[Symbol.asyncDispose] = async function () {
   await disposeReadable.call(this);
 };
 Reflect.deleteProperty(stream.Readable.prototype, 'asIndexedPairs');
-Reflect.set(stream.Readable.prototype, 'compose', function compose(
-  this: Readable,
-  next: Writable,
-  options?: { signal?: AbortSignal },
-) {
-  const composed = stream.compose(this, next);
-  return options?.signal ? stream.addAbortSignal(options.signal, composed) : composed;
-});
+Reflect.set(
+  stream.Readable.prototype,
+  'compose',
+  function compose(this: Readable, next: Writable, options?: { signal?: AbortSignal }) {
+    const composed = stream.compose(this, next);
+    return options?.signal ? stream.addAbortSignal(options.signal, composed) : composed;
+  },
+);
 
 /** Replaces the callback, which is the last argument if there is one. */
 function withCallback(args: unknown[], change: (callback: AnyFunction) => unknown): unknown[] {
-  return typeof args.at(-1) === 'function' ? args.with(-1, change(args.at(-1) as AnyFunction)) : args;
+  return typeof args.at(-1) === 'function'
+    ? args.with(-1, change(args.at(-1) as AnyFunction))
+    : args;
 }
 
 const nullOnSuccess = (callback: AnyFunction) => (error?: Error) => callback(error ?? null);

@@ -96,7 +96,8 @@ export class ErrorEvent extends Event {
   }
 }
 
-type ListenerOptions = boolean | { once?: boolean; capture?: boolean; passive?: boolean; signal?: AbortSignal };
+type ListenerOptions =
+  boolean | { once?: boolean; capture?: boolean; passive?: boolean; signal?: AbortSignal };
 
 const optionsOf = (given?: ListenerOptions) =>
   typeof given === 'boolean' ? { capture: given } : (given ?? {});
@@ -104,7 +105,10 @@ const optionsOf = (given?: ListenerOptions) =>
 export let listenersOf: (target: EventTarget, type: string) => Listener[];
 
 export class EventTarget {
-  #listeners: readonly ({ type: string; listener: Listener } & Record<'once' | 'capture' | 'passive', boolean>)[] = [];
+  #listeners: readonly ({ type: string; listener: Listener } & Record<
+    'once' | 'capture' | 'passive',
+    boolean
+  >)[] = [];
 
   static {
     listenersOf = (target, type) =>

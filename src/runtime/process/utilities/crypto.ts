@@ -136,9 +136,20 @@ function outputLength(bytes: number): number {
 
 const DERIVATIONS = {
   pbkdf2: (password: unknown, salt: unknown, c: number, length: number, hash: string) =>
-    encoded(noble.pbkdf2()(algorithmOf(hash), keyBytes(password), keyBytes(salt), { c, dkLen: outputLength(length) })),
+    encoded(
+      noble.pbkdf2()(algorithmOf(hash), keyBytes(password), keyBytes(salt), {
+        c,
+        dkLen: outputLength(length),
+      }),
+    ),
   hkdf: (hash: string, key: unknown, salt: unknown, info: unknown, length: number) =>
-    noble.hkdf()(algorithmOf(hash), keyBytes(key), keyBytes(salt), keyBytes(info), outputLength(length)).buffer,
+    noble.hkdf()(
+      algorithmOf(hash),
+      keyBytes(key),
+      keyBytes(salt),
+      keyBytes(info),
+      outputLength(length),
+    ).buffer,
 };
 
 export const nodeCrypto: Record<string, unknown> = {

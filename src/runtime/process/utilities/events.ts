@@ -46,7 +46,11 @@ function listen(source: Source, listeners: [name: string, Listener][]): () => vo
 const onError = (source: Source, name: string, listener: Listener): [string, Listener][] =>
   name !== 'error' && isEmitter(source, 'on') ? [['error', listener]] : [];
 
-function once(source: Source, name: string, options: { signal?: AbortSignal } = {}): Promise<unknown> {
+function once(
+  source: Source,
+  name: string,
+  options: { signal?: AbortSignal } = {},
+): Promise<unknown> {
   return abortable((Object(options) as typeof options).signal, (resolve, reject) => {
     requireOptions(options);
     const listener: Listener = (...args) => {

@@ -32,7 +32,8 @@ function domainToASCII(hostname: string): string {
   return setOn('ws://a') === setOn('ws://b') ? setOn('ws://a') : '';
 }
 
-const percentEncoded = (character: string) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`;
+const percentEncoded = (character: string) =>
+  `%${character.charCodeAt(0).toString(16).toUpperCase()}`;
 
 export const url = {
   URL,

@@ -14,8 +14,7 @@ import { format, inspect, inspected, promisify } from './util';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
-const packaged = () =>
-  asPackage(() => require('util') as typeof NodeUtil);
+const packaged = () => asPackage(() => require('util') as typeof NodeUtil);
 
 const comparisons = () => require('../assert/deep-equal') as typeof import('../assert/deep-equal');
 
