@@ -130,7 +130,8 @@ class AsyncGenerator extends AsyncIterator {
     if (method !== 'return') this.#send(method, value);
     else {
       const close = this.#send.bind(this, method);
-      const fail = this.#send.bind(this, 'throw');
+      // Unlike the standard, V8 resumes the iterator of a `yield*` with the reason of a rejection.
+      const fail = this.#send.bind(this, this.#delegate ? 'next' : 'throw');
       VirtualPromise.resolve(value).then(close, fail);
     }
   }
