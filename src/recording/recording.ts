@@ -4,7 +4,7 @@ import { InputError } from '../common/input-error';
 import type { NodeInput } from '../node/cluster/boundary';
 import type { BootIdentity } from '../node/cluster/queries';
 import type { Message } from '../host/base/message';
-import { crc32 } from '../hash-table/storage/crc32';
+import { crc32 } from '../host/base/crc32';
 import { decodeLatin1 } from '../host/base/utf8';
 import {
   BLOCK_PREFIX_BYTES,

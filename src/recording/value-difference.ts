@@ -1,6 +1,6 @@
 /** Compares a decoded value with one that a replayed node produced. */
 
-import { crc32 } from '../hash-table/storage/crc32';
+import { crc32 } from '../host/base/crc32';
 import { BytesChecksum, trimWordRange } from './format/value-tags';
 
 export interface ValueDifference {

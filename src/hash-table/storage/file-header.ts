@@ -3,7 +3,7 @@
  * file whose format version is newer than it supports.
  */
 
-import { crc32 } from './crc32';
+import { crc32 } from '../../host/base/crc32';
 
 /** The format version that this release writes, and the newest that it can read. */
 export const FORMAT_VERSION = 1;

@@ -6,7 +6,7 @@
 
 import { ByteReader, ByteWriter, counter, unsigned } from '../../host/base/fields';
 import type { ChunkedFile } from './chunked-file';
-import { crc32 } from './crc32';
+import { crc32 } from '../../host/base/crc32';
 import type { DiskTask } from './disk-task';
 import { WalReader } from './wal-reader';
 

@@ -12,7 +12,7 @@ import {
   VALUE_BYTES_MAX,
 } from '../data/record';
 import type { StoredRecord } from '../../host/stored-record';
-import { crc32 } from './crc32';
+import { crc32 } from '../../host/base/crc32';
 
 /** A put or a removal of one key. */
 export interface WalEntry {

@@ -5,7 +5,7 @@
 
 import type { Catalog, Kinded } from '../../host/base/message';
 import type { DiskResult, DiskToken, FileOperation, Host } from '../../host/host';
-import { crc32 } from '../../hash-table/storage/crc32';
+import { crc32 } from '../../host/base/crc32';
 import { recordEvent } from '../../host/base/events';
 
 const HEADER_BYTES = 8;

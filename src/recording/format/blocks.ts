@@ -5,7 +5,7 @@
 
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import type { BootIdentity } from '../../node/cluster/queries';
-import { crc32 } from '../../hash-table/storage/crc32';
+import { crc32 } from '../../host/base/crc32';
 import { utf8Bytes } from '../../host/base/utf8';
 import { ValueEncoder } from './value-encoder';
 

@@ -1,6 +1,6 @@
 /** Encodes any plain data without a schema; see `value-tags.ts`. */
 
-import { crc32 } from '../../hash-table/storage/crc32';
+import { crc32 } from '../../host/base/crc32';
 import * as tags from './value-tags';
 
 const INITIAL_BYTES = 128 * 1024;

@@ -34,7 +34,6 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'hash-table/ring/consensus/forced-change SKIPPED_EPOCHS',
     'hash-table/ring/consensus/ring-messages',
     'hash-table/ring/placement/course-hash',
-    'hash-table/storage/crc32',
     'hash-table/storage/file-header',
     'hash-table/storage/lsm/bucket-sums',
     'hash-table/storage/lsm/row-format',

@@ -1,7 +1,7 @@
 /** Opens the table and brings it up to date: by WAL replay, or by migration from `log` storage. */
 
 import type { Host } from '../../../host/host';
-import { crc32 } from '../crc32';
+import { crc32 } from '../../../host/base/crc32';
 import { type DiskTask, RESUME } from '../disk-task';
 import { abortOnDiskError } from '../disk-task-runner';
 import { TABLE_FORMAT_VERSION } from '../file-header';

@@ -5,7 +5,7 @@
 
 import { ByteReader, ByteWriter } from '../../../host/base/fields';
 import { byteStringOf, bytesOf, toByteString } from '../protocol/byte-string';
-import { crc32 } from '../../../hash-table/storage/crc32';
+import { crc32 } from '../../../host/base/crc32';
 import { recordField } from '../../../hash-table/data/record';
 import type { StoredRecord } from '../../../host/stored-record';
 

@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { Transform, type TransformCallback } from 'stream';
+import { crc32 } from '../../../host/base/crc32';
 import { partialApi } from '../complete-api';
 import { noteInstantWork } from '../differences';
 import { nextTick } from '../jobs';
@@ -23,7 +24,6 @@ const Z_DEFLATED = 8;
 const Z_BUF_ERROR = -5;
 const Z_STREAM_END = 1;
 const GZIP_MAGIC = 0x1f;
-const CRC32_POLYNOMIAL = 0xedb88320;
 const CHUNK_SIZE = 16_384;
 const MIN_CHUNK_SIZE = 64;
 
@@ -146,18 +146,14 @@ function deliver(work: () => Buffer, done: TransformCallback): void {
 /** The decoder of `fetch`, which accepts truncated input. */
 export const createUnzip = () => new Zlib('Unzip', { finishFlush: Z_FULL_FLUSH });
 
-function crc32(data: unknown, initial: unknown = 0): number {
+function checksum(data: unknown, initial: unknown = 0): number {
   if (typeof initial !== 'number') throw invalidType('value', 'number');
   if (initial !== initial >>> 0) throw outOfRange('value');
-  let sum = ~initial;
-  for (const byte of bytesOf(data, 'data')) {
-    sum ^= byte;
-    for (let bit = 0; bit < 8; bit++) sum = (sum >>> 1) ^ (-(sum & 1) & CRC32_POLYNOMIAL);
-  }
-  return ~sum >>> 0;
+  const bytes = bytesOf(data, 'data');
+  return crc32(bytes, 0, bytes.length, initial);
 }
 
-const api: Record<string, unknown> = { crc32 };
+const api: Record<string, unknown> = { crc32: checksum };
 for (const format of Object.keys(FORMATS) as (keyof typeof FORMATS)[]) {
   const name = format[0]!.toLowerCase() + format.slice(1);
   class Format extends Zlib {

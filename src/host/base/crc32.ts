@@ -21,9 +21,12 @@ function buildTable(): Int32Array {
   return table;
 }
 
-/** The unsigned 32-bit checksum of the bytes from `start` up to, but excluding, `end`. */
-export function crc32(bytes: Uint8Array, start = 0, end = bytes.length): number {
-  let crc = -1;
+/**
+ * The unsigned 32-bit checksum of the bytes from `start` up to, but excluding, `end`.
+ * @param previous the checksum of the bytes that precede these
+ */
+export function crc32(bytes: Uint8Array, start = 0, end = bytes.length, previous = 0): number {
+  let crc = ~previous;
   let i = start;
   for (; i + SLICES <= end; i += SLICES) {
     crc ^= bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24);

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { crc32 } from '../../../src/hash-table/storage/crc32';
+import { crc32 } from '../../../src/host/base/crc32';
 import { scaledTrials } from '../../support/trials';
 
 const ascii = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0));
