@@ -360,7 +360,7 @@ describe('a search', () => {
   test('names no code that behaves the same in production', async () => {
     const body = `const bytes = Buffer.from('abcd'), { format, inspect } = require('util');
       new DataView(bytes.buffer, bytes.byteOffset, 4);
-      (() => Array.of(new Uint8Array(1).buffer, Buffer.allocUnsafe(5000).buffer, host.absent?.bytes.buffer))();
+      (() => Array.of(new Uint8Array(1).buffer, Buffer.allocUnsafe(40_000).buffer, host.absent?.bytes.buffer))();
       (() => Array.of(Buffer.alloc(8).buffer, Buffer.from(new ArrayBuffer(8)).buffer))();
       format('%d %j', 1, {}), inspect('a', { depth: 1 }), require.resolve('fs'), !module.parent, __dirname;
       process.stdout.on('error', () => {}), console.log(new Map());`;
