@@ -25,8 +25,8 @@ export const LIST_PROPERTIES = `${COMMON}
   delete process.noProcessWarnings;
   // These hold the state of this process.
   const STATE = /^process\\.(env|config|versions|release|features|_events)$|^module\\._|\\._events$/;
-  // Loading domain or repl changes other modules, so they come last.
-  const names = ['global', ...load('module').builtinModules], isLate = (name) => /^(domain|repl)$/.test(name);
+  // Loading domain or repl changes other modules, so they come last. All of a module that needs the prefix is a stand-in.
+  const names = ['global', ...load('module').builtinModules.filter((name) => !name.startsWith('node:'))], isLate = (name) => /^(domain|repl)$/.test(name);
   const properties = [], seen = new Set(names.filter((name) => !isLate(name)).map(load));
   function walk(roots) {
     const queue = roots.map((name) => [[name], load(name)]);

@@ -81,7 +81,7 @@ const LIST = `${COMMON}
   const inherited = (object) => (object && object !== Object.prototype ? [...namesOf(object), ...inherited(Object.getPrototypeOf(object))] : []);
   const classes = [];
   // Loading domain or repl changes other modules.
-  for (const name of ['global', ...load('module').builtinModules].filter((each) => !/^(_|domain$|repl$)/.test(each)))
+  for (const name of ['global', ...load('module').builtinModules].filter((each) => !/^(_|node:|domain$|repl$)/.test(each)))
     for (const key of namesOf(load(name))) {
       const value = load(name)[key];
       if (typeof value === 'function' && value.name === key && /^[A-Z]/.test(key))

@@ -38,7 +38,7 @@ compareWithNode(
       log(await fromAsync(stream.Readable.from([1, 2]), async (n, i) => n + i), await Array.fromAsync({ length: 1, 0: Promise.resolve(3) }));
       await attempt(() => Array.fromAsync([Promise.reject(new Error('no'))]));
       return fromAsync([]) instanceof Promise;`,
-    'the species of a promise need not be a subclass, as core-js tests': `
+    'the species of a promise need not be a subclass, as polyfills test': `
       function Other(executor) { executor(() => {}, () => {}); }
       return Object.assign(Promise.resolve(), { constructor: { [Symbol.species]: Other } }).then() instanceof Other;`,
     'stacks of resources': `
