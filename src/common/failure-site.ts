@@ -4,6 +4,7 @@ import { mapStack } from './source-maps';
 
 /** Callers distinguish the assertions that share a helper. More would split a bug into many. */
 const FRAMES_MAX = 3;
+const STACK_DEPTH = 16;
 
 /** Formats locations, innermost first, as in `assert.js:3 < audit.js:12`. */
 export function siteOf(locations: readonly string[]): string {
@@ -28,6 +29,19 @@ export function sourceOfError(thrown: unknown) {
 /** Returns the innermost line of the user's files that is running now. */
 export function sourceOfCaller() {
   return sourceOf(usersOf(locationsIn(new Error().stack ?? ''))[0]);
+}
+
+/** Returns the lines of the user's files that led to the running call, back to the handler that ringsim called. */
+export function stackOfCaller() {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = STACK_DEPTH;
+  const frames = locationsIn(new Error().stack ?? '');
+  Error.stackTraceLimit = stackTraceLimit;
+  const users = usersOf(frames);
+  const first = frames.indexOf(users[0] ?? '');
+  return users
+    .filter((frame, i) => frames[first + i] === frame)
+    .flatMap((frame) => sourceOf(frame) ?? []);
 }
 
 /** Returns the site in the user's files of a call, which may still be running. Empty if it has none. */

@@ -7,14 +7,11 @@ import { notApplicable } from '../analysis/checks/applicability';
 import type { Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, stepSections } from './cause/describe-cause';
 import { explainByCheck, explainEvidence } from './checks/check-explainers';
-import { explainStabilization, withMissingCopy } from './checks/explain-stabilization';
-import { explainStoreRule, isStoreRule } from './checks/explain-store-rules';
-import { isConvergenceCheck, traitsOfCheck } from '../scenario/model/check-traits';
-import { isTransparent } from '../scenario/model/cluster-plugins';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import type { JudgedCheck } from './trace/judge-check';
 import { replay, withResults } from '../run/replay';
 import type { Task } from '../run/task';
+import { explainByTable } from './table/explain-by-table';
 import { hasStory, tell, type Telling } from './story/story';
 import { type AnySection, type Explanation, headline } from './model/types';
 
@@ -73,18 +70,11 @@ function* findSections(judged: JudgedCheck, about: Address | undefined): Task<Ex
   if (verdict.verdict === 'pass' && check !== 'availability')
     return ACCEPTS_SIBLINGS.includes(check) ? ((yield* explainSiblings(scenario)) ?? []) : [];
   if (notApplicable(check, scenario)) return [];
-  // The story of a missing copy follows one key, and needs no evidence of the check's.
-  const isOfCopies = traitsOfCheck(check)?.reads === 'records' && isConvergenceCheck(check);
-  if (check === 'stabilizes' || (isOfCopies && isTransparent(scenario.cluster)))
-    return yield* explainStabilization(judged);
-  if (isStoreRule(check, scenario)) return yield* explainStoreRule(judged);
   const isTold = verdict.verdict === 'fail' && check !== 'appsPass' && hasStory(scenario, check);
   const told = isTold ? yield* tell(scenario, verdict) : undefined;
-  const found = withStory(yield* explainByCheck({ ...judged, scenario, about, told }), told);
-  const isOfClients = traitsOfCheck(check)?.reads === 'clients';
-  const sections = isOfClients
-    ? yield* withMissingCopy(found, scenario, verdict.evidence[0])
-    : found;
+  const tabled = yield* explainByTable(judged, about);
+  if (tabled !== undefined) return told ? [...tabled, told.section] : tabled;
+  const sections = withStory(yield* explainByCheck({ ...judged, scenario, about, told }), told);
   const others = [...new Set(verdict.evidence)].slice(1);
   if (others.length === 0 || about !== undefined || check === 'replicasAgree') return sections;
   const before = `Related ${others.length === 1 ? 'event' : 'events'}: ${others.join(', ')}. Use `;

@@ -1,7 +1,6 @@
 /** Explains the result of one test of the course's rubric. */
 
 import { explainEvidence } from './checks/check-explainers';
-import { withMissingCopy } from './checks/explain-stabilization';
 import { explainVerdict } from './explain-check';
 import { judgeCheck } from './trace/judge-check';
 import { replay } from '../run/replay';
@@ -34,10 +33,9 @@ export function* explainTest(scenario: Scenario, test: string): Task<Explanation
   const found = yield* explainEvidence(scenario, event);
   if (found === undefined) return yield* explainWholeRun(scenario, run.counts.events);
   // The crashes that delayed a response are part of the test, so they are not the cause.
-  const explained = found.map((section) =>
+  return found.map((section) =>
     late && section.role === 'headline'
       ? headline(section.text.replace(section.why, '').trimEnd(), late.text)
       : section,
   );
-  return yield* withMissingCopy(explained, scenario, event);
 }

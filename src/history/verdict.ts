@@ -1,3 +1,4 @@
+import type { Address } from '../host/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import { formatRunLength } from '../common/time-format';
 
@@ -42,6 +43,10 @@ export interface Problem {
   readonly site?: string | undefined;
   /** The affected key, which shrinking tries first. */
   readonly key?: string | undefined;
+  /** The member whose place in the views is wrong, if the cited event does not tell. */
+  readonly member?: Address | undefined;
+  /** The nodes that are wrong about the key or the member, if the cited event does not tell. */
+  readonly nodes?: readonly Address[];
   /** When it happened, if the check cites only an earlier event. */
   readonly tick?: number;
   readonly description: string;

@@ -1,20 +1,17 @@
 /** Maps each check to its explainer. Most explain the first event that the check cites. */
 
-import { formatDuration } from '../../common/time-format';
 import { type Address, allNodes, nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import type { Expectation } from '../../scenario/model/expectation';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
-import { gentleLimitsOf, isGentle } from '../../scenario/model/gentle-faults';
 import type { Scenario } from '../../scenario/model/scenario';
 import { explainAppEvent } from '../apps/explain-apps';
 import { type Evidence, explainEvent, explainWith, firstPass } from '../events/explain-event';
 import type { JudgedCheck } from '../trace/judge-check';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { explainStabilization } from './explain-stabilization';
-import { explainStoreRule } from './explain-store-rules';
+import { explainMissingCopy } from '../stabilization/missing-copy';
 import { explainReplicas } from './explain-replicas';
 import { explainWholeRun } from '../events/explanation';
 import {
@@ -23,6 +20,8 @@ import {
   explainViews,
   findFalseAlarm,
 } from './explain-membership';
+import { describeGentleFaults } from './gentle-faults';
+import { isGentle } from '../../scenario/model/gentle-faults';
 import { explainLoad } from './explain-load';
 import { explainHealthyQuorum } from '../operations/healthy-quorum';
 import { explainOverdue } from './overdue-operation';
@@ -74,15 +73,15 @@ const EXPLAINERS: { readonly [Check in Expectation['check']]: CheckExplainer<Nam
 
   replicated: ({ scenario, verdict }) => explainUnjoinedReplica(scenario, verdict.evidence[0]),
   replicasAgree: ({ scenario, run }) => explainReplicas(scenario, run.counts.events),
-  stabilizes: explainStabilization,
+  stabilizes: explainMissingCopy,
   readsWereWritten: byEvidence,
   linearizable: explainConflict,
   acknowledgedWritesSurvive: byEvidence,
   noLostUpdates: byEvidence,
   deletesStayDeleted: byEvidence,
   writesReachQuorum: byEvidence,
-  coordinatorsAnswer: explainStoreRule,
-  placementsAgree: explainStoreRule,
+  coordinatorsAnswer: byEvidence,
+  placementsAgree: byEvidence,
   readsAreMonotone: byEvidence,
   lemmasHold: byEvidence,
   locksAreExclusive: byEvidence,
@@ -203,23 +202,6 @@ function* explainFalseRemoval(
     scenario,
     yield* findFalseAlarm(run, 'falseRemovals', expectation.except),
   );
-}
-
-/** Says why the faults do not excuse the removal. */
-function describeGentleFaults(scenario: Scenario): string {
-  const { faults, tickMicros } = scenario;
-  const { toleranceTicks, clockStepTicks } = gentleLimitsOf(scenario)!;
-  const upTo = (key: string, what: string, ticks: number) =>
-    faults.some((step) => key in step)
-      ? `${what} of up to ${formatDuration(ticks, tickMicros)}`
-      : [];
-  const limits = [
-    upTo('pause', 'pauses', toleranceTicks),
-    upTo('clock', 'clock steps', clockStepTicks),
-  ].flat();
-  const rule =
-    limits.length === 0 ? '' : `, and the protocol must tolerate ${limits.join(' and ')}`;
-  return `No fault lost a message${rule}.`;
 }
 
 function* explainRingChange(subject: Subject): Task<Explanation> {

@@ -41,7 +41,8 @@ import { explainerFor, NO_EXPLAINER, outcomeExplainer, roundsToKeep } from './se
 import { LostUpdateExplainer } from '../consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from '../consistency/stale-read';
 import { AtomicOutcomeExplainer } from '../operations/atomic-outcome';
-import { CustomStoreExplainer, LatestWriteFinder } from '../operations/custom-store';
+import { OperationBlockers } from '../operations/deciding-blockers';
+import { withTable } from '../table/explain-by-table';
 import { wholeRun } from '../../run/sources/source';
 
 /** What a failed check adds to the explanation of its first event. */
@@ -59,8 +60,6 @@ export interface Evidence {
 
 /** What decides the steps of an explanation. */
 interface StepScope extends Pick<Evidence, 'told'> {
-  /** The write that the failed check cites, such as one that a read missed. */
-  readonly write?: SimulationEvent | undefined;
   /** Set if no explainer covers this failure. The report then lists the handler calls behind it. */
   readonly isUnexplained?: boolean;
 }
@@ -101,13 +100,12 @@ export function* explainEvent(
     explainers.push(new KeyStory(history, earlier, id));
   }
   const explainer = new CombinedExplainer(explainers);
-  const write = main instanceof CustomStoreExplainer ? main.write : undefined;
   // An explainer covers one event, so it cannot explain a conflict among several cited events.
   const isUnexplained =
     evidence !== undefined &&
     specific === undefined &&
     (main === NO_EXPLAINER || earlier.length > 0);
-  const scope = { last, key, earlier, write, isUnexplained, told };
+  const scope = { last, key, earlier, isUnexplained, told };
   return yield* explainWith(scenario, event, ancestry, explainer, scope);
 }
 
@@ -153,12 +151,7 @@ function* explainWrongRead(
 ): Task<Explainer | undefined> {
   if (!isOperationEnd(event)) return undefined;
   const { store, customStore } = scenario.cluster;
-  if (customStore !== undefined) {
-    if (stale === undefined) return undefined;
-    const cited = stale.failedWrite ?? stale.supersededBy;
-    const write = cited === 0 ? undefined : yield* findOperationEnd(scenario, cited);
-    return new CustomStoreExplainer(scenario, event, write, stale);
-  }
+  if (customStore !== undefined) return undefined;
   const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, event.id) : undefined;
   if (store?.atomic === true && hit === undefined) return undefined;
   if (stale?.supersededBy === 0 && stale.value !== undefined && stale.failedWrite === undefined)
@@ -221,12 +214,7 @@ export function* traceWrite(
 function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Task<Explainer> {
   const event = ancestry.event!;
   const { store, customStore } = scenario.cluster;
-  if (isOperationEnd(event) && customStore !== undefined) {
-    const latest = new LatestWriteFinder(event);
-    // An earlier write has no bearing on a timeout.
-    if (event.outcome !== 'unknown') yield* firstPass(scenario, event.id, [latest]);
-    return new CustomStoreExplainer(scenario, event, latest.write, undefined);
-  }
+  if (isOperationEnd(event) && customStore !== undefined) return blockersOf(scenario, event);
   if (store?.atomic === true) {
     const end = isOperationEnd(event) ? event : yield* findResponse(scenario, event);
     if (end !== undefined) return new AtomicOutcomeExplainer(scenario, end);
@@ -234,6 +222,20 @@ function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Task<Explainer
   const key = keyOf(event);
   const hints = key === undefined ? undefined : yield* collectHints(scenario, key);
   return explainerFor(scenario, ancestry, hints);
+}
+
+/** Of a custom store's operation, only what kept it from being answered is known. */
+function blockersOf(scenario: Scenario, end: OperationEndEvent): Explainer {
+  const blockers = new OperationBlockers(scenario, end);
+  return {
+    on: blockers.on.bind(blockers),
+    analyze: (context) => ({
+      why: blockers.describe(context).join(' '),
+      parts: [],
+      marks: [],
+      nodes: [],
+    }),
+  };
 }
 
 function isOperationEnd(event: SimulationEvent): event is OperationEndEvent {
@@ -305,19 +307,23 @@ export function* explainWith(
   const all = new CombinedExplainer(steps ? [explainer, steps] : [explainer]);
   const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
   const { trace } = builder;
-  return yield* builder.build(yield* replay({ sinks: [trace], isEnough: () => trace.isComplete }));
+  const found = yield* builder.build(
+    yield* replay({ sinks: [trace], isEnough: () => trace.isComplete }),
+  );
+  const evidence = [event, ...(scope.earlier ?? [])].map(({ id }) => id);
+  return yield* withTable(found, scenario, { evidence, tick: scope.last && trace.now });
 }
 
 /** Returns the steps behind an event, unless an explainer of the built-in node covers it. */
 function* tellEvent(
   scenario: Scenario,
   event: SimulationEvent,
-  { earlier = [], write, last, isUnexplained = false }: Scope & StepScope,
+  { earlier = [], last, isUnexplained = false }: Scope & StepScope,
 ): Task<Telling | undefined> {
   const isProperty = event.kind === 'invariantViolated' || event.kind === 'propertyChanged';
   const isBuiltIn = !isInPlugin(event, scenario);
   if ((event.node === undefined && !isProperty) || (isBuiltIn && !isUnexplained)) return undefined;
-  const evidence = [event, ...(write ? [write] : []), ...earlier.toReversed()].map(({ id }) => id);
+  const evidence = [event, ...earlier.toReversed()].map(({ id }) => id);
   const check = isProperty && !isBuiltIn ? 'invariants' : '';
   const reason = describeEvent(event, { ...scenario, faults: [], omitsIds: true });
   return yield* tell(scenario, { check, reason, evidence, last, isBuiltIn });

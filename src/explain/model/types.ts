@@ -8,11 +8,12 @@ import type { Outage } from '../../analysis/state/lifecycles';
 import type { Moment, TimedPlan } from '../format/times';
 import type { DiagramMark, Drawing } from '../diagram/model';
 import type { Story } from './story';
+import type { Table } from './table';
 import type { ConflictTimeline } from '../../analysis/linearizability/format-conflict';
 
 /** Why an event happened or a check failed. Each renderer selects its sections by their roles. */
 export type Explanation = readonly AnySection[];
-export type AnySection = Section | Headline | Conflict | Diagram | Steps;
+export type AnySection = Section | Headline | Conflict | Diagram | Steps | Table;
 
 /** A list of sentences. It is not shown if it has no lines. */
 export interface Section {

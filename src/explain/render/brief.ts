@@ -15,10 +15,11 @@ import {
 import { SENTENCE_END } from '../model/repeats';
 import { formatExplanation } from './format-explanation';
 import { formatStoryBody } from './format-story';
+import { formatTable } from './format-table';
 
 /** The height of a screen, including what a command prints around the explanation. */
 export const SCREEN_LINES = 40;
-/** The text is shortened to leave the user's steps this many lines. Other pictures get what is left. */
+/** The text is shortened to leave the user's steps or table this many lines. Other pictures get what is left. */
 const STEPS_LINES = 12;
 const PICTURE_LINES_MIN = 6;
 /** More columns are too narrow for their marks. */
@@ -38,11 +39,13 @@ export function formatBrief(
   const picture = pictureOf(explanation);
   const draw = (room: number): string[] => {
     if (picture === undefined) return [];
+    if (picture.role === 'table') return formatTable(picture, scenario, room);
     if (picture.role === 'steps') return formatStoryBody(picture.story, scenario, room);
     if (picture.role === 'diagram') return renderDiagram(picture, room);
     return shortened([picture], room, format);
   };
-  const reserved = picture?.role === 'steps' ? Math.min(STEPS_LINES, draw(linesMax).length) + 1 : 0;
+  const isUsers = picture?.role === 'steps' || picture?.role === 'table';
+  const reserved = isUsers ? Math.min(STEPS_LINES, draw(linesMax).length) + 1 : 0;
   const text = shortened(explanation.filter(isText), linesMax - reserved, format);
   const room = linesMax - text.length - 1;
   const fits = draw(linesMax).length <= room || room >= PICTURE_LINES_MIN;
@@ -55,6 +58,8 @@ function isText({ role }: AnySection): boolean {
 }
 
 function pictureOf(explanation: Explanation): AnySection | undefined {
+  const table = sectionOf(explanation, 'table');
+  if (table !== undefined) return table;
   const steps = sectionOf(explanation, 'steps');
   // The user looks for a line of their own code.
   if (steps !== undefined && steps.code !== 'built-in') {

@@ -4,6 +4,7 @@ import { escapeControlCharacters } from '../../common/input-error';
 import { formatTimeline } from '../../analysis/linearizability/format-conflict';
 import { renderDiagram } from '../diagram/text';
 import { formatStoryInFull } from './format-story';
+import { formatTable } from './format-table';
 import { type AnySection, type Explanation, type Line, sectionOf } from '../model/types';
 import { type TickLength, timeOf } from '../format/times';
 import { wrapLine } from '../../analysis/wrap-line';
@@ -49,6 +50,7 @@ function formatSection(section: AnySection, ticks: TickLength, variable?: string
   if (section.role === 'headline') return wrap(section.text);
   if (section.role === 'conflict') return formatTimeline(section);
   if (section.role === 'diagram') return renderDiagram(section);
+  if (section.role === 'table') return formatTable(section, ticks);
   if (section.role === 'steps') return formatStoryInFull(section.story, ticks);
   const { title, lines } = section;
   const indent = title === undefined ? '' : '  ';

@@ -5,7 +5,7 @@ import { judgeCheck, type JudgedCheck } from '../../explain/trace/judge-check';
 import { formatBrief } from '../../explain/render/brief';
 import { formatStory } from '../../explain/render/format-story';
 import { crashOf, hasStory, storyOf } from '../../explain/story/story';
-import { storyOfCheck } from '../../explain/story-of-check';
+import { reportOfCheck } from '../../explain/report-of-check';
 import { wrapLine } from '../../analysis/wrap-line';
 import type { Application } from '../../application/application';
 import { runPasses } from '../../explain/explain-run';
@@ -40,7 +40,7 @@ export function causeOf(
     const failed = all.find(({ verdict }) => verdict.verdict === 'fail');
     if (!hasStory(scenario, check))
       return all[0] ? explanationOf(seeded, failed ?? all[0], linesTaken) : [];
-    return failed ? formatStory(runPasses(seeded, storyOfCheck(failed)), scenario, linesMax) : [];
+    return failed ? runPasses(seeded, reportOfCheck(failed, linesMax)) : [];
   });
 }
 

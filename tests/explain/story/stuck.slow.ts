@@ -4,7 +4,7 @@ import { formatExplanation } from '../../../src/explain/render/format-explanatio
 import { formatStory } from '../../../src/explain/render/format-story';
 import { judgeCheck } from '../../../src/explain/trace/judge-check';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { storyOfCheck } from '../../../src/explain/story-of-check';
+import { storyOf } from '../../../src/explain/story/story';
 import { explanationOf, runPasses } from '../../../src/explain/explain-run';
 import { loadScenario } from '../../../src/inputs/load-scenario';
 import { tempDirectoryPerTest } from '../../support/cli-program';
@@ -41,7 +41,8 @@ function load(source: string, yaml: string, nodes = 2) {
 
 function storyOfEventually(scenario: Scenario) {
   const seeded = { scenario, seed: '1' };
-  return runPasses(seeded, storyOfCheck(runPasses(seeded, judgeCheck(scenario, 'eventually'))[0]!));
+  const { verdict } = runPasses(seeded, judgeCheck(scenario, 'eventually'))[0]!;
+  return runPasses(seeded, storyOf(scenario, verdict));
 }
 
 function report(source: string, yaml: string, nodes?: number) {

@@ -84,7 +84,8 @@ export function checkRestartsKnown(views: ViewTracker, now: number, decidedAt: n
       if (life === undefined || life.failedAt !== undefined) continue;
       if (since >= life.startedAt || startedAt >= life.startedAt) continue;
       const description = `${nodeName(observer)} never learned that ${nodeName(member)} restarted`;
-      problems.push({ code: 'missedRestart', description, event: life.changedBy, decidedAt });
+      const problem = { code: 'missedRestart', member, nodes: [observer], description };
+      problems.push({ ...problem, event: life.changedBy, decidedAt });
     }
   }
   if (problems.length > 0) return reportPendingProblems('presentLives', now, problems);

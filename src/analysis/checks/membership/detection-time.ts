@@ -168,6 +168,7 @@ function toProblem(
   return {
     code: code + (isFinished ? 'Late' : 'Unfinished'),
     description: `${nodeName(failure.node)} failed at ${formatTime(failure.at, tickMicros)}: ${what} ${soFar} (limit: ${formatDuration(atMost, tickMicros)})`,
+    member: failure.node,
     event: 0,
     decidedAt: (since ?? Infinity) + atMost + 1,
   };

@@ -45,6 +45,8 @@ export function failedRemoved(
     const waited = Math.max(...observers.map((each) => views.runningTicks(each, failedAt, now)));
     problems.push({
       code: 'notRemoved',
+      member: node,
+      nodes: observers.slice(0, 1),
       description: `${who} have not removed ${nodeName(node)}, which failed at ${formatTime(failedAt, tickMicros)}`,
       event: changedBy,
       decidedAt: now - waited + settleTicks + 1,
@@ -54,7 +56,8 @@ export function failedRemoved(
     if (ticks <= settleTicks) continue;
     const what = `${nodeName(node)} in its view for ${formatDuration(ticks, tickMicros)} after the failure at ${formatTime(failedAt, tickMicros)}`;
     const description = `${nodeName(observer)} kept ${what}`;
-    problems.push({ code: 'removedLate', description, event, decidedAt: 0 });
+    const about = { member: node, nodes: [observer] };
+    problems.push({ code: 'removedLate', ...about, description, event, decidedAt: 0 });
   }
   const found =
     problems.length === 0

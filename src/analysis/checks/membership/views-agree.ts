@@ -43,6 +43,8 @@ export function viewsAgree(
     const [lacked] = missing;
     problems.push({
       code: lacked === undefined ? 'extraMember' : 'missingMember',
+      member: lacked ?? extra[0],
+      nodes: [observer],
       description: `${nodeName(observer)}'s view ${[...lacks, ...has].join(' and ')}`,
       event:
         lacked === undefined

@@ -64,7 +64,8 @@ export class PlacementsAgree implements EventSink {
     const periods = Math.ceil((Math.max(now, deadlineOf(found)) - found.since) / settleTicks);
     const decidedAt = overdue ? 0 : found.since + periods * settleTicks + 1;
     const { key, tick, sides } = found;
-    const problem = { code: 'misplaced', key, tick, description: this.describe(found), decidedAt };
+    const about = { key, nodes: sides.map(({ node }) => node), tick };
+    const problem = { code: 'misplaced', ...about, description: this.describe(found), decidedAt };
     const verdict = reportPendingProblems(CHECK, now, [{ ...problem, event: 0 }]);
     const evidence = sides.flatMap(({ event }) => (event === 0 ? [] : event));
     return tally.conclude({ ...verdict, evidence }, what);

@@ -201,7 +201,7 @@ export class Stabilizes implements EventSink {
     const where = holders.length === 0 ? 'no node has any longer' : others;
     const code = holders.length === 0 ? 'dropped' : isOutdated ? 'oldCopy' : 'missingCopy';
     const description = `${what} ${quoteValue(key)}, which ${where}`;
-    return { code, key, description, tick, event: owed.writes.get(key)!.event };
+    return { code, key, nodes: lacking, description, tick, event: owed.writes.get(key)!.event };
   }
 }
 
