@@ -25,11 +25,11 @@ export function* explainTest(scenario: Scenario, test: string): Task<Explanation
     if (judged && judged.verdict.verdict !== 'pass')
       return (yield* explainVerdict(judged)).explanation;
   }
-  const results = new StoreMistakes(scenario);
+  const results = new StoreMistakes();
   const run = yield* replay(wholeRun([results]));
   const operation = results.operationOf(test, run);
   const late = results.latenessOf(test, run);
-  const event = late?.event ?? (operation?.end ?? operation?.start)?.id;
+  const event = late?.clues.evidence[0] ?? (operation?.end ?? operation?.start)?.id;
   const found = yield* explainEvidence(scenario, event);
   if (found === undefined) return yield* explainWholeRun(scenario, run.counts.events);
   // The crashes that delayed a response are part of the test, so they are not the cause.

@@ -36,6 +36,7 @@ export const conformance = command({
 });
 
 const SEEDS = '5';
+const CONTRACT = 'contract';
 
 function conformanceFlags(flags: Argv) {
   return withProtocolFlag(flags)
@@ -107,7 +108,11 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
         await yieldToEventLoop();
       }
       summaries.push({ ...summarizeCase(each, tried.length, failing), skipped });
-      if (isShown) printCase(summaries.at(-1)!);
+      if (!isShown) continue;
+      printCase(summaries.at(-1)!);
+      // One screen has room for one explanation.
+      if (summaries.find(({ result }) => result === 'fail') === summaries.at(-1) && protocols !== PROTOCOLS)
+        await printCause(each, name, protocols, failing.find(({ result }) => result === 'fail')!);
     }
   } finally {
     progress.stop();
@@ -193,7 +198,7 @@ async function runCase(
 }
 
 function brokenContract({ message }: Pick<Error, 'message'>): CaseResult {
-  const broken = { check: 'contract', verdict: 'fail', reason: message, evidence: [] } as const;
+  const broken = { check: CONTRACT, verdict: 'fail', reason: message, evidence: [] } as const;
   return { result: 'fail', unmet: [broken] };
 }
 
@@ -221,6 +226,22 @@ function printCase({ name, what, result, runs, skipped, failing }: CaseSummary):
   const reasons = first.unmet.map(({ check, reason }) => `${check}: ${reason}`).join('; ');
   const share = `${failing.length} of ${runs} runs`;
   printLine(escapeControlCharacters(`${head} (${share}). ${reasons}. Replay: ${first.replay}`));
+}
+
+async function printCause(
+  each: ConformanceCase,
+  name: string,
+  protocols: Protocols,
+  { seed, unmet }: FailingRun,
+): Promise<void> {
+  const failed = unmet.find(({ verdict }) => verdict === 'fail')?.check;
+  if (failed === undefined || failed === CONTRACT) return;
+  const { scenarioOfCase } = await importSuite();
+  const { causeOf } = await import('../../search/report/cause.js');
+  const scenario = scenarioOfCase(each, name, protocols, seed);
+  // The verdict of a rule of `conforms` has the rule's name.
+  const check = scenario.expect.some((listed) => listed.check === failed) ? failed : 'conforms';
+  for (const line of ['', ...causeOf({ scenario, seed }, { check }), '']) printLine(line);
 }
 
 async function printVerdict(

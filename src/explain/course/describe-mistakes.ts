@@ -2,8 +2,9 @@
 
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { formatSource } from '../render/format-source';
-import { storyOf } from '../story/story';
+import { formatTable } from '../render/format-table';
+import { buildTable } from '../table/build-table';
+import { findFocus } from '../table/focus';
 import type { Failure } from '../model/story';
 import { escapeControlCharacters } from '../../common/input-error';
 import { hasPlugins } from '../../scenario/model/under-test';
@@ -13,8 +14,11 @@ import type { Mistake } from './mistake';
 import { StoreMistakes } from './store-mistakes';
 import { wholeRun } from '../../run/sources/source';
 
+const TABLE_LINES = 22;
+
 /**
- * Returns the indented lines to print for each test. There are none for built-in code. The caller
+ * Returns the lines to print for each test: its cause, and for the first also the table.
+ * There are none for built-in code. The caller
  * should mute the console, because the first run has already printed the student's output.
  */
 export function* describeMistakes(scenario: Scenario, tests: readonly string[]): Task<string[][]> {
@@ -24,7 +28,10 @@ export function* describeMistakes(scenario: Scenario, tests: readonly string[]):
     const first = mistakes.findIndex((each) => each?.text === mistake?.text);
     if (mistake === undefined) lines.push([]);
     else if (first < i) lines.push([`  cause    the same as for ${tests[first]!}`]);
-    else lines.push([`  cause    ${mistake.text}`, ...(yield* locate(scenario, mistake.event))]);
+    else {
+      const table = lines.flat().length === 0 ? yield* tableOf(scenario, mistake) : [];
+      lines.push([`  cause    ${mistake.text}`, ...table]);
+    }
   }
   return lines.map((each) => each.map(escapeControlCharacters));
 }
@@ -32,8 +39,10 @@ export function* describeMistakes(scenario: Scenario, tests: readonly string[]):
 /** Returns undefined unless some steps of a student's code made the test lose points. */
 export function* failureOfTest(scenario: Scenario, test: string): Task<Failure | undefined> {
   const [mistake] = yield* findMistakes(scenario, [test]);
-  if (mistake?.event === undefined) return undefined;
-  return failureAt(mistake.event, `${test} failed: ${mistake.text.replace(/\.$/, '')}`);
+  const evidence = mistake?.clues.evidence.slice(0, 1) ?? [];
+  if (evidence.length === 0) return undefined;
+  const reason = `${test} failed: ${mistake!.text.replace(/\.$/, '')}`;
+  return { check: '', reason, evidence, isExact: true };
 }
 
 function* findMistakes(
@@ -42,26 +51,15 @@ function* findMistakes(
 ): Task<(Mistake | undefined)[]> {
   if (!hasPlugins(scenario.cluster)) return [];
   const finder = scenario.cluster.customStore
-    ? new StoreMistakes(scenario)
+    ? new StoreMistakes()
     : new MembershipMistakes(scenario);
   const run = yield* replay(wholeRun([finder]));
   return tests.map((test) => finder.mistakeOf(test, run));
 }
 
-function failureAt(event: number, reason = ''): Failure {
-  return { check: '', reason, evidence: [event], isExact: true };
-}
-
-/** Names the line of the step in which an event occurred, and of the step that sent its input. */
-function* locate(scenario: Scenario, event: number | undefined): Task<string[]> {
-  if (event === undefined) return [];
-  const { steps } = yield* storyOf(scenario, failureAt(event));
-  const step = steps.findLast((each) => each.event <= event);
-  const sender = steps[step?.cause ?? -1];
-  const input = /^\S*/.exec(step?.input ?? '')![0];
-  const places = [
-    sender?.source && `${formatSource(sender.source)}, where ${sender.node} sent ${input}`,
-    step?.source && `${formatSource(step.source)}, where ${step.node} handled ${input}`,
-  ].filter((place) => place !== undefined);
-  return places.map((place, i) => `  ${i === 0 ? 'source' : '      '}   ${place}`);
+function* tableOf(scenario: Scenario, { clues }: Mistake): Task<string[]> {
+  const focus = yield* findFocus(scenario, clues);
+  if (focus === undefined) return [];
+  const { table } = yield* buildTable(scenario, focus);
+  return ['', ...formatTable(table, scenario, TABLE_LINES), ''];
 }

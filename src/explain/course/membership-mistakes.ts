@@ -63,10 +63,10 @@ export class MembershipMistakes implements PluginSink {
           ? `had added it ${time - contact.joined!} ticks earlier, and had received no message directly from it`
           : `had last received a message directly from it ${time - contact.delivered} ticks earlier`;
       const text = `${observer} removed ${other} at tick ${time}, but ${other} was alive. ${observer} ${silence}.`;
-      this.falseRemoval ??= { text, event };
+      this.falseRemoval ??= { text, clues: { evidence: [event] } };
     } else if (kind === 'joined' && crash !== undefined && contact.removed !== undefined) {
-      const text = `A removed node came back: ${other} crashed at tick ${crash}, and ${observer} removed it at tick ${contact.removed}, but added it again at tick ${time}. Other nodes must stop spreading a failed member before it is removed.`;
-      this.comeback ??= { text, event };
+      const text = `A removed node came back: ${other} crashed at tick ${crash}, and ${observer} removed it at tick ${contact.removed}, but added it again at tick ${time}.`;
+      this.comeback ??= { text, clues: { evidence: [event] } };
     }
     if (kind === 'delivered') contact.first ??= event;
     contact[kind] = time;
@@ -86,7 +86,7 @@ export class MembershipMistakes implements PluginSink {
     const heard =
       first === undefined ? 'and received no message directly' : 'although it received messages';
     const text = `${nodeName(node)} never called host.updateView(${member}, 'alive'), ${heard} from ${nodeName(member)}.`;
-    return { text, event: first ?? this.timers.get(member) };
+    return this.lastingMistake(text, pair, first ?? this.timers.get(member));
   }
 
   private missingRemoval(): Mistake | undefined {
@@ -105,11 +105,16 @@ export class MembershipMistakes implements PluginSink {
     const start = `${nodeName(member)} crashed at tick ${crash}, but ${nodeName(node)}`;
     // A correct node also reports it as alive for a while, until its last heartbeat has spread.
     if (lastAlive !== undefined && lastAlive.time > (crash + this.scenario.durationTicks) / 2) {
-      const text = `${start} never removed it, and still called host.updateView(${member}, 'alive') at tick ${lastAlive.time}. Only a newer heartbeat shows that a member is alive.`;
-      return { text, event: lastAlive.event };
+      const text = `${start} never removed it, and still called host.updateView(${member}, 'alive') at tick ${lastAlive.time}.`;
+      return this.lastingMistake(text, pair, lastAlive.event);
     }
     const text = `${start} never called host.updateView(${member}, 'removed').`;
-    return { text, event: this.timers.get(node) };
+    return this.lastingMistake(text, pair, this.timers.get(node));
+  }
+
+  private lastingMistake(text: string, [node, member]: readonly [Address, Address], event?: number): Mistake {
+    const tick = this.scenario.durationTicks - 1;
+    return { text, clues: { evidence: event ? [event] : [], member, nodes: [node], tick } };
   }
 
   private findPair(matches: (node: Address, member: Address) => boolean) {

@@ -1,7 +1,9 @@
-/** What a student's code did that lost the points of one test. */
+/** What a student's code did wrong in one test of the course. */
+
+import type { Clues } from '../table/focus';
+
 export interface Mistake {
-  /** One or more complete sentences. */
   readonly text: string;
-  /** The ID of the event at which to show the student's source, if there is one. */
-  readonly event: number | undefined;
+  /** What its table shows. The first event is the one whose handler made the mistake, if there is one. */
+  readonly clues: Clues;
 }

@@ -3,12 +3,11 @@
 import { describeResult } from '../format/describe-event';
 import { formatNodes } from '../../analysis/summary/describe-ring-change';
 import { RepeatedReplies } from '../operations/repeated-replies';
-import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import { type OutcomeEvent, toSimulationEvent } from '../../history/event';
 import type { RunRecord } from '../../history/run';
 import { type Address, nodeName, parseAddress } from '../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
-import { ringPlan, type Scenario } from '../../scenario/model/scenario';
+import { CustomStoreNode } from '../../plugins/running/custom-store-node';
 import { INVALID_KEY } from '../../course/timeline';
 import type { Mistake } from './mistake';
 
@@ -17,9 +16,9 @@ const QUORUM = 2;
 
 interface Operation {
   readonly start: EventView<'invoked'>;
-  /** What `host.replicasOf` returned on the coordinator, and which of those nodes were down. */
-  readonly replicas: readonly Address[];
-  readonly down: readonly Address[];
+  /** The key's replicas in the coordinator's view, and which of those nodes were down. */
+  replicas: readonly Address[];
+  down: readonly Address[];
   readonly served: OutcomeEvent[];
   end?: OutcomeEvent;
   repeat?: string | undefined;
@@ -30,31 +29,24 @@ export class StoreMistakes implements EventSink {
     'invoked',
     'served',
     'completed',
-    'joined',
-    'removed',
     'crashed',
     'sent',
     'delivered',
     'timer',
   ] as const;
   private readonly operations = new Map<number, Operation>();
-  private readonly views = new Map<Address, Set<Address>>();
+  /** The operation that the running handler has begun. */
+  private begun: Operation | undefined;
   private readonly crashed = new Set<Address>();
   private readonly repeats = new RepeatedReplies();
-
-  constructor(private readonly scenario: Scenario) {}
 
   on(view: ViewFor<StoreMistakes>): void {
     const { kind, node } = view;
     this.repeats.on(view);
     if (kind === 'crashed') this.crashed.add(node);
-    else if (kind === 'joined') this.views.set(node, this.viewOf(node).add(view.data.member));
-    else if (kind === 'removed') this.viewOf(node).delete(view.data.member);
     else if (kind === 'invoked') {
-      const ring = ringOf(ringPlan(this.scenario.cluster).space, this.viewOf(node));
-      const replicas = ring.preferenceList(view.data.key, REPLICAS).map(({ address }) => address);
-      const down = replicas.filter((replica) => this.crashed.has(replica));
-      this.operations.set(view.data.request, { start: view.copy(), replicas, down, served: [] });
+      this.begun = { start: view.copy(), replicas: [], down: [], served: [] };
+      this.operations.set(view.data.request, this.begun);
       this.repeats.follow(view);
     } else if (kind === 'served')
       this.operations.get(view.data.request)?.served.push(toSimulationEvent(view));
@@ -62,6 +54,14 @@ export class StoreMistakes implements EventSink {
       const ending = { end: toSimulationEvent(view), repeat: this.repeats.describe(view) };
       Object.assign(this.operations.get(view.data.request)!, ending);
     }
+  }
+
+  afterHandler(_event: number, _node: Address, reactor: object): void {
+    const { begun } = this;
+    this.begun = undefined;
+    if (begun === undefined || !(reactor instanceof CustomStoreNode)) return;
+    begun.replicas = reactor.replicasOf(begun.start.data.key);
+    begun.down = begun.replicas.filter((replica) => this.crashed.has(replica));
   }
 
   /** Returns the test's operation or, if it has many, the first that went wrong. */
@@ -91,7 +91,7 @@ export class StoreMistakes implements EventSink {
       misplacement(first) ??
       misplacement(operation) ??
       this.latenessOf(test, run) ??
-      describeEnding(operation)
+      describeEnding(operation, run.scenario.durationTicks - 1)
     );
   }
 
@@ -114,14 +114,10 @@ export class StoreMistakes implements EventSink {
       const text = `${end.node} responded too late to the ${step.operation} of "${end.key}" from tick ${step.at}: at tick ${end.time}. The response to ${step.id} must come before tick ${deadline}, when the next test begins.`;
       return {
         text: step === own ? text : `${text} It counted toward ${test} instead.`,
-        event: end.id,
+        clues: { evidence: [end.id] },
       };
     }
     return undefined;
-  }
-
-  private viewOf(node: Address): Set<Address> {
-    return this.views.get(node) ?? new Set([node]);
   }
 }
 
@@ -129,11 +125,11 @@ function misplacement({ start, replicas, served }: Operation): Mistake | undefin
   const stray = served.find((each) => !replicas.includes(addressOf(each)));
   if (stray === undefined) return undefined;
   const { key, operation } = start.data;
-  const text = `"${key}" belongs on ${namesOf(replicas)}, which host.replicasOf returns, but its ${operation} at tick ${start.time} went to ${namesOf(served.map(addressOf))}.`;
-  return { text, event: stray.id };
+  const text = `"${key}" belongs on ${namesOf(replicas)}, which replicasOf returns, but its ${operation} at tick ${start.time} went to ${namesOf(served.map(addressOf))}.`;
+  return { text, clues: { evidence: [stray.id], tick: served.at(-1)!.time } };
 }
 
-function describeEnding({ start, replicas, down, served, end, repeat }: Operation): Mistake {
+function describeEnding({ start, replicas, down, served, end, repeat }: Operation, lastTick: number): Mistake {
   const { key, operation } = start.data;
   const what = `the ${operation} of "${key}" from tick ${start.time}`;
   const coordinator = nodeName(start.node);
@@ -164,11 +160,12 @@ function describeEnding({ start, replicas, down, served, end, repeat }: Operatio
     twice && `${twice.node} called host.recordServed more than once.`,
     wrong &&
       (exists
-        ? `${wrong.node} is a replica, but the key was not stored or copied there.`
+        ? `${wrong.node} is a replica, but did not find the key.`
         : "The key does not exist, so each replica must report 'notFound'."),
   ];
   const text = sentences.filter(Boolean).join(' ');
-  return { text, event: (twice ?? wrong ?? end ?? start).id };
+  const tick = end ? Math.max(end.time, served.at(-1)?.time ?? 0) : lastTick;
+  return { text, clues: { evidence: [(twice ?? wrong ?? end ?? start).id], tick } };
 }
 
 function isOk({ outcome }: OutcomeEvent): boolean {

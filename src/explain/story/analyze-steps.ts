@@ -10,7 +10,7 @@ import { timeOf } from '../format/times';
 import type { EventAnalysis, ExplainContext } from '../model/types';
 import { type CallGraph, isSameOperation } from '../trace/call-graph';
 import { formatSource } from '../render/format-source';
-import { repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
+import { repeatedReply } from './hazards';
 import { isFault } from './select-calls';
 import type { Telling } from './story';
 import { waitingMessages } from './waiting-messages';
@@ -22,11 +22,7 @@ export function analyzeSteps(
   context: ExplainContext,
 ): EventAnalysis {
   const calls = [...essential].filter(({ trigger }) => !isFault(trigger));
-  const hazards = [
-    unsyncedReplies(graph, context).filter((hazard) => calls.includes(hazard.calls[0]!)),
-    threads.flatMap((thread) => repeatedWrite(thread, context)),
-    event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context) : [],
-  ].flatMap((found) => found.slice(0, 1));
+  const hazards = event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context).slice(0, 1) : [];
   const suspects = hazards.flatMap((hazard) => hazard.calls);
   const isPast = ({ id }: { readonly id: number }) => id <= context.trace.last;
   const messages = [

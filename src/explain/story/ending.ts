@@ -1,7 +1,6 @@
 /** Finds where a story ends: the failing event, the states there, and the events that produced them. */
 
 import { sourceOfError } from '../../common/failure-site';
-import type { EventView } from '../../host/base/events';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { replay } from '../../run/replay';
@@ -71,7 +70,6 @@ export function* findEnding(scenario: Scenario, failure: Failure): Task<Ending> 
   const isShallow = stuck !== undefined || failure.isExact === true || isBuiltIn;
   // The states say what led to a failure. Without them, related events are the best guess.
   const subjects = seen.length > 0 || stuck || failure.isExact ? [] : cited;
-  const mayBeRead = subjects.length > 0 && !isProperty && scenario.cluster.store !== undefined;
   return {
     headline,
     source,
@@ -83,26 +81,9 @@ export function* findEnding(scenario: Scenario, failure: Failure): Task<Ending> 
     near: near.slice(0, ANCHORS_MAX),
     idle,
     subjects,
-    origin: mayBeRead ? yield* findOrigin(subjects[0]!) : [],
     isShallow,
     isBuiltIn,
   };
-}
-
-/** If an event ends a read, returns the start of the latest write of the value that it returned. */
-function* findOrigin(read: number): Task<number[]> {
-  const writes = new Map<string, number>();
-  let origin: number | undefined;
-  let seen = 0;
-  const on = ({ id, kind, data }: EventView<'invoked' | 'completed' | 'answered'>) => {
-    const entry = JSON.stringify([data.key, data.value]);
-    const isRead = data.operation === 'read';
-    if ((seen = id) === read && isRead) origin = writes.get(entry);
-    else if (kind === 'invoked' && !isRead) writes.set(entry, id);
-  };
-  const kinds = ['invoked', 'completed', 'answered'] as const;
-  yield* replay({ sinks: [{ kinds, on }], isEnough: () => seen >= read });
-  return origin === undefined ? [] : [origin];
 }
 
 /** The path of a part of a state, and the ID of the event that last changed it. */

@@ -22,9 +22,8 @@ export interface Targets {
   readonly near: readonly number[];
   /** The events whose calls are selected without their causes. */
   readonly idle: readonly number[];
-  /** The events whose threads are added for context, and the write behind the first, if it is a read. */
+  /** The events whose threads are added for context. */
   readonly subjects: readonly number[];
-  readonly origin: readonly number[];
   readonly isBuiltIn: boolean;
   /** Whether only near causes matter, as when a node repeated rounds that went well until it got stuck. */
   readonly isShallow: boolean;
@@ -47,7 +46,7 @@ export interface Dependencies extends Pick<Facts<Call>, 'observations' | 'messag
 
 export function selectCalls(
   graph: CallGraph,
-  { anchors, near, idle, subjects, origin, isShallow, isBuiltIn }: Targets,
+  { anchors, near, idle, subjects, isShallow, isBuiltIn }: Targets,
   { hasChanged: hasAnyChange, sourcesOf, ...observed }: Dependencies,
   { schedule, cluster }: Scenario,
 ): Selection {
@@ -114,7 +113,7 @@ export function selectCalls(
   const { distances: found } = selectSteps({ anchors: starts, linksOf, ...observed });
   for (const call of idle.flatMap((id) => graph.callOf.get(id) ?? []))
     found.set(call, Math.min(found.get(call) ?? Infinity, DISTANCE.message));
-  const threads = threadsAround(subjects, origin, graph, cluster.customStore !== undefined);
+  const threads = threadsAround(subjects, graph);
   const context = threads.flatMap((thread) => [...thread.calls.keys()]);
   const essential = new Set([...context, ...settersOf(context)]);
   for (const call of essential) if (!found.has(call)) found.set(call, DISTANCE.context);

@@ -114,13 +114,12 @@ function observe(context: Omit<StepContext, 'records'>): Observation<Call>[] {
 /** Records the faults, and the handler calls near the ending's events with the changes they made. */
 function* recordCalls(
   scenario: Scenario,
-  { anchors, near, idle, origin, last, eventCount, isBuiltIn }: Ending,
+  { anchors, near, idle, last, eventCount, isBuiltIn }: Ending,
 ): Task<Omit<StepContext, 'records'> & { readonly seed: string }> {
   const graph = new CallGraph([
     ...anchors,
     ...near,
     ...idle,
-    ...origin,
     Math.min(last, eventCount),
   ]);
   const on = (view: EventView) => {

@@ -20,11 +20,8 @@ function isOfOtherOperation(effect: object, subject: object): boolean {
   return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
 }
 
-/**
- * For an event of an operation, the thread covers all attempts of that operation.
- * @param until ID of the event after which the late messages of a read no longer matter
- */
-export function threadOf(subject: SimulationEvent, graph: CallGraph, until = subject.id): Thread {
+/** For an event of an operation, the thread covers all attempts of that operation. */
+export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
   const own = graph.calls.flatMap(({ effects }) =>
     effects.filter((each) => isSameOperation(each, subject)),
   );
@@ -40,7 +37,7 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph, until = sub
   const isRead = 'operation' in subject && subject.operation === 'read';
   const isRelevant = ({ trigger, effects }: Call) =>
     isUnfinished ||
-    (effects.some((each) => !isOfOtherOperation(each, subject)) && !(isRead && trigger.id > until));
+    (effects.some((each) => !isOfOtherOperation(each, subject)) && !(isRead && trigger.id > subject.id));
   for (const [call, distance] of calls) {
     if (distance === (isUnfinished ? HOPS_MAX : 1)) break;
     if (subject.kind === 'storeEvent' && call === ends[0]) continue;
@@ -64,17 +61,9 @@ export function settersOf(calls: readonly Call[]): Call[] {
   });
 }
 
-/**
- * Returns the threads of some events, and of those that may have led to the first.
- * @param origin the write whose value the first event read, if any
- */
-export function threadsAround(
-  ids: readonly number[],
-  origin: readonly number[],
-  graph: CallGraph,
-  isCustomStore: boolean,
-): Thread[] {
-  const [event, ...cited] = [...ids.slice(0, 1), ...origin, ...ids.slice(1)].flatMap((id) => {
+/** Returns the threads of some events, and of those that may have led to the first. */
+export function threadsAround(ids: readonly number[], graph: CallGraph): Thread[] {
+  const [event, ...cited] = ids.flatMap((id) => {
     const call = graph.callOf.get(id);
     return call ? [call.trigger, ...call.effects].filter((each) => each.id === id) : [];
   });
@@ -82,15 +71,14 @@ export function threadsAround(
   if (event?.node === undefined) return [];
   const threads = [threadOf(event, graph)];
   const related = 'request' in event ? [] : relatedTo(threads[0]!, graph);
-  const uncited = isCustomStore && ids.length > 1 ? operationsBefore(event, graph) : [];
-  for (const subject of [...cited, ...related, ...uncited]) {
+  for (const subject of [...cited, ...related]) {
     const isShown = threads.some((thread) =>
       'request' in subject
         ? isSameOperation(subject, thread.subject)
         : thread.calls.has(graph.callOf.get(subject.id)!),
     );
     if (!isShown && threads.length < THREADS_MAX)
-      threads.push(threadOf(subject, graph, uncited.includes(subject) ? event.id : subject.id));
+      threads.push(threadOf(subject, graph));
   }
   return threads;
 }
@@ -140,18 +128,6 @@ function relatedTo({ subject, calls }: Thread, graph: CallGraph): SimulationEven
     });
     return rival?.trigger ?? [];
   });
-}
-
-/**
- * Returns the starts of the earlier operations on an event's key, latest first. A check cites only
- * the results that conflict, but another operation, even a read, may have damaged the key.
- */
-function operationsBefore(event: SimulationEvent, graph: CallGraph): SimulationEvent[] {
-  if (!('key' in event)) return [];
-  return graph.calls
-    .flatMap(({ effects }) => effects)
-    .filter((each) => each.kind === 'invoked' && each.key === event.key && each.id < event.id)
-    .reverse();
 }
 
 /** Returns the last message that a node got from a member, and the last one sent each way. */

@@ -8,7 +8,6 @@ import {
   explainVerdict,
 } from '../../../explain/explain-check';
 import { explainEvent } from '../../../explain/events/explain-event';
-import { sectionOf } from '../../../explain/model/types';
 import { withoutRepeats } from '../../../explain/model/repeats';
 import { checkNamesOf, judgeCheck, type JudgedCheck } from '../../../explain/trace/judge-check';
 import type { Moment } from '../../../explain/format/times';
@@ -192,18 +191,14 @@ async function reportTest(request: ExplainRequest, row: RubricRow): Promise<Repo
   const [mistake = []] = hasFailed
     ? await driveCommand(muted(analyze(request.source(), describeMistakes(scenario, [test]))))
     : [];
-  const hasSources = sectionOf(explanation, 'steps')?.story.steps.some(({ source }) => source);
   const isDrawn = hasFailed && request.picture !== undefined;
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}`;
   return {
     what: test,
     flag: ` ${formatFlag('check', test)}`,
-    // The steps cite the lines that led to the mistake, which may be far from where it showed.
-    opening: [
-      `This test verifies that ${purpose}.`,
-      ...(hasSources ? mistake.slice(0, 1) : mistake),
-    ],
-    parts: [{ explanation: withoutRepeats(explanation, mistake.join(' ')), result }],
+    // The explanation has a table of its own.
+    opening: [`This test verifies that ${purpose}.`, ...mistake.slice(0, 1)],
+    parts: [{ explanation: withoutRepeats(explanation, mistake[0]), result }],
     failure: isDrawn ? await runPasses(request, failureOfTest(scenario, test)) : undefined,
   };
 }
