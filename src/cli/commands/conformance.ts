@@ -111,8 +111,16 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
       if (!isShown) continue;
       printCase(summaries.at(-1)!);
       // One screen has room for one explanation.
-      if (summaries.find(({ result }) => result === 'fail') === summaries.at(-1) && protocols !== PROTOCOLS)
-        await printCause(each, name, protocols, failing.find(({ result }) => result === 'fail')!);
+      if (
+        summaries.find(({ result }) => result === 'fail') === summaries.at(-1) &&
+        protocols !== PROTOCOLS
+      )
+        await printCause(
+          each,
+          name,
+          protocols,
+          failing.find(({ result }) => result === 'fail')!,
+        );
     }
   } finally {
     progress.stop();

@@ -112,7 +112,11 @@ export class MembershipMistakes implements PluginSink {
     return this.lastingMistake(text, pair, this.timers.get(node));
   }
 
-  private lastingMistake(text: string, [node, member]: readonly [Address, Address], event?: number): Mistake {
+  private lastingMistake(
+    text: string,
+    [node, member]: readonly [Address, Address],
+    event?: number,
+  ): Mistake {
     const tick = this.scenario.durationTicks - 1;
     return { text, clues: { evidence: event ? [event] : [], member, nodes: [node], tick } };
   }

@@ -129,7 +129,10 @@ function misplacement({ start, replicas, served }: Operation): Mistake | undefin
   return { text, clues: { evidence: [stray.id], tick: served.at(-1)!.time } };
 }
 
-function describeEnding({ start, replicas, down, served, end, repeat }: Operation, lastTick: number): Mistake {
+function describeEnding(
+  { start, replicas, down, served, end, repeat }: Operation,
+  lastTick: number,
+): Mistake {
   const { key, operation } = start.data;
   const what = `the ${operation} of "${key}" from tick ${start.time}`;
   const coordinator = nodeName(start.node);

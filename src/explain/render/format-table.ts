@@ -87,7 +87,7 @@ function formatRows(table: Table, rows: readonly TableRow[], ticks: TickLength):
     `${time.padStart(timeWidth)}  ${ordered.map(([, texts]) => texts[line]).join('')}`;
   const body = rows.flatMap((row, i) => {
     const head = left(times[i]!, i + 1);
-    const [first, ...rest] = wordsOf(row, WIDTH - head.length - 2).map(escapeControlCharacters);
+    const [first, ...rest] = describeRow(row, WIDTH - head.length - 2).map(escapeControlCharacters);
     const indent = ' '.repeat(head.length + 2);
     return wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
   });
@@ -148,7 +148,7 @@ function labelOf(cell: Cell, labels: Map<string, string>): string {
 }
 
 /** Returns the text of a row in the pieces between which a line may break. */
-function wordsOf(row: TableRow, room: number): string[] {
+export function describeRow(row: TableRow, room = Infinity): string[] {
   const { kind, nodes, input, content, origin, notes, effects } = row;
   if (kind === 'end') return ['the state that failed'];
   const results = effects.flatMap(({ text, stack }, i) => {

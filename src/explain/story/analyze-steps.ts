@@ -22,7 +22,8 @@ export function analyzeSteps(
   context: ExplainContext,
 ): EventAnalysis {
   const calls = [...essential].filter(({ trigger }) => !isFault(trigger));
-  const hazards = event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context).slice(0, 1) : [];
+  const hazards =
+    event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context).slice(0, 1) : [];
   const suspects = hazards.flatMap((hazard) => hazard.calls);
   const isPast = ({ id }: { readonly id: number }) => id <= context.trace.last;
   const messages = [

@@ -116,12 +116,7 @@ function* recordCalls(
   scenario: Scenario,
   { anchors, near, idle, last, eventCount, isBuiltIn }: Ending,
 ): Task<Omit<StepContext, 'records'> & { readonly seed: string }> {
-  const graph = new CallGraph([
-    ...anchors,
-    ...near,
-    ...idle,
-    Math.min(last, eventCount),
-  ]);
+  const graph = new CallGraph([...anchors, ...near, ...idle, Math.min(last, eventCount)]);
   const on = (view: EventView) => {
     graph.on(view);
     if (view.id < last && !graph.isNear(view.id) && isFault(view))

@@ -37,7 +37,8 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
   const isRead = 'operation' in subject && subject.operation === 'read';
   const isRelevant = ({ trigger, effects }: Call) =>
     isUnfinished ||
-    (effects.some((each) => !isOfOtherOperation(each, subject)) && !(isRead && trigger.id > subject.id));
+    (effects.some((each) => !isOfOtherOperation(each, subject)) &&
+      !(isRead && trigger.id > subject.id));
   for (const [call, distance] of calls) {
     if (distance === (isUnfinished ? HOPS_MAX : 1)) break;
     if (subject.kind === 'storeEvent' && call === ends[0]) continue;
@@ -77,8 +78,7 @@ export function threadsAround(ids: readonly number[], graph: CallGraph): Thread[
         ? isSameOperation(subject, thread.subject)
         : thread.calls.has(graph.callOf.get(subject.id)!),
     );
-    if (!isShown && threads.length < THREADS_MAX)
-      threads.push(threadOf(subject, graph));
+    if (!isShown && threads.length < THREADS_MAX) threads.push(threadOf(subject, graph));
   }
   return threads;
 }
