@@ -1,6 +1,6 @@
 /** Describes the steps of programs that are events: Redis commands, assertions, exits and faults. */
 
-import type { SimulationEvent } from '../../history/event';
+import type { AppEvent, EventOf, SimulationEvent } from '../../history/event';
 import { loggedBug } from '../../scenario/model/app-events';
 import { mayWrite } from '../../node/redis/procedures/command-keys';
 import { hasEffect } from '../../scenario/model/fault-traits';
@@ -65,66 +65,82 @@ export function describeSteps(
     });
 }
 
+/** What distinguishes one kind of step from the others. */
+type Details = Pick<EventStep, 'input'> & Partial<EventStep>;
+type Call = NonNullable<RecordedStep['call']>;
+
 function describeStep(recorded: RecordedStep, plan: TimedPlan, helpers: Helpers): EventStep {
-  const { event, call, reply, isReceived } = recorded;
+  const { event, call } = recorded;
   const { id, time, node = '' } = event;
   const source = call
     ? helpers.lineOf(parseSite(call))
     : parseSource('source' in event ? event.source : '');
-  const step = { ...PLAIN_STEP, event: id, lastEvent: id, time, node, source, fault: id };
-  if (call !== undefined && event.kind !== 'appInterrupted') {
-    const input = `${formatCall(call)}${call.resends === 0 ? '' : ' (resent)'}`;
-    const result = reply && `${shorten(reply)}${isReceived ? '' : ' (not received)'}`;
-    const effects = [result ?? 'no reply'];
-    const words = [call.command, ...call.args];
-    // The methods of `ringsim/client` are in lower case.
-    const isWrite = /^[a-z]/.test(call.command) ? call.command !== 'get' : mayWrite(words);
-    const data = call.command.startsWith('EVAL') ? call.args.slice(2) : call.args;
-    const values = [...data, reply ?? ''].flatMap((each) => valuesIn(each));
-    return {
-      ...step,
-      input,
-      effects,
-      actions: effects,
-      isMishap: isReceived !== true || Reflect.get(event, 'isError') === true,
-      call: { key: call.key, values, isWrite },
-    };
+  const common = { ...PLAIN_STEP, event: id, lastEvent: id, time, node, source, fault: id };
+  return { ...common, ...detailsOf(recorded, plan) };
+}
+
+function detailsOf(recorded: RecordedStep, plan: TimedPlan): Details {
+  const { event, call } = recorded;
+  if (call !== undefined && event.kind !== 'appInterrupted') return describeCommand(call, recorded);
+  if (isAppEvent(event)) return describeProgramEvent(event, call, plan);
+  if (event.kind === 'changed') return describeFaultStep(event, plan);
+  return describeLifecycle(event, plan);
+}
+
+function describeCommand(call: Call, { event, reply, isReceived }: RecordedStep): Details {
+  const { command, args, key, resends } = call;
+  const result = reply && `${shorten(reply)}${isReceived ? '' : ' (not received)'}`;
+  const effects = [result ?? 'no reply'];
+  // The methods of `ringsim/client` are in lower case.
+  const isWrite = /^[a-z]/.test(command) ? command !== 'get' : mayWrite([command, ...args]);
+  // A script and the number of its keys are no data.
+  const data = command.startsWith('EVAL') ? args.slice(2) : args;
+  const values = [...data, reply ?? ''].flatMap((each) => valuesIn(each));
+  return {
+    input: `${formatCall(call)}${resends === 0 ? '' : ' (resent)'}`,
+    effects,
+    actions: effects,
+    isMishap: isReceived !== true || Reflect.get(event, 'isError') === true,
+    call: { key, values, isWrite },
+  };
+}
+
+/** @param call the command that the event has interrupted, if it has */
+function describeProgramEvent(event: AppEvent, call: Call | undefined, plan: TimedPlan): Details {
+  const [input = ''] = describeAppEvent(event, plan, call && formatCall(call)).split('\n');
+  if (isFailure(event))
+    return { role: 'failure', input: input.length > FAILURE_MAX ? input.split(': ')[0]! : input };
+  if (event.kind === 'appInterrupted') {
+    const interrupted = call && { key: call.key, values: [], isWrite: false };
+    return { role: 'fault', fault: event.step, input, call: interrupted };
   }
-  if (isAppEvent(event)) {
-    const [input = ''] = describeAppEvent(event, plan, call && formatCall(call)).split('\n');
-    if (isFailure(event))
-      return {
-        ...step,
-        role: 'failure',
-        input: input.length > FAILURE_MAX ? input.split(': ')[0]! : input,
-      };
-    const isMishap = event.kind !== 'appAsserted' && event.kind !== 'appExited';
-    if (event.kind === 'appInterrupted')
-      return {
-        ...step,
-        role: 'fault',
-        fault: event.step,
-        input,
-        call: call && { key: call.key, values: [], isWrite: false },
-      };
-    return { ...step, input, isMishap };
-  }
-  const change = (input: string, isRecovery: boolean): EventStep =>
-    isRecovery ? { ...step, input, isRecovery } : { ...step, input, role: 'fault' };
-  const crash =
-    (event.kind === 'crashed' || event.kind === 'clientCrashed') &&
-    stepOf({ ...event, kind: 'crashed' }, plan);
-  if (crash && 'unsynced' in crash) return change('lost power', false);
+  return { input, isMishap: event.kind !== 'appAsserted' && event.kind !== 'appExited' };
+}
+
+/** Describes a crash, a pause, or the end of one. */
+function describeLifecycle(event: SimulationEvent, plan: TimedPlan): Details {
+  const isCrash = event.kind === 'crashed' || event.kind === 'clientCrashed';
+  const step = isCrash ? stepOf({ ...event, kind: 'crashed' }, plan) : undefined;
+  if (step !== undefined && 'unsynced' in step) return { input: 'lost power', role: 'fault' };
+  const input = describeAction(event, plan);
   const isRecovery = RECOVERIES.some((kind) => kind === event.kind);
-  if (event.kind !== 'changed') return change(describeAction(event, plan), isRecovery);
-  const named = (name: string) => plan.faults.find((fault) => fault.id === name);
-  const fault = named(event.step);
-  if (fault && 'upgrade' in fault) return change('was upgraded', false);
-  const healed = fault !== undefined && 'heal' in fault ? named(fault.heal) : undefined;
-  const text = (fault ? describeFault(healed ?? fault, plan.tickMicros) : '') || event.text;
-  if (healed) return { ...change(`end of ${text}`, true), fault: healed.id };
-  const isOver = !!fault && hasEffect(fault, 'device') && faultTimeline([fault]).length === 0;
-  return { ...change((fault && describeCut(fault)) ?? text, isOver), fault: event.step };
+  return isRecovery ? { input, isRecovery } : { input, role: 'fault' };
+}
+
+/** Describes a step that changes the network, a clock, a disk or a program. */
+function describeFaultStep(event: EventOf<'changed'>, plan: TimedPlan): Details {
+  const stepNamed = (id: string) => plan.faults.find((step) => step.id === id);
+  const textOf = (step: ResolvedFault) => describeFault(step, plan.tickMicros) || event.text;
+  const fault = event.step;
+  const step = stepNamed(fault);
+  if (step === undefined) return { input: event.text, role: 'fault', fault };
+  if ('upgrade' in step) return { input: 'was upgraded', role: 'fault' };
+  const healed = 'heal' in step ? stepNamed(step.heal) : undefined;
+  if (healed) return { input: `end of ${textOf(healed)}`, isRecovery: true, fault: healed.id };
+  const input = describeCut(step) ?? textOf(step);
+  // A step that begins no fault of a device restores it.
+  const isRecovery = hasEffect(step, 'device') && faultTimeline([step]).length === 0;
+  return isRecovery ? { input, isRecovery, fault } : { input, role: 'fault', fault };
 }
 
 function describeCut(step: ResolvedFault): string | undefined {

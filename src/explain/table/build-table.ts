@@ -65,8 +65,11 @@ function regroup(
   { innocent }: PassResult,
 ): (draft: Draft) => Group {
   const involved = new Set<Address>([0, ...nodes]);
-  for (const { kind, node, replicas } of member === undefined ? drafts : [])
-    if (kind === 'handler') for (const each of [node, ...replicas]) involved.add(each);
+  for (const { kind, group, node, from = 0, replicas } of drafts) {
+    if (group === 'change') involved.add(from);
+    if (kind === 'handler' && member === undefined)
+      for (const each of [node, ...replicas]) involved.add(each);
+  }
   return (draft) => {
     const { group, node, step = '', event, lastEvent } = draft;
     if (evidence.includes(draft) || events.some((id) => id >= event && id <= lastEvent))

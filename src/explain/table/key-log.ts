@@ -41,7 +41,7 @@ interface Deeds {
   ended?: Attempt | undefined;
   /** A sentence, if a repeated reply has ended an operation. */
   repeat?: string | undefined;
-  hasChanged?: boolean;
+  hasChanged?: boolean | undefined;
   hasMoved?: boolean;
 }
 

@@ -21,6 +21,7 @@ export interface Draft extends Pick<TableRow, 'kind' | 'event' | 'lastEvent' | '
   readonly group: Group;
   /** 0 for a fault of the network, and for the end. */
   readonly node: Address;
+  readonly from?: Address;
   /** The event that sent the message, or that of the handler which set the timer. */
   readonly sent?: number | undefined;
   readonly setter?: number | undefined;
@@ -160,7 +161,7 @@ export abstract class SubjectLog implements PluginSink {
     if (trigger?.kind === 'delivered') {
       const { name = nameOf(trigger), deliveries = 1 } = this.inputOf(call) ?? {};
       const input = `${name} from ${nodeName(trigger.from)}`;
-      const draft = this.add(group, { ...common, input, sent: trigger.cause, ...more });
+      const draft = this.add(group, { ...common, input, from: trigger.from, sent: trigger.cause, ...more });
       if (deliveries > 1) draft.notes.unshift('a duplicate');
       return draft;
     }

@@ -1,0 +1,184 @@
+/** Compares the tables of broken stores and protocols with runs in which those report on themselves. */
+
+import { explainCheck } from '../../../src/explain/explain-failure';
+import { runPasses } from '../../../src/explain/explain-run';
+import type { Cell, Stack, Table, TableRow } from '../../../src/explain/model/table';
+import { sectionOf } from '../../../src/explain/model/types';
+import { formatBrief, SCREEN_LINES } from '../../../src/explain/render/brief';
+import { EVENT_LEVELS } from '../../../src/history/history';
+import type { EventSink, EventView } from '../../../src/host/base/events';
+import { loadScenario } from '../../../src/inputs/load-scenario';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { unwrap } from '../../support/explained-runs';
+import { runWith } from '../../support/random-plans';
+import { scaledTrials } from '../../support/trials';
+import { protocolSource, storeSource, type Variant, withLinesReported } from './broken-plugins';
+
+const a = tempDirectoryPerTest();
+
+const storeRun = (nodes = 5) => `duration: 22s
+cluster: { nodes: ${nodes}, membership: { period: 200ms, fail: 600ms, remove: 1500ms }, replication: {} }
+network: { latency: { distribution: uniform, min: 1ms, max: 40ms } }
+workload: { clients: 2, from: 2s, to: 8s, ratePerClient: 8/s, keys: 6, retries: 0, mix: { read: 30%, put: 50%, delete: 20% } }
+faults:
+  - { at: 3s, link: { loss: 30%, duplicate: 10%, messages: [write, done], for: 3s } }
+  - { at: 7s, crash: { random: 1, restartAfter: 3s } }`;
+
+const PROTOCOL_RUN = `duration: 25s
+cluster: { nodes: 5 }
+network: { latency: { distribution: uniform, min: 1ms, max: 40ms } }
+faults:
+  - { at: 2s, link: { loss: 30%, for: 3s } }
+  - { at: 6s, pause: { nodes: n2, for: 2500ms } }
+  - { at: 10s, crash: { random: 1 } }`;
+
+let files = 0;
+
+function load(kind: string, source: string, yaml: string, check: string): Scenario {
+  const name = `p${++files}.js`;
+  a.here.write(name, source);
+  a.here.write('s.yaml', `${kind}: ./${name}\n${yaml}\nexpect: [${check}]`);
+  return loadScenario(a.here.at('s.yaml'));
+}
+
+function explain(scenario: Scenario, seed: string, check: string) {
+  const [found] = runPasses({ scenario, seed }, explainCheck(scenario, check, { reruns: false }));
+  const lines = formatBrief(found!.explanation, scenario, SCREEN_LINES);
+  return { ...found!, lines, table: sectionOf(found!.explanation, 'table')! };
+}
+
+/** What a node's `inspect` returned after a handler; undefined once it is down. */
+interface Snapshot {
+  readonly event: number;
+  readonly node: number;
+  readonly state?: Readonly<Record<string, unknown>> | null;
+}
+
+/** Runs the plug-in that reports its lines. The IDs are those that the events have without the reports. */
+function observe(scenario: Scenario, seed: string, part: 'store' | 'members') {
+  const ids = new Map<number, number>();
+  const causes = new Map<number, number>();
+  const lines = new Map<number, Set<number>>();
+  const snapshots: Snapshot[] = [];
+  const sink: EventSink = {
+    kinds: EVENT_LEVELS.messages,
+    on({ id, kind, cause, node, data }: EventView) {
+      const handler = ids.get(cause) ?? 0;
+      if (kind === 'measured') lines.set(handler, (lines.get(handler) ?? new Set()).add(data.sample));
+      else causes.set(ids.set(id, ids.size + 1).size, handler);
+      if (kind === 'crashed') snapshots.push({ event: ids.size, node });
+    },
+    afterHandler(_, node, reactor) {
+      if (node > scenario.cluster.nodes) return;
+      const state = (reactor.inspect() as Record<string, object | undefined>)[part];
+      snapshots.push({ event: ids.size, node, state: state ? { ...state } : null });
+    },
+  };
+  runWith(scenario, seed, [sink]);
+  return { causes, lines, snapshots };
+}
+
+function expectedCell({ kind, name }: Table['subject'], node: number, state: Snapshot['state']): Cell {
+  if (state === undefined) return { state: 'down' };
+  if (state === null) return { state: 'recovering' };
+  if (kind === 'member')
+    return { state: name === `n${node}` ? 'alive' : ((state[name.slice(1)] ?? 'absent') as 'alive') };
+  const { value } = (state[name] ?? {}) as { value?: string };
+  if (value !== undefined) return { state: 'value', value };
+  return { state: name in state ? 'tombstone' : 'absent' };
+}
+
+/** Returns the number of citations that it has checked. */
+function compare(table: Table, source: string, { causes, lines, snapshots }: ReturnType<typeof observe>) {
+  const text = source.split('\n');
+  let checked = 0;
+  const expectRan = (row: TableRow, stack: Stack, handler: number, statement: RegExp) => {
+    const cited = stack.map(({ line }) => line);
+    expect({ row, unseen: cited.filter((line) => !lines.get(handler)?.has(line)) }).toEqual({ row, unseen: [] });
+    expect({ row, statement: text[cited[0]! - 1] }).toEqual({ row, statement: expect.stringMatching(statement) });
+    checked++;
+  };
+  for (const row of table.rows) {
+    // A lost message comes after the whole handler that sent it.
+    const isInHandler = row.kind === 'lost' && !row.effects[0]!.text.includes('nobody');
+    const end = isInHandler ? snapshots.find(({ event }) => event >= row.event)!.event : row.lastEvent;
+    const cells = table.nodes.map((_, i) => {
+      const latest = snapshots.findLast(({ event, node }) => node === i + 1 && event <= end);
+      return expectedCell(table.subject, i + 1, latest?.state);
+    });
+    expect(row).toEqual({ ...row, cells });
+    const cause = causes.get(row.event)!;
+    if (row.input === 'timer') expectRan(row, row.origin!.stack, cause, /setTimer/);
+    else if (row.origin?.stack.length) expectRan(row, row.origin.stack, causes.get(cause)!, /host\.send/);
+    for (const { text: effect, stack } of row.kind === 'handler' ? row.effects : []) {
+      const statement = STATEMENTS.find(([words]) => words.test(effect))?.[1];
+      if (statement && !row.input.startsWith('disk')) expectRan(row, stack, row.event, statement);
+    }
+  }
+  return checked;
+}
+
+const STATEMENTS = [
+  [/^stored/, /table\.set/],
+  [/^dropped/, /table\.delete/],
+  [/^sent/, /host\.send/],
+  [/(^|: )(ok|unknown)$/, /respond/],
+  [/^(alive|suspected|removed|reported)/, /updateView/],
+] as const;
+
+type Case = [kind: 'store' | 'protocol', check: string, Variant];
+
+test.each<Case>([
+  ['store', 'writesReachQuorum', { bug: 'needs one reply' }],
+  ['store', 'writesReachQuorum', { bug: 'keeps the last', isAsync: true }],
+  ['store', 'writesReachQuorum', { bug: 'drops at once', hasDisk: true }],
+  ['store', 'coordinatorsAnswer', { bug: 'is silent after a timeout' }],
+  ['store', 'stabilizes', { bug: 'never copies' }],
+  ['store', 'linearizable', { bug: 'has no tombstones', isAsync: true, hasDisk: true }],
+  ['protocol', 'noFalseRemovals', { bug: 'is impatient' }],
+  ['protocol', 'failedRemoved', { bug: 'never removes', isAsync: true }],
+  ['protocol', 'viewsAgree', { bug: 'never readmits' }],
+  ['protocol', 'newerIncarnations', { bug: 'keeps its incarnation', isAsync: true }],
+])('the table of a %s that fails %s is true: %j', (kind, check, variant) => {
+  const isStore = kind === 'store';
+  const source = (isStore ? storeSource : protocolSource)(variant);
+  const yaml = isStore ? storeRun() : PROTOCOL_RUN;
+  const [plain, reporting] = [source, withLinesReported(source)].map((each) => load(kind, each, yaml, check));
+  let citations = 0;
+  for (let seed = 1, failures = 0; failures < scaledTrials(20, 1) && seed <= 40; seed++) {
+    const { verdict, table, lines } = explain(plain!, `${seed}`, check);
+    if (verdict.verdict !== 'fail') continue;
+    failures++;
+    citations += compare(table, source, observe(reporting!, `${seed}`, isStore ? 'store' : 'members'));
+    expect(lines.length).toBeLessThanOrEqual(SCREEN_LINES);
+    expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+  }
+  expect(citations).toBeGreaterThan(0);
+});
+
+test('a hundred observers fit on a screen, which says what it has left out', () => {
+  const source = protocolSource({ bug: 'never removes' }).replace('to <= 5', 'to <= (host.self === 7 ? 100 : 0)');
+  const yaml = 'duration: 20s\ncluster: { nodes: 100 }\nfaults: [{ at: 1s, crash: n7 }]';
+  const { lines } = explain(load('protocol', source, yaml, 'failedRemoved'), '1', 'failedRemoved');
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+  expect(lines.length).toBeLessThanOrEqual(SCREEN_LINES);
+  expect(unwrap(lines)).toMatch(/ n1 .* n7 .*n7: crashed.*Left out .*9\d columns\.$/s);
+});
+
+test('a value that expires between two handlers is blamed on neither', () => {
+  const source = storeSource({ bug: 'never copies' }).replace(
+    'Array.from(table, ',
+    'Array.from([...table].filter(([, { stamp }]) => host.wallNow() < stamp / 100 + 1000), ',
+  );
+  const yaml = `duration: 9s
+cluster: { nodes: 3, replication: {} }
+workload:
+  operations:
+    - { at: 5s, operation: put, key: k, value: v, ttl: 1s, coordinator: n1 }
+    - { id: late, at: 8s, operation: read, key: k, coordinator: n2 }`;
+  const scenario = load('store', source, yaml, 'outcome: { operation: late, is: fail }');
+  const { rows } = explain(scenario, '1', 'outcome').table;
+  expect(rows.flatMap(({ effects }) => effects.map(({ text }) => text))).not.toContain('dropped');
+  expect(rows.at(-1)!.cells).toEqual(Array(3).fill({ state: 'absent' }));
+});
