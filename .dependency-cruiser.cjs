@@ -92,6 +92,7 @@ const FOLDER_LAYERS = {
     'operations/',
     'consistency/',
     'membership/',
+    'table/',
     'story/',
     'stabilization/',
     'apps/',

@@ -10,6 +10,8 @@ import { explainCause } from '../explain/explain-failure';
 import { formatBrief, SCREEN_LINES } from '../explain/render/brief';
 import { formatExplanation } from '../explain/render/format-explanation';
 import { judgeCheck, type JudgedCheck } from '../explain/trace/judge-check';
+import { tableLines } from '../explain/table/explain-by-table';
+import { hasPlugins } from '../scenario/model/under-test';
 import { hasStory } from '../explain/story/story';
 import { MESSAGE_LINES_MAX } from '../api/search/seeds';
 import type { RunningTest } from '../api/search/test-command';
@@ -63,7 +65,9 @@ export function explanationLines(
   const reruns = process.env[RERUNS_VARIABLE] !== 'no';
   if (setting === '') {
     const cause = reruns ? causeLines(run, failed) : [];
-    const story = expectation ? storyLines(run, expectation, cause.length) : [];
+    const story = expectation
+      ? storyLines(run, expectation, cause.length)
+      : eventTable(run, what, cause.length);
     return [...paragraphs(cause, story), ...commandsFor(running, run, what !== undefined)];
   }
   const isEvent = /^[0-9]{1,9}$/.test(setting);
@@ -137,6 +141,16 @@ function storyLines(run: ObservedRun, expectation: Expectation, linesAbove: numb
   const { check } = expectation;
   if (asRecorded(run) || !hasStory(run.scenario, check)) return [];
   return causeOf(replayOf(run, expectation), { check, linesTaken: MESSAGE_LINES_MAX + linesAbove });
+}
+
+/** Returns the table of the key or member of the event that a matcher cites, if a plug-in keeps it. */
+function eventTable(run: ObservedRun, event: FailedMatcher['what'], linesAbove: number): string[] {
+  if (typeof event !== 'number' || asRecorded(run) || !hasPlugins(run.scenario.cluster)) return [];
+  const seeded = replayOf(run);
+  const room = SCREEN_LINES - MESSAGE_LINES_MAX - linesAbove;
+  return withoutConsole(() =>
+    runPasses(seeded, tableLines(seeded.scenario, { evidence: [event] }, room)),
+  );
 }
 
 /** Returns, for each test of the course that lost points, what the student's code did and where. */

@@ -49,8 +49,7 @@ test('search finds a lost write, and explain names it', async () => {
   expect(code).toBe(1);
   const [, explain = ''] = /Explain: (.*)\n/.exec(stdout)!;
   const told = (await runCliCommand(a.here, explain)).stdout.replaceAll(/\s+/g, ' ');
-  expect(told).toMatch(/The read is stale: client \d's update of "k\d" \(request \d+\) succeeded/);
-  expect(told).toContain('applied that write');
+  expect(told).toMatch(/a newer write had been acknowledged.*Key "k\d".*update "\S+": ok.*read: /);
 });
 
 test('a resumed search uses the store of the saved search', async () => {

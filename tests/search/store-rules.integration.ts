@@ -3,6 +3,7 @@
 import { explainCheck } from '../../src/explain/explain-failure';
 import { runPasses } from '../../src/explain/explain-run';
 import { sectionOf } from '../../src/explain/model/types';
+import { describeRow } from '../../src/explain/render/format-table';
 import { cluster, type PluginOptions, runScenario, type Scenario } from '../../src/index';
 import { checksOf } from '../../src/search/generate/checks';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
@@ -53,16 +54,16 @@ const [KEEPS, ANSWERS, PLACES] = RULES;
 test.each(
   sweep<[Trait, check: string, code: string, seed: number, steps: RegExp, w?: number]>(
     [
-      ['hides its hints', KEEPS, 'belowQuorum', 1, /reply.*succeeded$/],
-      ['lets a copy replace a newer one', KEEPS, 'replaced', 1, /copy.*kept.*$/],
-      ['is silent after a timeout', ANSWERS, 'unanswered', 4, /started the[^]*^timer/m],
-      ['orders its ring by arrival', PLACES, 'misplaced', 1, /added n\d to its view/],
+      ['hides its hints', KEEPS, 'belowQuorum', 1, /reply.*: ok /],
+      ['lets a copy replace a newer one', KEEPS, 'replaced', 1, /copy.*stored/],
+      ['is silent after a timeout', ANSWERS, 'unanswered', 4, /⇒ sent[^]*timer from onOperation/],
+      ['orders its ring by arrival', PLACES, 'misplaced', 1, /onMembershipChange \+n\d/],
     ],
     [
-      ['acknowledges after one reply', KEEPS, 'belowQuorum', 1, /reply.*succeeded$/],
-      ['ignores deletes', KEEPS, 'belowQuorum', 1, /delete.*succeeded$/],
-      ['hands off at the first confirmation', KEEPS, 'dropped', 1, /confirm.*dropped.*$/, 3],
-      ['purges at once', KEEPS, 'replaced', 3, /kept.*$/],
+      ['acknowledges after one reply', KEEPS, 'belowQuorum', 1, /reply.*: ok /],
+      ['ignores deletes', KEEPS, 'belowQuorum', 1, /delete: ok /],
+      ['hands off at the first confirmation', KEEPS, 'dropped', 1, /confirm.*dropped/, 3],
+      ['purges at once', KEEPS, 'replaced', 3, /stored/],
     ],
   ),
 )('finds, replays and explains a store that %s', (...[bug, check, code, seed, steps, w]) => {
@@ -74,8 +75,8 @@ test.each(
   );
   const [explained] = runPasses({ scenario, seed: String(seed) }, explainCheck(scenario, check));
   expect(sectionOf(explained!.explanation, 'headline')!.text).toContain(reason.split('; ')[0]);
-  const { story } = sectionOf(explained!.explanation, 'steps')!;
-  expect(story.steps.map(({ input, actions }) => input + actions.join()).join('\n')).toMatch(steps);
+  const { rows } = sectionOf(explained!.explanation, 'table')!;
+  expect(rows.map((row) => describeRow(row).join('').trim()).join('\n')).toMatch(steps);
 });
 
 test.each<[string, Store]>([

@@ -20,7 +20,7 @@ import {
   explainViews,
   findFalseAlarm,
 } from './explain-membership';
-import { describeGentleFaults } from './gentle-faults';
+import { describeGentleFaults } from '../format/describe-gentle-faults';
 import { isGentle } from '../../scenario/model/gentle-faults';
 import { explainLoad } from './explain-load';
 import { explainHealthyQuorum } from '../operations/healthy-quorum';

@@ -2,9 +2,7 @@
 
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { formatTable } from '../render/format-table';
-import { buildTable } from '../table/build-table';
-import { findFocus } from '../table/focus';
+import { tableLines } from '../table/explain-by-table';
 import type { Failure } from '../model/story';
 import { escapeControlCharacters } from '../../common/input-error';
 import { hasPlugins } from '../../scenario/model/under-test';
@@ -29,8 +27,9 @@ export function* describeMistakes(scenario: Scenario, tests: readonly string[]):
     if (mistake === undefined) lines.push([]);
     else if (first < i) lines.push([`  cause    the same as for ${tests[first]!}`]);
     else {
-      const table = lines.flat().length === 0 ? yield* tableOf(scenario, mistake) : [];
-      lines.push([`  cause    ${mistake.text}`, ...table]);
+      const table =
+        lines.flat().length === 0 ? yield* tableLines(scenario, mistake.clues, TABLE_LINES) : [];
+      lines.push([`  cause    ${mistake.text}`, ...(table.length > 0 ? ['', ...table, ''] : [])]);
     }
   }
   return lines.map((each) => each.map(escapeControlCharacters));
@@ -55,11 +54,4 @@ function* findMistakes(
     : new MembershipMistakes(scenario);
   const run = yield* replay(wholeRun([finder]));
   return tests.map((test) => finder.mistakeOf(test, run));
-}
-
-function* tableOf(scenario: Scenario, { clues }: Mistake): Task<string[]> {
-  const focus = yield* findFocus(scenario, clues);
-  if (focus === undefined) return [];
-  const { table } = yield* buildTable(scenario, focus);
-  return ['', ...formatTable(table, scenario, TABLE_LINES), ''];
 }

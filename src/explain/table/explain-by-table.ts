@@ -6,8 +6,9 @@ import type { Task } from '../../run/task';
 import { isConvergenceCheck, traitsOfCheck } from '../../scenario/model/check-traits';
 import { isGentle } from '../../scenario/model/gentle-faults';
 import type { Scenario } from '../../scenario/model/scenario';
-import { describeGentleFaults } from '../checks/gentle-faults';
+import { describeGentleFaults } from '../format/describe-gentle-faults';
 import { type AnySection, type Explanation, headline } from '../model/types';
+import { formatTable } from '../render/format-table';
 import type { JudgedCheck } from '../trace/judge-check';
 import { buildTable } from './build-table';
 import { type Clues, findFocus } from './focus';
@@ -56,6 +57,12 @@ export function* withTable(
     );
     return [{ ...section, text: text!, why: why! }, table];
   });
+}
+
+/** Returns only the table, as text. It is empty unless the clues lead to a plug-in's key or member. */
+export function* tableLines(scenario: Scenario, clues: Clues, linesMax: number): Task<string[]> {
+  const focus = yield* findFocus(scenario, clues);
+  return focus ? formatTable((yield* buildTable(scenario, focus)).table, scenario, linesMax) : [];
 }
 
 function cluesOf(

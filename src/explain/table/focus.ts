@@ -11,7 +11,7 @@ import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
 import { ownerOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
-import { VIEW_EVENTS } from './member-log';
+import type { Cell } from '../model/table';
 
 /** It has either a key or a member. */
 export interface Focus {
@@ -40,6 +40,16 @@ export interface Clues extends Pick<Problem, 'key' | 'member'> {
   readonly isCopyOwed?: boolean;
 }
 
+/** The state that each event gives a member. */
+export const VIEW_STATES = {
+  joined: 'alive',
+  returned: 'alive',
+  aliveAgain: 'alive',
+  suspected: 'suspected',
+  removed: 'removed',
+  left: 'left',
+} as const satisfies Record<string, Cell['state']>;
+export const VIEW_EVENTS = Object.keys(VIEW_STATES) as (keyof typeof VIEW_STATES)[];
 const OPERATION_EVENTS = ['asked', 'invoked', 'served', 'completed', 'answered'] as const;
 const LIFECYCLE_EVENTS = ['started', 'crashed', 'stopped'] as const;
 

@@ -11,6 +11,7 @@ import type { PluginHost, PluginNode } from '../../plugins/running/plugin-api';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import type { TransparentNode } from '../../plugins/running/store-api';
 import { type Change, diffStates, isCompound, snapshotOf } from '../format/state-diff';
+import type { Source } from '../model/story';
 import type { Cell, Origin, Stack } from '../model/table';
 import type { Focus } from './focus';
 import { cellOfKey, isSameCell } from './key-contents';
@@ -121,15 +122,28 @@ export class LineFinder implements PluginSink {
     };
   }
 
-  /** An async plug-in reports each line after it has run, and begins a timer's turn at the line that set it. */
+  /**
+   * An async plug-in reports each line after it has run. Its first report in a handler is the line that
+   * set the timer, if any. That line and its callers stay on the stack, but ran in an earlier handler.
+   */
   private followLines(host: PluginHost): void {
     let isReporting = false;
+    let turn: { trigger: unknown; inherited: string; ran: Set<string> } | undefined;
     const onLine: LineObserver = (site) => {
+      const { running, trigger } = this;
+      if (turn === undefined || turn.trigger !== trigger) {
+        turn = { trigger, inherited: site ? placeOf(site) : '', ran: new Set() };
+        if (running && site) running.found.timer = { handler: '', stack: [sourceOf(site)] };
+        return;
+      }
       if (site === undefined) return;
-      const stack = () => [site, ...(site.callers ?? [])].map(({ file, line }) => ({ file, line }));
-      const { running } = this;
-      if (running && this.trigger?.kind === 'timer')
-        running.found.timer ??= { handler: '', stack: stack().slice(0, 1) };
+      const { inherited, ran } = turn;
+      ran.add(placeOf(site));
+      const stack = () => {
+        const { callers = [] } = site;
+        const end = callers.map(placeOf).findIndex((each) => each === inherited || !ran.has(each));
+        return [site, ...callers.slice(0, end < 0 ? undefined : end)].map(sourceOf);
+      };
       if (running && isReporting) running.found.change ??= stack();
       isReporting = false;
       this.settle(stack);
@@ -237,6 +251,9 @@ export class LineFinder implements PluginSink {
     return attempt(() => snapshotOf(this.nodes.get(this.trigger!.node)?.inspect?.()));
   }
 }
+
+const sourceOf = ({ file, line }: Source): Source => ({ file, line });
+const placeOf = ({ file, line }: Source) => `${file}:${line}`;
 
 /** In the middle of a handler, a node's state may be inconsistent. The run itself never looks then. */
 function attempt<T>(look: () => T): T | undefined {

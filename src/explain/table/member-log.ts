@@ -3,19 +3,9 @@
 import { type Address, isClient } from '../../host/base/address';
 import { type EventView, hasKind } from '../../host/base/events';
 import type { PluginHost } from '../../plugins/running/plugin-api';
-import type { Cell } from '../model/table';
+import { VIEW_EVENTS, VIEW_STATES } from './focus';
 import type { Group } from './select-rows';
 import { type Call, type Sent, SubjectLog } from './subject-log';
-
-const STATES = {
-  joined: 'alive',
-  returned: 'alive',
-  aliveAgain: 'alive',
-  suspected: 'suspected',
-  removed: 'removed',
-  left: 'left',
-} as const satisfies Record<string, Cell['state']>;
-export const VIEW_EVENTS = Object.keys(STATES) as (keyof typeof STATES)[];
 
 export class MemberLog extends SubjectLog {
   private readonly member = this.focus.member!;
@@ -43,7 +33,7 @@ export class MemberLog extends SubjectLog {
     if (event.kind === 'started') this.setCell(event.node, { state: 'absent' });
     if (!hasKind(event, VIEW_EVENTS) || event.data.member !== this.member) return;
     const { id, node, data } = event;
-    const state = STATES[event.kind];
+    const state = VIEW_STATES[event.kind];
     const call = this.call ?? this.begin(event);
     this.setCell(node, { state });
     if (node === this.member) return;

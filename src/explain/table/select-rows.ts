@@ -1,7 +1,5 @@
 /** Decides which rows matter most. */
 
-import type { Draft } from './subject-log';
-
 /**
  * A row's distance is the weight of its group times its place in that group, counted from the failure.
  * So a short table has the latest rows of every group, and more of the lighter groups.
@@ -27,7 +25,7 @@ export type Group = keyof typeof WEIGHTS;
 const ROWS_MAX = 120;
 
 /** Returns the nearest rows with their distances, oldest first. */
-export function selectRows(
+export function selectRows<Draft>(
   drafts: readonly Draft[],
   groupOf: (draft: Draft) => Group,
 ): Map<Draft, number> {

@@ -116,7 +116,7 @@ export abstract class SubjectLog implements PluginSink {
     };
     monitor.onTimerSet = () => this.call && (this.call.hasActed = true);
     monitor.create = (host, options) => {
-      this.spyOn(host);
+      if (!this.isDone) this.spyOn(host);
       return plugin.create(host, options);
     };
   }
@@ -161,7 +161,13 @@ export abstract class SubjectLog implements PluginSink {
     if (trigger?.kind === 'delivered') {
       const { name = nameOf(trigger), deliveries = 1 } = this.inputOf(call) ?? {};
       const input = `${name} from ${nodeName(trigger.from)}`;
-      const draft = this.add(group, { ...common, input, from: trigger.from, sent: trigger.cause, ...more });
+      const draft = this.add(group, {
+        ...common,
+        input,
+        from: trigger.from,
+        sent: trigger.cause,
+        ...more,
+      });
       if (deliveries > 1) draft.notes.unshift('a duplicate');
       return draft;
     }

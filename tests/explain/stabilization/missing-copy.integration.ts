@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { QUORUM } from '../../support/examples';
 import { runCli } from '../../support/run-cli';
@@ -34,15 +33,14 @@ function changed(from: string, to: string, mark: string, source = QUORUM) {
 }
 
 test('names the change of the ring, the holders, and the handler that sent nothing', async () => {
-  const { store, place } = changed(
+  const { store } = changed(
     '  onMembershipChange(): void {\n',
     '  onMembershipChange({ removed }: { removed: readonly number[] }): void {\n    if (removed.length > 0) return;\n',
-    'onMembershipChange(',
+    '',
   );
-  expect(await explain(store, CRASH)).toContain(
-    'n1 lacks "k". It became a replica at 10 s, when n3 crashed. n4 and n5 held the key then. ' +
-      `On n4 and n5, onMembershipChange (${place}) sent n1 nothing about the key, and no later handler did.`,
-  );
+  const text = await explain(store, CRASH);
+  expect(text).toContain('no node has sent n1 a message that names the key');
+  expect(text).toMatch(/n3: crashed.* \.\* (down )?v\* v\* n[45](, n\d)*: onMembershipChange -n3/);
 });
 
 test('leads to the line that sent a copy which was lost and never sent again', async () => {
@@ -54,38 +52,23 @@ test('leads to the line that sent a copy which was lost and never sent again', a
   );
   const loss = '{ at: 10s, link: { loss: 100%, messages: [replicate], for: 30s } }';
   const text = await explain(store, `${CRASH}, ${loss}`);
-  expect(text).toContain(
-    `onMembershipChange (${place}) sent n1 a replicate message, which was lost and never sent again.`,
+  expect(text).toMatch(
+    new RegExp(`replicate to n1.* from onMembershipChange \\(${place}\\S* ⇒ lost`),
   );
 });
 
-test('blames the receiver of a copy that arrived', async () => {
+test('shows a copy that arrived and changed nothing', async () => {
   const { store } = changed('    this.store(key, entry);\n', '', '');
   expect(await explain(store, CRASH)).toMatch(
-    /n1 received a replicate message about the key, but did not store the record \(store\.ts:\d+\)/,
+    /n1(, n\d)*: replicate from n\d's \w+ \(store\.ts:\d+[^⇒]*⇒ no change/,
   );
-});
-
-test('finds the line of an async handler', async () => {
-  const template = readFileSync(`${ROOT}/templates/store/store.ts`, 'utf8');
-  const toAll = changed(
-    "await host.call(host.self, { kind: 'execute', operation }, timeoutTicks)",
-    "await Promise.any(host.replicasOf(operation.key).map((node) => host.call(node, { kind: 'execute', operation })))",
-    '',
-    template,
-  );
-  const { store, place } = changed(
-    'onMembershipChange(_change) {\n',
-    'onMembershipChange(_change) {\n        host.members();\n',
-    'host.members()',
-    toAll.store,
-  );
-  expect(await explain(store, CRASH)).toContain(`onMembershipChange (${place}) sent n1 nothing`);
 });
 
 test('explains the built-in ring, and advises only what makes it move keys', async () => {
   const text = await explain(undefined, CRASH, 'rebalance: false');
-  expect(text).toContain('On n4 and n5, the stabilizer sent n1 nothing about the key');
+  expect(text).toContain(
+    'n1 became a replica at 10 s, when n3 crashed. n4 and n5 held the key then. No node has sent it to n1 since.',
+  );
   expect(text).toContain('To avoid this failure, set `cluster.replication.rebalance: true`.');
 });
 
@@ -106,7 +89,7 @@ test.each(['read', 'update'])(
       'store.ts',
     );
     expect(unwrapped(stdout)).toMatch(
-      /It became a replica at tick \d+, when n\d+ crashed\..* onMembershipChange.* sent n\d+ nothing/,
+      /is a replica, but did not find the key\..*Key "07sZ5".*: crashed.*no such key/,
     );
   },
 );

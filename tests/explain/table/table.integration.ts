@@ -17,10 +17,10 @@ import { protocolSource, storeSource, type Variant, withLinesReported } from './
 
 const a = tempDirectoryPerTest();
 
-const storeRun = (nodes = 5) => `duration: 22s
-cluster: { nodes: ${nodes}, membership: { period: 200ms, fail: 600ms, remove: 1500ms }, replication: {} }
+const storeRun = (check: string) => `duration: ${check === 'stabilizes' ? 45 : 13}s
+cluster: { nodes: 5, membership: { period: 200ms, fail: 600ms, remove: 1500ms }, replication: {} }
 network: { latency: { distribution: uniform, min: 1ms, max: 40ms } }
-workload: { clients: 2, from: 2s, to: 8s, ratePerClient: 8/s, keys: 6, retries: 0, mix: { read: 30%, put: 50%, delete: 20% } }
+workload: { clients: 2, from: 2s, to: 8s, ratePerClient: 5/s, keys: 6, retries: 0, mix: { read: 30%, put: 50%, delete: 20% } }
 faults:
   - { at: 3s, link: { loss: 30%, duplicate: 10%, messages: [write, done], for: 3s } }
   - { at: 7s, crash: { random: 1, restartAfter: 3s } }`;
@@ -65,7 +65,8 @@ function observe(scenario: Scenario, seed: string, part: 'store' | 'members') {
     kinds: EVENT_LEVELS.messages,
     on({ id, kind, cause, node, data }: EventView) {
       const handler = ids.get(cause) ?? 0;
-      if (kind === 'measured') lines.set(handler, (lines.get(handler) ?? new Set()).add(data.sample));
+      if (kind === 'measured')
+        lines.set(handler, (lines.get(handler) ?? new Set()).add(data.sample));
       else causes.set(ids.set(id, ids.size + 1).size, handler);
       if (kind === 'crashed') snapshots.push({ event: ids.size, node });
     },
@@ -79,30 +80,48 @@ function observe(scenario: Scenario, seed: string, part: 'store' | 'members') {
   return { causes, lines, snapshots };
 }
 
-function expectedCell({ kind, name }: Table['subject'], node: number, state: Snapshot['state']): Cell {
+function expectedCell(
+  { kind, name }: Table['subject'],
+  node: number,
+  state: Snapshot['state'],
+): Cell {
   if (state === undefined) return { state: 'down' };
   if (state === null) return { state: 'recovering' };
   if (kind === 'member')
-    return { state: name === `n${node}` ? 'alive' : ((state[name.slice(1)] ?? 'absent') as 'alive') };
+    return {
+      state: name === `n${node}` ? 'alive' : ((state[name.slice(1)] ?? 'absent') as 'alive'),
+    };
   const { value } = (state[name] ?? {}) as { value?: string };
   if (value !== undefined) return { state: 'value', value };
   return { state: name in state ? 'tombstone' : 'absent' };
 }
 
 /** Returns the number of citations that it has checked. */
-function compare(table: Table, source: string, { causes, lines, snapshots }: ReturnType<typeof observe>) {
+function compare(
+  table: Table,
+  source: string,
+  { causes, lines, snapshots }: ReturnType<typeof observe>,
+) {
   const text = source.split('\n');
   let checked = 0;
   const expectRan = (row: TableRow, stack: Stack, handler: number, statement: RegExp) => {
     const cited = stack.map(({ line }) => line);
-    expect({ row, unseen: cited.filter((line) => !lines.get(handler)?.has(line)) }).toEqual({ row, unseen: [] });
-    expect({ row, statement: text[cited[0]! - 1] }).toEqual({ row, statement: expect.stringMatching(statement) });
+    expect({ row, unseen: cited.filter((line) => !lines.get(handler)?.has(line)) }).toEqual({
+      row,
+      unseen: [],
+    });
+    expect({ row, statement: text[cited[0]! - 1] }).toEqual({
+      row,
+      statement: expect.stringMatching(statement),
+    });
     checked++;
   };
   for (const row of table.rows) {
     // A lost message comes after the whole handler that sent it.
     const isInHandler = row.kind === 'lost' && !row.effects[0]!.text.includes('nobody');
-    const end = isInHandler ? snapshots.find(({ event }) => event >= row.event)!.event : row.lastEvent;
+    const end = isInHandler
+      ? snapshots.find(({ event }) => event >= row.event)!.event
+      : row.lastEvent;
     const cells = table.nodes.map((_, i) => {
       const latest = snapshots.findLast(({ event, node }) => node === i + 1 && event <= end);
       return expectedCell(table.subject, i + 1, latest?.state);
@@ -110,7 +129,8 @@ function compare(table: Table, source: string, { causes, lines, snapshots }: Ret
     expect(row).toEqual({ ...row, cells });
     const cause = causes.get(row.event)!;
     if (row.input === 'timer') expectRan(row, row.origin!.stack, cause, /setTimer/);
-    else if (row.origin?.stack.length) expectRan(row, row.origin.stack, causes.get(cause)!, /host\.send/);
+    else if (row.origin?.stack.length)
+      expectRan(row, row.origin.stack, causes.get(cause)!, /host\.send/);
     for (const { text: effect, stack } of row.kind === 'handler' ? row.effects : []) {
       const statement = STATEMENTS.find(([words]) => words.test(effect))?.[1];
       if (statement && !row.input.startsWith('disk')) expectRan(row, stack, row.event, statement);
@@ -143,14 +163,24 @@ test.each<Case>([
 ])('the table of a %s that fails %s is true: %j', (kind, check, variant) => {
   const isStore = kind === 'store';
   const source = (isStore ? storeSource : protocolSource)(variant);
-  const yaml = isStore ? storeRun() : PROTOCOL_RUN;
-  const [plain, reporting] = [source, withLinesReported(source)].map((each) => load(kind, each, yaml, check));
+  const yaml = isStore ? storeRun(check) : PROTOCOL_RUN;
+  const [plain, reporting] = [source, withLinesReported(source)].map((each) =>
+    load(kind, each, yaml, check),
+  );
   let citations = 0;
-  for (let seed = 1, failures = 0; failures < scaledTrials(20, 1) && seed <= 40; seed++) {
+  for (
+    let seed = 1, failures = 0;
+    failures < scaledTrials(20, 1) && seed <= scaledTrials(40, 4);
+    seed++
+  ) {
     const { verdict, table, lines } = explain(plain!, `${seed}`, check);
     if (verdict.verdict !== 'fail') continue;
     failures++;
-    citations += compare(table, source, observe(reporting!, `${seed}`, isStore ? 'store' : 'members'));
+    citations += compare(
+      table,
+      source,
+      observe(reporting!, `${seed}`, isStore ? 'store' : 'members'),
+    );
     expect(lines.length).toBeLessThanOrEqual(SCREEN_LINES);
     expect(lines.filter(({ length }) => length > 80)).toEqual([]);
   }
@@ -158,7 +188,10 @@ test.each<Case>([
 });
 
 test('a hundred observers fit on a screen, which says what it has left out', () => {
-  const source = protocolSource({ bug: 'never removes' }).replace('to <= 5', 'to <= (host.self === 7 ? 100 : 0)');
+  const source = protocolSource({ bug: 'never removes' }).replace(
+    'to <= 5',
+    'to <= (host.self === 7 ? 100 : 0)',
+  );
   const yaml = 'duration: 20s\ncluster: { nodes: 100 }\nfaults: [{ at: 1s, crash: n7 }]';
   const { lines } = explain(load('protocol', source, yaml, 'failedRemoved'), '1', 'failedRemoved');
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);

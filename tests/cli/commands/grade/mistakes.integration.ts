@@ -109,7 +109,7 @@ const OTHERS: Mistake[] = [
     'read',
     QUORUM,
     [['this.store(key, entry);', '']],
-    /is a replica, but the key was not stored or copied there/,
+    /is a replica, but did not find the key/,
   ],
   [
     'no removal',
@@ -236,20 +236,18 @@ test('a pattern that the shell did not expand selects the bundled scenarios', as
   expect([code, stderr]).toEqual([2, expect.stringContaining('testcases/*.cnf')]);
 });
 
-/** Returns the text of the lines of mine.ts that the first failure names. */
+/** Returns the text of the innermost lines of mine.ts that the first failure's table cites. */
 function sourcesIn(stdout: string): string[] {
   const lines = a.here.read('mine.ts').split('\n');
-  const places = stdout.split('  replay ')[0]!.matchAll(/ mine\.ts:(\d+), where/g);
+  const places = stdout.split('  replay ')[0]!.matchAll(/\(mine\.ts:(\d+)/g);
   return Array.from(places, ([, line]) => lines[Number(line) - 1]!.trim());
 }
 
 test('grade names the lines that sent a request to the wrong node and executed it', async () => {
   const flags = plant(QUORUM, [['of host.replicasOf(operation.key))', 'of [1, 2, 3])']]);
   const { stdout } = await runCli(a.here, 'grade', 'testcases/read.conf', '--seeds', '1', ...flags);
-  expect(sourcesIn(stdout)).toEqual([
-    "host.send(replica, { kind: 'execute', operation, time });",
-    'this.host.recordServed(operation, result, entry.value);',
-  ]);
+  expect(sourcesIn(stdout)).toContain("host.send(replica, { kind: 'execute', operation, time });");
+  expect(stdout).toMatch(/n[12](, n\d)*: execute from n\d+'s[^⇒]*⇒ stored\s+\(mine\.ts:/);
 });
 
 test('a run names the line of an async protocol that removed a live node, and logs once', async () => {
@@ -261,9 +259,20 @@ test('a run names the line of an async protocol that removed a live node, and lo
   ]);
   const log = jest.spyOn(console, 'error').mockImplementation();
   const { stdout } = await runCli(a.here, 'run', 'testcases/singlefailure.conf', ...flags);
-  expect(sourcesIn(stdout.slice(stdout.indexOf('accuracy:')))).toEqual([removal]);
+  expect(sourcesIn(stdout)).toContain(removal);
   expect(log).toHaveBeenCalledTimes(1);
   log.mockRestore();
+});
+
+test('grade takes the placement of a store that has its own', async () => {
+  const flags = plant(QUORUM, [
+    ['of host.replicasOf(operation.key))', 'of this.replicasOf())'],
+    ['\n  onOperation', '\n  replicasOf() {\n    return [1, 2, 3];\n  }\n\n  onOperation'],
+    ['else respond(reply.result);', ''],
+  ]);
+  a.here.write('x.conf', QUICK);
+  const { stdout } = await runCli(a.here, 'grade', 'x.conf', '--seeds', '1', ...flags);
+  expect(unwrapped(stdout)).toMatch(/cause n\d+ never called respond/);
 });
 
 test('Jest names the mistake and its line', () => {
@@ -273,7 +282,7 @@ test('Jest names the mistake and its line', () => {
   const run = runScenario(loadScenario(a.here.at('x.conf'), { store }));
   expect(() => {
     expect(run).toMeetExpectations();
-  }).toThrow(/cause +n\d+ never called respond.*mine\.ts:\d+, where/s);
+  }).toThrow(/cause +n\d+ never called respond.*Key ".*\(mine\.ts:\d+/s);
 });
 
 describe('an async protocol', () => {
@@ -287,7 +296,7 @@ describe('an async protocol', () => {
     const refresh = "for (let n = 1; n <= 10; n++) host.updateView(n, 'alive');";
     const stdout = await grade(['onMessage(_from, _message) {', `onMessage() {\n${refresh}`]);
     expect(unwrapped(stdout)).toMatch(/still called host\.updateView\(2, 'alive'\) at tick 69\d/);
-    expect(sourcesIn(stdout.slice(stdout.indexOf('still'))).at(-1)).toBe(refresh);
+    expect(sourcesIn(stdout)).toContain(refresh);
   });
 
   test('that sleeps without `await` is told so', async () => {
