@@ -184,14 +184,14 @@ test('a failed fetch has its URL and cause, and a diff keeps its lines', () => {
     `await call('store');\nassert.deepStrictEqual({ a: 1, b: 2 }, { a: 1, b: 3 });`,
   );
   expect(runPrograms([store, work]).expected[0]!.verdict.reason).toContain(
-    'deep-equal: missing { a: 1, b: 3 }; unexpected { a: 1, b: 2 }',
+    'deep-equal: missing b: 3; unexpected b: 2',
   );
   const lines = causeOf(
     { scenario: cluster({ apps: [store, work] }), seed: '1' },
     { check: 'appsPass' },
   );
   expect(lines.map((line) => line.replace(/\s+/g, ' ').trim())).toEqual(
-    expect.arrayContaining(['+ { a: 1, b: 2 }', '- { a: 1, b: 3 }']),
+    expect.arrayContaining(['+ b: 2', '- b: 3']),
   );
 });
 
