@@ -157,7 +157,8 @@ for (const file of readdirSync(declarations, { recursive: true, encoding: 'utf8'
 
 /** Options that cannot change a result in the simulation, by the reason for that. */
 const WITHOUT_EFFECT = {
-  'Node.js only checks them': 'passive objectMode readableObjectMode writableObjectMode',
+  'Node.js only checks them': 'passive objectMode readableObjectMode writableObjectMode priority',
+  'they are for hashes that stop the run': 'functionName customization',
   'they are for terminals':
     'completer history historySize tabSize removeHistoryDuplicates escapeCodeTimeout',
   'a name has one address': 'hints verbatim order',
@@ -166,8 +167,14 @@ const WITHOUT_EFFECT = {
 /** The differences that the manual lists, and those of the test environment. */
 const KNOWN = [
   // These are evaluated on first use.
-  /^global\.(Atomics|WebAssembly|Event|EventTarget|CustomEvent): accessor configurable, not data writable configurable/,
+  /^global\.[A-Z]\w+: accessor configurable, not data writable configurable/,
   /^(path(\/posix)?\.win32|process\.mainModule|readline\.promises|url\.Url|util\.types): accessor enumerable configurable, not data enumerable/,
+  // A gap is not enumerable, so that copying works.
+  /^global\.Navigator\.prototype\.locks: accessor configurable,/,
+  // Simulated instances have these as fields.
+  /^http\.\w+\.prototype\.(path|socket): /,
+  // The internal state of a stream is that of the package readable-stream.
+  /^stream\.\w+\.(Read|Writ)ableState\.prototype\.\w+: absent/,
   // Jest defines these in its realm.
   /^global\.(Symbol\.(asyncD|d)ispose|Error\.prepareStackTrace): data enumerable/,
   // A stream would call a stand-in for these.
@@ -222,7 +229,7 @@ test('a test of an internal member can go through a variable, and calls no gette
 
 test.each([
   [`const { _errnoException } = require('util'); _errnoException()`, 'util._errnoException'],
-  [`require('dgram').createSocket('udp4')._handle.ref()`, 'dgram.Socket.prototype._handle.ref'],
+  [`new (require('net').Socket)()._handle.ref()`, 'net.Socket.prototype._handle.ref'],
 ])('%s stops the run by name', (source, name) => {
   const message: unknown = expect.stringContaining(`${name} is not available`);
   expect(run({ 'main.js': source }).end).toMatchObject({ kind: 'unsupported', message });
@@ -245,7 +252,7 @@ compareWithNode(
       const gaps = [], streamsClosed = [];
       for (const { name, owner, key, isCallable } of classes()) {
         // Each of these needs something real, or is not meant to be called by a program.
-        if (!isCallable || isStandIn(owner[key]) || /^(assert|buffer|child|cluster|console|crypto.(?!H)|fs.Stats|tls|tty|http2|https.Server|zlib.Brotli)/.test(name)) continue;
+        if (!isCallable || isStandIn(owner[key]) || /^(assert|buffer|child|cluster|console|crypto.(?!H)|fs.Stats|tls|tty|http2|https.Server|stream.web.ReadableStreamTee|zlib.Brotli)/.test(name)) continue;
         const self = Object.create(owner[key].prototype);
         try { owner[key].apply(self, ARGUMENTS[name] ?? []); } catch (error) { gaps.push(name + ': ' + error.message); }
         self.on?.('error', ignore);
@@ -275,18 +282,19 @@ compareWithNode(
       return get.call(new SharedArrayBuffer(4));`,
     'modules and objects can be copied, and accessors can be assigned': `
       const copy = (object) => { const all = {}; for (const key in object) all[key] = object[key]; return all; };
-      for (const name of load('module').builtinModules) if (!/^(domain|repl)$/.test(name)) copy(load(name));
+      for (const name of load('module').builtinModules) if (!/^(node:|domain$|repl$)/.test(name)) copy(load(name));
       await instances((all) => Object.values(all).forEach(copy));
       const { ReadStream } = fs, os = load('os');
       fs.ReadStream = 1;
-      log(fs.ReadStream, Object.keys(globalThis).sort(), String(os.type), console._stdout === process.stdout);
+      // An optional API that is not simulated looks absent.
+      log(fs.ReadStream, Object.keys(globalThis).filter((key) => key !== 'sessionStorage').sort(), String(os.type), console._stdout === process.stdout);
       fs.ReadStream = ReadStream;
       const { types } = util;
       util.types = 2;
       log(util.types, fetch.name);
       util.types = types;`,
     'modules load in the opposite order too': `
-      return load('module').builtinModules.filter((name) => !/^(_|domain$|repl$)/.test(name)).reverse().every(load);`,
+      return load('module').builtinModules.filter((name) => !/^(_|node:|domain$|repl$)/.test(name)).reverse().every(load);`,
     'a UDP port is not shared unless both sockets have reuseAddr': `
       const [first, second] = [false, true].map((reuseAddr) => dgram.createSocket({ type: 'udp4', reuseAddr, ipv6Only: false }));
       await events.once(first.bind(0, '127.0.0.1'), 'listening');
