@@ -4,7 +4,7 @@ import { InputError } from '../common/input-error';
 import type { EventView } from '../host/base/events';
 import type { CompleteHistory } from './complete-history';
 import type { EventKind, EventOf, SimulationEvent } from './event';
-import { containsPattern } from './event-pattern';
+import { containsPattern, type Pattern } from './event-pattern';
 import type { EventFilter, History, PluginEventFilter } from './history';
 
 /** Has one member for each kind, without which TypeScript cannot infer a type guard. */
@@ -49,8 +49,8 @@ export interface EventList extends ReadonlyArray<SimulationEvent> {
   readonly kinds: History['kinds'];
   /** @internal */
   readonly replayInto: History['replayInto'];
-  /** @internal Returns copies of the events of some kinds, which is no query of the test. */
-  readonly ofKinds: (kinds: readonly EventKind[]) => SimulationEvent[];
+  /** @internal Is no query of the test. Each pattern must name one kind. */
+  readonly candidatesFor: History['candidatesFor'];
   /** @internal `isAbsent` says that the caller expects to find no such event. */
   readonly resolveKinds: (
     kinds: readonly unknown[],
@@ -160,7 +160,8 @@ export function eventListOf(
       );
       return found;
     },
-    ofKinds: (kind: readonly EventKind[]) => having(kind).where({ kind }),
+    candidatesFor: (patterns: readonly Pattern[]) =>
+      having(patterns.map(({ kind }) => kind)).candidatesFor(patterns),
     replayInto: ((sink, from, to) => {
       const history = having(sink.kinds);
       history.replayInto(sink, from, to);

@@ -25,6 +25,18 @@ export interface AsymmetricMatcher {
   readonly asymmetricMatch: (actual: unknown) => boolean;
 }
 
+/** Matches an inclusive range of ticks. */
+export class TimeWindow implements AsymmetricMatcher {
+  constructor(
+    readonly first: number,
+    readonly last: number,
+  ) {}
+
+  asymmetricMatch(tick: unknown): boolean {
+    return this.first <= Number(tick) && Number(tick) <= this.last;
+  }
+}
+
 export interface PatternContext {
   /** The kinds of event that the pattern may match. */
   readonly kinds: readonly string[];
@@ -150,7 +162,7 @@ function resolveTime(time: unknown, scenario: Scenario | undefined): number | As
   const first = tickOf(from);
   const last = tickOf(to);
   if (first > last) throw new InputError(place, 'the window ends before it starts');
-  return { asymmetricMatch: (tick) => first <= Number(tick) && Number(tick) <= last };
+  return new TimeWindow(first, last);
 }
 
 function isNodeField(name: string, value: unknown): boolean {
@@ -213,6 +225,6 @@ function typeNameOf(value: unknown): string {
   return value === null ? 'null' : isObject(value) ? 'an object' : `a ${typeof value}`;
 }
 
-function isObject(value: unknown): value is Pattern {
+export function isObject(value: unknown): value is Pattern {
   return typeof value === 'object' && value !== null;
 }

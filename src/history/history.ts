@@ -1,5 +1,6 @@
 /** Stores a run's events compactly in typed arrays, for iteration and queries. */
 
+import { binarySearch } from '../common/binary-search';
 import { InputError } from '../common/input-error';
 import { nearestWord } from '../common/nearest-word';
 import {
@@ -24,7 +25,9 @@ import {
   type Pattern,
   pluginEventPattern,
   resolvePattern,
+  TimeWindow,
 } from './event-pattern';
+import { EventIndex } from './event-index';
 import { omitUndefined } from '../common/omit-undefined';
 import { APP_EVENT_KINDS } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
@@ -102,6 +105,12 @@ export class History implements EventSink {
   private readonly payloads: unknown[] = [];
   /** The definitions of the message types, stored once because all events of a run share them. */
   private messages: EventView['messages'];
+  /** The clocks of recorded nodes may disagree. */
+  private isInTimeOrder = true;
+  private readonly index = new EventIndex(
+    (i) => this.kindAt(i),
+    (i) => toSimulationEvent(this.view(i)),
+  );
 
   /** @internal */
   constructor(
@@ -144,6 +153,7 @@ export class History implements EventSink {
       this.discarded++;
       return;
     }
+    if (i > 0 && time < this.timeAt(i - 1)) this.isInTimeOrder = false;
     if (i % CHUNK_EVENTS === 0)
       this.chunks.push(new Float64Array(CHUNK_EVENTS * NUMBERS_PER_EVENT));
     const numbers = this.chunks.at(-1)!;
@@ -177,14 +187,23 @@ export class History implements EventSink {
     const { kind, ...fields } = 'event' in given ? pluginEventPattern(given, this.scenario) : given;
     const kinds = kind === undefined ? this.kinds : this.resolveKinds([kind].flat());
     const pattern = kinds.length === 0 ? {} : this.resolvePattern(fields, kinds);
-    const wanted = this.kinds.map((each) => kinds.includes(each));
     const found: SimulationEvent[] = [];
-    for (let i = 0; i < this.length; i++) {
-      if (!wanted[this.kindIndexAt(i)]!) continue;
+    for (const i of this.candidates(kinds, pattern)) {
       const event = toSimulationEvent(this.view(i));
       if (containsPattern(event, pattern)) found.push(detached(event));
     }
     return found as EventOf<K>[];
+  }
+
+  /**
+   * Returns, in order, events that include all matches of some resolved patterns, each of one kind.
+   * @internal
+   */
+  candidatesFor(patterns: readonly Pattern[]): SimulationEvent[] {
+    const positions = patterns.flatMap(({ kind, ...fields }) =>
+      this.candidates([kind as string], fields),
+    );
+    return [...new Set(positions)].sort((a, b) => a - b).map((i) => this.at(i)!);
   }
 
   /**
@@ -238,6 +257,19 @@ export class History implements EventSink {
       if (hasLooks) for (const look of this.looks.get(i + 1) ?? []) sink.on(look);
     }
     return sink;
+  }
+
+  private candidates(kinds: readonly string[], pattern: Pattern): readonly number[] {
+    const all = this.index.candidates(kinds, pattern, this.length);
+    const { time } = pattern;
+    if (!(time instanceof TimeWindow && this.isInTimeOrder)) return all;
+    const from = binarySearch(0, all.length, (i) => this.timeAt(all[i]!) >= time.first);
+    const to = binarySearch(from, all.length, (i) => this.timeAt(all[i]!) > time.last);
+    return all.slice(from, to);
+  }
+
+  private timeAt(i: number): number {
+    return this.chunkOf(i)[(i % CHUNK_EVENTS) * NUMBERS_PER_EVENT + 2]!;
   }
 
   private kindAt(i: number): EventName {

@@ -1,7 +1,7 @@
 /** The `toHaveEventsInOrder` matcher, and the validation of expected events. */
 
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
-import type { EventKind, SimulationEvent } from '../history/event';
+import type { SimulationEvent } from '../history/event';
 import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
 import { EVENT_LEVELS } from '../history/history';
@@ -28,9 +28,8 @@ export function toHaveEventsInOrder(
   const patterns = expected.map((event) => resolveEvent(event, run.events, this.isNot === true));
   const found: SimulationEvent[] = [];
   const testers = subsetTesters(this);
-  const kinds = patterns.map((pattern) => (pattern as Pattern)['kind']);
-  const isNamed = kinds.every((kind): kind is EventKind => typeof kind === 'string');
-  for (const event of isNamed ? run.events.ofKinds(kinds) : run.events) {
+  const isNamed = patterns.every((pattern) => typeof (pattern as Pattern)['kind'] === 'string');
+  for (const event of isNamed ? run.events.candidatesFor(patterns) : run.events) {
     if (found.length === expected.length) break;
     if (this.equals(event, patterns[found.length], testers)) found.push(event);
   }
