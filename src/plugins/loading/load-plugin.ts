@@ -12,7 +12,7 @@ import { evaluateModule, type ModuleFactory, type ModuleObject } from './compile
 import { isAsync } from '../definition/async-definition';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../definition/plugin-module';
 import { TYPESCRIPT } from '../../runtime/compiler/external-imports';
-import { guardPlugins, withDormantGuard } from '../../simulation/leak-guard';
+import { guardPlugins, withDormantGuard, withoutLeakGuard } from '../../simulation/leak-guard';
 import { withTimeLimit } from '../../simulation/time-limit';
 import { compileAsyncPlugin } from './async-plugin';
 import { chooseLoader } from './choose-loader';
@@ -135,11 +135,23 @@ function evaluateFile(file: string, isPackage: boolean): ModuleFactory {
   return evaluateModule({ url: pathToFileURL(file).href, code, sources: [file] });
 }
 
-/** Returns the whole library if it is installed next to the module. */
+/**
+ * Returns what a module gets from `ringsim`. Few plug-ins use more than `PLUGIN_API`, so the library
+ * that is installed next to the module is loaded only for another name. That name is inherited,
+ * because a bundle copies the own properties of each import.
+ */
 function ringsimFor(load: NodeJS.Require): unknown {
+  const get = (target: object, name: string | symbol): unknown => {
+    const isExport = typeof name === 'string' && name !== '__esModule' && !(name in target);
+    return Reflect.get(isExport ? installedLibrary(load) : target, name);
+  };
+  return Object.setPrototypeOf({ ...PLUGIN_API }, new Proxy({}, { get }));
+}
+
+function installedLibrary(load: NodeJS.Require): object {
   try {
-    return load('ringsim');
+    return withoutLeakGuard(() => load('ringsim') as object);
   } catch {
-    return PLUGIN_API;
+    return {};
   }
 }

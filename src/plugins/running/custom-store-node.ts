@@ -169,7 +169,7 @@ export class CustomStoreNode implements Reactor {
     const timer = new Timer('plant', () => {
       if (store.node!.plant === undefined)
         throw new TypeError('the step `plant` needs a store whose nodes have `plant(key, value)`');
-      store.afterHandler('plant', store.node!.plant(key, value));
+      store.afterHandler('plant', store.enter().plant!(key, value));
     });
     host.setTimer(0, timer);
   }
@@ -229,7 +229,7 @@ export class CustomStoreNode implements Reactor {
       host.send(client, response);
     };
     if (store.node === undefined) respond('unknown');
-    else store.afterHandler('onOperation', store.node.onOperation(operation, respond));
+    else store.afterHandler('onOperation', store.enter().onOperation(operation, respond));
   }
 
   private onJoined(member: Address, incarnation: number): void {
@@ -249,7 +249,10 @@ export class CustomStoreNode implements Reactor {
     const removed: Address[] = [];
     for (const [member, isInView] of this.changes) (isInView ? joined : removed).push(member);
     this.changes.clear();
-    store.afterHandler('onMembershipChange', store.node.onMembershipChange?.({ joined, removed }));
+    store.afterHandler(
+      'onMembershipChange',
+      store.enter().onMembershipChange?.({ joined, removed }),
+    );
   }
 
   private storeHost(): Partial<StoreHost> {

@@ -15,6 +15,7 @@ import type { ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from './property-monitor';
 import { programDisk } from './program-disk';
 import { RecordLog } from './record-log';
+import type { HostCalls } from './shared-calls';
 
 /** A protocol and a store can share a node, so each has its own timers and file. */
 const TIMERS: Readonly<Record<AdaptedPlugin['kind'], TimerKind>> = {
@@ -47,11 +48,13 @@ type Callback = () => unknown;
 
 /**
  * In a large cluster, each object that an event reads is a cache miss. So the members of the plug-in's
- * host are methods that are bound to this one object, and it also holds the first pending timer.
+ * host are methods of this one object, and it also holds the first pending timer.
  */
-export class PluginRuntime<Extra = unknown> {
+export class PluginRuntime<Extra = unknown> implements HostCalls {
   /** Undefined until the plug-in's records have been recovered. */
   node: (Handlers<PluginNode> & Handlers<Extra>) | undefined;
+  /** The host that the plug-in got. */
+  private api: PluginHost | undefined;
   private readonly self: Address;
   private readonly plugin: AdaptedPlugin;
   private timersSet = 0;
@@ -88,10 +91,15 @@ export class PluginRuntime<Extra = unknown> {
           programDisk: this.programDisk.bind(this),
           lan: () => this.monitor.lan,
         });
+      this.api = host;
       const { create = this.plugin.create } = this.monitor;
+      this.enter();
       this.node = create(host, { ...this.monitor.options }) as typeof this.node;
       this.monitor.actions?.ready.set(this.host.self, ({ name, value }) => {
-        this.afterHandler(`the action ${name}`, this.plugin.actions.get(name)!(this.node!, value));
+        this.afterHandler(
+          `the action ${name}`,
+          this.plugin.actions.get(name)!(this.enter(), value),
+        );
       });
       this.afterHandler('create', undefined);
       onCreated?.();
@@ -101,7 +109,7 @@ export class PluginRuntime<Extra = unknown> {
   }
 
   leave(): void {
-    if (this.node?.onLeave !== undefined) this.afterHandler('onLeave', this.node.onLeave());
+    if (this.node?.onLeave !== undefined) this.afterHandler('onLeave', this.enter().onLeave!());
   }
 
   /** Returns false if the message is not the plug-in's. */
@@ -109,7 +117,7 @@ export class PluginRuntime<Extra = unknown> {
     const own = this.plugin.messages.fromWire(message);
     if (own === undefined) return false;
     // A recovering node treats messages as it would if it were still down.
-    if (this.node !== undefined) this.afterHandler('onMessage', this.node.onMessage(from, own));
+    if (this.node !== undefined) this.afterHandler('onMessage', this.enter().onMessage(from, own));
     else if (isSegment(message)) {
       const rejection = rejectionOf(message);
       if (rejection !== undefined) this.host.send(from, rejection);
@@ -121,6 +129,7 @@ export class PluginRuntime<Extra = unknown> {
   onTimer(kind: TimerKind, timer: number): boolean {
     if (kind !== TIMERS[this.plugin.kind]) return false;
     const callback = this.takeTimer(timer);
+    this.enter();
     this.afterHandler('a timer callback', callback());
     return true;
   }
@@ -139,6 +148,17 @@ export class PluginRuntime<Extra = unknown> {
     return true;
   }
 
+  /** Warms the CPU cache; see `Reactor.prefetch`. `typeof` reads an object's header. */
+  prefetch(): number {
+    const { node, api, firstCallback } = this;
+    if (node === undefined || api === undefined) return 0;
+    return (
+      Number(typeof node.onMessage === 'function') +
+      Number(typeof firstCallback === 'function') +
+      Number(typeof api.random === 'object')
+    );
+  }
+
   inspect(): unknown {
     return this.node?.inspect?.();
   }
@@ -146,16 +166,27 @@ export class PluginRuntime<Extra = unknown> {
   /** Calls a member that must not change the run, because some runs call it more often than others. */
   look<T>(member: string, call: () => T): T {
     const { host } = this;
+    const { calls } = this.monitor;
+    const { running } = calls;
+    calls.running = this;
     this.readOnlyHosts ??= {};
     this.host = this.readOnlyHosts[member] ??= readOnlyHost(host, member);
     try {
       return call();
     } finally {
       this.host = host;
+      calls.running = running;
     }
   }
 
+  /** Returns the plug-in's node, for which its host acts until `afterHandler`. */
+  enter(): NonNullable<typeof this.node> {
+    this.monitor.calls.running = this;
+    return this.node!;
+  }
+
   afterHandler(handler: string, returned: unknown): void {
+    this.monitor.calls.running = undefined;
     requireSynchronous(handler, returned);
     this.monitor.onHandled?.(this.self, handler);
     for (const violation of this.monitor.update(this.self, this.node!)) this.host.record(violation);
@@ -174,6 +205,7 @@ export class PluginRuntime<Extra = unknown> {
   private sync(callback: Callback): void {
     if (typeof callback !== 'function') throw new TypeError('sync needs a callback');
     this.openLog().sync(() => {
+      this.enter();
       this.afterHandler('a sync callback', callback());
     });
   }
@@ -193,15 +225,15 @@ export class PluginRuntime<Extra = unknown> {
     this.host.record(typeof key === 'string' ? { ...recorded, key } : recorded);
   }
 
-  private below(bound: number): number {
+  below(bound: number): number {
     return this.host.random.below(bound);
   }
 
-  private send(to: Address, message: Message): void {
+  send(to: Address, message: Message): void {
     this.host.send(to, this.plugin.messages.toWire(to, message));
   }
 
-  private setTimer(delay: number, callback: Callback): number {
+  setTimer(delay: number, callback: Callback): number {
     if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
     if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
     this.monitor.onTimerSet?.(delay);
@@ -262,13 +294,23 @@ export class PluginRuntime<Extra = unknown> {
     view.update(member, state, incarnation);
   }
 
-  /** A plug-in may destructure, copy or patch its host, so each member is an own property. */
-  private pluginHost(recovered: readonly Kinded[]): PluginHost & Record<string, unknown> {
+  private boundCalls() {
     return {
-      self: this.self,
-      random: { below: this.below.bind(this) },
+      below: this.below.bind(this),
       send: this.send.bind(this),
       setTimer: this.setTimer.bind(this),
+    };
+  }
+
+  /** A plug-in may destructure, copy or patch its host, so each member is an own property. */
+  private pluginHost(recovered: readonly Kinded[]): PluginHost & Record<string, unknown> {
+    // The machine of an async plug-in also uses its host between handlers.
+    const { below, send, setTimer } = this.plugin.isAsync ? this.boundCalls() : this.monitor.calls;
+    return {
+      self: this.self,
+      random: { below },
+      send,
+      setTimer,
       boot: this.host.boot,
       tickMicros: this.monitor.run.tickMicros,
       call: rejectAsync,

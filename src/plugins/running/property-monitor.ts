@@ -11,6 +11,7 @@ import type { AdaptedPlugin } from './adapted-plugin';
 import { BlindProperties } from './blind-properties';
 import type { RecordedPropertyChange, RecordedViolation } from '../../node/custom-store-events';
 import type { Assumption, PluginNode, Property, ProposedFault, RunContext } from './plugin-api';
+import { SharedCalls } from './shared-calls';
 import type { Lan } from '../../runtime/machine/lan';
 
 export type NodeFault = Extract<ProposedFault, { readonly address: Address }>;
@@ -30,6 +31,7 @@ export interface PluginSink extends EventSink {
 const NAMES: NodeName[] = [];
 
 export class PropertyMonitor implements ViewStore {
+  readonly calls = new SharedCalls();
   /** Hosts set this whenever the plug-in reads a clock. */
   hasReadClock = false;
   /** Whether the passing of time alone could change the results of the latest `sample`. */
