@@ -156,7 +156,7 @@ describe.each(['protocol', 'store'])('a %s that owns the node', (kind) => {
   });
 
   test.each<[string, Partial<ProtocolDefinition>]>([
-    ['settleTicks: is required', { eventually: { calm: () => true } }],
+    ['settleTime: is required', { eventually: { calm: () => true } }],
     ['did you mean eventually?', { eventualy: {} } as object],
     [
       'an assumption, tick 1000: TypeError: the assumption vague must return true or false',
