@@ -1,6 +1,6 @@
 /** Decides which reactor runs on each machine, and how the kernel carries their messages. */
 
-import { type Address, allNodes, isClient } from '../host/base/address';
+import { allNodes, isClient } from '../host/base/address';
 import type { Catalog, Message } from '../host/base/message';
 import { isAutomatic, isSegment, SEGMENT_KIND } from '../host/base/segment';
 import type { Host, Reactor } from '../host/host';
@@ -24,7 +24,6 @@ import { LinkGuarantees } from '../simulation/network/link-guarantees';
 import type { RunParts } from './application';
 import { withSocketMessages } from './apps/app-network';
 import type { PlainCluster } from './plain-cluster';
-import { tcpMessages } from './simulated-server/tcp';
 import { clientReactor } from './workload/client-reactors';
 import { PaddingDigest } from './workload/values';
 
@@ -48,7 +47,7 @@ export function kernelOptionsOf(
     guarantees: guaranteesOf(scenario),
     cpu: cluster.cpu && { ...cluster.cpu, urgentKinds: urgentKindsOf(cluster) },
     knobs: cluster.knobs,
-    socketReader: socketReader.bind(undefined, parts),
+    socketReader,
     digest: padsValues(scenario) ? PaddingDigest : undefined,
     // The built-in code never mutates a message.
     checkMessages: hasPlugins(cluster),
@@ -60,7 +59,6 @@ export function kernelOptionsOf(
 
 function messagesOf({ cluster, apps }: Scenario): Catalog {
   let messages: Catalog = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
-  if (apps) messages = messages.withPlugin(tcpMessages);
   for (const plugin of pluginsIn(cluster)) messages = messages.withPlugin(plugin.messages.catalog);
   return apps ? withSocketMessages(messages) : messages;
 }
@@ -108,12 +106,7 @@ function urgentKindsOf({ cpu, membership }: Scenario['cluster']): Set<string> | 
   return new Set(messages.kinds().map(({ name }) => name));
 }
 
-function socketReader(
-  parts: LaterParts,
-  to: Address,
-  message: Message,
-): 'kernel' | 'process' | undefined {
+function socketReader(message: Message): 'kernel' | 'process' | undefined {
   if (isSegment(message)) return isAutomatic(message) ? 'kernel' : 'process';
-  const isFromStore = message.kind === 'tcpSegment' && isClient(to) && !parts().apps!.isHeld(to);
-  return isFromStore || ('sourcePort' in message && 'group' in message) ? 'process' : undefined;
+  return 'sourcePort' in message && 'group' in message ? 'process' : undefined;
 }

@@ -68,7 +68,7 @@ export interface KernelOptions {
    * Says who handles a message that arrives on a socket. The `kernel` of a machine does so even during
    * a pause. A `process` that resumes reads it after its overdue timers, as in Node.js.
    */
-  readonly socketReader?: (to: Address, message: Message) => 'kernel' | 'process' | undefined;
+  readonly socketReader?: (message: Message) => 'kernel' | 'process' | undefined;
   /** Verifies on delivery that a message has not been mutated since it was sent. Slow. */
   readonly checkMessages?: boolean;
   /** Whether to compute the run's fingerprint, a hash of all events. Runs are faster without it. */
@@ -553,7 +553,7 @@ export class Kernel {
       }
     }
     if (this.world.paused.size > 0 && tag !== ENTRY.action && this.world.paused.has(node)) {
-      const reader = tag === ENTRY.delivery && this.options.socketReader?.(node, ref as Message);
+      const reader = tag === ENTRY.delivery && this.options.socketReader?.(ref as Message);
       if (reader !== 'kernel') {
         const lane = reader === 'process' ? LANE.plan : laneOf(tag, ref);
         const handle = scheduler.handleOfTaken(entry);
@@ -584,7 +584,7 @@ export class Kernel {
 
   private needsCpu(to: Address, boot: number, message: Message): boolean {
     if (isClient(to) || !this.delivery.isRunning(to, boot)) return false;
-    return this.options.socketReader?.(to, message) !== 'kernel';
+    return this.options.socketReader?.(message) !== 'kernel';
   }
 
   /** Queues an event until a paused node resumes. Messages are dropped if the queue is full. */

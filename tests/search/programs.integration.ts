@@ -195,30 +195,6 @@ apps: [{ name: cache, run: cache.js, env: { STORE: $REDIS_URL } }, { run: client
   expect([code, stdout]).toEqual([0, expect.stringContaining('Tried 2 of')]);
 });
 
-test('a pass names a connection to the store whose route is ignored', async () => {
-  a.here.write(
-    'client.js',
-    `const { hostname: host, port } = new URL(process.env.REDIS_URL);
-    const socket = require('net').connect({ host, port, localPort: 9000 }).end('PING\\r\\n');
-    socket.on('data', (reply) => require('ringsim/check').always(String(reply) === '+PONG\\r\\n', 'answers'));`,
-  );
-  a.here.write(
-    'x.yaml',
-    `cluster: { preset: production, nodes: 3 }\nduration: 10s\napps: [{ run: client.js, env: { REDIS_URL: $REDIS_URL } }]`,
-  );
-  const { stdout } = await runCli(
-    a.here,
-    'search',
-    'x.yaml',
-    '--no-faults',
-    '--seeds=1',
-    '--jobs=1',
-  );
-  expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'client.js:2 chooses a route to the built-in store',
-  );
-});
-
 test.each([
   `crypto.subtle.digest('SHA-1', Buffer.from('a'))`,
   `require('util').promisify(require('crypto').pbkdf2)('a', 'b', 1, 8, 'sha1')`,

@@ -1,4 +1,4 @@
-/** The network on which apps reach each other. */
+/** The network on which apps reach each other and the built-in store. */
 
 import { type Address, nodeName } from '../../host/base/address';
 import { type Catalog, IS_REQUEST } from '../../host/base/message';
@@ -6,7 +6,7 @@ import { SEGMENT_KIND, UNNAMED_DATAGRAM } from '../../host/base/segment';
 import { catalogOf } from '../../plugins/running/declarations';
 import { DATAGRAM, SEGMENT } from '../../plugins/running/socket-fields';
 import { ipOf } from '../../runtime/machine/addresses';
-import { Lan, type LanDriver } from '../../runtime/machine/lan';
+import { Lan, type LanDriver, type StoreHosts } from '../../runtime/machine/lan';
 import { type LanContext, SimulatedLan } from '../simulated-lan';
 import type { AppMachine } from '../../scenario/sections/apps';
 
@@ -21,7 +21,11 @@ export function withSocketMessages(messages: Catalog): Catalog {
   return messages.withPlugin(catalogOf(Object.fromEntries(missing)));
 }
 
-export function appLanOf(context: LanContext, apps: readonly AppMachine[]): Lan {
+export function appLanOf(
+  context: LanContext,
+  apps: readonly AppMachine[],
+  store: StoreHosts | undefined,
+): Lan {
   const machines = apps.map(({ address }) => address);
   const addresses = new Map<string, Address>();
   // A single copy also answers to `NAME-1`, so that a list of peers works for any number of copies.
@@ -33,7 +37,8 @@ export function appLanOf(context: LanContext, apps: readonly AppMachine[]): Lan 
     new Lan({
       addressOf: (name) => addresses.get(name.toLowerCase()),
       nameOf: (address) => apps[machines.indexOf(address)]?.name ?? nodeName(address),
-      exists: (address) => machines.includes(address),
+      exists: (address) => machines.includes(address) || store?.has(address) === true,
+      store,
       all: () => machines,
       isLocalhostShared: context.scenario.network.localhost === 'shared',
       splitsReads: false,

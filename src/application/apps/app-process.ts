@@ -1,10 +1,10 @@
 /** One boot of a user's program on a simulated client machine. */
 
 import { createProcess } from '../../runtime/create-process';
+import type { Connection } from '../../runtime/machine/connection';
 import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
-import type { SocketEvents } from '../../runtime/machine/system-calls';
 import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
 import {
   type CompiledProgram,
@@ -30,11 +30,10 @@ import {
 import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
 import { type ActionTimer, runOn } from '../simulated-server/action-timer';
-import { AppSocket, type SocketOwner, type UnansweredCall } from './app-socket';
+import { RedisTap, type TapOwner, type UnansweredCall } from './redis-tap';
 import type { Assertions } from './assertions';
 import type { Call, Hit, Interrupts } from '../faults/interrupts';
-import type { ClusterAddresses } from './cluster-addresses';
-import type { Segment } from '../simulated-server/tcp';
+import type { StoreRoutes } from './store-routes';
 import type { Datagram } from '../../host/base/segment';
 import { programDisk } from '../../plugins/running/program-disk';
 import type { FaultWindow } from '../faults/fault-window';
@@ -59,7 +58,8 @@ export interface TimeObserver {
 export interface ProcessContext {
   readonly kernel: Kernel;
   /** Undefined if the scenario has no built-in nodes. */
-  readonly cluster: ClusterAddresses | undefined;
+  readonly store: StoreRoutes | undefined;
+  readonly taps: WeakMap<Connection, RedisTap>;
   readonly window: FaultWindow;
   readonly lan: Lan;
   readonly interrupts: Interrupts;
@@ -68,7 +68,9 @@ export interface ProcessContext {
   readonly hasPrograms: boolean;
   /** Runs a step of `inject`, and then calls `done`. Throws an InputError if the step is invalid. */
   readonly inject: (step: unknown, done: () => void) => void;
+  /** The numbers of Redis commands and of connections to the store so far. */
   calls: number;
+  connections: number;
   hitsOf?: (app: AppOptions, program: CompiledProgram) => Hits;
   observer?: TimeObserver;
   /** Describes the first process that has failed. */
@@ -77,7 +79,7 @@ export interface ProcessContext {
   running?: AppProcess | undefined;
 }
 
-export class AppProcess implements Reactor, AppMachine, SocketOwner {
+export class AppProcess implements Reactor, AppMachine, TapOwner {
   readonly address: Address;
   readonly app: AppOptions;
   readonly index: number;
@@ -99,7 +101,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   private isReplaced = false;
   private readonly machine: Machine;
   private readonly process: VirtualProcess;
-  private readonly sockets = new Set<AppSocket>();
+  private readonly taps = new Set<RedisTap>();
   private timer: TimerId | undefined;
   private isOver = false;
   /** The crash or pause that takes effect when the current turn ends. */
@@ -158,8 +160,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   onMessage(from: Address, message: Message): boolean {
-    if ('receive' in message) (message as Segment).receive();
-    else this.turn(this.machine.receive.bind(this.machine, from, message as Datagram));
+    this.turn(this.machine.receive.bind(this.machine, from, message as Datagram));
     return true;
   }
 
@@ -207,7 +208,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     else this.backlog.push(action);
   }
 
-  turn(action: () => void): void {
+  private turn(action: () => void): void {
     this.whenRunning(() => {
       this.context.running = this;
       if (!this.isOver) action();
@@ -216,7 +217,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     });
   }
 
-  later(action: () => void, delay = 0): TimerId {
+  private later(action: () => void, delay = 0): TimerId {
     return runOn(this.host, delay, 'app', this.turn.bind(this, action));
   }
 
@@ -233,8 +234,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     return call;
   }
 
-  onDisconnected(socket: AppSocket, unanswered: readonly UnansweredCall[]): void {
-    this.sockets.delete(socket);
+  onDisconnected(tap: RedisTap, unanswered: readonly UnansweredCall[]): void {
+    this.taps.delete(tap);
     if (unanswered.length > 0) this.lost = unanswered;
   }
 
@@ -251,7 +252,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     return this.context.interrupts.atCommand(this.address, call, this.sites.get(call), before);
   }
 
-  interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {
+  interrupt(hit: Hit, taps: Iterable<RedisTap>): void {
     const { id, step, call } = hit;
     const fault = step.interrupt;
     const before = isBeforeCall(step) ? 'send' : 'reply';
@@ -259,7 +260,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     hit.onHit();
     this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
     if (fault === 'reset' && isServer(this.app)) this.machine.onInjectedError(hit.crash);
-    if (fault === 'reset') for (const socket of sockets) socket.reset();
+    if (fault === 'reset') for (const tap of taps) tap.abort();
     else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
     else if (fault === 'terminate') this.replace();
     else {
@@ -302,7 +303,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       send: host.send.bind(host),
       setTimer: (delayMs, callback) => host.cancel.bind(host, this.later(callback, delayMs)),
       disk: () => disk,
-      connect: this.connect.bind(this),
+      connectToStore: this.connectToStore.bind(this),
     };
   }
 
@@ -312,7 +313,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const variables: Readonly<Record<string, string>> = {
       NAME: name,
       INDEX: String(this.index),
-      ...context.cluster?.variables(),
+      ...context.store?.variables(),
     };
     const expand = (text: string) => expandVariables(text, (variable) => variables[variable]!);
     const { args = [], env = {} } = app;
@@ -340,7 +341,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         : undefined,
       onAssertionFailed: app.client === true ? this.onAssertionFailed.bind(this) : undefined,
       expectsInput: () =>
-        this.machine.hasSockets || [...this.sockets].some((socket) => socket.expectsInput()),
+        this.machine.hasSockets || this.taps.values().some((tap) => tap.expectsInput()),
       print: (stream, text, site) => {
         this.record({
           kind: 'appLogged',
@@ -365,7 +366,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         const call = this.onCall(description, site);
         this.libraryCalls.set(request, call);
         const hit = this.takeInterrupt(call, 'send');
-        if (hit !== undefined) this.interrupt(hit, this.sockets);
+        if (hit !== undefined) this.interrupt(hit, this.taps);
       },
       dropped: (command, site) => {
         this.record({ kind: 'appDropped', command, source: formatSite(site) });
@@ -448,14 +449,18 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     });
   }
 
-  private connect(name: string, port: number, events: SocketEvents): AppSocket | undefined {
-    const endpoint = this.context.cluster?.connect(this.address, name, port, (bytes) => {
-      socket.onServed(bytes);
-    });
-    if (endpoint === undefined) return undefined;
-    const socket: AppSocket = new AppSocket(this, endpoint, events);
-    this.sockets.add(socket);
-    return socket;
+  private connectToStore(
+    ...[name, port, events, open]: Parameters<NonNullable<Hardware['connectToStore']>>
+  ) {
+    const { context } = this;
+    const route = context.store?.route(this.address, name, port);
+    const connection = route && open(route.node, route.port);
+    if (typeof connection !== 'object') return connection;
+    const dialed = { address: route!.ip, port };
+    const tap = new RedisTap(this, connection, ++context.connections, dialed, events);
+    this.taps.add(tap);
+    context.taps.set(connection, tap);
+    return tap;
   }
 
   private onEnded(end: ProcessEnd): void {

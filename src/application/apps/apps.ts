@@ -13,7 +13,7 @@ import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../simulated-server/deployment';
 import { AppProcess, type ProcessContext, type TimeObserver } from './app-process';
 import { Assertions } from './assertions';
-import { ClusterAddresses } from './cluster-addresses';
+import { StoreRoutes } from './store-routes';
 import type { Interrupts } from '../faults/interrupts';
 import { FaultWindow } from '../faults/fault-window';
 import { HalfOpenConnections } from './half-open';
@@ -73,10 +73,13 @@ export class Apps {
     this.rolling = new RollingUpgrade(kernel, this.window, () =>
       this.servers().every((server) => !this.upgraded.has(server.address) || this.isReady(server)),
     );
+    const store = deployment && new StoreRoutes(kernel, deployment, nodes);
+    const send = kernel.send.bind(kernel);
     this.context = {
       kernel,
-      cluster: deployment && new ClusterAddresses(kernel, deployment, nodes),
-      lan: appLanOf({ kernel, scenario, interrupts, send: kernel.send.bind(kernel) }, this.placed),
+      store,
+      taps: new WeakMap(),
+      lan: appLanOf({ kernel, scenario, interrupts, send }, this.placed, store),
       interrupts,
       window: this.window,
       assertions: new Assertions(
@@ -86,10 +89,17 @@ export class Apps {
       hasPrograms: hasPrograms(scenario),
       inject: this.injected.run.bind(this.injected),
       calls: 0,
+      connections: 0,
     };
+    if (deployment)
+      deployment.appNetwork = {
+        lan: this.lan,
+        draws: kernel.random.stream('connections of apps'),
+        onReply: (client, bytes) => this.context.taps.get(client)!.onServed(bytes),
+      };
     interrupts.lan = this.lan;
     this.halfOpen = new HalfOpenConnections(kernel, this.lan, (machine) =>
-      isServer(this.processes.get(machine)!.app),
+      this.placed.some(({ address, app }) => address === machine && isServer(app)),
     );
     for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])
       kernel.machineOf(machine).clock.startAt(APPS_EPOCH_MS);
@@ -128,11 +138,6 @@ export class Apps {
   /** Records the code that runs in the processes that start from now on. */
   recordHits(hitsOf: NonNullable<ProcessContext['hitsOf']>): void {
     this.context.hitsOf = hitsOf;
-  }
-
-  /** Whether an `interrupt` has stopped a process in the middle of reading its replies. */
-  isHeld(machine: Address): boolean {
-    return this.processes.get(machine)?.isHeld === true;
   }
 
   /** Sends SIGTERM to a running process. */

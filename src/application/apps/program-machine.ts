@@ -40,10 +40,10 @@ export class ProgramMachine extends Machine {
     return { ...(hasTime && { lastSentAt }), ...(wasCalledBack && { wasCalledBack }) };
   }
 
-  override connect(host: string, port: number, events: SocketEvents) {
+  override connect(host: string, port: number, events: SocketEvents, localPort: number) {
     /** Whether the first reply looked like HTTP, whose later reads may be only parts of a body. */
     let isHttp: boolean | undefined;
-    return super.connect(host, port, {
+    const watched: SocketEvents = {
       ...events,
       data: (bytes) => {
         const start = String.fromCharCode(...bytes.subarray(0, STATUS_LINE_BYTES));
@@ -57,7 +57,8 @@ export class ProgramMachine extends Machine {
         if (code === 'ECONNREFUSED') this.onAnswered(host, port, 'refused');
         events.failed(code, syscall);
       },
-    });
+    };
+    return super.connect(host, port, watched, localPort);
   }
 
   override listen(binding: Binding, accept: Accept) {

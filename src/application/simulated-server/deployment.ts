@@ -26,6 +26,7 @@ import { Auditor } from './audit/auditor';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';
 import type { LibraryClient } from './library-client';
+import type { AppNetwork } from './redis-port';
 import { type Resets, ServerReactor } from './server-reactor';
 import { type ProcessEnvironment, SimulatedProcess } from './simulated-process';
 
@@ -57,6 +58,8 @@ export class Deployment {
   discovery: Discovery | undefined;
   /** Set with `network.refuseConnections`. */
   resets: Resets | undefined;
+  /** Set if the scenario has apps. */
+  appNetwork: AppNetwork | undefined;
   /** The library client that was most recently started on each client machine. */
   readonly clients = new Map<Address, LibraryClient>();
   /** The nodes that start as spares. */
@@ -128,6 +131,7 @@ export class Deployment {
       },
       redis,
       this.resets,
+      this.appNetwork,
     );
     server.reactor = reactor;
     server.isStopping = false;

@@ -1,30 +1,60 @@
 /** The Redis port of a simulated `serve` process: the real Redis layer on simulated connections. */
 
-import { nodeName } from '../../host/base/address';
+import type { Address } from '../../host/base/address';
 import type { NodeRequests } from '../../node/cluster/boundary';
-import type { Host } from '../../host/host';
-import type { ByteStream, StreamListener } from '../../node/redis/environment';
+import type { Host, Random } from '../../host/host';
+import type { ByteStream } from '../../node/redis/environment';
 import { bytesOf } from '../../node/redis/protocol/byte-string';
 import { type RedisOptions, RedisService } from '../../node/redis/redis-service';
+import type { Segment } from '../../host/base/segment';
+import { Calls, type SocketCalls } from '../../runtime/machine/calls';
+import type { Connection } from '../../runtime/machine/connection';
+import type { Lan } from '../../runtime/machine/lan';
+import { EphemeralPorts } from '../../runtime/machine/ports';
+import type { HostListener, SocketEvents } from '../../runtime/machine/system-calls';
+import { Tcp } from '../../runtime/machine/tcp';
 import { runOn } from './action-timer';
-import type { Endpoint } from './tcp';
+import { NodeCaller } from './node-caller';
+
+/** The network on which apps reach the nodes. */
+export interface AppNetwork {
+  readonly lan: Lan;
+  /** The choices of TCP, which must not change the random numbers of the nodes. */
+  readonly draws: Random;
+  /** Observes what a node writes to the connection of an app. */
+  onReply(client: Connection, bytes: string): void;
+}
 
 export class RedisPort {
   readonly service: RedisService;
+  private readonly caller: NodeCaller;
+  private readonly tcp: Tcp;
+  private listener: HostListener | undefined;
   private streams = 0;
 
   /** @param onIdle called when the last connection has closed */
   constructor(
-    private readonly host: Host,
+    host: Host,
+    private readonly network: AppNetwork,
     requests: NodeRequests,
     options: RedisOptions,
     private readonly onIdle: () => void,
   ) {
+    const { lan, draws } = network;
+    const after = (ms: number, run: () => void) =>
+      host.cancel.bind(host, runOn(host, ms, 'redisTimeout', run));
+    const { self, boot } = host;
+    const hardware = { self, boot, random: draws, send: host.send.bind(host), setTimer: after };
+    const calls: SocketCalls = new Calls(hardware, lan, () => {
+      this.tcp.flush();
+    });
+    const { soon: defer } = (calls.caller = this.caller = new NodeCaller(host));
+    this.tcp = new Tcp(calls, lan, new EphemeralPorts(lan.options.seed, hardware));
     // The Redis layer must get each reply after `execute` has returned.
     const execute: NodeRequests['execute'] = (name, argument, done) => {
       let isSynchronous = true;
       const cancel = requests.execute(name, argument, (reply) => {
-        if (isSynchronous) this.defer(done.bind(undefined, reply));
+        if (isSynchronous) defer(done.bind(undefined, reply));
         else done(reply);
       });
       isSynchronous = false;
@@ -40,8 +70,8 @@ export class RedisPort {
       {
         wallMs: () => host.wallNow(),
         monotonicMs: () => host.monotonicNow(),
-        after: (ms, run) => host.cancel.bind(host, runOn(host, ms, 'redisTimeout', run)),
-        defer: this.defer,
+        after,
+        defer,
       },
       {
         ...options,
@@ -54,97 +84,92 @@ export class RedisPort {
     return this.streams === 0;
   }
 
-  /** @param onWrite observes the bytes of the replies */
-  accept(endpoint: Endpoint, port: number, onWrite: (bytes: string) => void): void {
-    this.streams++;
-    endpoint.send('syn');
-    const stream = new SimulatedStream(endpoint, port, this.defer, onWrite, () => {
-      if (--this.streams === 0) this.onIdle();
-    });
-    stream.listener = this.service.accept(stream);
+  /** Does nothing if it listens already. */
+  listen(port: number): void {
+    this.listener ??= this.tcp.listen({ address: '0.0.0.0', port, isShared: false }, (socket) =>
+      this.accept(socket as Connection),
+    ) as HostListener;
+  }
+
+  receive(from: Address, segment: Segment): void {
+    this.caller.turn(this.tcp.receive.bind(this.tcp, from, segment));
   }
 
   /** Stops reading requests, and closes each connection after replying to those in flight. */
   end(): void {
+    this.listener?.close();
     this.service.end();
   }
 
-  private readonly defer = (run: () => void): void => {
-    runOn(this.host, 0, 'redis', run);
-  };
-}
-
-/** The server's end of a connection. Its send buffer is unlimited. */
-class SimulatedStream implements ByteStream {
-  readonly remoteAddress: string;
-  readonly localAddress: string;
-  readonly needsDrain = false;
-  readonly unsentBytes = 0;
-  listener: StreamListener | undefined;
-  private isPaused = false;
-  /** Input that the listener has not received yet. An empty string marks the end. */
-  private readonly unread: string[] = [];
-
-  constructor(
-    private readonly endpoint: Endpoint,
-    port: number,
-    private readonly defer: (run: () => void) => void,
-    private readonly onWrite: (bytes: string) => void,
-    private readonly onClosed: () => void,
-  ) {
-    this.remoteAddress = `${nodeName(endpoint.peer.machine)}:${endpoint.connection}`;
-    this.localAddress = `${nodeName(endpoint.machine)}:${port}`;
-    endpoint.listener = (flag, bytes) => {
-      if (flag === 'rst') this.destroy();
-      else this.unread.push(bytes);
-      this.read();
+  private accept(connection: Connection): SocketEvents {
+    this.streams++;
+    const stream = new ConnectionStream(connection, this.network, () => {
+      listener?.onClose();
+      if (--this.streams === 0) this.onIdle();
+    });
+    const listener = this.service.accept(stream);
+    return {
+      connected: () => undefined,
+      data: (bytes) => listener?.onData(bytes),
+      ended: () => listener?.onEnd(),
+      drained: () => {
+        if (stream.isWritable) listener?.onDrain();
+        else stream.destroy();
+      },
+      failed: stream.destroy.bind(stream),
     };
   }
+}
 
-  get isDestroyed(): boolean {
-    return this.endpoint.isClosed;
+/** The server's end of a connection, as the Redis layer sees it. */
+class ConnectionStream implements ByteStream {
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  /** The simulated kernel takes every write whole. */
+  readonly unsentBytes = 0;
+  isWritable = true;
+  isDestroyed = false;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly network: AppNetwork,
+    private readonly onClosed: () => void,
+  ) {
+    const { addresses } = connection;
+    this.remoteAddress = `${addresses.remoteAddress}:${addresses.remotePort}`;
+    this.localAddress = `${addresses.localAddress}:${addresses.localPort}`;
   }
 
-  get isWritable(): boolean {
-    return !this.endpoint.isClosed;
+  get needsDrain(): boolean {
+    return this.connection.isFull;
   }
 
   write(bytes: string): void {
-    this.onWrite(bytes);
-    this.endpoint.write(bytes);
+    const { connection } = this;
+    if (connection.other !== undefined) this.network.onReply(connection.other, bytes);
+    connection.write(bytesOf(bytes), []);
+    if (connection.writeError !== undefined) this.destroy();
   }
 
   end(): void {
-    this.close('fin');
+    this.isWritable = false;
+    this.connection.end();
+    if (!this.needsDrain || this.connection.isForgotten) this.destroy();
   }
 
   destroy(): void {
-    this.close('rst');
+    if (this.isDestroyed) return;
+    this.isDestroyed = true;
+    this.isWritable = false;
+    this.connection.close();
+    this.connection.caller.soon(this.onClosed);
   }
 
   pause(): void {
-    this.isPaused = true;
+    this.connection.setPaused(true);
   }
 
   resume(): void {
-    if (this.isPaused) this.defer(this.read);
-    this.isPaused = false;
-  }
-
-  private readonly read = (): void => {
-    while (!this.isPaused && !this.isDestroyed && this.unread.length > 0) {
-      const bytes = this.unread.shift()!;
-      if (bytes === '') this.listener?.onEnd();
-      else this.listener?.onData(bytesOf(bytes));
-    }
-  };
-
-  private close(flag: 'fin' | 'rst'): void {
-    if (this.isDestroyed) return;
-    this.endpoint.close(flag);
-    this.defer(() => {
-      this.listener?.onClose();
-      this.onClosed();
-    });
+    if (this.connection.isPaused) this.connection.setPaused(false);
   }
 }

@@ -12,13 +12,13 @@ import type { ActiveNode } from '../../node/cluster/active-node';
 import { findDiskProblem, findHealthProblem } from '../../node/cluster/health';
 import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
 import type { Message } from '../../host/base/message';
+import { isSegment, type Segment } from '../../host/base/segment';
 import type { ClientOperation } from '../../node/client/client-events';
 import type { RedisOptions } from '../../node/redis/redis-service';
 import { Envelope } from '../../simulation/envelope';
 import type { ActionTimer } from './action-timer';
 import { commandOfClient, responseTo } from './client-commands';
-import { RedisPort } from './redis-port';
-import type { Segment } from './tcp';
+import { type AppNetwork, RedisPort } from './redis-port';
 import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
@@ -59,20 +59,13 @@ export class ServerReactor implements Reactor {
     private readonly limits: Omit<AdmissionOptions, 'now'>,
     private readonly redisOptions: RedisOptions = {},
     private readonly resets?: Resets,
+    private readonly appNetwork?: AppNetwork,
   ) {
     this.admission = new AdmissionControl({ now: () => host.monotonicNow(), ...limits });
   }
 
   get active(): ActiveNode | undefined {
     return this.main.node.active;
-  }
-
-  /** Serves the connections of apps. */
-  get redis(): RedisPort {
-    const { host, main } = this;
-    const options = { ...this.redisOptions, admission: this.limits };
-    this.redisPort ??= new RedisPort(host, main.requests, options, this.exitIfIdle.bind(this));
-    return this.redisPort;
   }
 
   start(): void {
@@ -114,7 +107,7 @@ export class ServerReactor implements Reactor {
       this.clone?.run((clone) => {
         clone.onPacket(from, message as Packet);
       });
-    } else if (message.kind === 'tcpSegment') (message as Segment).receive();
+    } else if (isSegment(message)) this.onSegment(from, message);
     else if (message.kind === 'operation') this.onClientRequest(from, message as ClientOperation);
     else this.onLibraryRequest(from, message as WithPort<ClientRequestMessage>);
     return true;
@@ -200,6 +193,20 @@ export class ServerReactor implements Reactor {
       });
     this.connections.set(client, queue);
     return queue;
+  }
+
+  /** Serves the connections of apps. */
+  private onSegment(from: Address, segment: Segment): void {
+    const { host, main } = this;
+    this.redisPort ??= new RedisPort(
+      host,
+      this.appNetwork!,
+      main.requests,
+      { ...this.redisOptions, admission: this.limits },
+      this.exitIfIdle.bind(this),
+    );
+    if (segment.type === 'connect' && this.isServing) this.redisPort.listen(main.port);
+    this.redisPort.receive(from, segment);
   }
 
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {

@@ -1,21 +1,24 @@
 /** Performs the system calls of one process, with the faults that fall at them. */
 
-import type { Hardware } from './hardware';
+import type { Hardware, NetworkHardware } from './hardware';
 import type { CallFault, Lan } from './lan';
-import type { Caller, CallName, SystemCall } from './system-calls';
+import type { Caller, CallName, SocketCaller, SystemCall } from './system-calls';
 
 /** The site defaults to the current position of the process. */
 export type CallDetails = Partial<SystemCall> & Pick<SystemCall, 'target'>;
 
-export class Calls {
-  caller!: Caller;
+/** The calls of a process that only uses TCP, such as a node of the built-in store. */
+export type SocketCalls = Calls<NetworkHardware, SocketCaller>;
+
+export class Calls<H extends NetworkHardware = Hardware, C extends SocketCaller = Caller> {
+  caller!: C;
   onCall: ((name: CallName) => void) | undefined;
   /** Ends the process as a crash. It is set once a fault has made a call fail. */
   private crashAfterError: (() => void) | undefined;
 
   /** @param flush sends what the process has written, which a crash does not undo */
   constructor(
-    readonly hardware: Hardware,
+    readonly hardware: H,
     private readonly lan: Lan,
     private readonly flush: () => void,
   ) {}

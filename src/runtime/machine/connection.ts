@@ -4,11 +4,12 @@ import type { Address } from '../../host/base/address';
 import { isOrdered, SEGMENT_KIND, type Segment } from '../../host/base/segment';
 import { byteStringOf, bytesOf } from '../../node/redis/protocol/byte-string';
 import { ipOf } from './addresses';
-import type { CallDetails, Calls } from './calls';
+import type { CallDetails, SocketCalls } from './calls';
 import type { CallFault, Defer, Lan, OpenConnection } from './lan';
 import type {
   Accept,
   HostSocket,
+  SocketCaller,
   SocketChange,
   SocketEvents,
   SystemCall,
@@ -36,7 +37,7 @@ type Outgoing = Content & { readonly defer?: Defer | undefined };
 
 /** The TCP stack that holds a connection. */
 export interface Owner {
-  readonly calls: Calls;
+  readonly calls: SocketCalls;
   readonly lan: Lan;
   readonly connections: Map<string, Connection>;
   /** The connections with segments to send, which may be the last ones of a forgotten connection. */
@@ -46,7 +47,9 @@ export interface Owner {
 
 /** It outlives its socket until the peer has closed too. */
 export class Connection implements HostSocket, OpenConnection {
-  readonly addresses: NonNullable<HostSocket['addresses']>;
+  readonly addresses: HostSocket['addresses'];
+  /** Faults and reports see such a connection as Redis commands, and so not as system calls. */
+  readonly isWithStore: boolean;
   isForgotten = false;
   /** The address that this end has connected to, if it is a loopback address. */
   loopback: string | undefined;
@@ -54,7 +57,7 @@ export class Connection implements HostSocket, OpenConnection {
   /** Undefined once the socket is closed. */
   private events: SocketEvents | undefined;
   /** The other end, once that has accepted the connection. */
-  private other: Connection | undefined;
+  other: Connection | undefined;
   /** The line that input is attributed to: that of the server, or of a client's latest request. */
   private site: SystemCall['site'];
   private isServer = false;
@@ -63,7 +66,7 @@ export class Connection implements HostSocket, OpenConnection {
   private hasReceivedEnd = false;
   private isReset = false;
   private hasCrashed = false;
-  private isPaused = false;
+  isPaused = false;
   private keepAliveMs: number | undefined;
   private cancelKeepAlive: (() => void) | undefined;
   /** What this turn has written. It leaves when the turn ends, in as few segments as possible. */
@@ -103,14 +106,19 @@ export class Connection implements HostSocket, OpenConnection {
       ? ['127.0.0.1', '127.0.0.1']
       : [ipOf(self), ipOf(peer)];
     this.addresses = { localAddress, localPort, remoteAddress, remotePort };
+    this.isWithStore = [self, peer].some((end) => owner.lan.options.store?.has(end));
     owner.connections.set(`${id} ${localPort}`, this);
+  }
+
+  get caller(): SocketCaller {
+    return this.owner.calls.caller;
   }
 
   connect(events: SocketEvents): void {
     this.events = events;
-    this.site = this.owner.calls.caller.site();
+    this.site = this.caller.site();
     const describe = () => ({ ...this.describe(), isRequest: true });
-    this.owner.calls.make('connect', describe, (fault) => {
+    this.call('connect', describe, (fault) => {
       this.send({ type: 'connect' }, fault?.defer);
     });
   }
@@ -125,14 +133,13 @@ export class Connection implements HostSocket, OpenConnection {
     this.whenRunning(() => {
       const accept = listener();
       if (accept === undefined) this.reset();
-      else this.owner.calls.make('accept', this.describe, () => void (this.events = accept(this)));
+      else this.call('accept', this.describe, () => void (this.events = accept(this)));
     });
   }
 
   write(bytes: Uint8Array, _origins: unknown, given?: WriteLabel): void {
-    const { calls } = this.owner;
     const data = byteStringOf(bytes);
-    const site = calls.caller.site();
+    const site = this.caller.site();
     const label = given?.name.slice(0, LABEL_LENGTH_MAX);
     const summary = given?.summary?.slice(0, LABEL_LENGTH_MAX);
     if (!this.isServer) this.site = site;
@@ -146,7 +153,7 @@ export class Connection implements HostSocket, OpenConnection {
       const content = { type: 'data', label, summary, defer: fault?.defer } as const;
       this.enqueue({ ...content, ...previous, data: (previous?.data ?? '') + data });
     };
-    if (!this.isReset) calls.make('send', describe, send, this.abort);
+    if (!this.isReset) this.call('send', describe, send, this.abort);
     if (this.isReset) this.writeError = this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET';
   }
 
@@ -160,7 +167,7 @@ export class Connection implements HostSocket, OpenConnection {
 
   get traffic(): number | undefined {
     const isOpen = this.isEstablished && this.events !== undefined && !this.isReset;
-    return isOpen ? this.sent + this.received : undefined;
+    return isOpen && !this.isWithStore ? this.sent + this.received : undefined;
   }
 
   get isHalfOpen(): boolean {
@@ -305,11 +312,11 @@ export class Connection implements HostSocket, OpenConnection {
 
   private readonly timeOut = (): void => {
     if (!this.hasHeard) this.owner.lan.refusals.add(`${this.describe().target} never answered`);
-    this.owner.calls.caller.turn(this.fail.bind(this, 'ETIMEDOUT'));
+    this.caller.turn(this.fail.bind(this, 'ETIMEDOUT'));
   };
 
   /** Resets both ends, as a firewall or a load balancer can. */
-  private readonly abort = (): void => {
+  readonly abort = (): void => {
     this.inbox = '';
     this.enqueue({ type: 'reset' });
     this.fail('ECONNRESET');
@@ -391,7 +398,7 @@ export class Connection implements HostSocket, OpenConnection {
       events.data(bytesOf(inbox.slice(0, length)));
       return { count: length, available: inbox.length };
     };
-    this.owner.calls.make('receive', describe, receive, this.abort);
+    this.call('receive', describe, receive, this.abort);
     for (this.bytesRead += length; this.bytesRead >= CREDIT_BYTES; this.bytesRead -= CREDIT_BYTES)
       this.send({ type: 'window' });
     this.readLater();
@@ -407,7 +414,7 @@ export class Connection implements HostSocket, OpenConnection {
   }
 
   private readLater(): void {
-    this.owner.calls.caller.whenIdle(this.read);
+    this.caller.whenIdle(this.read);
   }
 
   private readonly describe = (): CallDetails => {
@@ -416,8 +423,11 @@ export class Connection implements HostSocket, OpenConnection {
     return { target, connection: this.id, site: this.site };
   };
 
+  private readonly call: SocketCalls['make'] = (name, describe, perform, reset) =>
+    this.isWithStore ? perform() : this.owner.calls.make(name, describe, perform, reset);
+
   private trace(change: SocketChange): void {
-    if (this.events === undefined || this.isReset) return;
+    if (this.events === undefined || this.isReset || this.isWithStore) return;
     this.owner.lan.tracer?.onSocket(change, { site: undefined, ...this.describe() });
   }
 
@@ -434,7 +444,7 @@ export class Connection implements HostSocket, OpenConnection {
   private enqueue(content: Outgoing): void {
     this.outbox.push(content);
     this.owner.unflushed.add(this);
-    this.owner.calls.caller.whenIdle(this.flush);
+    this.caller.whenIdle(this.flush);
   }
 
   readonly flush = (): void => {

@@ -6,23 +6,36 @@ import type { Random } from '../../host/host';
 import type { DiskError, SimulatedDisk } from '../../simulation/disk';
 import type { Files } from '../../simulation/file-system';
 import type { ProjectFiles } from '../process-types';
-import type { HostSocket, SocketEvents } from './system-calls';
+import type { Connection } from './connection';
+import type { Connected, ConnectError, SocketEvents } from './system-calls';
 
-export interface Hardware {
+/** The part that sockets need. */
+export interface NetworkHardware {
   readonly self: Address;
   readonly boot: number;
   readonly random: Random;
-  /** The files that a new disk has. */
-  readonly project: ProjectFiles;
   /** Whether a connection to `localhost` is a mistake, unless the process has listened there itself. */
   readonly isClientOnly?: boolean;
-  wallMs(): number;
   send(to: Address, message: Message): void;
   /** Like the timers of the process, this one waits out a pause. The result cancels it. */
   setTimer(delayMs: number, callback: () => void): () => void;
+}
+
+export interface Hardware extends NetworkHardware {
+  /** The files that a new disk has. */
+  readonly project: ProjectFiles;
+  wallMs(): number;
   disk(): ProgramDisk;
-  /** Returns a connection to a server that is not a program, if one has this address. */
-  connect?(name: string, port: number, events: SocketEvents): HostSocket | undefined;
+  /**
+   * Connects to the built-in store. Returns undefined if the address is not one of the store's.
+   * @param open creates this machine's end of the connection, and sends nothing yet
+   */
+  connectToStore?(
+    name: string,
+    port: number,
+    events: SocketEvents,
+    open: (node: Address, port: number) => Connection | ConnectError,
+  ): Connected;
 }
 
 export type DiskFaults = Pick<SimulatedDisk, 'isFaulty' | 'attempt' | 'attemptWrite'>;

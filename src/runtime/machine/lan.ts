@@ -46,7 +46,15 @@ export interface LanDriver {
   inOneSecond?(callback: () => void): void;
 }
 
+/** The nodes of the built-in store, which accept only TCP. */
+export interface StoreHosts {
+  has(machine: Address): boolean;
+  /** Returns the IP address of a node, or of the load balancer. */
+  resolve(name: string): string | undefined;
+}
+
 export interface LanOptions extends LanDriver {
+  readonly store?: StoreHosts | undefined;
   /** Whether `localhost` reaches whichever machine has the port. */
   readonly isLocalhostShared: boolean;
   /** Whether reads are split at random, besides by faults. */
@@ -65,7 +73,7 @@ export interface LanOptions extends LanDriver {
 
 /** One end of a TCP connection, as faults see it. */
 export interface OpenConnection {
-  /** Grows with each segment of the stream. Undefined unless the process has the socket open. */
+  /** Grows with each segment of the stream. Undefined unless an open socket links two programs. */
   readonly traffic: number | undefined;
   /** Whether the process at the other end is gone, and this end has not learned of that. */
   readonly isHalfOpen: boolean;

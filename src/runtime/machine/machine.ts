@@ -15,10 +15,10 @@ import type {
   BindError,
   Binding,
   Caller,
+  Connected,
   DatagramSocket,
   FileCalls,
   HostListener,
-  HostSocket,
   Receive,
   SocketEvents,
   SystemCalls,
@@ -47,10 +47,9 @@ export class Machine implements SystemCalls {
     });
     this.tcp = new Tcp(this.calls, lan, ports);
     this.udp = new Udp(this.calls, lan, ports);
-    lan.stacks.set(hardware.self, this.tcp);
   }
 
-  /** Whether another machine could still make the process run. */
+  /** Whether another program could still make the process run. */
   get hasSockets(): boolean {
     return this.tcp.hasSockets || this.udp.ports.taken.size > 0;
   }
@@ -94,11 +93,16 @@ export class Machine implements SystemCalls {
   }
 
   resolve(name: string): string | undefined {
-    return mapDefined(this.lan.options.addressOf(name), ipOf);
+    const { options } = this.lan;
+    return options.store?.resolve(name) ?? mapDefined(options.addressOf(name), ipOf);
   }
 
-  connect(name: string, port: number, events: SocketEvents): HostSocket | undefined {
-    return this.hardware.connect?.(name, port, events) ?? this.tcp.connect(name, port, events);
+  connect(name: string, port: number, events: SocketEvents, localPort: number): Connected {
+    const { hardware, tcp } = this;
+    return (
+      hardware.connectToStore?.(name, port, events, tcp.open.bind(tcp, localPort)) ??
+      tcp.connect(name, port, events, localPort)
+    );
   }
 
   listen(binding: Binding, accept: Accept): HostListener | BindError {

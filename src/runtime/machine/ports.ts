@@ -3,7 +3,7 @@
 import type { Address } from '../../host/base/address';
 import { Stream } from '../../simulation/random';
 import { ipOf, LOCAL_ONLY, MULTICAST } from './addresses';
-import type { Hardware } from './hardware';
+import type { NetworkHardware } from './hardware';
 import type { Lan } from './lan';
 import type { BindError, Binding } from './system-calls';
 
@@ -16,7 +16,7 @@ export class EphemeralPorts {
   private readonly offset: number;
 
   /** Like Linux, each boot starts at another port. */
-  constructor(seed: number, { self, boot }: Hardware) {
+  constructor(seed: number, { self, boot }: NetworkHardware) {
     this.offset = new Stream(seed, (self * 0x1_0000 + boot) | 0).below(COUNT);
   }
 

@@ -16,8 +16,8 @@ export interface SystemCalls {
   attach(caller: Caller): void;
   /** Returns the IP address of a host name, if the simulation gives it one. */
   resolve(name: string): string | undefined;
-  /** Starts to connect. Returns undefined if the simulation has no such address. */
-  connect(name: string, port: number, events: SocketEvents): HostSocket | undefined;
+  /** Starts to connect. A `localPort` of 0 asks for a free one. */
+  connect(name: string, port: number, events: SocketEvents, localPort: number): Connected;
   /** Takes a TCP port. */
   listen(binding: Binding, accept: Accept): HostListener | BindError;
   /** Takes a UDP port. */
@@ -34,8 +34,8 @@ export interface SystemCalls {
   noteDifference(difference: string): void;
 }
 
-/** What a machine needs of its process. */
-export interface Caller {
+/** What a TCP stack needs of its process. */
+export interface SocketCaller {
   /** The position in the user's files that led to the current call. */
   site(): SourceSite | undefined;
   /** Runs a job, and then whatever it has queued in the process. */
@@ -44,6 +44,10 @@ export interface Caller {
   soon(job: () => void): void;
   /** Runs a job once, when the current turn has nothing else left to do. */
   whenIdle(job: () => void): void;
+}
+
+/** What a machine needs of its process. */
+export interface Caller extends SocketCaller {
   /** Stops the run. */
   unsupported(message: string): never;
   /** Reports each line that an app runs. `isWaiting` is given for an `await` that has to wait. */
@@ -115,16 +119,23 @@ export interface WriteLabel {
   readonly summary?: string | undefined;
 }
 
-/** The machine's end of a TCP connection. One to the built-in store lacks the optional members. */
+/** The local port is that of a listener, or of another connection to the same address. */
+export type ConnectError = BindError;
+/** Undefined if the simulation has no such address. */
+export type Connected = HostSocket | ConnectError | undefined;
+
+/** The machine's end of a TCP connection. */
 export interface HostSocket {
-  readonly addresses?: Record<'localAddress' | 'remoteAddress', string> &
+  /** Whether either end is a node of the built-in store. */
+  readonly isWithStore: boolean;
+  readonly addresses: Record<'localAddress' | 'remoteAddress', string> &
     Record<'localPort' | 'remotePort', number>;
   /** Whether the last write completes only with `drained` or `failed`. */
-  readonly isFull?: boolean;
+  readonly isFull: boolean;
   /** Whether the connection was reset, or has ended in both directions. */
-  readonly isForgotten?: boolean;
+  readonly isForgotten: boolean;
   /** Why the last write has failed at once, if it has. */
-  readonly writeError?: 'ECONNRESET' | 'EPIPE' | undefined;
+  readonly writeError: 'ECONNRESET' | 'EPIPE' | undefined;
   /**
    * Called only after `connected`. A write can hold several commands or part of one.
    * @param origins the origin of each command that starts in `bytes`; the last entry, which exists
@@ -138,11 +149,11 @@ export interface HostSocket {
    * @param cancelsEnd whether an `end` of this turn has not reached the kernel yet
    */
   close(cancelsEnd?: boolean): void;
-  reset?(): void;
+  reset(): void;
   /** Stops or resumes the calls of `data` and `ended`. */
-  setPaused?(isPaused: boolean): void;
+  setPaused(isPaused: boolean): void;
   /** Probes the peer whenever it has been silent for this long; undefined turns that off. */
-  setKeepAlive?(periodMs: number | undefined): void;
+  setKeepAlive(periodMs: number | undefined): void;
 }
 
 export interface SocketEvents {

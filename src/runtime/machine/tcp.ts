@@ -3,15 +3,16 @@
 import type { Address } from '../../host/base/address';
 import { rejectionOf, type Segment } from '../../host/base/segment';
 import { LOCAL_ONLY, LOOPBACK } from './addresses';
-import type { Calls } from './calls';
+import type { SocketCalls } from './calls';
 import { Connection, type Owner } from './connection';
 import type { Defer, Lan, Stack } from './lan';
 import type {
   Accept,
   BindError,
   Binding,
+  Connected,
+  ConnectError,
   HostListener,
-  HostSocket,
   SocketEvents,
   SystemCall,
 } from './system-calls';
@@ -32,15 +33,18 @@ export class Tcp implements Stack, Owner {
   private isWatching = false;
 
   constructor(
-    readonly calls: Calls,
+    readonly calls: SocketCalls,
     readonly lan: Lan,
     private readonly ports: EphemeralPorts,
   ) {
     this.listeners = new PortTable(calls.hardware.self, lan, ports);
+    lan.stacks.set(calls.hardware.self, this);
   }
 
+  /** Whether another program could reach the process. */
   get hasSockets(): boolean {
-    return this.listeners.taken.size + this.connections.size > 0;
+    const { listeners, connections } = this;
+    return listeners.taken.size > 0 || connections.values().some((each) => !each.isWithStore);
   }
 
   listen(binding: Binding, accept: Accept): HostListener | BindError {
@@ -53,9 +57,9 @@ export class Tcp implements Stack, Owner {
     return { port, close: listeners.release.bind(listeners, listener) };
   }
 
-  connect(name: string, port: number, events: SocketEvents): HostSocket | undefined {
-    const { self, boot, isClientOnly } = this.calls.hardware;
-    const { lan, listeners, ports } = this;
+  connect(name: string, port: number, events: SocketEvents, localPort: number): Connected {
+    const { self, isClientOnly } = this.calls.hardware;
+    const { lan, listeners } = this;
     const isLoopback = LOOPBACK.test(name);
     const local = () => (listeners.taken.has(port) ? self : (lan.ownerOf('tcp', port) ?? self));
     const peer = isLoopback ? local() : lan.options.addressOf(name);
@@ -63,13 +67,29 @@ export class Tcp implements Stack, Owner {
       return undefined;
     if (peer !== self && !lan.options.hasTcp)
       throw new TypeError(`to connect to ${name}, add an import of node:net to the plug-in`);
-    const localPort = ports.next(listeners.taken);
-    const id = `${lan.options.nameOf(self)}.${boot}.${ports.used}`;
-    const connection = new Connection(this, id, localPort, peer, port, isLoopback || peer === self);
+    const connection = this.open(localPort, peer, port, isLoopback || peer === self);
+    if (typeof connection === 'string') return connection;
     if (isLoopback) connection.loopback = name;
     connection.connect(events);
-    this.watch();
     return connection;
+  }
+
+  /**
+   * Creates the client's end of a connection, which sends nothing before its `connect`.
+   * @param localPort 0 asks for a free one
+   */
+  open(localPort: number, peer: Address, port: number, isLocal = false): Connection | ConnectError {
+    const { self, boot } = this.calls.hardware;
+    const { lan, listeners, ports } = this;
+    const isSame = ({ peer: other, addresses }: Connection) =>
+      other === peer && addresses.remotePort === port && addresses.localPort === localPort;
+    if (listeners.taken.has(localPort)) return 'EADDRINUSE';
+    if (localPort !== 0 && this.connections.values().some(isSame)) return 'EADDRNOTAVAIL';
+    // Taking a port in every case keeps the IDs unique.
+    const free = ports.next(listeners.taken);
+    const id = `${lan.options.nameOf(self)}.${boot}.${ports.used}`;
+    this.watch();
+    return new Connection(this, id, localPort || free, peer, port, isLocal);
   }
 
   receive(from: Address, segment: Segment): void {
@@ -139,13 +159,10 @@ export class Tcp implements Stack, Owner {
         listener.site,
         `listens on ${listener.address}, which no other machine could reach`,
       );
-    lan.hasConnected ||= from !== self;
     const current = () => (listeners.at(port).includes(listener) ? listener.accept : undefined);
-    new Connection(this, id, port, from, sourcePort, isLocal).accept(
-      current,
-      listener.site,
-      client,
-    );
+    const connection = new Connection(this, id, port, from, sourcePort, isLocal);
+    lan.hasConnected ||= from !== self && !connection.isWithStore;
+    connection.accept(current, listener.site, client);
     this.watch();
   }
 

@@ -84,11 +84,11 @@ test('ringsim/client applies an increment once when its reply is lost', () => {
 });
 
 test('loss, duplication and reordering appear only as delay', () => {
-  const source = `${IOREDIS}const big = 'é'.repeat(20_000);
+  const source = `${IOREDIS}const big = 'é'.repeat(50_000);
     const replies = await Promise.all([1, 2, 3].flatMap((i) => [redis.incr('n'), redis.echo(big + i)]));
     always(replies.join() === [1, 2, 3].flatMap((i) => [i, big + i]).join(), 'in order');
     redis.disconnect();`;
-  const link = { loss: '10%', duplicate: '30%', reorder: '50%' } as const;
+  const link = { loss: '40%', duplicate: '30%', reorder: '50%' } as const;
   const faults: StepSpec[] = [
     { at: '0s', link: { from: 'c1', ...link } },
     { at: '0s', link: { to: 'c1', ...link } },
@@ -108,7 +108,8 @@ test.each(['crash', 'stop'] as const)('$REDIS_URL leads to another node after a 
     faults: [{ at: '2s', ...(fault === 'crash' ? { crash: first } : { stop: first }) }],
   });
   expect(run.events.where({ kind: 'appDisconnected' })).toMatchObject([
-    { reason: fault === 'crash' ? 'reset' : 'closed' },
+    // After a crash, the seed decides whether the stream ends or is reset.
+    { reason: fault === 'crash' ? (expect.stringMatching(/reset|closed/) as string) : 'closed' },
   ]);
   expect(run.events.where({ kind: ['crashed', 'stopped'] })).toHaveLength(1);
   expect(outputOf(run)).toEqual(['OK']);
@@ -119,6 +120,43 @@ test('a node that is down refuses connections', () => {
     connect(7000, 'n2').on('error', ({ code }) => console.log(code));`;
   const run = runApps([app(source)], { faults: [{ at: '900ms', crash: 'n2' }] });
   expect(outputOf(run)).toEqual(['ECONNREFUSED']);
+});
+
+test('a connection to the store honors localPort and lookup', () => {
+  const source = `import { connect } from 'node:net';
+    import dns from 'node:dns';
+    import { once } from 'node:events';
+    const lookup = (name, options, done) => dns.lookup(name.replace('.example', ''), options, done);
+    for (const [host, port, localPort] of [['n2.example', 7000, 9000], ['cluster.example', 6379, 9001]]) {
+      const socket = connect({ host, port, localPort, lookup }).end('CLIENT INFO\\r\\n');
+      await once(socket, 'connect');
+      console.log(socket.remoteAddress, / addr=(\\S+)/.exec(await once(socket, 'data'))[1]);
+    }`;
+  expect(outputOf(runApps([app(source)]))).toEqual([
+    '10.0.0.2 10.128.0.1:9000',
+    '10.255.0.1 10.128.0.1:9001',
+  ]);
+});
+
+test('a node that loses power leaves its connections half open until it restarts', () => {
+  const source = `import { connect } from 'node:net';
+    const socket = connect(7000, 'n2').on('error', ({ code }) => console.log(code));
+    setTimeout(() => socket.write('PING\\r\\n'), 1500);`;
+  const faults: StepSpec[] = [
+    { at: '2s', crash: { nodes: ['n2'], unsynced: 'lost', restartAfter: '2s' } },
+  ];
+  const { events } = runApps([app(source)], { faults });
+  const [logged] = events.where({ kind: 'appLogged' });
+  expect([logged!.text, logged!.time > 4000]).toEqual(['ECONNRESET', true]);
+});
+
+test('a node holds back its replies to a client that does not read, and loses none', () => {
+  const source = `import { connect } from 'node:net';
+    const socket = connect(7000, 'n1').end(('ECHO ' + 'x'.repeat(50_000) + '\\r\\n').repeat(30));
+    setTimeout(() => socket.on('end', () => console.log(socket.bytesRead)).resume(), 2000);`;
+  const run = runApps([app(source)]);
+  expect(outputOf(run)).toEqual([String(30 * `$50000\r\n${'x'.repeat(50_000)}\r\n`.length)]);
+  expect(run.events.where({ kind: 'appServed' }).at(-1)!.time).toBeGreaterThan(3000);
 });
 
 test('replies are framed the same way wherever the input is split', () => {

@@ -53,6 +53,30 @@ compareWithNode(PRELUDE, {
     const client = net.connect({ port, host: 'localhost', family: 4 }).on('lookup', log);
     await closed(client.end());
     server.close();`,
+  'a lookup of its own': `const [server, port] = await listen((socket) => socket.pipe(socket));
+    for (const options of [{}, { family: 4 }, { autoSelectFamily: false }, { host: HOST }]) {
+      const lookup = (name, query, done) => {
+        log(name, query);
+        setTimeout(() => (query.all ? done(null, [{ address: HOST, family: 4 }]) : done(null, HOST, 4)), 1);
+      };
+      log(await watch(net.connect({ port, host: 'db.example', lookup, ...options }).on('lookup', log).end('early')));
+    }
+    server.close();`,
+  'a lookup that fails': `const connect = (lookup, family) => net.connect({ port: 7, host: 'db.example', lookup, family });
+    log(await watch(connect((name, query, done) => done(new Error('no such name')))));
+    log(await watch(connect((name, query, done) => done(null, 'nonsense', 4), 4)));
+    log(await watch(connect((name, query, done) => done(null, HOST, 4))));
+    log(await watch(connect((name, query, done) => setTimeout(done, 1, null, HOST, 4), 4).destroy()));
+    await sleep(5);`,
+  'a local port': `const [[server, port], [spare, localPort]] = [await listen(), await listen()];
+    const codeOf = async (socket) => (await watch(socket)).map((seen) => (seen.code ? [seen.code, seen.syscall] : seen));
+    log(await codeOf(net.connect({ port, host: HOST, localPort })));
+    await closed(spare.close());
+    const client = net.connect({ port, host: HOST, localPort });
+    const [[socket]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
+    log(client.localPort === localPort, socket.remotePort === localPort);
+    log(await codeOf(net.connect({ port, host: HOST, localPort })));
+    client.destroy(), socket.destroy(), server.close();`,
   'a closed port': `const [server, port] = await listen();
     await closed(server.close());
     const client = net.connect(port, HOST);

@@ -47,6 +47,7 @@ const PRELUDE = `const { once } = require('node:events'), fs = require('node:fs'
     [[sockets[1]]] = await Promise.all([once(server, 'connection'), once(sockets[0], 'connect')]);
     return sockets.map((each) => [each.allowHalfOpen, each.readableHighWaterMark, each.isPaused(), each.destroy() && null]);
   }); };
+  const named = { host: 'db.example', family: 4, lookup: (name, query, done) => done(null, host, 4) };
   const DATA = Array.from({ length: 3000 }, (_, i) => i % 700).join();
   const isSmaller = (options) => Math.sign(zlib.deflateSync(DATA, options).length - zlib.deflateSync(DATA).length);
   const codeOf = async (work) => { try { return await work(); } catch (error) { return error.code; } };
@@ -72,7 +73,7 @@ interface Group {
 const stops = (call: (option: string) => string, values: Record<string, string>) =>
   Object.fromEntries(Object.entries(values).map(([key, value]) => [key, call(`${key}: ${value}`)]));
 
-const ROUTE = { family: '6', localAddress: `'10.0.0.9'`, localPort: '7', lookup: '() => {}' };
+const ROUTE = { family: '6', localAddress: `'10.0.0.9'` };
 const PARSER = {
   httpValidation: `'relaxed'`,
   insecureHTTPParser: 'true',
@@ -97,6 +98,8 @@ const GROUPS: Record<string, Group> = {
       setHost: `request({ setHost: false })`,
       signal: `request({ signal: aborted })`,
       timeout: `request({ timeout: 9000 })`,
+      lookup: `request(named)`,
+      localPort: `request((localPort) => ({ localPort }))`,
       setDefaultHeaders: `request({ setDefaultHeaders: false }).then(([status]) => status)`,
     },
     stop: stops((option) => `http.get({ ${option} })`, {
@@ -131,6 +134,8 @@ const GROUPS: Record<string, Group> = {
     declared: '@types/node/http.d.ts AgentOptions',
     work: {
       keepAlive: `agent({ keepAlive: false })`,
+      lookup: `agent(named)`,
+      localPort: `request((localPort) => ({ agent: new http.Agent({ localPort }) }))`,
       maxSockets: `[await agent({ maxSockets: 1 }), await agent({ maxSockets: 0 })]`,
       maxFreeSockets: `[await agent({ maxFreeSockets: 1 }), await agent({ maxFreeSockets: 0 })]`,
       maxTotalSockets: `agent({ maxTotalSockets: 1 })`,
@@ -170,6 +175,8 @@ const GROUPS: Record<string, Group> = {
       '@types/node/net.d.ts SocketConstructorOpts ConnectOpts TcpSocketConnectOpts ListenOptions ServerOpts',
     work: {
       'host port allowHalfOpen highWaterMark pauseOnConnect': `accepted({ allowHalfOpen: true, highWaterMark: 9, pauseOnConnect: true }, { allowHalfOpen: true })`,
+      lookup: `accepted({}, named)`,
+      localPort: `serving(net.createServer(), (port) => once(net.connect({ host, port, localPort: port }), 'connect'))`,
       signal: `(await once(new net.Socket({ signal: aborted }), 'error'))[0].code`,
       reusePort: `codeOf(async () => { const servers = [net.createServer(), net.createServer()];
         for (const each of servers) await once(each.listen({ host, port: servers[0].address()?.port ?? 0, reusePort: true }), 'listening');

@@ -89,7 +89,7 @@ export class TestMachine implements ProcessHost {
         isClientOnly: true,
         setTimer: () => ignore,
         disk: () => disk,
-        connect: this.connect.bind(this),
+        connectToStore: this.connect.bind(this),
       },
       this.lan,
     );
@@ -141,6 +141,14 @@ export class TestMachine implements ProcessHost {
     });
     let isReset = false;
     return {
+      isWithStore: true,
+      addresses: { localAddress: '10.0.0.1', localPort: 1, remoteAddress: host, remotePort: port },
+      isFull: false,
+      isForgotten: false,
+      writeError: undefined,
+      reset: () => undefined,
+      setPaused: () => undefined,
+      setKeepAlive: () => undefined,
       write: (bytes, origins) => {
         for (const [index, command] of commandsIn(bytes).entries()) {
           if (isReset) return;

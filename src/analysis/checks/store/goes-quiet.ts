@@ -3,6 +3,7 @@
  * work and keep probing, and only periodic messages and timers remain.
  */
 
+import { isSegment } from '../../../host/base/segment';
 import { formatTime } from '../../../common/time-format';
 import type { RunRecord } from '../../../history/run';
 import {
@@ -116,7 +117,7 @@ export class GoesQuiet implements EventSink {
     else if (kind === 'workPending')
       this.observe(event, data.work, describeWork(data), WORK_SAMPLE_TICKS);
     else if (kind === 'timer') this.onTraffic(event, data);
-    else if (kind === 'sent' && data!.kind !== 'tcpSegment') this.onTraffic(event, data!.kind);
+    else if (kind === 'sent' && !isSegment(data!)) this.onTraffic(event, data!.kind);
     else if (kind === 'purged') this.lastCleanup = time;
     else if (kind === 'tombstoned' || kind === 'served' || kind === 'copied') this.onStored(event);
     else {

@@ -17,7 +17,6 @@ import type {
 import { takeCommandOrigins } from '../redis/command-sites';
 import { active, bindContext, type Context, runInContext } from '../context';
 import { program } from '../current-realm';
-import { noteDifference } from '../differences';
 import { keepAlive, turn } from '../event-loop';
 import { callHost, execution, isObject, refuse } from '../execution';
 import { nextTick } from '../jobs';
@@ -27,6 +26,8 @@ import { rejectOptions } from '../unsupported';
 // It corrects the methods of `Duplex`.
 import '../streams/stream';
 import { lookup } from './dns';
+import { isIP } from './ip';
+import { connectAfterLookup, type LookupOptions } from './lookup-option';
 import { systemCall } from '../system-call';
 
 type Done = (error?: Error | null) => void;
@@ -36,14 +37,13 @@ interface Internals {
   _undestroy(): void;
 }
 
-interface Target {
+interface Target extends LookupOptions {
   readonly allowHalfOpen?: boolean;
   readonly highWaterMark?: number;
   readonly readableHighWaterMark?: number;
   readonly writableHighWaterMark?: number;
   readonly host?: string | undefined;
-  readonly family?: unknown;
-  readonly localAddress?: string;
+  readonly localPort?: unknown;
   readonly keepAlive?: boolean;
   readonly keepAliveInitialDelay?: number;
   readonly port?: unknown;
@@ -54,7 +54,6 @@ interface Target {
 }
 
 const UNSUPPORTED_OPTIONS = ['fd', 'handle', 'onread'];
-const ROUTE_OPTIONS = ['localPort', 'blockList', 'lookup'];
 /** Linux counts this time in whole seconds, and has this default. */
 const KEEP_ALIVE_MS = { min: 1000, default: 7_200_000 };
 
@@ -76,6 +75,8 @@ export class Socket extends Duplex {
   #context: Context;
   #peer: Peer | undefined;
   #knownPeer: Peer | undefined;
+  /** The calls of `connect`. The answer to the `lookup` of an earlier one is ignored. */
+  #attempts = 0;
   #isReading = false;
   #hasRef = true;
   #idleTimer: Timeout | undefined;
@@ -178,41 +179,73 @@ export class Socket extends Duplex {
     // eslint-disable-next-line @typescript-eslint/prefer-nullish-coalescing -- so does Node.js
     const name = target.host || 'localhost';
     const port = portOf(target.port);
-    if (this.#connection !== undefined) refuse('net.Socket.connect needs an unused socket');
+    const { localPort = 0 } = target;
+    if (localPort && typeof localPort !== 'number')
+      throw invalidType('options.localPort', 'number');
+    rejectOptions('net', target, ['blockList']);
+    if (this.#connection !== undefined || this.connecting)
+      refuse('net.Socket.connect needs an unused socket');
     (this as unknown as Internals)._undestroy();
     const listener = args.at(-1);
     if (typeof listener === 'function') this.once('connect', listener as () => void);
     this.#context = active.context;
+    const attempt = ++this.#attempts;
     this.#knownPeer = undefined;
     this.#bytesRead = this.#bytesSent = 0;
-    const events = this.#events(execution.site, { address: name, port });
-    this.#connection = systemCall((machine) => machine.connect(name, port, events));
-    if (this.#connection === undefined) {
+    this.connecting = true;
+    const open = (address: string) => {
+      this.#open(address, port, Number(localPort), target);
+    };
+    const hasLookup = target.lookup !== undefined && target.lookup !== null && isIP(name) === 0;
+    if (hasLookup)
+      connectAfterLookup(
+        this,
+        name,
+        target,
+        () => this.connecting && this.#attempts === attempt,
+        open,
+      );
+    else open(name);
+    if (target.keepAlive) this.setKeepAlive(true, target.keepAliveInitialDelay);
+    if (target.timeout !== undefined) this.setTimeout(target.timeout);
+    return this;
+  }
+
+  #open(name: string, port: number, localPort: number, target: Target): void {
+    const peer = { address: name, port };
+    const events = this.#events(execution.site, peer);
+    const result = systemCall((machine) => machine.connect(name, port, events, localPort));
+    if (result === undefined) {
       const advice = program.plugin
         ? 'use host.ipOf(node), a name such as n1, or localhost'
         : "use a server's name, or pass $REDIS_URL to the program in env or args, and connect to that";
       refuse(`${name}:${port} is not an address in the simulation; ${advice}`);
     }
-    checkRoute(target, this.#connection.addresses?.localAddress);
-    this.connecting = true;
+    if (typeof result === 'string') {
+      const own = { address: target.localAddress ?? '0.0.0.0', port: localPort };
+      const error =
+        result === 'EADDRINUSE'
+          ? systemError('bind', result, own)
+          : systemError('connect', result, peer);
+      nextTick(() => this.destroy(error));
+      return;
+    }
+    this.#connection = result;
+    checkRoute(target, result.addresses.localAddress);
     lookup(name, (_: null, address: string, family: number) => {
       if (this.connecting && !/^[\d.]+$|:/.test(name))
         this.emit('lookup', null, address, family, name);
       if (this.connecting) this.emit('connectionAttempt', address, port, family);
     });
-    if (target.keepAlive) this.setKeepAlive(true, target.keepAliveInitialDelay);
-    if (target.timeout !== undefined) this.setTimeout(target.timeout);
-    return this.#setRef(this.#hasRef);
+    this.#setRef(this.#hasRef);
   }
 
-  #onConnected(target?: Peer): void {
+  #onConnected(): void {
     const { addresses } = this.#connection!;
-    this.#peer = addresses
-      ? { address: addresses.remoteAddress, port: addresses.remotePort }
-      : target;
+    this.#peer = { address: addresses.remoteAddress, port: addresses.remotePort };
     this.connecting = false;
     this.#setReading(this.#isReading);
-    this.#connection!.setKeepAlive?.(this.#keepAliveMs);
+    this.#connection!.setKeepAlive(this.#keepAliveMs);
   }
 
   #events(site: number, target?: Peer): SocketEvents {
@@ -229,7 +262,7 @@ export class Socket extends Duplex {
     return {
       connected: () => {
         deliver(() => {
-          this.#onConnected(target);
+          this.#onConnected();
           this.emit('connect');
           this.emit('ready');
           if (!this.isPaused()) this.read(0);
@@ -254,7 +287,8 @@ export class Socket extends Duplex {
       failed: (code, syscall = 'read') => {
         deliver(() => {
           if (this.connecting) this.destroy(systemError('connect', code, target));
-          else if (syscall === 'write') this.#completeWrite(systemError(syscall, code));
+          else if (syscall === 'write' && this.#pendingWrite)
+            this.#completeWrite(systemError(syscall, code));
           else this.destroy(systemError(syscall, code));
         });
       },
@@ -276,7 +310,7 @@ export class Socket extends Duplex {
   #describeWrite(): Write {
     const label = this.#label;
     this.#label = undefined;
-    return [takeCommandOrigins(this.#connection?.addresses === undefined), label, execution.site];
+    return [takeCommandOrigins(this.#connection?.isWithStore !== false), label, execution.site];
   }
 
   override _write(chunk: Buffer, _encoding: string, done: Done): void {
@@ -343,13 +377,14 @@ export class Socket extends Duplex {
 
   #setReading(isReading: boolean): void {
     this.#isReading = isReading;
-    this.#connection?.setPaused?.(!isReading);
+    this.#connection?.setPaused(!isReading);
     this.#setRef(this.#hasRef);
   }
 
   override _destroy(error: Error | null, done: Done): void {
     const connection = this.#connection;
     const write = this.#pendingWrite;
+    const wasOpen = connection !== undefined || this.connecting;
     this.connecting = this.#isReading = false;
     this.#idleTimer?.close();
     callHost(() => connection?.close(!this.writableFinished));
@@ -360,7 +395,7 @@ export class Socket extends Duplex {
     if (write)
       timerFunctions.setImmediate(write.bind(undefined, systemError('write', 'ECANCELED')));
     const close = () => this.emit('close', error !== null);
-    if (connection) runInContext(this.#context, () => timerFunctions.setImmediate(close));
+    if (wasOpen) runInContext(this.#context, () => timerFunctions.setImmediate(close));
     else nextTick(() => this.emit('close'));
     this.server?._release();
   }
@@ -373,9 +408,7 @@ export class Socket extends Duplex {
 
   resetAndDestroy(): this {
     this.#whenConnected((connection) => {
-      if (connection && !connection.reset)
-        refuse('net.Socket.resetAndDestroy is not available on a connection to the store');
-      connection?.reset?.();
+      connection?.reset();
       this.destroy(connection ? undefined : closedError());
     });
     return this;
@@ -406,7 +439,7 @@ export class Socket extends Duplex {
     rejectOptions('net.Socket.setKeepAlive', options, ['interval', 'count']);
     const periodMs = delayMs >= KEEP_ALIVE_MS.min ? delayMs : KEEP_ALIVE_MS.default;
     this.#keepAliveMs = isEnabled ? periodMs : undefined;
-    if (!this.pending) callHost(() => this.#connection!.setKeepAlive?.(this.#keepAliveMs));
+    if (!this.pending) callHost(() => this.#connection!.setKeepAlive(this.#keepAliveMs));
     return this;
   }
 
@@ -427,16 +460,10 @@ export class Socket extends Duplex {
   }
 }
 
-/** @param own the local address, which a connection to the built-in store lacks */
-function checkRoute(target: Target, own: string | undefined): void {
-  const isIPv6 = target.family === 6 || target.family === 'IPv6';
-  const isOtherRoute = isIPv6 || ![own, '0.0.0.0', ''].includes(target.localAddress ?? own);
-  if (own !== undefined) {
-    rejectOptions('net', target, ROUTE_OPTIONS);
-    if (isOtherRoute)
-      refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
-  } else if (isOtherRoute || ROUTE_OPTIONS.some((name) => Reflect.get(target, name)))
-    noteDifference('chooses a route to the built-in store, which is ignored');
+/** @param own the local address of the connection */
+function checkRoute({ family, localAddress }: Target, own: string): void {
+  if (family === 6 || family === 'IPv6' || ![own, '0.0.0.0', ''].includes(localAddress ?? ''))
+    refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
 }
 
 /** Reads the arguments of `connect` or `listen`. */

@@ -1,6 +1,13 @@
-/** A process's end of a connection to the built-in store. It records and interrupts Redis commands. */
+/** Stands between a socket and its connection to the built-in store, to record and interrupt commands. */
 
-import type { CommandOrigin, HostSocket, SocketEvents } from '../../runtime/machine/system-calls';
+import { Queue } from '../../host/base/queue';
+import type { Connection } from '../../runtime/machine/connection';
+import type {
+  CommandOrigin,
+  Endpoint,
+  HostSocket,
+  SocketEvents,
+} from '../../runtime/machine/system-calls';
 import type { SourceSite } from '../../runtime/process-types';
 import {
   type NodeReplyMessage,
@@ -22,7 +29,6 @@ import {
   FrameReader,
   wordsOf,
 } from '../simulated-server/resp-frames';
-import type { Endpoint } from '../simulated-server/tcp';
 
 /** Carries the messages of `ringsim/client`, which reports its calls itself. */
 const LIBRARY_COMMAND = 'RINGSIM';
@@ -47,31 +53,35 @@ export interface UnansweredCall {
 }
 
 /** The process that owns a socket. */
-export interface SocketOwner {
+export interface TapOwner {
   /** The calls of `ringsim/client` that are in progress, by request number. */
   readonly libraryCalls: ReadonlyMap<number, Call>;
+  /** Whether an `interrupt` holds up the input and output of the process. */
+  readonly isHeld: boolean;
   record(event: RecordedAppEvent): void;
-  /** Runs an action now, unless an `interrupt` holds the process up. A crash discards it. */
+  /** Runs an action now, or when the hold ends. A crash discards it. */
   whenRunning(action: () => void): void;
-  /** Like `whenRunning`, for an action that runs the program's code. */
-  turn(action: () => void): void;
-  /** Like `turn`, but after the current one. */
-  later(action: () => void): void;
   onCall(description: CallDescription, site: SourceSite | undefined, bytes: string): Call;
   /** Stops the run. */
   unsupported(message: string, site: SourceSite | undefined): never;
-  onDisconnected(socket: AppSocket, unanswered: readonly UnansweredCall[]): void;
+  onDisconnected(tap: RedisTap, unanswered: readonly UnansweredCall[]): void;
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined;
-  /** @param sockets the connections that a `reset` affects */
-  interrupt(hit: Hit, sockets: readonly AppSocket[]): void;
+  /** @param taps the connections that a `reset` affects */
+  interrupt(hit: Hit, taps: readonly RedisTap[]): void;
 }
 
-export class AppSocket implements HostSocket {
+export class RedisTap implements HostSocket {
+  readonly isWithStore = true;
+  readonly addresses: HostSocket['addresses'];
   private isConnected = false;
   private isClosing = false;
+  private isDisconnected = false;
+  /** Whether the program has released its socket. */
   private isClosed = false;
   /** Whether a fault has reset the connection, even if the process does not know yet. */
-  private isReset = false;
+  private isAborted = false;
+  /** The events that the socket has yet to get. Each waits until the program has handled the last. */
+  private readonly inputs = new Queue<() => void>();
   private carriesLibrary = false;
   private readonly requests = new FrameReader();
   private readonly served = new FrameReader();
@@ -79,21 +89,55 @@ export class AppSocket implements HostSocket {
   private readonly unserved: Pending[] = [];
   private readonly unanswered: Pending[] = [];
 
+  /**
+   * @param number identifies the connection in events
+   * @param dialed the address that the program sees, which may be that of the load balancer
+   */
   constructor(
-    private readonly process: SocketOwner,
-    private readonly endpoint: Endpoint,
+    private readonly process: TapOwner,
+    private readonly connection: Connection,
+    private readonly number: number,
+    dialed: Endpoint,
     private readonly events: SocketEvents,
   ) {
-    endpoint.listener = (flag, bytes) => {
-      if (flag === 'data')
-        for (const reply of this.replies.read(bytes)) this.turn(this.onReply.bind(this, reply));
-      else this.turn(this.onControl.bind(this, flag));
+    this.addresses = {
+      ...connection.addresses,
+      remoteAddress: dialed.address,
+      remotePort: dialed.port,
     };
-    process.whenRunning(endpoint.send.bind(endpoint, 'syn', ''));
+    const observed: SocketEvents = {
+      connected: this.receive.bind(this, this.onConnected.bind(this)),
+      data: (bytes) => {
+        for (const reply of this.replies.read(byteStringOf(bytes)))
+          this.receive(this.onReply.bind(this, reply));
+      },
+      drained: events.drained.bind(events),
+      ended: this.receive.bind(this, this.onEnded.bind(this)),
+      failed: (...failure) => {
+        this.receive(this.onFailed.bind(this, ...failure));
+      },
+    };
+    this.send(connection.connect.bind(connection, observed));
+  }
+
+  get isFull(): boolean {
+    return this.connection.isFull;
+  }
+
+  get isForgotten(): boolean {
+    return this.connection.isForgotten;
+  }
+
+  get writeError(): HostSocket['writeError'] {
+    return this.connection.writeError;
   }
 
   write(bytes: Uint8Array, origins: readonly CommandOrigin[]): void {
-    const { process, endpoint } = this;
+    const { process, connection } = this;
+    const send = (batch: string) => {
+      if (batch !== '')
+        this.send(connection.write.bind(connection, bytesOf(batch), origins, undefined));
+    };
     let batch = '';
     for (const [i, request] of this.requests.read(byteStringOf(bytes)).entries()) {
       const words = wordsOf(request);
@@ -117,33 +161,46 @@ export class AppSocket implements HostSocket {
       const hit = call && process.takeInterrupt(call, 'send');
       if (hit !== undefined) {
         // The commands that precede this one in a pipeline are sent.
-        process.whenRunning(endpoint.write.bind(endpoint, batch));
+        send(batch);
         batch = '';
         process.interrupt(hit, [this]);
       }
       batch += request.bytes;
     }
-    process.whenRunning(endpoint.write.bind(endpoint, batch));
+    send(batch);
   }
 
   expectsInput(): boolean {
-    return !this.isConnected || this.isClosing || this.isReset || this.unanswered.length > 0;
+    return !this.isConnected || this.isClosing || this.isForgotten || this.unanswered.length > 0;
   }
 
   end(): void {
     this.isClosing = true;
-    this.process.whenRunning(this.endpoint.send.bind(this.endpoint, 'fin', ''));
+    this.send(this.connection.end.bind(this.connection));
   }
 
-  close(): void {
-    this.disconnect('closed');
+  close(cancelsEnd?: boolean): void {
+    this.isClosed = true;
+    this.disconnect(this.isAborted || this.writeError !== undefined ? 'reset' : 'closed');
+    this.send(this.connection.close.bind(this.connection, cancelsEnd));
   }
 
-  /** Resets the connection. Nothing more is sent, and the process learns of it in its next turn. */
   reset(): void {
-    this.endpoint.close('rst');
-    this.isReset = true;
-    this.process.later(this.onControl.bind(this, 'rst'));
+    this.send(this.connection.reset.bind(this.connection));
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.connection.setPaused(isPaused);
+  }
+
+  setKeepAlive(periodMs: number | undefined): void {
+    this.connection.setKeepAlive(periodMs);
+  }
+
+  /** Resets both ends, and discards the replies that the program has not read. */
+  abort(): void {
+    this.isAborted = true;
+    this.connection.abort();
   }
 
   /** Observes the replies as the node writes them. */
@@ -156,33 +213,49 @@ export class AppSocket implements HostSocket {
         this.process.unsupported(origin?.withAdvice(problem) ?? problem, origin?.site);
       }
       if (call === undefined) continue;
-      const from = this.endpoint.peer.machine;
+      const from = this.connection.peer;
       this.process.record({ kind: 'appServed', ...call, ...outcomeOf(reply), from });
     }
   }
 
-  private turn(action: () => void): void {
-    this.process.turn(() => {
-      if (!this.isClosed && !this.isReset) action();
-    });
+  private send(action: () => void): void {
+    if (!this.process.isHeld) action();
+    else
+      this.process.whenRunning(() => {
+        action();
+        // This runs between turns, and the process may never have another.
+        this.connection.flush();
+      });
   }
+
+  private receive(input: () => void): void {
+    this.inputs.push(input);
+    this.connection.caller.whenIdle(this.handleInput);
+  }
+
+  private readonly handleInput = (): void => {
+    const { process, inputs } = this;
+    const { caller } = this.connection;
+    if (process.isHeld) process.whenRunning(caller.turn.bind(caller, this.handleInput));
+    else if (!this.isClosed && inputs.length > 0) {
+      inputs.shift()!();
+      caller.whenIdle(this.handleInput);
+    }
+  };
 
   private onReply(reply: Frame): void {
     const { process } = this;
+    if (this.isAborted) return;
     const call = this.unanswered[0]?.call;
     const answered = call ?? this.libraryCallOf(reply);
     const hit = answered && process.takeInterrupt(answered, 'reply');
     if (hit !== undefined) process.interrupt(hit, [this]);
-    const deliver = () => {
+    process.whenRunning(() => {
+      if (this.isAborted || this.isClosed) return;
       this.unanswered.shift();
       if (call !== undefined) process.record({ kind: 'appReplied', ...call, ...outcomeOf(reply) });
       this.events.data(bytesOf(reply.bytes));
-    };
-    if (hit === undefined) deliver();
-    else
-      process.whenRunning(() => {
-        if (!this.isReset) deliver();
-      });
+    });
   }
 
   /** Returns the call of `ringsim/client` that a reply concludes, if any. */
@@ -194,37 +267,34 @@ export class AppSocket implements HostSocket {
     return isPrepared ? undefined : this.process.libraryCalls.get(message.request);
   }
 
-  private onControl(flag: 'syn' | 'fin' | 'rst'): void {
-    const { endpoint, events, isConnected } = this;
-    if (this.isClosed) return;
-    if (flag === 'syn') {
-      this.isConnected = true;
-      const { connection, peer } = endpoint;
-      this.process.record({ kind: 'appConnected', connection, to: peer.machine });
-      events.connected();
-    } else if (flag === 'fin') {
-      this.disconnect('closed');
-      events.ended();
-    } else {
-      this.disconnect(isConnected ? 'reset' : 'refused');
-      events.failed(isConnected ? 'ECONNRESET' : 'ECONNREFUSED');
-    }
+  private onConnected(): void {
+    this.isConnected = true;
+    this.process.record({
+      kind: 'appConnected',
+      connection: this.number,
+      to: this.connection.peer,
+    });
+    this.events.connected();
+  }
+
+  private onEnded(): void {
+    this.disconnect(this.isAborted ? 'reset' : 'closed');
+    this.events.ended();
+  }
+
+  private onFailed(...failure: Parameters<SocketEvents['failed']>): void {
+    this.disconnect(this.isConnected ? 'reset' : 'refused');
+    this.events.failed(...failure);
   }
 
   private disconnect(reason: AppDisconnected['reason']): void {
-    const { process, endpoint } = this;
-    if (this.isClosed) return;
-    this.isClosed = true;
+    const { process } = this;
+    if (this.isDisconnected) return;
+    this.isDisconnected = true;
     const lost = this.unanswered.flatMap(({ call, bytes }) => (call ? { call, bytes } : []));
     const unanswered = lost.map(({ call }) => call.call);
-    process.record({
-      kind: 'appDisconnected',
-      connection: endpoint.connection,
-      reason,
-      unanswered,
-    });
+    process.record({ kind: 'appDisconnected', connection: this.number, reason, unanswered });
     process.onDisconnected(this, lost);
-    process.whenRunning(endpoint.close.bind(endpoint, 'fin'));
   }
 }
 
