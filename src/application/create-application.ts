@@ -104,7 +104,7 @@ export function createApplication(
   };
   if (apps) apps.injected.schedule = addFault;
   const script = runScript(kernel, scenario, timeline);
-  faults.clients = startClients(kernel, scenario, deployment, timeline.clients);
+  faults.traffic.clients = startClients(kernel, scenario, deployment, timeline.clients);
 
   const schedule = runSchedule({
     kernel,

@@ -16,7 +16,7 @@ import { networkOf } from '../scenario/model/realistic';
 import { COORDINATOR } from '../scenario/sections/clients';
 import type { Kernel, KernelOptions } from '../simulation/kernel';
 import type { ApplicationOptions } from './application';
-import type { InjectorContext } from './faults/injector';
+import type { InjectorContext } from './faults/injector-context';
 import { ScriptRunner } from './workload/script-runner';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */

@@ -110,7 +110,7 @@ export class InjectedFaults {
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- A static import would load zod for every scenario.
     const { readStep } = require('../../scenario/formats/yaml/read-step') as typeof Reader;
     const step = readStep(given, run.scenario, `${run.seed} ${run.nextStep}`, call);
-    run.application.faults.trackEvents(step.action, run.events);
+    run.application.faults.targets.trackEvents(step.action, run.events);
     return step;
   }
 
@@ -151,7 +151,7 @@ export class InjectedFaults {
   private select(call: string, target: Target, allowed: readonly NodeState[]): Address[] {
     const { run } = this;
     const isUp = (node: Address) => this.stateOf(node) !== 'down';
-    const selected = run.application.faults.select(target, run.nextStep, isUp);
+    const selected = run.application.faults.targets.select(target, run.nextStep, isUp);
     const nodes = selected.filter((node) => allowed.includes(this.stateOf(node)));
     if (nodes.length > 0) return nodes;
     const problems = selected.map((node) => {

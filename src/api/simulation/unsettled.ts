@@ -68,9 +68,9 @@ export function* unsettled(
     if (each.ring?.checksum !== nodes[0]!.ring?.checksum)
       yield `${each.name} and ${nodes[0]!.name} use different rings`;
   }
-  for (const node of application.faults.data.repairingNodes())
+  for (const node of application.faults.commands.data.repairingNodes())
     yield `${nodeName(node)} has not finished its repair`;
-  if (application.faults.bursts?.isRunning === true) yield 'a burst has not finished';
+  if (application.faults.commands.bursts?.isRunning === true) yield 'a burst has not finished';
   for (const { why, isUnfinished } of application.idleSteps())
     if (isUnfinished === true) yield `a rolling restart has not finished (${why})`;
   for (const work of workInProgress(nodes, application)) yield* [...busyClients(application), work];

@@ -1,6 +1,6 @@
-/** Determines why a fault step had no effect. */
+/** Tracks the fault steps that have had no effect, and why. */
 
-import type { Action } from '../../scenario/model/fault-plan';
+import type { Action, FaultStep } from '../../scenario/model/fault-plan';
 import { hasEffect, hasTargets, kindOf } from '../../scenario/model/fault-traits';
 
 /** The reason why a fault step had no effect, or did not finish. */
@@ -27,6 +27,62 @@ export interface IdleStep {
   readonly why: IdleReason;
   /** Set for a `rollingRestart` that began but did not finish. */
   readonly isUnfinished?: true;
+}
+
+/** A temporary fault, and whether it has affected any message, timer or disk operation. */
+interface Change {
+  readonly step: FaultStep;
+  readonly wasEncountered: () => boolean;
+}
+
+export class IdleSteps {
+  private readonly reasons = new Map<FaultStep, IdleReason>();
+  /**
+   * The pauses, link faults and disk faults that are not yet known to have affected any message,
+   * timer or disk operation.
+   */
+  private readonly unencountered = new Map<string, Change>();
+
+  add(step: FaultStep): void {
+    this.reasons.set(step, 'it never came to it');
+  }
+
+  delete(step: FaultStep): void {
+    this.reasons.delete(step);
+  }
+
+  /**
+   * Notes the outcome of an execution. A repeating step stops being idle as soon as one has an effect.
+   * @param why undefined if it has had one
+   */
+  update(step: FaultStep, why: IdleReason | undefined): void {
+    if (why === undefined) this.reasons.delete(step);
+    else if (this.reasons.has(step)) this.reasons.set(step, why);
+  }
+
+  /** Watches a temporary fault, to find out whether it affects any message, timer or disk operation. */
+  watch(id: string, step: FaultStep, wasEncountered: () => boolean): void {
+    if (this.reasons.has(step)) this.unencountered.set(id, { step, wasEncountered });
+  }
+
+  /** Must be called before the evidence of a watched fault is discarded. */
+  poll(id: string): void {
+    const change = this.unencountered.get(id);
+    if (change?.wasEncountered() !== true) return;
+    this.reasons.delete(change.step);
+    this.unencountered.delete(id);
+  }
+
+  /** Polls a fault for the last time. */
+  unwatch(id: string): void {
+    this.poll(id);
+    this.unencountered.delete(id);
+  }
+
+  list(): [FaultStep, IdleReason][] {
+    for (const id of this.unencountered.keys()) this.poll(id);
+    return [...this.reasons];
+  }
 }
 
 /**
