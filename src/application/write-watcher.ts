@@ -31,8 +31,10 @@ export class WriteWatcher implements EventSink {
       return;
     }
     if (data.operation === 'read') return;
-    if (!coordinators.has(node)) coordinators.set(node, { writes: new Map(), touched: [] });
-    const { writes, touched } = coordinators.get(node)!;
+    const { writes, touched } = coordinators.getOrInsertComputed(node, () => ({
+      writes: new Map(),
+      touched: [],
+    }));
     const request = requestKey(data);
     const { key } = data;
     const write = writes.get(request) ?? {

@@ -314,7 +314,7 @@ function requestOf({ host, target, label, summary, data }: SystemCall): string {
   return [host, target, label, label === undefined ? data : summary].join(' ');
 }
 
-/** What `distinct` counts. More callers would change which call the `skip` of a saved step selects. */
+/** What `distinct` counts. It decides which call the `skip` of a saved step selects. */
 function originOf({ name, site }: SystemCall): string {
   return [name, ...pathOf(site, NEAR_CALLERS).map(formatSite)].join(' ');
 }

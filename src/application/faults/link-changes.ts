@@ -14,10 +14,7 @@ export class LinkChanges {
    * @param id identifies one execution of the step, such as `cut #2`; healing `cut` also ends it
    */
   add(id: string, rules: readonly string[]): void {
-    for (const name of healableIds(id)) {
-      const changes = this.healedBy.get(name) ?? new Map<string, readonly string[]>();
-      this.healedBy.set(name, changes.set(id, rules));
-    }
+    for (const name of healableIds(id)) this.healedBy.getOrInsert(name, new Map()).set(id, rules);
   }
 
   /** Ends all link faults with this name, and returns their rules in the order they were added. */

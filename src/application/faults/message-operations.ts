@@ -34,8 +34,7 @@ export class MessageOperations implements EventSink {
     const { key, operation } = data;
     const id = requestName(data);
     this.remember(id, [operation]);
-    if (kind === 'invoked')
-      this.active.set(key, (this.active.get(key) ?? new Map<string, string>()).set(id, operation));
+    if (kind === 'invoked') this.active.getOrInsert(key, new Map()).set(id, operation);
     else if (kind === 'completed' && this.active.get(key)?.delete(id) === true) {
       if (this.active.get(key)!.size === 0) this.active.delete(key);
     }
@@ -78,7 +77,7 @@ export class MessageOperations implements EventSink {
   /** Keeps the first entry, because a write may begin by reading under the same ID. */
   private remember(name: string, operations: Operations): Operations {
     const { known } = this;
-    if (!known.has(name)) known.set(name, operations);
+    known.getOrInsert(name, operations);
     if (known.size > ENTRIES_MAX) known.delete(known.keys().next().value!);
     return known.get(name)!;
   }

@@ -22,7 +22,7 @@ export class Pauses {
     this.byResumeId.set(endOf(pause), pause);
     const fresh = nodes.filter((node) => !this.holding.has(node));
     for (const node of nodes) {
-      this.holding.set(node, (this.holding.get(node) ?? new Set()).add(pause));
+      this.holding.getOrInsert(node, new Set()).add(pause);
       this.onChange(node);
     }
     return fresh;

@@ -80,11 +80,7 @@ export class RollingRestart {
   /** Zones take their turns in the order of their first hosts. Servers are in no zone. */
   private groupsOf(hosts: readonly Address[], byZone: boolean): Address[][] {
     const zones = byZone ? Object.values(this.context.zones!) : [];
-    const groups = new Map<unknown, Address[]>();
-    for (const host of hosts) {
-      const key = zones.find((zone) => zone.includes(host)) ?? host;
-      groups.set(key, [...(groups.get(key) ?? []), host]);
-    }
+    const groups = Map.groupBy(hosts, (host) => zones.find((zone) => zone.includes(host)) ?? host);
     return [...groups.values()];
   }
 

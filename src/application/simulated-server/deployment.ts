@@ -85,12 +85,10 @@ export class Deployment {
   }
 
   server(node: Address): Server {
-    const server = this.servers.get(node) ?? {
+    return this.servers.getOrInsertComputed(node, () => ({
       directory: new DataDirectory(this.kernel.machineOf(node).disk),
       port: FIRST_PORT,
-    };
-    this.servers.set(node, server);
-    return server;
+    }));
   }
 
   createReactor(host: Host): ServerReactor {

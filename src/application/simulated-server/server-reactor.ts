@@ -185,14 +185,14 @@ export class ServerReactor implements Reactor {
   }
 
   private connectionOf(client: Address): ConnectionQueue {
-    const queue =
-      this.connections.get(client) ??
-      new ConnectionQueue(this.admission, () => {
-        this.closeIfIdle(client);
-        this.exitIfIdle();
-      });
-    this.connections.set(client, queue);
-    return queue;
+    const onEmpty = () => {
+      this.closeIfIdle(client);
+      this.exitIfIdle();
+    };
+    return this.connections.getOrInsertComputed(
+      client,
+      () => new ConnectionQueue(this.admission, onEmpty),
+    );
   }
 
   /** Serves the connections of apps. */

@@ -130,8 +130,7 @@ export class SimulatedProcess {
   }
 
   private machineAt(host: string): Address | undefined {
-    const machine = this.machines.get(host);
-    return machine ?? this.machines.set(host, parseAddress(host)).get(host);
+    return this.machines.getOrInsertComputed(host, parseAddress);
   }
 
   private send(

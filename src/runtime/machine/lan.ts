@@ -59,7 +59,7 @@ export interface LanOptions extends LanDriver {
   readonly isLocalhostShared: boolean;
   /** Whether reads are split at random, besides by faults. */
   readonly splitsReads: boolean;
-  /** Whether a socket on a loopback address is hidden from other machines. Plug-ins rely on it not being. */
+  /** Whether a socket on a loopback address is hidden from other machines. A plug-in's is not. */
   readonly checksListenAddress: boolean;
   /** Returns the machine with a host name or an IP address. It need not exist. */
   addressOf(name: string): Address | undefined;

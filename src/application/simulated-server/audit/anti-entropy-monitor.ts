@@ -69,7 +69,7 @@ export class AntiEntropyMonitor implements Monitor {
       this.followRing();
       // Only the first messages of an exchange have undivided ranges.
       if (ranges[0]!.parts.length === 1 && !this.verified.has(to))
-        this.compared.set(to, [...(this.compared.get(to) ?? []), ...ranges]);
+        this.compared.getOrInsert(to, []).push(...ranges);
     },
   };
 
@@ -90,8 +90,8 @@ export class AntiEntropyMonitor implements Monitor {
     this.partners ??= current.partnersOf(context.host.self, replicas).map(({ address }) => address);
     const ticks = CYCLES_MAX * cycleTicks + offerRetryTicks;
     for (const partner of this.partners.filter((each) => context.isUp(each))) {
-      if (!waits.has(partner)) waits.set(partner, {});
-      audit.requireEnd(ticks, 'syncReachesEveryPeer', waits.get(partner), { members: [partner] });
+      const wait = waits.getOrInsert(partner, {});
+      audit.requireEnd(ticks, 'syncReachesEveryPeer', wait, { members: [partner] });
     }
   }
 

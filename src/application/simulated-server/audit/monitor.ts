@@ -27,7 +27,7 @@ export function observerOf(monitors: readonly Monitor[]): NodeObserver {
   const dispatcherOf = (table: 'received' | 'sent' | 'events') => {
     const byKind = new Map<string, ((item: unknown, peer?: Address) => void)[]>();
     for (const [kind, handler] of monitors.flatMap((each) => Object.entries(each[table] ?? {})))
-      byKind.set(kind, [...(byKind.get(kind) ?? []), handler as () => void]);
+      byKind.getOrInsert(kind, []).push(handler as () => void);
     return (item: { readonly kind: string }, peer?: Address) => {
       const handlers = byKind.get(item.kind);
       if (handlers !== undefined) for (const handler of handlers) handler(item, peer);

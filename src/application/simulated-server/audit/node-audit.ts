@@ -46,16 +46,11 @@ export class NodeAudit implements Audit {
     const { round } = this;
     const now = this.kernel.now;
     const nowOnNode = this.host.monotonicNow();
-    const byIdentity = this.sightings.get(name) ?? new Map<unknown, Sighting>();
-    const seen = byIdentity.get(identity) ?? {
-      since: now,
-      sinceOnNode: nowOnNode,
-      round,
-      count: 0,
-    };
+    const seen = this.sightings
+      .getOrInsert(name, new Map())
+      .getOrInsert(identity, { since: now, sinceOnNode: nowOnNode, round, count: 0 });
     seen.round = round;
     seen.count++;
-    this.sightings.set(name, byIdentity.set(identity, seen));
     // A timer keeps the speed that the node's clock had when it was set.
     const age = Math.min(now - seen.since, nowOnNode - seen.sinceOnNode);
     this.require(age <= LIMIT_FACTOR * ticks || seen.count < SIGHTINGS_MIN, name, subject);

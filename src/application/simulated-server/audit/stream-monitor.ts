@@ -67,9 +67,8 @@ export class StreamMonitor implements Monitor {
     streamRequest: ({ stream, epoch, arcs }, source) => {
       if (stream === PROBE_STREAM) return;
       this.onRequested(source, stream);
-      const session = this.open.get(stream) ?? { source, epoch, ranges: [] };
+      const session = this.open.getOrInsert(stream, { source, epoch, ranges: [] });
       session.ranges = mergeRanges([...session.ranges, ...arcs]);
-      this.open.set(stream, session);
     },
     streamKeys: ({ stream, lists }, to) => {
       if (lists.length > 0) this.onListed(this.all.get(to)!, stream);
@@ -83,10 +82,8 @@ export class StreamMonitor implements Monitor {
 
   /** A request with many ranges consists of several messages, which are sent at the same time. */
   private onRequested(source: Address, number: number): void {
-    const sessions = this.unanswered.get(source) ?? new Map<number, Set<number>>();
-    const times = sessions.get(number) ?? new Set();
+    const times = this.unanswered.getOrInsert(source, new Map()).getOrInsert(number, new Set());
     times.add(this.node.context.host.monotonicNow());
-    this.unanswered.set(source, sessions.set(number, times));
     this.audit.require(times.size <= UNANSWERED_MAX, 'streamAwaitsItsSource', {
       members: [source],
     });
