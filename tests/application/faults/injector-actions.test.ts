@@ -427,9 +427,9 @@ describe('clocks', () => {
     expect([1, 2, 3].map(wall)).toEqual([100, 500, 600]);
     expect(kernel.machineOf(2).clock.monotonic(100)).toBe(100);
     expect(run.of('changed').map(({ node, data }) => [node, data])).toEqual([
-      [2, { step: 'f', text: 'clock {"stepTicks":500}' }],
-      [3, { step: 'f', text: 'clock {"stepTicks":500}' }],
-      [2, { step: 'g', text: 'clock {"stepTicks":-100}' }],
+      [2, { step: 'f', text: 'clock {"stepTicks":500}', fault: 'clock', stepTicks: 500 }],
+      [3, { step: 'f', text: 'clock {"stepTicks":500}', fault: 'clock', stepTicks: 500 }],
+      [2, { step: 'g', text: 'clock {"stepTicks":-100}', fault: 'clock', stepTicks: -100 }],
     ]);
   });
 
@@ -492,7 +492,7 @@ describe('disks', () => {
       expect([disk.slowTicks, disk.isFull]).toEqual([4, true]);
       expect(run.of('changed').map(({ node, data }) => [node, data])).toContainEqual([
         1,
-        { step: 'b', text: 'disk {"full":true}' },
+        { step: 'b', text: 'disk {"full":true}', fault: 'disk', full: true },
       ]);
     }
   });
