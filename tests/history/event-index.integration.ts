@@ -10,10 +10,10 @@ const SCENARIO = cluster({ nodes: 3, duration: '1h', replication: {}, ring: 'aut
 
 afterEach(() => jest.restoreAllMocks());
 
-test('`where` agrees with a scan while the log grows', () => {
+test('`where` agrees with a scan while the log grows', async () => {
   const sim = simulation(SCENARIO).settle();
   const fields = fc.subarray(['kind', 'node', 'key', 'type', 'message', 'time', 'cause']);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fields, fc.nat(3), (pick, names, span) => {
       sim.result(sim.node('n1').put(`k${span}`, 'v'));
       const all = [...sim.events];
