@@ -6,6 +6,7 @@
 
 import type { RequestKey } from '../../history/request-key';
 import type { Address } from '../../host/base/address';
+import { compactValue } from './compact-value';
 
 /** A value, or undefined for a tombstone. */
 export type Content = string | undefined;
@@ -49,7 +50,7 @@ export class KeyLedger {
   private readonly holdings = new Map<Address, Holding>();
 
   begin(content: Content, request: RequestKey, time: number, ttlTicks: number): void {
-    const attempts = this.writes.getOrInsertComputed(content, () => ({
+    const attempts = this.writes.getOrInsertComputed(compactValue(content), () => ({
       count: 0,
       open: 0,
       endedAt: 0,
@@ -66,13 +67,14 @@ export class KeyLedger {
 
   /** Ends an attempt whose outcome is known. Returns when its request was first attempted. */
   end(content: Content, request: RequestKey, time: number): number {
-    const attempts = this.writes.get(content)!;
+    const attempts = this.writes.get(compactValue(content))!;
     attempts.open--;
     attempts.endedAt = time;
     return attempts.starts.get(request)!;
   }
 
-  change(node: Address, copy: Holding['copy'], time: number): void {
+  change(node: Address, held: Holding['copy'], time: number): void {
+    const copy = held && { ...held, content: compactValue(held.content) };
     const holding = this.holdings.getOrInsertComputed(node, () => ({
       copy: undefined,
       previous: undefined,

@@ -11,6 +11,7 @@ import type { Version } from '../../host/stored-record';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ClockBounds } from './clock-bounds';
 import type { Write } from './acknowledged-writes';
+import { compactValue } from './compact-value';
 
 /** The ticks in which a write can have taken effect. If its outcome is unknown, they never end. */
 interface Span {
@@ -59,7 +60,7 @@ export class WriteOrder {
     if (kind === 'invoked') {
       const of = this.attemptsAt(
         key,
-        operation === 'increment' ? INCREMENT : isValue ? value : undefined,
+        operation === 'increment' ? INCREMENT : isValue ? compactValue(value) : undefined,
       );
       const span = { from: time, to: Infinity };
       of.spans.push(span);
@@ -81,7 +82,8 @@ export class WriteOrder {
   }
 
   /** Returns the version of a stored value, or undefined if no client wrote it to the key. */
-  valueVersion(key: string, value: string): Version | undefined {
+  valueVersion(key: string, stored: string): Version | undefined {
+    const value = compactValue(stored);
     const writes = this.keys.get(key);
     const increments = writes?.get(INCREMENT);
     if (increments !== undefined && !writes!.has(value))

@@ -13,7 +13,9 @@ import type {
 import type { HistoryOperation } from '../linearizability/model';
 import type { StoreInput, StoreOutput } from '../linearizability/models/store';
 import type { ChangeResult } from '../../hash-table/data/change';
+import { restorePadding } from '../../scenario/values/value-padding';
 import { isForgottenRetry } from './forgotten-requests';
+import { compactValue } from '../state/compact-value';
 
 /**
  * An operation of a simulated run. The integer part of each time is the tick, and the fraction
@@ -47,6 +49,10 @@ export class OperationRecorder implements EventSink {
   forgottenRetries = 0;
   private readonly recorded = new Set<RecordedOperation>();
   private readonly inFlight = new Map<RequestKey, RecordedOperation>();
+  /** The values that are recorded without their padding. */
+  private readonly compacted = new Set<string>();
+  /** The keys of commands such as APPEND, whose results depend on the whole value. */
+  private readonly commandKeys = new Set<string | undefined>();
   private tick = 0;
   private eventsInTick = 0;
 
@@ -62,7 +68,9 @@ export class OperationRecorder implements EventSink {
   }
 
   operations(): RecordedOperation[] {
-    return [...this.recorded];
+    return Array.from(this.recorded, (each) =>
+      this.compacted.size > 0 && this.commandKeys.has(each.key) ? this.withPadding(each) : each,
+    );
   }
 
   private begin({ id, time, node }: EventView, payload: Start): void {
@@ -82,6 +90,7 @@ export class OperationRecorder implements EventSink {
       command,
       result: undefined,
     };
+    if ((command ?? payload.change) !== undefined) this.commandKeys.add(key);
     if (isForgottenRetry(payload)) this.forgottenRetries++;
     this.recorded.add(operation);
     this.inFlight.set(requestKey(payload), operation);
@@ -102,17 +111,18 @@ export class OperationRecorder implements EventSink {
     if (payload.outcome === 'fail') operation.ttlTicks = undefined;
   }
 
-  private inputOf({ operation: type, value, options, change }: Start): StoreInput {
+  private inputOf({ operation: type, value: written, options, change }: Start): StoreInput {
     if (change !== undefined) return { type: 'change', operation: type, ...change };
     if (type === 'read') return READ;
-    if (type === 'compareAndSet') return { type, value, expected: options?.expected ?? '' };
+    const value = this.compact(written);
+    if (type === 'compareAndSet') return { type, value, expected: this.compact(options?.expected ?? '') };
     return type === 'increment' ? { type, value } : { type, value, isBlind: !this.hasConditions };
   }
 
   /** Returns undefined for a failed operation that reveals nothing about the key. */
   private outputOf({ operation, outcome, reason, value }: End): StoreOutput | undefined {
     if (!isAnswered({ outcome, reason })) return undefined;
-    if (operation === 'read') return outcome === 'ok' ? value : null;
+    if (operation === 'read') return outcome === 'ok' ? this.compact(value) : null;
     if (outcome === 'ok') return operation === 'increment' ? value : true;
     if (operation === 'increment') return reason === 'not an integer' ? false : undefined;
     if (operation === 'compareAndSet')
@@ -120,6 +130,20 @@ export class OperationRecorder implements EventSink {
     const isCreate = operation === 'create' || operation === 'setIfAbsent';
     const isConditionUnmet = reason === (isCreate ? 'exists' : 'no such key');
     return this.hasConditions && operation !== 'put' && isConditionUnmet ? false : undefined;
+  }
+
+  private compact(value: string): string {
+    const short = compactValue(value);
+    if (short.length < value.length) this.compacted.add(short);
+    return short;
+  }
+
+  private withPadding(operation: RecordedOperation): RecordedOperation {
+    const restore = <T>(field: T) =>
+      typeof field === 'string' && this.compacted.has(field) ? restorePadding(field) : field;
+    const fields = Object.entries(operation.input).map(([name, field]) => [name, restore(field)]);
+    const input = Object.fromEntries(fields) as StoreInput;
+    return { ...operation, input, output: restore(operation.output) };
   }
 
   private timeOf(tick: number): number {

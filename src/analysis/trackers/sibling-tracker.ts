@@ -22,6 +22,7 @@ import type { Version } from '../../host/stored-record';
 import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
 import { versionKey } from '../../history/version-key';
+import { compactValue } from '../state/compact-value';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */
 export interface WrongRead {
@@ -132,7 +133,7 @@ export class SiblingTracker implements EventSink {
     const mayReplace = [...values].filter(({ seenIn }) => basis === undefined || seenIn.has(basis));
     const isDelete = payload.operation === 'delete';
     const write: Write = {
-      value: payload.value,
+      value: compactValue(payload.value),
       isDelete,
       hasContext: basis !== undefined,
       emptyFrom: isDelete ? 0 : time + (ttlTicks || Infinity),
@@ -197,7 +198,8 @@ export class SiblingTracker implements EventSink {
   private endRead({ id, time }: EventView, payload: OperationEnd): void {
     const read = this.reads.get(requestKey(payload));
     this.reads.delete(requestKey(payload));
-    const { key, outcome, siblings = outcome === 'ok' ? [payload.value] : [] } = payload;
+    const { key, outcome } = payload;
+    const siblings = (payload.siblings ?? (outcome === 'ok' ? [payload.value] : [])).map(compactValue);
     if (read === undefined || !isAnswered(payload)) return;
     read.onWrong = this.onRead?.(requestKey(payload), time);
     const { values, overtaken, unknownOverwrites } = this.historyOf(key);

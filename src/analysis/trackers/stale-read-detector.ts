@@ -25,6 +25,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../state/early-expiry';
 import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
+import { compactValue } from '../state/compact-value';
 
 /**
  * A read that returned a superseded value, or one that no write stored. A read that missed both a
@@ -35,7 +36,7 @@ export interface StaleRead {
   readonly event: number;
   readonly time: number;
   readonly key: string;
-  /** The value returned; undefined if the key was not found. */
+  /** The value returned, without its padding; undefined if the key was not found. */
   readonly value: string | undefined;
   /** ID of the event that acknowledged the superseding write; 0 if no write stored the value. */
   readonly supersededBy: number;
@@ -254,7 +255,7 @@ export class StaleReadDetector implements EventSink {
     } else key.writes = key.writes.filter((other) => other !== write);
     if (outcome === 'unknown') this.remember('unknown', key, write);
     else if (outcome === 'fail' && write.value !== undefined) {
-      this.failed.set(nameOf(payload), event.id);
+      this.failed.set(nameOf({ key: payload.key, value: write.value }), event.id);
       if (this.failed.size > FAILED_MAX) this.failed.delete(this.failed.keys().next().value!);
     }
     this.provisional.end(write, outcome === 'fail');
@@ -268,7 +269,7 @@ export class StaleReadDetector implements EventSink {
   ): void {
     const onStale = this.onRead?.(requestKey(payload), event.time);
     for (const kind of KINDS) if (newest[kind] !== NOTHING) this.examined[kind]++;
-    const value = payload.outcome === 'ok' ? payload.value : undefined;
+    const value = payload.outcome === 'ok' ? compactValue(payload.value) : undefined;
     if (this.missed.size > 0) this.noteFound(nameOf({ key: payload.key, value }), begunAt, event);
     const isCurrent = (write: Write) => this.endOf(write) >= lastStart(newest);
     const sources = writesOf(key, value).filter(isCurrent);
@@ -434,7 +435,7 @@ function withNewest(newest: NewestWrites, kind: Kind, write: NewestWrites[Kind])
 }
 
 function writtenBy({ operation, value }: OperationStart | OperationEnd): string | undefined {
-  return operation === 'delete' ? undefined : value;
+  return operation === 'delete' ? undefined : compactValue(value);
 }
 
 function nameOf({ key, value }: Pick<StaleRead, 'key' | 'value'>): string {

@@ -17,6 +17,7 @@ import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../state/early-expiry';
 import { parseInteger } from '../../hash-table/data/numbers';
+import { compactValue } from '../state/compact-value';
 
 export interface MeasuredRead {
   /** ID of the event that ended the read. */
@@ -108,7 +109,7 @@ export class StalenessTracker implements EventSink {
     let write = ownWrites.get(client);
     if (operation !== 'read') {
       const expiresFrom = at + ((options?.ttlTicks ?? 0) || Infinity);
-      write = newWrite(operation === 'delete' ? undefined : value, event, expiresFrom);
+      write = newWrite(operation === 'delete' ? undefined : compactValue(value), event, expiresFrom);
       (operation === 'increment' ? increments : writes).add(write);
     }
     this.inFlight.set(requestKey(payload), { event, at, write });
@@ -160,7 +161,7 @@ export class StalenessTracker implements EventSink {
     const { client, key, outcome } = payload;
     const { writes, increments, forgotten } = this.historyOf(key);
     const value = outcome === 'ok' ? payload.value : undefined;
-    const leadsToResult = originTest(value, increments);
+    const leadsToResult = originTest(compactValue(value), increments);
     const measure = (errorTicks: number): Freshness => {
       const found: Freshness[] = [];
       for (const write of writes) {

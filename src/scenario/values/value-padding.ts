@@ -7,3 +7,8 @@ const LONG_PADDING = /x{10,}/g;
 export function abbreviatePadding(value: string): string {
   return value.replace(LONG_PADDING, ({ length }) => `${PADDING}(${length} times)`);
 }
+
+/** Reverses `abbreviatePadding`. */
+export function restorePadding(value: string): string {
+  return value.replace(/x\((\d+) times\)/g, (_, count: string) => PADDING.repeat(Number(count)));
+}

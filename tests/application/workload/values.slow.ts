@@ -110,6 +110,22 @@ test.each([
   expect(problemsIn(file(PLAIN, `valueSize: ${size}`)).join()).toContain(problem);
 });
 
+test.each([
+  [PLAIN, 'acknowledgedWritesSurvive, noLostUpdates'],
+  [PRODUCTION, 'linearizable'],
+])('with %s, the heap need not hold every value that was written', (settings, checks) => {
+  // The clients write over 500 MB.
+  const workload = '{ clients: 3, from: 2s, ratePerClient: 20/s, keys: 5, valueSize: 1MB }';
+  a.here.write(
+    'x.yaml',
+    `duration: 20s\ncluster: { nodes: 3, ${settings} }\nworkload: ${workload}\nexpect: [${checks}]`,
+  );
+  const { lastLine } = a.here.shell(
+    `NODE_OPTIONS=--max-old-space-size=300 '${process.execPath}' ./Application run x.yaml`,
+  );
+  expect(lastLine).toContain('Replay: ');
+});
+
 test('the size counts for CPUs', () => {
   const latencyOf = (size: string) => {
     const settings = `${PLAIN}, cpu: { perMessage: 0s, perKilobyte: 1ms }`;

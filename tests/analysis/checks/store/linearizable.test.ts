@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { LinearizableCheck } from '../../../../src/analysis/checks/store/linearizable';
 import type { CheckOptions } from '../../../../src/scenario/generated/validators';
+import { CommandHistoryBuilder } from '../../support/command-histories';
 import { ClientHistoryBuilder } from '../../support/client-histories';
 import { explainedCheck } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';
@@ -33,6 +34,34 @@ test('a later verdict includes the operations since the previous one', () => {
   expect(check.verdict().verdict).toBe('pass');
   history.reads(5, 6, 'k', undefined);
   expect(check.verdict().verdict).toBe('fail');
+});
+
+describe('a padded value', () => {
+  const padded = (size: number) => 'v1.1'.padEnd(size, 'x');
+
+  test('is remembered without its padding, but differs from one of another size', () => {
+    const check = new LinearizableCheck(SCENARIO, {});
+    const history = new ClientHistoryBuilder(check.recorder);
+    history.writes(1, 2, 'k', padded(5000)).reads(3, 4, 'k', padded(5000));
+    expect(JSON.stringify(check.history.operations()).length).toBeLessThan(1000);
+    expect(check.verdict().verdict).toBe('pass');
+    history.reads(5, 6, 'k', padded(4999));
+    expect(check.verdict().verdict).toBe('fail');
+  });
+
+  test.each([
+    [5001, 'pass'],
+    [5002, 'fail'],
+  ])('has its whole length for a command: %d is a %s', (length, verdict) => {
+    const production = scenarioOf('duration: 1s\ncluster: { nodes: 3, preset: production }\n');
+    const check = new LinearizableCheck(production, {});
+    const history = new CommandHistoryBuilder(check.recorder);
+    history.ends(history.at(1).begins('put', 'k', padded(5000)), 'ok');
+    history.proposes(undefined, padded(5000)).proposes(padded(5000), `${padded(5000)}7`);
+    history.runs(3, 'APPEND', { action: 'append', operand: '7' }, { number: String(length) });
+    history.reads(5, 6, 'k', `${padded(5000)}7`);
+    expect(check.verdict().verdict).toBe(verdict);
+  });
 });
 
 test('operations within one tick keep their order', () => {
