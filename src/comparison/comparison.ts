@@ -100,6 +100,27 @@ export function planComparison(
   return { ...request, measures, against, readings, scenarios };
 }
 
+/**
+ * Limits a plan to the seeds with which every variant has run. If there is none, limits it to the
+ * variants that have run with the first seed.
+ * @param bySeed at least one run: all variants with the first seed, then with the second, and so on
+ * @returns that plan, and its runs in the order of `summarizeComparison`
+ */
+export function completedPart(whole: ComparisonPlan, bySeed: readonly ComparedRun[]) {
+  const count = Math.min(whole.variants.length, bySeed.length);
+  const plan: ComparisonPlan = {
+    ...whole,
+    seeds: whole.seeds.slice(0, Math.floor(bySeed.length / count)),
+    variants: whole.variants.slice(0, count),
+    readings: whole.readings.slice(0, count),
+    scenarios: whole.scenarios.slice(0, count),
+  };
+  const runs = plan.variants.flatMap((_, variant) =>
+    plan.seeds.map((_, seed) => bySeed[seed * count + variant]!),
+  );
+  return { plan, runs };
+}
+
 /** @param runs the runs of each variant in turn, in the order of the seeds */
 export function summarizeComparison(
   plan: ComparisonPlan,

@@ -68,7 +68,10 @@ function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplai
  * @param throws whether the run is known to end with an exception
  */
 export function runPasses<T>(seeded: SeededScenario, passes: Task<T>, throws = false): T {
-  return drive(
-    analyze(simulated(seeded, { sliceEvents: SLICE_EVENTS, survives: () => throws }), passes),
-  );
+  return drive(replaying(seeded, passes, throws));
+}
+
+/** `runPasses` as a task. */
+export function replaying<T>(seeded: SeededScenario, passes: Task<T>, throws = false): Task<T> {
+  return analyze(simulated(seeded, { sliceEvents: SLICE_EVENTS, survives: () => throws }), passes);
 }

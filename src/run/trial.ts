@@ -6,7 +6,6 @@ import type { RunRecord } from '../history/run';
 import { PROBLEMS_MAX, type Verdict } from '../history/verdict';
 import type { EventSink } from '../host/base/events';
 import { UnsupportedError } from '../simulation/execution-context';
-import { drive } from './drive';
 import { crashOf, type Failure, failureOf } from './failure-identity';
 import { RunEvaluator, type UnmetExpectation } from './run-evaluator';
 import { advanceTo, start, type Task, type TrialRequest } from './task';
@@ -74,7 +73,7 @@ function failuresOf(unmet: UnmetExpectation | undefined): Failure[] {
 }
 
 /** Calls `work` within the limits of a request. That is synchronous, because the limits are global. */
-export function withLimitsOf(request: TrialRequest, work = () => drive(runTrial(request))): Trial {
+export function withLimitsOf<T>(request: TrialRequest, work: () => T): T {
   const { limits } = request;
   return limits ? withRunLimits(limits.handlerMs, limits.events, work) : work();
 }

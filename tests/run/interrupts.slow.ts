@@ -11,9 +11,9 @@ const SHRUNK = ['shrunk.html', 'shrunk.svg', 'shrunk.test.js', 'shrunk.txt', 'sh
 const COMPARE = 'compare x.yaml --vary cluster.nodes=4,5 --seeds 2';
 
 /** A shell reports 130 both for that exit code and for a process that the signal killed. */
-function interrupted(command: string) {
+function interrupted(command: string, stderr = '') {
   const result = a.here.shell(`'${process.execPath}' ./Application ${command}; exit $?`);
-  expect([result.code, result.stderr]).toEqual([130, '']);
+  expect([result.code, result.stderr]).toEqual([130, stderr]);
   return result;
 }
 
@@ -24,13 +24,19 @@ describe('inside an endless handler', () => {
 
   test.each([
     ['run x.yaml', 'x: 4 nodes, custom protocol lonely, seed 1\n'],
-    ['run x.yaml --seeds 3', 'x: 3 seeds, 1 to 3; no logs are written\n'],
     ['explain x.yaml --svg x.svg', ''],
     ['view x.yaml --out x.html', ''],
-    [`${COMPARE} --jobs 1`, ''],
-    [`${COMPARE} --jobs 2`, ''],
   ])('%s ends at once and leaves no file', (command, stdout) => {
     expect(interrupted(command).stdout).toBe(stdout);
+    expect(a.here.list()).toEqual(INPUTS);
+  });
+
+  test.each([
+    ['run x.yaml --seeds 4', 'x: 4 seeds, 1 to 4; no logs are written\n'],
+    [`${COMPARE} --jobs 1 --svg x.svg`, ''],
+    [`${COMPARE} --jobs 2`, ''],
+  ])('%s says that no run has finished, and leaves no file', (command, stdout) => {
+    expect(interrupted(command, 'Interrupted after 0 of 4 runs.\n').stdout).toBe(stdout);
     expect(a.here.list()).toEqual(INPUTS);
   });
 
@@ -45,6 +51,66 @@ describe('inside an endless handler', () => {
     );
     expect(a.here.list('found')).toEqual(['search.json']);
   });
+});
+
+describe('during a later run', () => {
+  const interruptRun = (number: number, code = INTERRUPT + ENDLESS_LOOP) => {
+    writeProtocol(
+      a.here,
+      `if ((globalThis.runs = (globalThis.runs ?? 0) + 1) === ${number}) { ${code} }`,
+    );
+  };
+  const compare = 'compare x.yaml --vary cluster.nodes=4,5 --jobs 1 --csv';
+
+  test('compare reports the seeds with which every combination has run', () => {
+    interruptRun(6);
+    const { stdout } = interrupted(
+      `${compare} --seeds 9 --svg x.svg`,
+      'Interrupted after 5 of 18 runs.\n',
+    );
+    expect(stdout).toBe(a.here.run(...`${compare} --seeds 2`.split(' ')).stdout);
+    expect(a.here.list()).toContain('x.svg');
+  });
+
+  test('compare reports the first combinations if no seed is complete', () => {
+    interruptRun(2);
+    const command = 'compare x.yaml --vary cluster.nodes=4,5 --jobs 1 --svg x.svg';
+    const { lastLine } = interrupted(command, 'Interrupted after 1 of 40 runs.\n');
+    expect(lastLine).toMatch(/^1 of 1 runs failed.* cluster.nodes=4 --seeds 1..1/);
+    expect(a.here.list()).toEqual(INPUTS);
+  });
+
+  test('run --seeds reports the finished runs', () => {
+    interruptRun(3);
+    const { lastLine } = interrupted('run x.yaml --seeds 9', 'Interrupted after 2 of 9 runs.\n');
+    expect(lastLine).toMatch(/^2 of 2 runs failed/);
+  });
+
+  test('run omits the explanation, prints the verdict and starts no other scenario', () => {
+    interruptRun(2, INTERRUPT);
+    const { stdout, lastLine } = interrupted('run x.yaml x.yaml');
+    expect(lastLine).toContain('Replay: ');
+    expect(stdout.match(/seed 1\n\nvirtual time/g)).toHaveLength(1);
+  });
+});
+
+test('shrink stops within a long run, and starts no other', () => {
+  // Its third run is the first one of the shrinker. The signal comes long before its end.
+  const tick = `let count = 0;
+    const tick = () => {
+      if (isThird && ++count === 100) ${INTERRUPT}
+      if (globalThis.runs > 3 || count > 10_000) process.exit(9);
+      host.setTimer(1, tick);
+    };`;
+  writeProtocol(
+    a.here,
+    `const isThird = (globalThis.runs = (globalThis.runs ?? 0) + 1) === 3; ${tick} tick();`,
+  );
+  a.here.write('x.yaml', a.here.read('x.yaml').replace('3s', '30s'));
+  expect(interrupted('shrink x.yaml --jobs 1').stdout).toContain(
+    'Interrupted: the scenario still has',
+  );
+  expect(a.here.list('shrunk')).toEqual(['shrunk.test.js', 'shrunk.yaml']);
 });
 
 describe('during the first candidate with fewer nodes', () => {

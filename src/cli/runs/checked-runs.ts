@@ -4,6 +4,7 @@ import type { IdleStep } from '../../application/faults/idle-steps';
 import { type Untested, untestedInAll, untestedOf } from '../../application/untested';
 import type { Part } from '../../scenario/formats/conf/read';
 import type { Scenario } from '../../scenario/model/scenario';
+import { unlessAborted } from '../../run/async/turns';
 import { UserCodeError } from '../../run/async/user-code-error';
 import { type RunEvaluation, type UnmetExpectation, withUntested } from '../../run/run-evaluator';
 import { yieldToEventLoop } from '../../os/event-loop';
@@ -38,11 +39,12 @@ export interface CheckedRun {
   readonly explain: (unmet: UnmetExpectation) => string | undefined;
 }
 
-/** Runs each scenario with each seed, and yields every run with its check results. */
+/** Runs each scenario with each seed, and yields every run with its check results, until a signal. */
 export async function* runAndCheckAll(
   scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
   seeds: readonly string[],
   part: Part | undefined,
+  signal: AbortSignal,
   { survivesCrashes = false } = {},
 ): AsyncGenerator<CheckedRun> {
   const progress = new Progress(scenarios.length * seeds.length, 'runs', true);
@@ -60,7 +62,8 @@ export async function* runAndCheckAll(
           replayCommand(file, seed, part) + flags + formatOutputFlag(undefined, scenario);
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
-        const checked = await runAndCheckSeed(scenario, seed, survivesCrashes);
+        const checked = await unlessAborted([signal], () => runAndCheckSeed(scenario, seed, survivesCrashes));
+        if (checked === undefined) break;
         open.push({
           file,
           name: scenario.name,
@@ -73,11 +76,12 @@ export async function* runAndCheckAll(
         untested = untestedInAll([untested ?? checked.untested, checked.untested]);
         if (untested.length === 0) yield* open.splice(0);
         // After an infinite loop, every other seed would probably wait for the time limit too.
-        if (checked.crash?.isTimeout) break;
+        if (checked.crash?.isTimeout === true || signal.aborted) break;
         await progress.update(++done);
         await yieldToEventLoop();
       }
       for (const run of open) yield { ...run, evaluation: withUntested(run.evaluation, untested!) };
+      if (signal.aborted) return;
     }
   } finally {
     progress.stop();

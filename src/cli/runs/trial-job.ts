@@ -4,7 +4,8 @@ import { runLimits } from '../../application/run-limits';
 import type { RunRecord } from '../../history/run';
 import { programLoader } from '../../inputs/app-programs';
 import type { TrialRequest } from '../../run/task';
-import { type Trial, withLimitsOf } from '../../run/trial';
+import { drive } from '../../run/drive';
+import { runTrial, type Trial, withLimitsOf } from '../../run/trial';
 import { workMeter } from '../../runtime/work-meter';
 import { attachPlugins, type PluginPaths } from '../../scenario/builder/plugins';
 import { mapApps, withPrograms } from '../../scenario/builder/programs';
@@ -48,7 +49,7 @@ function answer(request: TrialRequest): TrialAnswer {
   const hitBefore = limitsHit();
   const before = { ...workMeter };
   try {
-    const { run, ...trial } = withLimitsOf(request);
+    const { run, ...trial } = withLimitsOf(request, () => drive(runTrial(request)));
     if (limitsHit() > hitBefore) return undefined;
     const work = {
       steps: workMeter.steps - before.steps,

@@ -64,7 +64,9 @@ export async function* runTasks<Data, Result>(
   }
   const runTask = await work.begin(data);
   for (let task = 0; task < taskCount && !signals.some(({ aborted }) => aborted); task++) {
-    yield [task, await runTask(task)];
+    const result = await unlessAborted(signals, () => runTask(task));
+    if (result === undefined) return;
+    yield [task, result];
     await yieldToEventLoop();
   }
 }

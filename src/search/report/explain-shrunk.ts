@@ -3,7 +3,7 @@
 import { formatExplanation } from '../../explain/render/format-explanation';
 import type { Task } from '../../run/task';
 import { advise, describeAdvice } from '../advice/advise';
-import { causeOf } from './cause';
+import { findCause } from './cause';
 import type { ShrunkFailure } from './needed-faults';
 import type { FailedRun } from './search-report';
 import { shrink, type ShrinkOptions } from '../shrink/shrink';
@@ -28,10 +28,12 @@ export function* shrinkAndExplain(
   if (shrunk === undefined) return undefined;
   const { check } = failure;
   if (shrunk.isUrgent === true) return { ...shrunk, check, cause: [] };
+  // A run that is quick to explain gets its explanation even after a signal.
+  const signal = options.signal?.aborted === true ? undefined : options.signal;
   const found =
     search && (yield* advise({ ...search, seed: seeded.seed, check, signal: options.signal }));
   const advice = formatExplanation(describeAdvice(found), written);
   const end = advice.length > 0 ? ['', ...advice] : [];
-  const cause = causeOf(shrunk, { check, linesTaken: linesTaken + end.length });
-  return { ...shrunk, check, cause: [...cause, ...end], advice };
+  const cause = yield* findCause(shrunk, { check, linesTaken: linesTaken + end.length, signal });
+  return { ...shrunk, check, cause: [...cause, ...end], advice, isUrgent: signal?.aborted === true };
 }

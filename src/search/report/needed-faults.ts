@@ -25,7 +25,7 @@ export interface ShrunkFailure extends SeededScenario {
   readonly neededSteps: readonly FaultStep[];
   /** The number of candidates that the time limit for a handler has stopped. */
   readonly timeouts?: number;
-  /** Whether a signal has stopped the shrinking of slow runs, so that the report must not run any. */
+  /** Whether a signal has stopped the work on slow runs, so that the report must not run any. */
   readonly isUrgent?: boolean;
 }
 

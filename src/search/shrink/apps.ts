@@ -8,9 +8,7 @@ import type { FaultStep } from '../../scenario/model/fault-plan';
 import { hasPrograms } from '../../scenario/model/under-test';
 import type { Trials } from './trials';
 import { isClient } from '../../host/base/address';
-import { drive } from '../../run/drive';
 import type { Task } from '../../run/task';
-import { runTrial } from '../../run/trial';
 import type { CallName } from '../../runtime/machine/system-calls';
 
 /** Removes the audit programs at the end of `apps`, if the failure does not need them. */
@@ -53,7 +51,7 @@ export function* namedCalls(trials: Trials): Task<void> {
         for (const narrower of [{}, host, { ...host, ...(key !== '' && { key }) }])
           candidates.push({ ...plain, at, ...named, ...narrower });
     };
-    drive(runTrial({ scenario: whole, seed: trials.seed }, [{ kinds: ['appInterrupted'], on }]));
+    yield* trials.observe({ kinds: ['appInterrupted'], on });
     for (const candidate of candidates) {
       const faults = whole.faults.with(index, candidate);
       if (yield* trials.attempt(() => ({ ...whole, faults }))) break;

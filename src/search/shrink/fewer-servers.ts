@@ -9,9 +9,7 @@ import { minimize } from '../../common/delta-debugging';
 import { InputError } from '../../common/input-error';
 import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import { drive } from '../../run/drive';
 import type { Task } from '../../run/task';
-import { runTrial } from '../../run/trial';
 import { type FaultStep, type Target, targetsOf } from '../../scenario/model/fault-plan';
 import { hasPrograms } from '../../scenario/model/under-test';
 import type { Trials } from './trials';
@@ -47,7 +45,7 @@ function* struckServers(trials: Trials, index: number): Task<void> {
   const on = ({ node, time, data }: EventView<'appInterrupted'>) => {
     if (data.step === step.id && !hits.has(node)) hits.set(node, time);
   };
-  drive(runTrial({ scenario: smallest, seed: trials.seed }, [{ kinds: ['appInterrupted'], on }]));
+  yield* trials.observe({ kinds: ['appInterrupted'], on });
   for (const [server, time] of hits) {
     // `skip` also counted the calls of the other servers, so a time may have to replace it.
     for (const aim of [{}, { at: step.at + Math.max(0, time - 1 - armedAt), skip: 0 }]) {

@@ -12,10 +12,8 @@ import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/sections/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
 import { minimize, bisect } from '../../common/delta-debugging';
-import { drive } from '../../run/drive';
 import { reduceSteps } from '../../run/reduce';
 import type { Task } from '../../run/task';
-import { runTrial } from '../../run/trial';
 import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
 import { endingAt, roundingUnitsOf, type TimeField, unevenTimes, withRoundTimes } from './times';
 import type { Trials } from './trials';
@@ -211,7 +209,7 @@ function* asOperations(trials: Trials): Task<void> {
   // A list would spell out every padded value.
   if ('course' in workload || workload.clients === undefined || padsValues(whole)) return;
   const asked = new ClientRequestRecorder();
-  drive(runTrial({ scenario: whole, seed: trials.seed }, [asked]));
+  yield* trials.observe(asked);
   const all = [...workload.operations, ...asked.operations];
   const { announcements } = workload;
   const hasOtherClients = whole.apps !== undefined || whole.cluster.coordinator === 'client';

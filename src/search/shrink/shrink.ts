@@ -1,6 +1,7 @@
 /** Shrinks a failing scenario, within a limit on the effort. */
 
-import { pause, showProgress, type StopSignal, type Task } from '../../run/task';
+import { pause, showProgress, type Task } from '../../run/task';
+import { runTrial } from '../../run/trial';
 import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
@@ -8,17 +9,15 @@ import { type FailureIdentity, HANG } from '../../run/failure-identity';
 import type { ShrunkFailure } from '../report/needed-faults';
 import { allPasses } from './passes';
 import { sizeOf } from './size';
-import { type TrialOptions, Trials } from './trials';
+import { StoppedError, type TrialOptions, Trials, untilStopped } from './trials';
 
-export interface ShrinkOptions extends Pick<TrialOptions, 'written'> {
+export interface ShrinkOptions extends Pick<TrialOptions, 'written' | 'signal'> {
   /** The `Effort` after which to stop. Default: no limit. */
   readonly effortMax?: number;
-  /** Stops the shrinking after the current candidate. */
-  readonly signal?: StopSignal | undefined;
 }
 
-/** Unwinds the passes after a signal. */
-class StoppedError extends Error {}
+/** After a signal, there is no time to explain a run with more events. */
+const EXPLAINED_EVENTS_MAX = 10_000;
 
 /**
  * Returns the smallest scenario found that fails in the same way, or undefined if the original does
@@ -41,11 +40,12 @@ export function* shrink(
   let best = undefined as ShrunkFailure | undefined;
   let first: Trials | undefined;
   let smallest = scenario;
+  let events = Infinity;
 
   function* checkpoint(trials: Trials): Task<void> {
     // A candidate may have other problems too. But every command explains the first problem of a
     // scenario, so only a candidate that starts with this failure can be the result.
-    if (trials.isFirst) smallest = trials.smallest;
+    if (trials.isFirst) [smallest, events] = [trials.smallest, trials.result.events];
     best = {
       // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
       scenario: asReproducer(
@@ -64,32 +64,42 @@ export function* shrink(
 
   try {
     // Strict trials never have to start again, which would double the effort.
-    const options = { written, effortMax, checkpoint, isStrict: makesSystemCalls(scenario) };
-    first = firstFailing(isolateFailingCheck(scenario, failure), seed, failure, options);
+    const options = {
+      written,
+      effortMax,
+      signal,
+      checkpoint,
+      isStrict: makesSystemCalls(scenario),
+    };
+    first = yield* firstFailing(isolateFailingCheck(scenario, failure), seed, failure, options);
     if (first === undefined) return undefined;
     yield* allPasses(first);
     const strict = { ...options, isStrict: true };
-    const last = first.isFirst ? first : firstFailing([smallest], seed, failure, strict);
+    const last = first.isFirst ? first : yield* firstFailing([smallest], seed, failure, strict);
     // A plug-in that keeps state between runs may not fail again.
     if (last === undefined) return best;
     if (last !== first) yield* allPasses(last);
     return { ...best!, isMinimal: !last.isExhausted && first.timeouts === 0 };
   } catch (error) {
     if (!(error instanceof StoppedError)) throw error;
-    return { ...best!, isUrgent: makesSystemCalls(scenario) };
+    const isUrgent = makesSystemCalls(scenario) || events > EXPLAINED_EVENTS_MAX;
+    const checks = isolateFailingCheck(scenario, failure).flatMap(({ expect }) => expect);
+    best ??= { scenario: asReproducer(scenario, checks), seed, neededSteps: [], isMinimal: false };
+    return { ...best, isUrgent };
   } finally {
     bar.stop();
   }
 }
 
-function firstFailing(
+function* firstFailing(
   scenarios: readonly Scenario[],
   seed: string,
   failure: FailureIdentity,
   options: TrialOptions,
-): Trials | undefined {
+): Task<Trials | undefined> {
   for (const scenario of scenarios) {
-    const trials = new Trials(scenario, seed, failure, options);
+    const original = yield* untilStopped(runTrial({ scenario, seed }), options.signal);
+    const trials = new Trials(scenario, seed, failure, { ...options, original });
     if (trials.isFirst) return trials;
   }
   return undefined;

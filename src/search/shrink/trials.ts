@@ -1,14 +1,15 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
 import { runLimits } from '../../application/run-limits';
+import type { EventSink } from '../../host/base/events';
 import type { Search } from '../../common/delta-debugging';
 import { digestOf } from '../../history/canonical-json';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';
-import { drive } from '../../run/drive';
+import { drive, unlessStopped } from '../../run/drive';
 import { type Failure, type FailureIdentity, identityKey } from '../../run/failure-identity';
 import { follow } from '../../run/reduce';
-import type { Task, TrialRequest } from '../../run/task';
+import type { StopSignal, Task, TrialRequest } from '../../run/task';
 import { offerTrial, runTrial, type Trial, withLimitsOf } from '../../run/trial';
 import { requireStepReferences } from '../../scenario/validate/faults';
 import type { FaultStep } from '../../scenario/model/fault-plan';
@@ -35,6 +36,9 @@ type Outcome = 'failed' | 'passed' | 'timed out';
 
 type Upcoming = () => Iterable<() => Scenario>;
 
+/** Unwinds the passes after a signal. */
+export class StoppedError extends Error {}
+
 export interface TrialOptions {
   /** The scenario before a search changed it. Default: the scenario to shrink. */
   readonly written?: Scenario | undefined;
@@ -43,6 +47,10 @@ export interface TrialOptions {
   /** Whether to reject a candidate in which another problem precedes the failure. Default: true. */
   readonly isStrict?: boolean;
   readonly evaluate?: (candidate: Scenario) => Trial;
+  /** Stops the current run with a `StoppedError`. */
+  readonly signal?: StopSignal | undefined;
+  /** The result of the scenario to shrink, if it has already run. */
+  readonly original?: Trial | undefined;
   /** Runs after each candidate, and may stop the shrinking by throwing. */
   readonly checkpoint?: (trials: Trials) => Task<void>;
 }
@@ -63,7 +71,6 @@ export class Trials {
   private readonly outcomes = new Map<string, Outcome>();
   /** Whether a limit has left the cause of a candidate untested. */
   private hasSkippedControl = false;
-  private readonly evaluate: (candidate: Scenario) => Trial;
 
   constructor(
     scenario: Scenario,
@@ -71,12 +78,10 @@ export class Trials {
     readonly failure: FailureIdentity,
     private readonly options: TrialOptions = {},
   ) {
-    this.evaluate =
-      options.evaluate ?? ((candidate) => drive(runTrial({ scenario: candidate, seed })));
     this.effort = new Effort(scenario, options.effortMax ?? Infinity);
     this.written = options.written ?? scenario;
     this.smallest = scenario;
-    this.result = this.evaluate(scenario);
+    this.result = options.original ?? drive(this.evaluate(scenario));
     this.eventsMax = eventsMax(this.result.events);
   }
 
@@ -152,6 +157,12 @@ export class Trials {
     return outcome === 'timed out' ? undefined : outcome === 'failed';
   }
 
+  /** Runs the smallest scenario again, for sinks that collect what a pass needs. */
+  *observe(sink: EventSink): Task<void> {
+    const run = runTrial({ scenario: this.smallest, seed: this.seed }, [sink]);
+    yield* untilStopped(run, this.options.signal);
+  }
+
   /** Lets the caller report progress or stop. */
   *checkpoint(): Task<void> {
     if (this.options.checkpoint) yield* this.options.checkpoint(this);
@@ -191,7 +202,7 @@ export class Trials {
     const offered = this.options.evaluate
       ? undefined
       : yield* offerTrial(request, () => this.newRequests(upcoming()));
-    const trial = offered ?? withLimitsOf(request, () => runCandidate(scenario, this.evaluate));
+    const trial = offered ?? (yield* this.runCandidate(request));
     if (runLimits.exceeded > exceeded) this.hangs++;
     this.effort.addRun(scenario, trial.events);
     const index = this.indexIn(trial);
@@ -202,6 +213,21 @@ export class Trials {
     const outcome = reproduces ? 'failed' : otherwise;
     this.outcomes.set(digest, outcome);
     return { trial, outcome };
+  }
+
+  /** A candidate in which a program cannot be simulated does not reproduce the failure. */
+  private *runCandidate(request: TrialRequest): Task<Trial> {
+    try {
+      const run = this.evaluate(request.scenario);
+      return yield* untilStopped(run, this.options.signal, (turn) => withLimitsOf(request, turn));
+    } catch (error) {
+      if (error instanceof UnsupportedError) return { events: 0, failures: [] };
+      throw error;
+    }
+  }
+
+  private *evaluate(scenario: Scenario): Task<Trial> {
+    return this.options.evaluate?.(scenario) ?? (yield* runTrial({ scenario, seed: this.seed }));
   }
 
   private requestFor(scenario: Scenario): TrialRequest {
@@ -251,20 +277,21 @@ function differsOnlyInFaults({ faults: _faults, ...others }: Scenario, from: Sce
  * Runs the scenario and returns the failure of the first check that fails, even if it is listed
  * under `expectFailure`. Ignores the course rubric.
  */
-export function failureIn(scenario: Scenario, seed: string): Failure | undefined {
+export function* findFailureIn(scenario: Scenario, seed: string): Task<Failure | undefined> {
   const checks = [...scenario.expect, ...scenario.expectFailure];
   const whole = { ...scenario, rubric: undefined, expect: checks, expectFailure: [] };
-  return drive(runTrial({ scenario: whole, seed })).failures[0];
+  return (yield* unlessStopped(runTrial({ scenario: whole, seed })))?.failures[0];
 }
 
-/** A candidate in which a program cannot be simulated does not reproduce the failure. */
-function runCandidate(scenario: Scenario, evaluate: (scenario: Scenario) => Trial): Trial {
-  try {
-    return evaluate(scenario);
-  } catch (error) {
-    if (error instanceof UnsupportedError) return { events: 0, failures: [] };
-    throw error;
-  }
+export function failureIn(scenario: Scenario, seed: string): Failure | undefined {
+  return drive(findFailureIn(scenario, seed));
+}
+
+/** @throws StoppedError if the signal stops the run */
+export function* untilStopped(...run: Parameters<typeof unlessStopped<Trial>>): Task<Trial> {
+  const trial = yield* unlessStopped(...run);
+  if (trial === undefined) throw new StoppedError();
+  return trial;
 }
 
 export function validated(make: () => Scenario): Scenario | undefined {

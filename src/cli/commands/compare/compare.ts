@@ -12,12 +12,15 @@ import { runRows } from '../../../comparison/compare-rows';
 import {
   comparedPlugins,
   type ComparisonPlan,
+  completedPart,
   planComparison,
   summarizeComparison,
 } from '../../../comparison/comparison';
 import { remarksOf, renderComparisonSvg } from '../../../comparison/comparison-charts';
 import { jsonRows } from '../../../comparison/json-rows';
 import { expandVariants, type VariedSetting } from '../../../comparison/variants';
+import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
+import { reportInterruption } from '../../runs/interruption';
 import { executeComparison } from './comparison-runs';
 import { csvCell, csvRows, formatComparisonTable } from './compare-output';
 import { renderComparisonPage } from './comparison-page';
@@ -132,9 +135,13 @@ async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number>
 async function runComparison(
   file: string,
   flags: ArgumentsCamelCase<Flags>,
-  outputs: Outputs,
+  wanted: Outputs,
 ): Promise<number> {
-  const { plan, runs } = await planAndRun(file, flags, outputs);
+  const { whole, bySeed, signalCode } = await planAndRun(file, flags, wanted);
+  if (bySeed.length === 0) return signalCode!;
+  const { plan, runs } = completedPart(whole, bySeed);
+  // A chart needs every combination.
+  const outputs = plan.variants.length === whole.variants.length ? wanted : {};
   const { variants, settings, seeds } = plan;
   for (const line of idleStepLines(runs)) warn(line);
   const results = summarizeComparison(plan, runs, printWarning);
@@ -178,7 +185,7 @@ async function runComparison(
       );
     printLine((verdict.result === 'pass' ? color.green : color.red)(verdict.text) + verdict.next);
   }
-  return exitCodeOf([verdict.result]);
+  return signalCode ?? exitCodeOf([verdict.result]);
 }
 
 async function planAndRun(file: string, flags: ArgumentsCamelCase<Flags>, outputs: Outputs) {
@@ -213,7 +220,10 @@ async function planAndRun(file: string, flags: ArgumentsCamelCase<Flags>, output
     printWarning,
   );
   for (const scenario of plan.scenarios) requireMemory(scenario, { concurrentRuns: threads });
-  return { plan, runs: await executeComparison({ file, bytes, variants, seeds, paths }, threads) };
+  const signal = interceptNextSignal();
+  const bySeed = await executeComparison({ file, bytes, variants, seeds, paths }, threads, signal);
+  stopIntercepting();
+  return { whole: plan, bySeed, signalCode: reportInterruption(signal, bySeed.length, count) };
 }
 
 function printWarning(warning: string): void {

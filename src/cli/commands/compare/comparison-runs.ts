@@ -40,9 +40,9 @@ class Runner {
   ) {}
 
   async execute(index: number): Promise<RunResult> {
-    const { seeds } = this.comparison;
-    const combination = Math.floor(index / seeds.length);
-    const seed = seeds[index % seeds.length]!;
+    const { variants, seeds } = this.comparison;
+    const combination = index % variants.length;
+    const seed = seeds[Math.floor(index / variants.length)]!;
     try {
       return { run: await driveCommand(measureRun(this.scenarioFor(combination)(seed), seed)) };
     } catch (error) {
@@ -52,17 +52,11 @@ class Runner {
   }
 
   private scenarioFor(combination: number): (seed: string) => Scenario {
-    const known = this.readings.get(combination);
-    if (known !== undefined) return known;
     const { file, bytes, variants } = this.comparison;
-    const { scenarioFor } = parseYamlFile(
-      file,
-      bytes,
-      variants[combination]!.overrides,
-      this.plugins,
+    return this.readings.getOrInsertComputed(
+      combination,
+      () => parseYamlFile(file, bytes, variants[combination]!.overrides, this.plugins).scenarioFor,
     );
-    this.readings.set(combination, scenarioFor);
-    return scenarioFor;
   }
 }
 
@@ -78,19 +72,23 @@ export const compareJob: WorkerJob<Comparison, RunResult> = {
 };
 
 /**
- * Executes all runs of a comparison. The results do not depend on the number of threads.
+ * Executes the runs of a comparison seed by seed, so that a signal leaves all combinations with the
+ * same seeds. The results have that order, and do not depend on the number of threads.
  * @throws InputErrors if a seed picks values from `low..high` ranges that make the scenario invalid
  */
 export async function executeComparison(
   comparison: Comparison,
   threads: number,
+  signal: AbortSignal,
 ): Promise<ComparedRun[]> {
   const { variants, seeds } = comparison;
   const count = variants.length * seeds.length;
   const progress = new Progress(count, 'runs', true);
   const runs: ComparedRun[] = [];
   try {
-    for await (const [, answer] of runTasks(compareJob, comparison, count, threads)) {
+    for await (const [task, answer] of runTasks(compareJob, comparison, count, threads, [signal])) {
+      // After a signal, results can follow a gap.
+      if (task > runs.length) break;
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       runs.push(answer.run);
       await progress.update(runs.length);

@@ -38,6 +38,8 @@ import type { PluginPaths, Plugins } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
 import { muted } from '../../../run/task';
+import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
+import { reportInterruption } from '../../runs/interruption';
 import { formatFixedPercent } from '../../../common/percent';
 
 export const grade = command({
@@ -182,7 +184,8 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
   let runs = 0;
   let passed = 0;
   let crash: Error | undefined;
-  for await (const run of runAndCheckAll(scenarios, seeds, flags.part, { survivesCrashes: true })) {
+  const signal = interceptNextSignal();
+  for await (const run of runAndCheckAll(scenarios, seeds, flags.part, signal, { survivesCrashes: true })) {
     runs++;
     if (run.evaluation.result === 'pass' && run.crash === undefined) passed++;
     crash ??=
@@ -190,6 +193,9 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
       Object.assign(run.crash, { message: `${run.crash.message}\nReplay: ${run.replay}` });
     addRun(run, totals, lost);
   }
+  stopIntercepting();
+  const signalCode = reportInterruption(signal, runs, scenarios.length * seeds.length);
+  if (runs === 0) return signalCode!;
   const tests = [...totals.values()];
   if (flags.json) printLine(formatJson({ runs, passed, tests, lost: lost.slice(0, REPORTED_MAX) }));
   else {
@@ -197,14 +203,15 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
       formatSeedRangeCommand('grade', flags.files, seeds, flags.part) +
       formatPluginFlags(flags.paths);
     printTable(tests);
-    for (const { file, scenarioFor } of scenarios) {
+    // An explanation needs further runs.
+    for (const { file, scenarioFor } of signal.aborted ? [] : scenarios) {
       const own = tests.filter((each) => each.file === file);
       await printFirstFailures(scenarioFor(), own, lost);
     }
     await printScore(tests, lost, runs, passed, again);
   }
   if (crash !== undefined) throw crash;
-  return passed === runs ? 0 : 1;
+  return signalCode ?? (passed === runs ? 0 : 1);
 }
 
 /** Given a protocol and a store, the membership scenarios run only the protocol. */

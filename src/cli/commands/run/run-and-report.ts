@@ -80,6 +80,8 @@ export interface Runner {
   createSaver?(seeded: SeededScenario, files: OutputFiles): RunSaver;
   createEvaluator(scenario: Scenario, onEntry: ((entry: LogEntry) => void) | undefined): Evaluator;
   drive<T>(task: Task<T>, bar: ProgressBar): Promise<T>;
+  /** Returns the exit code of the signal that has stopped an explanation, if one has. */
+  signalCode?(): number | undefined;
   /** Called between two slices of events. */
   watch?(application: Application): void;
   /**
@@ -110,13 +112,15 @@ export async function runAndReport(
     return directory;
   });
   const reports = [];
-  for (const [index, named] of scenarios.entries())
+  for (const [index, named] of scenarios.entries()) {
     reports.push(await runOne(named, directories[index], flags, runner));
+    if (runner.signalCode?.() !== undefined) break;
+  }
   if (flags.json)
     printLine(
       formatJson(scenarios.length === 1 ? reports[0]!.json : reports.map(({ json }) => json)),
     );
-  return exitCodeOf(reports.map(({ result }) => result));
+  return runner.signalCode?.() ?? exitCodeOf(reports.map(({ result }) => result));
 }
 
 /**

@@ -15,7 +15,9 @@ import { type ReportFlags, runAndReport } from './run-and-report';
 import { type SaveOptions, RunSaver } from './run-saver';
 import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../inputs/default-seed';
-import { muted } from '../../../run/task';
+import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
+import { unlessAborted } from '../../../run/async/turns';
+import { muted, type Task } from '../../../run/task';
 import { parseSeed, parseSeeds } from '../../flags/seeds';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import type { Plugins } from '../../../scenario/builder/plugins';
@@ -169,7 +171,15 @@ async function runCommand(flags: RunFlags): Promise<number> {
     return sweep(scenarios, flags.seeds, flags);
   }
   let isWarned = false;
+  let signal: AbortSignal | undefined;
+  // The verdict is known by then, so a signal only omits its explanation.
+  const explain = async <T>(task: Task<T>) => {
+    if (signal?.aborted === true) return undefined;
+    signal = interceptNextSignal();
+    return unlessAborted([signal], () => driveCommand(task)).finally(stopIntercepting);
+  };
   return runAndReport(scenarios, flags, {
+    signalCode: () => signal?.reason as number | undefined,
     prepare: async (seeded) => {
       requireMemory(seeded.scenario, { isMeasured: flags.json || !flags.quiet });
       tuneForRun(seeded.scenario);
@@ -190,8 +200,8 @@ async function runCommand(flags: RunFlags): Promise<number> {
       if (!hasPlugins(seeded.scenario.cluster)) return [];
       const { hasStory } = await import('../../../explain/story/story.js');
       if (!hasStory(seeded.scenario, check)) return [];
-      const { causeOf } = await import('../../../search/report/cause.js');
-      return causeOf(seeded, { check, linesTaken });
+      const { findCause } = await import('../../../search/report/cause.js');
+      return (await explain(findCause(seeded, { check, linesTaken }))) ?? [];
     },
     drive: (task, bar) => driveCommand(task, { bar }),
     watch: (application) => {
@@ -201,7 +211,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
     },
     describeMistakes: async (seeded, tests) => {
       const { describeMistakes } = await import('../../../explain/course/describe-mistakes.js');
-      return driveCommand(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))));
+      return (await explain(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))))) ?? [];
     },
   });
 }

@@ -4,6 +4,8 @@ import type { Part } from '../../../scenario/formats/conf/read';
 import { formatJson } from '../../terminal/json';
 import { exitCodeOf } from '../../../run/result-rules';
 import { type RunEvaluation, describeFailedRuns } from '../../../run/run-evaluator';
+import { interceptNextSignal, stopIntercepting } from '../../../os/exit-hooks';
+import { reportInterruption } from '../../runs/interruption';
 import { runAndCheckAll } from '../../runs/checked-runs';
 import {
   formatSeedRangeCommand,
@@ -42,7 +44,8 @@ export async function sweep(
   let isGraded = true;
   let unchecked = 0;
   const tally = new SeedTally();
-  for await (const judged of runAndCheckAll(scenarios, seeds, flags.part)) {
+  const signal = interceptNextSignal();
+  for await (const judged of runAndCheckAll(scenarios, seeds, flags.part, signal)) {
     tally.add(judged);
     const { evaluation, explain: _, idleSteps: __, view, ...run } = judged;
     const { grade, expected, result } = evaluation;
@@ -55,7 +58,10 @@ export async function sweep(
     if (failing.length < REPORTED_MAX)
       failing.push({ ...run, ...(grade ? { grade } : { expected }) });
   }
+  stopIntercepting();
   const runs = results.length;
+  const signalCode = reportInterruption(signal, runs, scenarios.length * seeds.length);
+  if (runs === 0) return signalCode!;
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
   const passed = countOf('pass');
   const failed = countOf('fail');
@@ -76,7 +82,7 @@ export async function sweep(
     const verdict = color.red(describeFailedRuns(failed, unknown, runs));
     printLine(`${verdict} Replay the first: ${firstReplay.fail || firstReplay.unknown}`);
   }
-  return exitCodeOf(results);
+  return signalCode ?? exitCodeOf(results);
 }
 
 /** Formats a run count for the start of a sentence: `The run` for one run, or `All 5 runs`. */

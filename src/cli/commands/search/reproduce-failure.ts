@@ -61,6 +61,7 @@ export async function reproduceFailure(
       shrunk,
       failure,
       text,
+      signal.aborted ? undefined : signal,
     );
     return { ...createReproducer(shrunk, formatCommand, { file, text }), changes };
   } catch (error) {

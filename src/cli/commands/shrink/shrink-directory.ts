@@ -12,6 +12,7 @@ import type { FailureIdentity } from '../../../run/failure-identity';
 import type { ShrunkFailure } from '../../../search/report/needed-faults';
 import type { ExplainedFailure } from '../../../search/report/explain-shrunk';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
+import { unlessAborted } from '../../../run/async/turns';
 import { muted } from '../../../run/task';
 import { withFingerprint } from '../../runs/viewer-exception';
 import { OutputFiles, type Outputs, requireWritable } from '../../files/output-files';
@@ -74,10 +75,13 @@ export class ShrinkDirectory {
    * Writes all output files for a shrunk scenario.
    * @param seeded the shrunk scenario, and the seed with which it fails
    * @param text the scenario as YAML
+   * @param signal omits the files that need further runs
    * @returns the path of the scenario file, and the command that runs it
    */
-  async write(seeded: ShrunkFailure & Advised, failure: FailureIdentity, text: string) {
-    const explanation = seeded.isUrgent === true ? [] : await explainFailure(seeded, failure);
+  async write(seeded: ShrunkFailure & Advised, failure: FailureIdentity, text: string, signal?: AbortSignal) {
+    const unlessUrgent = async <T>(render: () => Promise<T[]>) =>
+      seeded.isUrgent === true ? [] : ((await unlessAborted(signal ? [signal] : [], render)) ?? []);
+    const explanation = await unlessUrgent(() => explainFailure(seeded, failure));
     // An explanation quotes what the program read, sent and logged.
     const secrets = secretsUsedBy(seeded.scenario);
     const isWithheld = secrets.length > 0 && !this.includeSecrets;
@@ -87,9 +91,7 @@ export class ShrinkDirectory {
       [SCENARIO, text],
       [TEST, generateTest(failure)],
       ...(isWithheld ? [] : explanation),
-      ...(isWithheld || seeded.isUrgent === true
-        ? []
-        : await renderPage(seeded, this.includeSecrets)),
+      ...(isWithheld ? [] : await unlessUrgent(() => renderPage(seeded, this.includeSecrets))),
     ]);
     const files = this.open([...texts.keys()]);
     files.setMode(outputMode(this.includeSecrets || isWithheld, this.inputs));
@@ -129,8 +131,8 @@ async function explainFailure(
 ): Promise<(readonly [name: string, content: string])[]> {
   const title = escapeControlCharacters(`${formatTitle(seeded.scenario)}, seed ${seeded.seed}`);
   if (check === 'crash') {
-    const { causeOf } = await import('../../../search/report/cause.js');
-    return [[EXPLANATION, wrapText([title, '', ...causeOf(seeded)])]];
+    const { findCause } = await import('../../../search/report/cause.js');
+    return [[EXPLANATION, wrapText([title, '', ...(await driveCommand(findCause(seeded)))])]];
   }
   const found = await driveCommand(muted(analyzeRun(seeded, explainCheck(seeded.scenario, check))));
   if (found.length === 0) return [];

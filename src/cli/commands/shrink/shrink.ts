@@ -165,11 +165,14 @@ async function shrinkAndReport(
   );
   const found = check && !signal.aborted ? await adviseOn(search, check, signal) : [];
   const advice = formatExplanation(found, scenario);
-  const { again } = await directory.write({ ...shrunk, advice }, failure, text);
+  // A run that is quick to explain gets its explanation even after a signal.
+  const later = signal.aborted ? undefined : signal;
+  const { again } = await directory.write({ ...shrunk, advice }, failure, text, later);
   const isOfPlugin = hasStory(scenario, failure.check);
   if (isOfPlugin && shrunk.isUrgent !== true) {
-    const { causeOf } = await import('../../../search/report/cause.js');
-    print(`\n${causeOf(shrunk, { check: failure.check }).join('\n')}\n\n`);
+    const { findCause } = await import('../../../search/report/cause.js');
+    const cause = await driveCommand(findCause(shrunk, { check: failure.check, signal: later }));
+    print(`\n${cause.join('\n')}\n\n`);
   } else if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   if (advice.length > 0) print(`${advice.join('\n')}\n\n`);
   for (const note of describeTimeouts(shrunk)) printProse(note);
@@ -193,8 +196,8 @@ export async function findFailure(seeded: SeededScenario): Promise<FailureIdenti
       if (isHang(error)) throw error;
     });
   }
-  const { failureIn } = await import('../../../search/shrink/trials.js');
-  return failureIn(scenario, seed);
+  const { findFailureIn } = await import('../../../search/shrink/trials.js');
+  return driveCommand(findFailureIn(scenario, seed));
 }
 
 /** Formats a size such as `3 steps, about 8250 operations and 5 nodes`. */
