@@ -81,7 +81,7 @@ function namingOptions(error: InputError): InputError {
 }
 
 function withoutDashes(text: string): string {
-  return text.replace(/(?<!\S)--(?=(vary|measures|against)\b)/g, '');
+  return text.replace(/(?<!\S)--(?=(vary|seeds|measures|against)\b)/g, '');
 }
 
 function warn(warning: string): void {

@@ -7,6 +7,7 @@ import { measureRun } from './compared-run';
 import {
   comparedPlugins,
   type ComparisonRequest,
+  countRuns,
   planComparison,
   summarizeComparison,
 } from './comparison';
@@ -22,6 +23,7 @@ export function compareInThread(
   warn: (warning: string) => void,
 ) {
   const expanded = expandVariants(varied);
+  countRuns(expanded.variants, request.seeds);
   const bytes = readYamlBytes(file);
   const plugins = comparedPlugins(given, expanded.variants);
   const plan = planComparison(

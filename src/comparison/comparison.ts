@@ -44,7 +44,17 @@ export interface ComparisonResults extends Variants {
   readonly notes: readonly string[];
 }
 
+const RUNS_MAX = 1_000_000;
+
 type Warn = (warning: string) => void;
+
+/** @throws InputError if there are too many runs */
+export function countRuns(variants: readonly Variant[], seeds: readonly string[]): number {
+  const count = variants.length * seeds.length;
+  if (count <= RUNS_MAX) return count;
+  const problem = `the comparison would exceed the limit of ${RUNS_MAX} runs; use fewer seeds or --vary values`;
+  throw new InputError('--seeds', problem);
+}
 
 /** If the custom protocol is one of the varied values, the other variants may select another. */
 export function comparedPlugins(plugins: Plugins, variants: readonly Variant[]): Plugins {

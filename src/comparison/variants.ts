@@ -36,16 +36,23 @@ export interface Variants {
   readonly fixed: readonly string[];
 }
 
-/** @throws InputError if a name or a list of values is invalid */
+/** Each combination parses the scenario, and keeps the result for the whole comparison. */
+const COMBINATIONS_MAX = 10_000;
+
+/** @throws InputError if a name or a list of values is invalid, or there are too many combinations */
 export function expandVariants(varied: readonly VariedSetting[]): Variants {
   const all = varied.map(valuesOf);
   const common = all.filter(([first]) => first!.scope === undefined);
   const limited = all.filter((values) => !common.includes(values));
   for (const [first] of limited) requireScope(first!, common.flat());
   const hasSwept = limited.some(([first]) => first!.isSwept);
-  const variants = productOf(common).flatMap((shared) => {
-    const own = limited.filter(([first]) => shared.some(({ text }) => text === first!.scope));
-    return productOf(own).map((more): Variant => {
+  const limitedTo = (shared: readonly VariedValue[]) =>
+    limited.filter(([first]) => shared.some(({ text }) => text === first!.scope));
+  requireFew(sizeOfProduct(common));
+  const products = productOf(common);
+  requireFew(products.reduce((sum, shared) => sum + sizeOfProduct(limitedTo(shared)), 0));
+  const variants = products.flatMap((shared) => {
+    return productOf(limitedTo(shared)).map((more): Variant => {
       const label = describe(more.filter(({ isSwept }) => isSwept)) || '-';
       return {
         overrides: requireDistinct([...shared, ...more]),
@@ -85,6 +92,16 @@ function requireDistinct(values: VariedValue[]): VariedValue[] {
   const twice = values.find(({ name }, i) => values.findIndex((each) => each.name === name) < i);
   if (twice !== undefined) throw new InputError(`--vary ${twice.name}`, 'given more than once');
   return values;
+}
+
+function requireFew(combinations: number): void {
+  if (combinations <= COMBINATIONS_MAX) return;
+  const problem = `${combinations} combinations of settings exceed the limit of ${COMBINATIONS_MAX}; use fewer values`;
+  throw new InputError('--vary', problem);
+}
+
+function sizeOfProduct(lists: readonly (readonly unknown[])[]): number {
+  return lists.reduce((size, { length }) => size * length, 1);
 }
 
 function productOf<T>(lists: readonly (readonly T[])[]): T[][] {

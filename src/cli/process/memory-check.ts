@@ -53,6 +53,24 @@ export function requireMemory(
   }
 }
 
+/** What a comparison keeps in the heap for each combination of settings, and for each run. */
+const RESULT_BYTES = { combination: 25_000, run: 2000 };
+
+/** @throws InputError if the results of a comparison would not fit in the heap */
+export function requireResultMemory(
+  combinations: number,
+  runs: number,
+  { objects }: MemoryLimits = machineMemory(),
+): void {
+  const bytes = combinations * RESULT_BYTES.combination + runs * RESULT_BYTES.run;
+  // The limit includes the young generation, and the runs and the report need room too.
+  if (2 * bytes <= objects) return;
+  throw new InputError(
+    '--seeds',
+    `the results of ${runs} runs need a heap of about ${formatGigabytes(2 * bytes)}, but the Node.js heap limit is ${formatGigabytes(objects)}; use fewer seeds or --vary values, or raise NODE_OPTIONS=--max-old-space-size`,
+  );
+}
+
 /** The estimate leaves out what a run keeps for its requests, and V8 would not say what to reduce. */
 export function describeFullHeap(scenario: Scenario, now: number): string {
   const { what } = largestPart(scenario, estimatedMemory(scenario, true));

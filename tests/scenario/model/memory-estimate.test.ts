@@ -1,4 +1,4 @@
-import { requireMemory } from '../../../src/cli/process/memory-check';
+import { requireMemory, requireResultMemory } from '../../../src/cli/process/memory-check';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { estimatedMemory } from '../../../src/scenario/model/memory-estimate';
 import { scenarioOf } from '../../support/yaml-files';
@@ -13,6 +13,16 @@ test('memory grows quadratically with per-node views and linearly with a shared 
     estimatedMemory(of(200_000)).total / estimatedMemory(of(100_000)).total;
   expect(growth(swim)).toBeLessThan(2.05);
   expect(growth(heartbeat)).toBeGreaterThan(3.9);
+});
+
+test('a comparison is refused if its results do not fit in the heap', () => {
+  const memory = { all: 4e9, objects: 5e8 };
+  expect(() => {
+    requireResultMemory(100, 10_000, memory);
+  }).not.toThrow();
+  expect(() => {
+    requireResultMemory(2, 1_000_000, memory);
+  }).toThrow('--seeds: the results of 1000000 runs need a heap of about 4.0 GB, but');
 });
 
 test('a million converged SWIM nodes fit in 4 GB, but 20,000 heartbeat nodes do not', () => {

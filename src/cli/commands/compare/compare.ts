@@ -13,6 +13,7 @@ import {
   comparedPlugins,
   type ComparisonPlan,
   completedPart,
+  countRuns,
   planComparison,
   summarizeComparison,
 } from '../../../comparison/comparison';
@@ -25,7 +26,7 @@ import { executeComparison } from './comparison-runs';
 import { csvCell, csvRows, formatComparisonTable } from './compare-output';
 import { renderComparisonPage } from './comparison-page';
 import { formatCsv } from '../../terminal/csv';
-import { requireMemory } from '../../process/memory-check';
+import { requireMemory, requireResultMemory } from '../../process/memory-check';
 import { formatJson } from '../../terminal/json';
 import { untestedInAll } from '../../../application/untested';
 import { exitCodeOf } from '../../../run/result-rules';
@@ -54,7 +55,6 @@ export const compare = command({
 });
 
 const SEEDS = '20';
-const RUNS_MAX = 1_000_000;
 /** Maximum number of setting combinations in the charts. */
 const SHOWN_MAX = 100;
 const REMARK_COLUMNS = 80;
@@ -192,13 +192,8 @@ async function planAndRun(file: string, flags: ArgumentsCamelCase<Flags>, output
   const expanded = expandVariants(parseVaryFlags(flags.vary ?? []));
   const { variants } = expanded;
   const seeds = parseSeeds(flags.seeds);
-  const count = variants.length * seeds.length;
-  if (count > RUNS_MAX) {
-    throw new InputError(
-      '--seeds',
-      `the comparison would exceed the limit of ${RUNS_MAX} runs; use fewer seeds or --vary values`,
-    );
-  }
+  const count = countRuns(variants, seeds);
+  requireResultMemory(variants.length, count);
   const chartFlag = Object.keys(outputs).find((flag) => flag !== 'runs-csv');
   if (chartFlag !== undefined && variants.length > SHOWN_MAX) {
     throw new InputError(

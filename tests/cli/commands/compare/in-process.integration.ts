@@ -20,6 +20,7 @@ function compare(...args: string[]) {
 }
 
 /** 51 values. */
+const HUNDRED = Array.from({ length: 100 }, (_, i) => i).join();
 const MANY = ['--vary', `name=${Array.from({ length: 51 }, (_, i) => i).join()}`];
 
 interface Row {
@@ -221,6 +222,14 @@ test.each([
   [
     [...VARY, '--seeds', '600000'],
     /^--seeds: the comparison would exceed the limit of 1000000 runs; use fewer seeds or --vary values\n$/,
+  ],
+  [
+    ['a', 'b', 'c', 'd', 'e'].flatMap((name) => ['--vary', `${name}=${HUNDRED}`]),
+    /^--vary: 10000000000 combinations of settings exceed the limit of 10000; use fewer values\n$/,
+  ],
+  [
+    ['--vary', 'a=x,y', ...['b', 'c', 'd', 'e'].flatMap((name) => ['--vary', `x:${name}=${HUNDRED}`])],
+    /^--vary: 100000001 combinations/,
   ],
   [[...VARY, '--jobs', '0'], /^--jobs: must be an integer from 1 to 256, got "0"\n$/],
   [
