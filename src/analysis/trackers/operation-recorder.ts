@@ -115,7 +115,8 @@ export class OperationRecorder implements EventSink {
     if (change !== undefined) return { type: 'change', operation: type, ...change };
     if (type === 'read') return READ;
     const value = this.compact(written);
-    if (type === 'compareAndSet') return { type, value, expected: this.compact(options?.expected ?? '') };
+    if (type === 'compareAndSet')
+      return { type, value, expected: this.compact(options?.expected ?? '') };
     return type === 'increment' ? { type, value } : { type, value, isBlind: !this.hasConditions };
   }
 

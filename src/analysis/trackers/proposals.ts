@@ -13,7 +13,10 @@ export class Proposals implements EventSink {
     const { key, effects } = data;
     const successors = this.keys.getOrInsertComputed(key, () => new Map());
     for (const { isApplied, before, after } of effects)
-      if (isApplied) successors.getOrInsertComputed(compactValue(before), () => new Set()).add(compactValue(after));
+      if (isApplied)
+        successors
+          .getOrInsertComputed(compactValue(before), () => new Set())
+          .add(compactValue(after));
   }
 
   has(key: string, before: Value, after: Value): boolean {

@@ -199,7 +199,9 @@ export class SiblingTracker implements EventSink {
     const read = this.reads.get(requestKey(payload));
     this.reads.delete(requestKey(payload));
     const { key, outcome } = payload;
-    const siblings = (payload.siblings ?? (outcome === 'ok' ? [payload.value] : [])).map(compactValue);
+    const siblings = (payload.siblings ?? (outcome === 'ok' ? [payload.value] : [])).map(
+      compactValue,
+    );
     if (read === undefined || !isAnswered(payload)) return;
     read.onWrong = this.onRead?.(requestKey(payload), time);
     const { values, overtaken, unknownOverwrites } = this.historyOf(key);

@@ -109,7 +109,11 @@ export class StalenessTracker implements EventSink {
     let write = ownWrites.get(client);
     if (operation !== 'read') {
       const expiresFrom = at + ((options?.ttlTicks ?? 0) || Infinity);
-      write = newWrite(operation === 'delete' ? undefined : compactValue(value), event, expiresFrom);
+      write = newWrite(
+        operation === 'delete' ? undefined : compactValue(value),
+        event,
+        expiresFrom,
+      );
       (operation === 'increment' ? increments : writes).add(write);
     }
     this.inFlight.set(requestKey(payload), { event, at, write });

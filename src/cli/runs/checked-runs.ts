@@ -62,7 +62,9 @@ export async function* runAndCheckAll(
           replayCommand(file, seed, part) + flags + formatOutputFlag(undefined, scenario);
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
-        const checked = await unlessAborted([signal], () => runAndCheckSeed(scenario, seed, survivesCrashes));
+        const checked = await unlessAborted([signal], () =>
+          runAndCheckSeed(scenario, seed, survivesCrashes),
+        );
         if (checked === undefined) break;
         open.push({
           file,

@@ -59,7 +59,11 @@ function* describeCause(
   return failed ? yield* replaying(seeded, reportOfCheck(failed, linesMax)) : [];
 }
 
-function* explanationOf(seeded: SeededScenario, judged: JudgedCheck, linesTaken: number): Task<string[]> {
+function* explanationOf(
+  seeded: SeededScenario,
+  judged: JudgedCheck,
+  linesTaken: number,
+): Task<string[]> {
   const { scenario } = seeded;
   // The shrinker has already spent its effort on a scenario that still has many steps.
   const reruns = scenario.faults.length <= FEW_STEPS;

@@ -35,5 +35,11 @@ export function* shrinkAndExplain(
   const advice = formatExplanation(describeAdvice(found), written);
   const end = advice.length > 0 ? ['', ...advice] : [];
   const cause = yield* findCause(shrunk, { check, linesTaken: linesTaken + end.length, signal });
-  return { ...shrunk, check, cause: [...cause, ...end], advice, isUrgent: signal?.aborted === true };
+  return {
+    ...shrunk,
+    check,
+    cause: [...cause, ...end],
+    advice,
+    isUrgent: signal?.aborted === true,
+  };
 }

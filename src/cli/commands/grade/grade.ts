@@ -185,7 +185,9 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
   let passed = 0;
   let crash: Error | undefined;
   const signal = interceptNextSignal();
-  for await (const run of runAndCheckAll(scenarios, seeds, flags.part, signal, { survivesCrashes: true })) {
+  for await (const run of runAndCheckAll(scenarios, seeds, flags.part, signal, {
+    survivesCrashes: true,
+  })) {
     runs++;
     if (run.evaluation.result === 'pass' && run.crash === undefined) passed++;
     crash ??=

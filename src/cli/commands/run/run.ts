@@ -211,7 +211,9 @@ async function runCommand(flags: RunFlags): Promise<number> {
     },
     describeMistakes: async (seeded, tests) => {
       const { describeMistakes } = await import('../../../explain/course/describe-mistakes.js');
-      return (await explain(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))))) ?? [];
+      return (
+        (await explain(muted(analyzeRun(seeded, describeMistakes(seeded.scenario, tests))))) ?? []
+      );
     },
   });
 }

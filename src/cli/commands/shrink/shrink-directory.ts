@@ -78,7 +78,12 @@ export class ShrinkDirectory {
    * @param signal omits the files that need further runs
    * @returns the path of the scenario file, and the command that runs it
    */
-  async write(seeded: ShrunkFailure & Advised, failure: FailureIdentity, text: string, signal?: AbortSignal) {
+  async write(
+    seeded: ShrunkFailure & Advised,
+    failure: FailureIdentity,
+    text: string,
+    signal?: AbortSignal,
+  ) {
     const unlessUrgent = async <T>(render: () => Promise<T[]>) =>
       seeded.isUrgent === true ? [] : ((await unlessAborted(signal ? [signal] : [], render)) ?? []);
     const explanation = await unlessUrgent(() => explainFailure(seeded, failure));

@@ -228,7 +228,11 @@ test.each([
     /^--vary: 10000000000 combinations of settings exceed the limit of 10000; use fewer values\n$/,
   ],
   [
-    ['--vary', 'a=x,y', ...['b', 'c', 'd', 'e'].flatMap((name) => ['--vary', `x:${name}=${HUNDRED}`])],
+    [
+      '--vary',
+      'a=x,y',
+      ...['b', 'c', 'd', 'e'].flatMap((name) => ['--vary', `x:${name}=${HUNDRED}`]),
+    ],
     /^--vary: 100000001 combinations/,
   ],
   [[...VARY, '--jobs', '0'], /^--jobs: must be an integer from 1 to 256, got "0"\n$/],
