@@ -15,6 +15,7 @@ function run(onCreate: (host: PluginHost) => void) {
 
 test('destructured members of a host act for their own node', () => {
   const { events } = run((host) => {
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- plug-ins may do this
     const { self, send, setTimer } = { ...host };
     setTimer(10 * self, () => {
       send(1, { kind: 'hello', self });
