@@ -93,7 +93,7 @@ function pluginCommand(directory: string, args: string[], exitCode = 0): Case['p
     const env = {
       NODE_EXTRA_CA_CERTS: undefined,
       XDG_CACHE_HOME: join(scratch, 'cache'),
-      // Older builds refuse a plug-in on 10,000 nodes unless a full view would fit.
+      // The base may refuse a plug-in on 10,000 nodes unless a full view would fit.
       NODE_OPTIONS: '--max-old-space-size=8000',
     };
     const measure = () => {
@@ -151,7 +151,7 @@ export const CASES: Readonly<Record<string, Case>> = {
         subject,
         'search',
         file,
-        // Earlier releases, which this also measures, lack `--no-faults`.
+        // The base may lack `--no-faults`.
         '--faults=false',
         '--seeds',
         IS_QUICK ? '1..1' : '1..10',

@@ -102,7 +102,7 @@ function functionsOf({ url, length, starts }: Recorded): string[] {
   const script = scriptNamed(file ?? 'runtime');
   if (script === undefined) return [];
   const added = length - script.length;
-  // Another build of the script, such as an earlier release, has other offsets.
+  // Another build of the script has other offsets.
   if (!(added >= 0 && added < 1000)) return [];
   const suffix = file === undefined ? RUNTIME_WRAPPER_END : WRAPPER_END;
   const prefix = added === 0 ? 0 : added - suffix.length;

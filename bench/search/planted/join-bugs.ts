@@ -1,4 +1,4 @@
-/** The faults of joins in release 0.10. */
+/** Bugs in the way that a node joins the ring. */
 
 import type { PlantedBug } from './planted-bug';
 

@@ -1,4 +1,4 @@
-/** Bugs of release 0.6 that keep a cluster from recovering completely. */
+/** Bugs that keep a cluster from recovering completely. */
 
 import type { PlantedBug } from './planted-bug';
 

@@ -29,7 +29,7 @@ interface ScanRequest {
   readonly request: number;
   readonly from: number;
   readonly count: number;
-  /** The `requestTag` of the sender's ring version; undefined if either node runs version 0.2. */
+  /** The `requestTag` of the sender's ring version. Every supported peer sends it. */
   readonly ring?: number | undefined;
 }
 
