@@ -11,7 +11,7 @@ import {
   pass,
 } from '../../../history/verdict';
 import { Tally } from '../violations';
-import type { ViewTracker } from './view-tracker';
+import type { SlowestRemoval, ViewTracker } from './view-tracker';
 import { formatDuration, formatTime } from '../../../common/time-format';
 
 const CHECK = 'failedRemoved';
@@ -52,10 +52,10 @@ export function failedRemoved(
       decidedAt: now - waited + settleTicks + 1,
     });
   }
-  for (const [node, { event, observer, failedAt, ticks }] of views.slowestRemovals) {
+  for (const [node, removal] of views.slowestRemovals) {
+    const { event, observer, ticks } = removal;
     if (ticks <= settleTicks) continue;
-    const what = `${nodeName(node)} in its view for ${formatDuration(ticks, tickMicros)} after the failure at ${formatTime(failedAt, tickMicros)}`;
-    const description = `${nodeName(observer)} kept ${what}`;
+    const description = describeLateRemoval(nodeName(node), removal, tickMicros);
     const about = { member: node, nodes: [observer] };
     problems.push({ code: 'removedLate', ...about, description, event, decidedAt: 0 });
   }
@@ -64,4 +64,13 @@ export function failedRemoved(
       ? pass(CHECK, 'every failed node was removed from every view, or restarted in time')
       : reportPendingProblems(CHECK, now, problems);
   return tally.conclude(found, 'failures to check');
+}
+
+function describeLateRemoval(member: string, removal: SlowestRemoval, tickMicros?: number): string {
+  const { observer, failedAt, addedAt, endedAt, ticks } = removal;
+  const at = (tick: number) => formatTime(tick, tickMicros);
+  const failure = `after the failure at ${at(failedAt)}`;
+  return addedAt > failedAt
+    ? `${nodeName(observer)} added ${member} to its view at ${at(addedAt)}, ${failure}, and kept it until ${at(endedAt)}`
+    : `${nodeName(observer)} kept ${member} in its view for ${formatDuration(ticks, tickMicros)} ${failure}`;
 }

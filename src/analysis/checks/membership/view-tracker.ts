@@ -26,6 +26,9 @@ export interface SlowestRemoval {
   readonly event: number;
   readonly observer: number;
   readonly failedAt: number;
+  /** When the observer last added the node, and when it ceased to have it. */
+  readonly addedAt: number;
+  readonly endedAt: number;
   /** Excludes the time for which the observer was paused. */
   readonly ticks: number;
 }
@@ -125,7 +128,8 @@ export class ViewTracker extends Views {
   /** Records how long the observer kept a failed member in its view. */
   private recordRemovalTime({ kind, id, time }: EventView, observer: number, member: number): void {
     const failedAt = this.boots.get(member)?.failedAt;
-    if (failedAt === undefined || !this.boots.get(observer)!.view.has(member)) return;
+    const addedAt = this.boots.get(observer)!.view.get(member);
+    if (failedAt === undefined || addedAt === undefined) return;
     const ticks = this.runningTicks(observer, failedAt, time);
     if (kind !== 'crashed' && kind !== 'stopped') {
       this.failuresResolved++;
@@ -133,7 +137,8 @@ export class ViewTracker extends Views {
     } else this.cutShortTicks.push(ticks);
     const slowest = this.slowestRemovals.get(member);
     if (slowest !== undefined && slowest.ticks >= ticks) return;
-    this.slowestRemovals.set(member, { event: id, observer, failedAt, ticks });
+    const times = { failedAt, addedAt, endedAt: time, ticks };
+    this.slowestRemovals.set(member, { event: id, observer, ...times });
   }
 
   private addFalseRemoval({ id, time, node }: EventView, member: number): void {

@@ -162,3 +162,11 @@ test('counts an excuse only if it keeps the check from failing', () => {
     undefined,
   ]);
 });
+
+test('does not say that a node kept a member which it had removed in between', () => {
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
+  story.at(110).removes(1, 2).at(300).joins(1, 2).at(320).removes(1, 2);
+  expect(verdictOf(story, 700).reason).toBe(
+    'n1 added n2 to its view at tick 300, after the failure at tick 100, and kept it until tick 320',
+  );
+});
