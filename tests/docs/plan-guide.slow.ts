@@ -21,3 +21,11 @@ test.each(sweep(QUESTIONS.slice(0, 1), QUESTIONS.slice(1)))('$steps', ({ steps, 
   const { code, stdout } = a.here.run('run', 'plan.yaml');
   expect({ code, missing: missingExcerpts(answer, stdout) }).toEqual({ code: 0, missing: [] });
 });
+
+test('a throttle slows the last question down', () => {
+  const [, setting] = /add `(.*)` to `cluster`/.exec(readDocument('docs/guides/plan.md'))!;
+  const scenario = readDocument('examples/plan.yaml').replace('cluster:\n', `$&  ${setting!}\n`);
+  a.here.write('plan.yaml', scenario + QUESTIONS.at(-1)!.steps);
+  const answer = BLOCKS.findLast(({ info }) => info === 'text')!.content;
+  expect(missingExcerpts(answer, a.here.run('run', 'plan.yaml').stdout)).toEqual([]);
+});

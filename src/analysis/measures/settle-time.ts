@@ -4,6 +4,7 @@ import { parameterOf } from '../../membership/core/parameters';
 import { protocolOf } from '../../membership/protocols';
 import { BACKOFF_EXPONENT_MAX } from '../../hash-table/ring/consensus/ring-consensus';
 import type { Scenario } from '../../scenario/model/scenario';
+import { valueSizeOf } from '../../scenario/sections/clients';
 import { typicalLinkTicks } from '../../simulation/network/delay';
 import { eventualTimesOf, noticeTicksOf } from '../../scenario/model/cluster-plugins';
 
@@ -16,6 +17,21 @@ export function mergeTicksOf({ cluster }: Scenario): number {
   return protocolOf(membership).mergeTicks?.(membership, nodes) ?? 0;
 }
 
+/** A generous size of a record with a short key and no padded value. */
+const RECORD_BYTES = 100;
+
+/** Ticks in which `streamThroughput` lets one node send all keys to all of their replicas. */
+function throttledTicks({ cluster: { store }, workload, faults }: Scenario): number {
+  if (store?.streamThroughput === undefined) return 0;
+  const { clients, operations = [] } = 'course' in workload ? {} : workload;
+  const bytesOf = (keys = 0, valueBytes = 0) => keys * (RECORD_BYTES + valueBytes);
+  let bytes =
+    bytesOf(clients?.keys.count, valueSizeOf(clients)?.maxBytes) + bytesOf(operations.length);
+  for (const step of faults)
+    if ('burst' in step) bytes += bytesOf(step.keys.length, step.valueBytes);
+  return Math.ceil((1_000 * store.replicas * bytes) / store.streamThroughput);
+}
+
 /** Ticks that the cluster may take to stabilize after a start, a failure or a false removal. */
 export function settleTicksOf(scenario: Scenario): number {
   const { cluster, network, disk } = scenario;
@@ -24,7 +40,7 @@ export function settleTicksOf(scenario: Scenario): number {
   // Default to 0, because a custom membership protocol may not define `joinRetryTicks`.
   const joinRetryTicks = Number(parameterOf(membership, 'joinRetryTicks') ?? 0);
   const exchange = typicalLinkTicks(network) + disk.latencyTicks;
-  const repair = (cluster.store?.offerRetryTicks ?? 0) + 10 * exchange;
+  const repair = (cluster.store?.offerRetryTicks ?? 0) + 10 * exchange + throttledTicks(scenario);
   // Allow time for failure detection, one join retry and re-replication, then double the total as a
   // safety margin.
   return 2 * (noticeTicks + joinRetryTicks + repair);

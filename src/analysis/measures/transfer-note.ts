@@ -31,6 +31,7 @@ export class TransferNote implements EventSink {
     if (clients.valueSize === undefined && !writesIntegers(clients))
       return ['values have only a few bytes, so data is copied too fast; set workload.valueSize'];
     const isLimited =
+      scenario.cluster.store?.streamThroughput !== undefined ||
       (scenario.cluster.cpu?.perKilobyteTicks ?? 0) > 0 ||
       scenario.faults.some((step) => 'link' in step && step.link.bandwidth !== undefined);
     return isLimited ? [] : [`links copy any amount of data at once; ${LIMIT}`];

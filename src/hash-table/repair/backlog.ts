@@ -10,6 +10,9 @@
  * more round trip than with a plain retry. A source that needs more than three retry intervals to
  * transmit one record still looks stalled. The receiver then also streams from the other replicas,
  * and may get a record from several of them.
+ *
+ * Answers that come late show that this node's own link is slow. Even small retries would then add
+ * up to more than it can carry, so they need a probe too, and probes become rarer.
  */
 
 import type { Address } from '../../host/base/address';
@@ -24,12 +27,25 @@ export const PROBE_STREAM = 0;
 /** A retry of at most this many bytes costs little more than a probe, so it needs none. */
 export const SMALL_RETRY_BYTES = knob('repairSmallRetryBytes', 4096, 1);
 
+/** One late answer counts for at most this many retry intervals, because its cause may have passed. */
+export const SLOW_PERIODS_MAX = 5;
+
+/** The round trip of a record and its acknowledgment. */
+export interface Acknowledgment {
+  readonly sentAt: number;
+  readonly at: number;
+}
+
 export class Backlog {
+  /** The latest one from any peer, because all records leave through the same link. */
+  acknowledgment: Acknowledgment = { sentAt: -Infinity, at: -Infinity };
   private readonly listeners: ((peer: Address) => void)[] = [];
   private readonly probedAt = new Map<Address, number>();
   /** When the latest probe that each peer has answered was sent. */
   private readonly drainedAt = new Map<Address, number>();
   private lateAt = -Infinity;
+  /** Until when the latest overdue answer counts as evidence of a slow link. */
+  private slowUntil = -Infinity;
   /** The number of answers to probes that are waiting for this node's disk. */
   private awaitingDisk = 0;
   /** A probe can overtake the messages of this many ticks before it, so it says nothing about them. */
@@ -48,6 +64,27 @@ export class Backlog {
     return this.awaitingDisk > 0 || this.host.monotonicNow() - this.lateAt < this.retryTicks;
   }
 
+  /** Whether a probe or a record has recently taken longer than a retry interval. */
+  get isSlow(): boolean {
+    return this.host.monotonicNow() < this.slowUntil;
+  }
+
+  /** Whether the latest acknowledgment took so long that the records behind it may still be queued. */
+  get isAcknowledgmentLate(): boolean {
+    return this.acknowledgment.at - this.acknowledgment.sentAt > this.reorderTicks;
+  }
+
+  /** Whether late acknowledgments are still arriving. */
+  get isDraining(): boolean {
+    const { sentAt, at } = this.acknowledgment;
+    return this.isAcknowledgmentLate && this.host.monotonicNow() < this.patienceEnd(sentAt, at);
+  }
+
+  onAcknowledged(sentAt: number): void {
+    this.acknowledgment = { sentAt, at: this.host.monotonicNow() };
+    this.onRoundTrip(sentAt);
+  }
+
   /** Called when this node has received data that it requested at the given time. */
   onDelivered(requestedAt: number): void {
     const now = this.host.monotonicNow();
@@ -63,6 +100,9 @@ export class Backlog {
   probe(peer: Address, sentAt: number): void {
     const now = this.host.monotonicNow();
     if (now < Math.max(sentAt, this.probedAt.get(peer) ?? -Infinity) + this.reorderTicks) return;
+    const probedAt = this.probedAt.get(peer) ?? -Infinity;
+    const isUnanswered = probedAt > (this.drainedAt.get(peer) ?? -Infinity);
+    if (this.isSlow && isUnanswered && now < probedAt + SLOW_PERIODS_MAX * this.retryTicks) return;
     this.probedAt.set(peer, now);
     const token = now >>> 0;
     const request: StreamRequest = {
@@ -85,6 +125,7 @@ export class Backlog {
     const now = this.host.monotonicNow();
     // A peer with damaged files lists no range, so its answer counts for the latest probe.
     const sentAt = now - ((now - (lists[0]?.first ?? this.probedAt.get(peer) ?? now)) >>> 0);
+    this.onRoundTrip(sentAt);
     this.awaitingDisk++;
     this.replica.afterWrites(() => {
       this.awaitingDisk--;
@@ -92,5 +133,15 @@ export class Backlog {
       this.drainedAt.set(peer, sentAt);
       for (const listener of this.listeners) listener(peer);
     });
+  }
+
+  private onRoundTrip(sentAt: number): void {
+    const now = this.host.monotonicNow();
+    if (now - sentAt > this.retryTicks) this.slowUntil = this.patienceEnd(sentAt, now);
+  }
+
+  /** Until when further answers can be expected, after one that took from `sentAt` to `at`. */
+  private patienceEnd(sentAt: number, at: number): number {
+    return at + Math.min(2 * (at - sentAt), SLOW_PERIODS_MAX * this.retryTicks);
   }
 }

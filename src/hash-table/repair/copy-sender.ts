@@ -1,6 +1,7 @@
 /**
- * Sends the records that a peer has requested, as its send window allows. Only the keys wait, and a
- * record is read when it is sent. There is no timer, because the peer repeats its requests.
+ * Sends the records that a peer has requested, as its send window and the throttle allow. Only the
+ * keys wait, and a record is read when it is sent. Nothing is retried here, because the peer repeats
+ * its requests.
  */
 
 import type { Version } from '../../host/stored-record';
@@ -8,6 +9,7 @@ import { covers } from '../data/record';
 import type { KeyVersion } from '../messages/store-messages';
 import type { Replica } from '../replica/replica';
 import type { SendWindow } from './send-window';
+import type { Throttle } from './throttle';
 
 /** Keys in the order of their requests, each with the `generation` of its latest `want`. */
 type Requests = Map<string, number | undefined>;
@@ -20,15 +22,28 @@ export class CopySender {
   /** Requests for records in flight. They are served if those records turn out to be lost. */
   private readonly repeated: Requests = new Map();
   private readonly withheld: Requests = new Map();
+  /** Answers the peer's latest probe, which is waiting behind throttled records. */
+  private answerProbe: (() => void) | undefined;
 
   constructor(
     readonly window: SendWindow,
     private readonly replica: Replica,
     private readonly withholds: Withholder,
+    private readonly throttle: Throttle,
   ) {}
 
   get hasQueue(): boolean {
     return this.queued.size > 0;
+  }
+
+  get isThrottled(): boolean {
+    return this.throttle.isWaiting(this.onTurn);
+  }
+
+  /** Keeps a probe from overtaking throttled records, which the peer would then take for lost. */
+  afterThrottle(answerProbe: () => void): void {
+    if (this.isThrottled) this.answerProbe = answerProbe;
+    else answerProbe();
   }
 
   onWant(keys: readonly string[], generation: number | undefined): void {
@@ -68,9 +83,16 @@ export class CopySender {
     this.sendQueued();
   }
 
+  private readonly onTurn = (): void => {
+    this.sendQueued();
+    const { answerProbe } = this;
+    this.answerProbe = undefined;
+    if (answerProbe !== undefined) this.afterThrottle(answerProbe);
+  };
+
   private sendQueued(): void {
     for (const [key, generation] of this.queued) {
-      if (!this.window.hasRoom) return;
+      if (!this.window.hasRoom || !this.throttle.admits(this.onTurn)) return;
       this.queued.delete(key);
       const record = this.replica.get(key);
       if (record === undefined) continue;

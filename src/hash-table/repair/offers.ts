@@ -25,6 +25,11 @@ const KEYS_PER_BATCH = knob('offersKeysPerBatch', 1_000, 1);
  */
 const UNANSWERED_MAX = knob('offersUnansweredKeys', 4_000, 1);
 
+/** Once small retries add up to this many times `SMALL_RETRY_BYTES`, all further ones need a probe. */
+const UNPROBED_RETRIES = 2;
+/** On a slow link, offers that took a time to drain are followed by a rest this many times as long. */
+const REST_FACTOR = 3;
+
 export class Offers {
   /**
    * For each key being re-replicated, the replicas that have not yet confirmed that they store this
@@ -41,6 +46,10 @@ export class Offers {
   private readonly offered = new Map<Address, { bytes: number; at: number }>();
   /** The peers that get no offers until a probe has passed those sent up to the given time. */
   private readonly paused = new Map<Address, number>();
+  /** The size of the small offers that have needed a retry since all keys were last confirmed. */
+  private unprobedBytes = 0;
+  /** The peers that get no offers until the given time, or until the link is no longer slow. */
+  private readonly resting = new Map<Address, number>();
   private retry: TimerId | undefined;
   private next: TimerId | undefined;
 
@@ -82,6 +91,10 @@ export class Offers {
 
   /** Replaces the list of owners that may lack a key. */
   set(key: string, owners: readonly Address[]): void {
+    if (this.size === 0) {
+      this.unprobedBytes = 0;
+      this.resting.clear();
+    }
     this.unacknowledged.set(key, owners);
   }
 
@@ -105,14 +118,12 @@ export class Offers {
       if (stored === undefined) continue;
       for (const owner of this.unacknowledged.get(key) ?? []) {
         if (!this.isUp(owner)) continue;
-        const entries = offers.get(owner) ?? [];
-        entries.push({ key, version: stored.version });
-        offers.set(owner, entries);
+        offers.getOrInsertComputed(owner, () => []).push({ key, version: stored.version });
       }
     }
     for (const [owner, entries] of offers) {
       this.unanswered += entries.length;
-      if (this.paused.has(owner)) continue;
+      if (this.paused.has(owner) || this.resting.has(owner)) continue;
       this.exchange.sendOffer(owner, entries);
       const bytes = (this.offered.get(owner)?.bytes ?? 0) + bytesOfEntries(entries);
       this.offered.set(owner, { bytes, at: this.host.monotonicNow() });
@@ -155,12 +166,20 @@ export class Offers {
   }
 
   private pauseBusyPeers(): void {
-    for (const [peer, { bytes, at }] of this.offered)
-      if (bytes > SMALL_RETRY_BYTES.on(this.host)) this.paused.set(peer, at);
+    const { backlog } = this.exchange;
+    const smallBytes = SMALL_RETRY_BYTES.on(this.host);
+    const mustProbe = backlog.isSlow || this.unprobedBytes > UNPROBED_RETRIES * smallBytes;
+    for (const [peer, { bytes, at }] of this.offered) {
+      if (mustProbe || bytes > smallBytes || this.exchange.senderTo(peer).isThrottled)
+        this.paused.set(peer, at);
+      else this.unprobedBytes += bytes;
+    }
+    for (const [peer, until] of this.resting)
+      if (!backlog.isSlow || until <= this.host.monotonicNow()) this.resting.delete(peer);
     this.offered.clear();
     for (const [peer, at] of this.paused) {
       if (this.size === 0 || !this.isUp(peer)) this.paused.delete(peer);
-      else this.exchange.backlog.probe(peer, at);
+      else backlog.probe(peer, at);
     }
   }
 
@@ -170,7 +189,9 @@ export class Offers {
     // The peer acknowledges the keys whose records have yet to be sent when it has stored them.
     if (this.exchange.senderTo(peer).hasQueue) return;
     this.paused.delete(peer);
-    this.resume();
+    const now = this.host.monotonicNow();
+    if (this.exchange.backlog.isSlow) this.resting.set(peer, now + REST_FACTOR * (now - at));
+    else this.resume();
   }
 
   private resume(): void {

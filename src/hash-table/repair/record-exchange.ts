@@ -17,13 +17,19 @@ import {
   LIST_MAX,
   type StabilizationMessage,
 } from '../messages/store-messages';
-import { Backlog } from './backlog';
+import { Backlog, SLOW_PERIODS_MAX } from './backlog';
 import { CopySender, type Withholder } from './copy-sender';
 import { type Copy, SendWindow } from './send-window';
+import { Throttle } from './throttle';
 
 export interface ExchangeOptions {
   /** Ticks after which a requested record that has not arrived may be requested again. */
   readonly offerRetryTicks: number;
+  /**
+   * The most bytes of records that a node sends per 1,000 ticks for streams, rebuilds, repair and
+   * hints, to all peers together. By default, there is no limit.
+   */
+  readonly streamThroughput?: number;
 }
 
 const LIST_ENTRIES = knob('repairEntriesPerMessage', LIST_MAX, 1);
@@ -50,6 +56,7 @@ interface Request {
 
 export class RecordExchange {
   readonly backlog: Backlog;
+  readonly throttle: Throttle;
   /** Set by per-key consensus, before any peer has requested a record. */
   withholds: Withholder = () => false;
   private readonly senders = new Map<Address, CopySender>();
@@ -58,6 +65,8 @@ export class RecordExchange {
    * can be requested again.
    */
   private readonly requests = new Map<string, Request>();
+  /** When each peer last delivered a record that was requested from it. */
+  private readonly deliveredAt = new Map<Address, number>();
 
   constructor(
     private readonly host: Host,
@@ -68,6 +77,7 @@ export class RecordExchange {
     private readonly isSettled: (key: string) => boolean = () => true,
   ) {
     this.backlog = new Backlog(host, options.offerRetryTicks, replica);
+    this.throttle = new Throttle(host, options.streamThroughput);
     this.backlog.onDrained((peer) => this.senders.get(peer)?.onDrained());
   }
 
@@ -87,15 +97,7 @@ export class RecordExchange {
   }
 
   senderTo(peer: Address): CopySender {
-    let sender = this.senders.get(peer);
-    if (sender === undefined) {
-      // Records then arrive well before they would be requested again.
-      const targetTicks = this.options.offerRetryTicks / 2;
-      const window = new SendWindow(this.host, peer, targetTicks, this.backlog);
-      sender = new CopySender(window, this.replica, this.withholds);
-      this.senders.set(peer, sender);
-    }
-    return sender;
+    return this.senders.get(peer) ?? this.addSender(peer);
   }
 
   /**
@@ -157,9 +159,10 @@ export class RecordExchange {
   }
 
   /** Ends the request for a record that has arrived. Returns whether there was one. */
-  onCopy(key: string): boolean {
+  onCopy(key: string, from: Address): boolean {
     const asked = this.requests.get(key);
     if (asked !== undefined) this.backlog.onDelivered(asked.at);
+    if (asked?.from === from) this.deliveredAt.set(from, this.host.monotonicNow());
     return this.requests.delete(key);
   }
 
@@ -167,8 +170,9 @@ export class RecordExchange {
   pruneTimedOut(): void {
     const mayKeep = this.isBusy && this.canRequest();
     const oldest = this.host.monotonicNow() - BUSY_PERIODS * this.options.offerRetryTicks;
-    for (const [key, { at }] of this.requests) {
-      if (this.hasTimedOut(at) && !(mayKeep && at > oldest)) this.requests.delete(key);
+    for (const [key, request] of this.requests) {
+      const isKept = (mayKeep && request.at > oldest) || this.isUnderway(request);
+      if (this.hasTimedOut(request.at) && !isKept) this.requests.delete(key);
     }
   }
 
@@ -199,6 +203,15 @@ export class RecordExchange {
     return parts;
   }
 
+  private addSender(peer: Address): CopySender {
+    // Records then arrive well before they would be requested again.
+    const targetTicks = this.options.offerRetryTicks / 2;
+    const window = new SendWindow(this.host, peer, targetTicks, this.backlog, this.throttle);
+    const sender = new CopySender(window, this.replica, this.withholds, this.throttle);
+    this.senders.set(peer, sender);
+    return sender;
+  }
+
   private canRequest(): boolean {
     return this.replica.table === undefined || this.requests.size < REQUESTED_MAX.on(this.host);
   }
@@ -211,11 +224,20 @@ export class RecordExchange {
     return true;
   }
 
-  private mayRepeat({ from, at }: Request, peer: Address): boolean {
+  /** Whether a record is probably waiting for a throttle or a slow link, at a peer that is delivering. */
+  private isUnderway({ from, at }: Request): boolean {
+    const { backlog, options } = this;
+    if (options.streamThroughput === undefined && !backlog.isSlow) return false;
+    const silence = this.host.monotonicNow() - Math.max(at, this.deliveredAt.get(from) ?? at);
+    return silence < SLOW_PERIODS_MAX * options.offerRetryTicks;
+  }
+
+  private mayRepeat(request: Request, peer: Address): boolean {
+    const { from, at } = request;
     const hasDrained = this.backlog.hasDrained(peer, at);
     // A peer ignores a request for a record that it has in flight, but another peer cannot know.
     if (peer === from) return hasDrained || this.hasTimedOut(at);
-    if (!this.hasTimedOut(at)) return false;
+    if (!this.hasTimedOut(at) || this.isUnderway(request)) return false;
     if (hasDrained || this.requests.size <= FEW_REQUESTS.on(this.host)) return true;
     // The record may be in this node's own queue, which a probe of any peer passes through.
     this.backlog.probe(peer, at);

@@ -10,6 +10,7 @@ import type { Version } from '../../host/stored-record';
 import { covers, isSameVersion, valuesLength } from '../data/record';
 import type { KeyVersion, StabilizationMessage } from '../messages/store-messages';
 import { type Backlog, SMALL_RETRY_BYTES } from './backlog';
+import type { Throttle } from './throttle';
 
 export type Copy = Extract<StabilizationMessage, { kind: 'copy' }>;
 
@@ -36,6 +37,8 @@ export class SendWindow {
   private delivered = 0;
   /** The bytes that the peer can store within `targetTicks`, at its measured rate. */
   private capacity = 0;
+  /** How many records the next probe may give up without evidence that they are lost. */
+  private doubtfulMax = 1;
 
   /** @param targetTicks how long a record should take to be acknowledged, at most */
   constructor(
@@ -43,6 +46,7 @@ export class SendWindow {
     private readonly peer: Address,
     private readonly targetTicks: number,
     private readonly backlog: Backlog,
+    private readonly throttle: Throttle,
   ) {}
 
   get hasRoom(): boolean {
@@ -55,12 +59,14 @@ export class SendWindow {
     const { key, record } = copy;
     const earlier = this.inFlight.get(key);
     const isRepeated = earlier !== undefined && isSameVersion(earlier.version, record.version);
-    if (isRepeated && this.bytes > SMALL_RETRY_BYTES.on(this.host)) return false;
+    if (isRepeated && (this.bytes > SMALL_RETRY_BYTES.on(this.host) || this.backlog.isDraining))
+      return false;
     this.release(key);
     const bytes = OVERHEAD_BYTES + valuesLength(record);
     const sentAt = this.host.monotonicNow();
     this.inFlight.set(key, { version: record.version, bytes, sentAt, delivered: this.delivered });
     this.bytes += bytes;
+    this.throttle.onSent(key, record);
     this.host.send(this.peer, copy);
     return true;
   }
@@ -70,6 +76,8 @@ export class SendWindow {
     const sent = this.inFlight.get(key);
     if (sent === undefined || !covers(version, sent.version)) return false;
     this.release(key);
+    this.backlog.onAcknowledged(sent.sentAt);
+    this.doubtfulMax = 1;
     this.delivered += sent.bytes;
     const ticks = Math.max(1, this.host.monotonicNow() - sent.sentAt);
     const measured = ((this.delivered - sent.delivered) * this.targetTicks) / ticks;
@@ -84,12 +92,26 @@ export class SendWindow {
     if (oldest !== undefined) this.backlog.probe(this.peer, oldest.sentAt);
   }
 
-  /** Gives up the records that a probe has passed. They were lost or refused. */
+  /**
+   * Gives up the records that a probe has passed, because they were lost or refused. A link may let
+   * small messages overtake records, though. So unless acknowledgments show that the link has moved
+   * past a record, only the newest are given up, like TCP's tail loss probe, and twice as many the
+   * next time. An acknowledgment of those then decides about the others.
+   */
   onDrained(): void {
+    const { backlog } = this;
+    const latest = backlog.acknowledgment;
+    const doubtful: string[] = [];
     for (const [key, { sentAt }] of this.inFlight) {
-      if (!this.backlog.hasDrained(this.peer, sentAt)) return;
-      this.release(key);
+      if (!backlog.hasDrained(this.peer, sentAt)) break;
+      const isPassed =
+        sentAt < latest.sentAt || (sentAt <= latest.at && !backlog.isAcknowledgmentLate);
+      if (isPassed) this.release(key);
+      else doubtful.push(key);
     }
+    if (doubtful.length === 0 || backlog.isDraining) return;
+    for (const key of doubtful.slice(-this.doubtfulMax)) this.release(key);
+    this.doubtfulMax = 2 * Math.min(this.doubtfulMax, doubtful.length);
   }
 
   private release(key: string): void {

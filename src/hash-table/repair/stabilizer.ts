@@ -188,7 +188,7 @@ export class Stabilizer {
   /** Called when a record from another node has been stored. Acknowledges it to the sender. */
   onCopyStored(key: string, from: Address): void {
     const { replica, exchange } = this.state;
-    const wasRequested = exchange.onCopy(key);
+    const wasRequested = exchange.onCopy(key, from);
     const stored = replica.get(key);
     if (stored !== undefined) this.confirm(from, [{ key, version: stored.version }]);
     if (!this.isOwnedHere(key)) this.onWritten(key, []);

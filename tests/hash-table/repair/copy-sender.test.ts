@@ -1,6 +1,7 @@
 import { RecordExchange } from '../../../src/hash-table/repair/record-exchange';
 import type { Copy } from '../../../src/hash-table/repair/send-window';
 import type { Replica } from '../../../src/hash-table/replica/replica';
+import { fireTimer } from '../../../src/host/timer';
 import { FakeHost } from '../../host/support/fake-host';
 import { answerProbes, IDLE_REPLICA } from '../support/answer-probes';
 
@@ -9,12 +10,12 @@ const version = { timestamp: 1, storageId: 1, counter: 1 };
 const KEYS = Array.from({ length: 2000 }, (_, i) => `k${i}`);
 
 /** Sends records of 100 kB, of which the first window holds four. */
-function setUp() {
+function setUp(throttle: { streamThroughput?: number } = {}) {
   const host = new FakeHost(1);
   const record = { version, deleted: false, value: 'v'.repeat(100_000) };
   const { afterWrites } = IDLE_REPLICA as { afterWrites: unknown };
   const replica = { afterWrites, get: () => record, peek: () => record } as unknown as Replica;
-  const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, replica);
+  const exchange = new RecordExchange(host, { offerRetryTicks: RETRY, ...throttle }, replica);
   const sender = exchange.senderTo(2);
   const copies = () => host.take().map(({ message }) => (message as Copy).key);
   const acknowledge = (keys: readonly string[], after: number) => {
@@ -46,6 +47,11 @@ test('a record in flight is sent again only once a probe has passed it', () => {
   const probes = host.take();
   expect(acknowledge(['a'], 1)).toEqual([]);
   host.sent.push(...probes);
+  answerProbes(host, exchange.backlog);
+  // The late acknowledgment shows that the link is slow, so the next record may still arrive.
+  expect(copies()).toEqual([]);
+  host.now += 3 * RETRY;
+  sender.onWant(['b'], undefined);
   answerProbes(host, exchange.backlog);
   expect(copies()).toEqual(['b']);
 });
@@ -86,4 +92,18 @@ test('a withheld record is sent when it is released, unless the ring has changed
   expect(host.take()).toEqual([]);
   for (const resume of resumes.slice()) resume();
   expect(host.take()).toMatchObject([{ message: { key: 'b', generation: 8 } }]);
+});
+
+test('throttled peers take turns, and the answer to a probe waits for the records before it', () => {
+  const { host, exchange, sender } = setUp({ streamThroughput: 1_000_000 });
+  const log: string[] = [];
+  sender.onWant(['a', 'b', 'c'], undefined);
+  exchange.senderTo(3).onWant(['x', 'y'], undefined);
+  sender.afterThrottle(() => log.push(`probe at ${Math.round(host.now / 100)}`));
+  for (; host.now < RETRY; host.now++) {
+    for (const { kind } of host.dueTimers('store')) fireTimer(kind, 0);
+    for (const { message } of host.take())
+      log.push(`${(message as Copy).key} at ${Math.round(host.now / 100)}`);
+  }
+  expect(log).toEqual(['a at 0', 'b at 1', 'x at 2', 'probe at 3', 'c at 3', 'y at 4']);
 });

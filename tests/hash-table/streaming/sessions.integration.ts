@@ -78,7 +78,7 @@ class Node {
     for (const key of keys) {
       this.keys.add(key);
       this.index.add(key);
-      this.exchange.onCopy(key);
+      this.exchange.onCopy(key, 2);
       this.streams.onCopyStored(key);
     }
   }

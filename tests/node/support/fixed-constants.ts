@@ -133,11 +133,13 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'node/cluster/ring-monitor CHECKS',
   ],
   'counted in a time that a search shortens': [
+    'hash-table/repair/backlog SLOW_PERIODS_MAX',
     'hash-table/repair/record-exchange BUSY_PERIODS FULL_PERIODS',
     'hash-table/requests/full-replicas FULL_FOR_TIMEOUTS',
     'hash-table/ring/operator-ring JOINER_DOWN_PERIODS_MAX',
   ],
   'a knob of the same module reaches the same code': [
+    'hash-table/repair/offers UNPROBED_RETRIES',
     'hash-table/replica/reply-cache CHARACTERS_MAX',
     'hash-table/replica/retry-memory BYTES_MIN',
     'hash-table/requests/linearizable/receipts RESULT_BYTES_MAX LINEAGE_BYTES_MAX',
@@ -145,6 +147,8 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   ],
   'it affects only speed, traffic or what is reported': [
     'membership/swim/push-pull UNSCALED_MEMBERS',
+    'hash-table/repair/offers REST_FACTOR',
+    'hash-table/repair/throttle BURST_TICKS',
     'hash-table/replica/retention REPORT_TICKS',
     'hash-table/ring/placement/token-ring RECENT_MAX',
     'hash-table/ring/placement/token-space CACHE_MAX SHARED_ADDRESS_MAX',

@@ -215,6 +215,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     w: probe(3),
     timeout: probe('30ms'),
     offerRetry: probe('10ms', GRACE),
+    streamThroughput: probe('100B', HINTS),
     quorum: probe('sloppy', HINTS),
     startsSmall: pair([false, true], { 'cluster.later': ['n2', 'n3', 'n4'], faults: [] }),
     readRepair: pair(['async', 'none'], FEW_WRITES, ONE_REPLICA),

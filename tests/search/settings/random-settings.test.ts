@@ -12,12 +12,18 @@ test('the settings are distinct, and each depends only on its number', () => {
   expect(JSON.stringify(randomSettings(7))).toBe(texts[6]);
 });
 
-test.each(['"log"', '"lsm"', '"n":5', '"zones"', '"later"', '"vector"', '"atomic":true'])(
-  'some settings have %s, with and without the preset',
-  (part) => {
-    const presets = texts
-      .filter((text) => text.includes(part))
-      .map((text) => text.includes('preset'));
-    expect(new Set(presets).size).toBe(2);
-  },
-);
+test.each([
+  '"log"',
+  '"lsm"',
+  '"n":5',
+  '"zones"',
+  '"later"',
+  '"vector"',
+  '"atomic":true',
+  '"streamThroughput"',
+])('some settings have %s, with and without the preset', (part) => {
+  const presets = texts
+    .filter((text) => text.includes(part))
+    .map((text) => text.includes('preset'));
+  expect(new Set(presets).size).toBe(2);
+});

@@ -23,11 +23,15 @@ const COMMANDS = [...ATOMIC_WRITES, 'expire', 'persist', 'change', 'lock', 'scri
 
 /** Returns the contents of a scenario file, in which unset keys are undefined. */
 export function randomSettings(seed: number): Settings {
-  return new SettingsGenerator(new RandomRoot(String(seed)).stream('settings')).scenario();
+  const root = new RandomRoot(String(seed));
+  return new SettingsGenerator(root.stream('settings'), root.stream('throttle')).scenario();
 }
 
 class SettingsGenerator {
-  constructor(private readonly draw: Stream) {}
+  constructor(
+    private readonly draw: Stream,
+    private readonly throttleDraw: Stream,
+  ) {}
 
   scenario(): Settings {
     const isProduction = this.chance(65);
@@ -71,6 +75,7 @@ class SettingsGenerator {
         clock,
         timeout: this.maybe(15, '2s', '8s'),
         hints: this.maybe(10, 'none'),
+        streamThroughput: this.throughput(),
       },
     };
   }
@@ -84,7 +89,12 @@ class SettingsGenerator {
       hints: this.maybe(40, {}),
       antiEntropy: store.replicas > 1 ? this.maybe(50, { kind }) : undefined,
     };
-    const replication = { ...this.quorums(store), ...repair, timeout: this.maybe(30, '1s', '2s') };
+    const replication = {
+      ...this.quorums(store),
+      ...repair,
+      timeout: this.maybe(30, '1s', '2s'),
+      streamThroughput: this.throughput(),
+    };
     if (store.isAtomic) {
       const atomic = { ...replication, atomic: true, clock: 'hybrid' };
       return { membership, ring: { ...hash, ...SAFE_RING }, replication: atomic };
@@ -94,6 +104,11 @@ class SettingsGenerator {
       ring: { ...hash, ...this.pick<Settings>({ policy: 'auto' }, {}, SAFE_RING) },
       replication: { ...replication, clock: this.pick('wall', 'hybrid', 'hybrid', 'vector') },
     };
+  }
+
+  /** Has its own stream, so that a setting keeps its other choices. */
+  private throughput(): string | undefined {
+    return oneOf(this.throttleDraw, [undefined, undefined, undefined, '5kB', '100kB', '25MB']);
   }
 
   /** Atomic operations need majorities. */

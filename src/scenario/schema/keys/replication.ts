@@ -86,6 +86,10 @@ const settings = map(
         field: 'offerRetryTicks',
       },
     ),
+    streamThroughput: size(
+      'Bytes of keys and values that each node sends per 1,000 ticks for streams, rebuilds, repair and hints, to all peers together. Client requests, read repair and membership messages do not wait.',
+      { implicitDefault: 'no limit' },
+    ),
     quorum: word(
       "`strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a replica that is down. A substitute counts toward `r`, but toward `w` only with `hints.countTowardW`.",
       ['strict', 'sloppy'],
