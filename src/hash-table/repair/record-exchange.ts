@@ -97,7 +97,7 @@ export class RecordExchange {
   }
 
   senderTo(peer: Address): CopySender {
-    return this.senders.get(peer) ?? this.addSender(peer);
+    return this.senders.getOrInsertComputed(peer, () => this.makeSender(peer));
   }
 
   /**
@@ -203,13 +203,11 @@ export class RecordExchange {
     return parts;
   }
 
-  private addSender(peer: Address): CopySender {
+  private makeSender(peer: Address): CopySender {
     // Records then arrive well before they would be requested again.
     const targetTicks = this.options.offerRetryTicks / 2;
     const window = new SendWindow(this.host, peer, targetTicks, this.backlog, this.throttle);
-    const sender = new CopySender(window, this.replica, this.withholds, this.throttle);
-    this.senders.set(peer, sender);
-    return sender;
+    return new CopySender(window, this.replica, this.withholds, this.throttle);
   }
 
   private canRequest(): boolean {

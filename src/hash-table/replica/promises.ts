@@ -164,16 +164,15 @@ export class Promises {
   }
 
   private entryOf(key: string): HeldPromise {
-    const promise = this.byKey.get(key) ?? {
+    const promise = this.byKey.getOrInsertComputed(key, () => ({
       ballot: NO_VERSION,
       stored: NO_VERSION,
       writes: 0,
       touchedAt: 0,
       raisedAt: 0,
       addedAt: this.host.monotonicNow(),
-    };
+    }));
     promise.touchedAt = this.host.monotonicNow();
-    this.byKey.set(key, promise);
     this.onAdded?.();
     return promise;
   }

@@ -73,9 +73,12 @@ export class Retention {
     const { timestamp } = replica.get(key)!.version;
     const width = Math.ceil(options.graceTicks! / BUCKETS_PER_GRACE);
     const end = width * Math.ceil(timestamp / width);
-    const bucket = this.buckets.get(end) ?? { end, retained: new Set(), bytes: 0 };
+    const bucket = this.buckets.getOrInsertComputed(end, () => ({
+      end,
+      retained: new Set(),
+      bytes: 0,
+    }));
     bucket.bytes += bytesOf(key);
-    this.buckets.set(end, bucket);
     this.bucketOfKey.set(key, bucket);
     if (timestamp <= this.horizon) this.listener.release(key);
     else bucket.retained.add(key);

@@ -310,7 +310,7 @@ function pageOf(responses: readonly ScanResponse[]): KeyPage {
   const end = Math.min(...responses.map(({ next }) => next).filter((next) => next > 0));
   const copies = new Map<string, ScannedKey[]>();
   for (const stored of responses.flatMap(({ keys }) => keys)) {
-    if (stored.point < end) copies.set(stored.key, [...(copies.get(stored.key) ?? []), stored]);
+    if (stored.point < end) copies.getOrInsert(stored.key, []).push(stored);
   }
   const keys = [...copies].filter(([, all]) => hasCurrentValue(all)).map(([key]) => key);
   return { keys, next: end === Infinity ? 0 : end };

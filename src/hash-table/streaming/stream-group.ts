@@ -37,9 +37,7 @@ export function groupBySource(
   for (const piece of pieces) {
     const from = sourcesAt(piece.last);
     const name = from.sources.join();
-    const group = groups.get(name) ?? { from, ranges: [] };
-    groups.set(name, group);
-    group.ranges.push(piece);
+    groups.getOrInsert(name, { from, ranges: [] }).ranges.push(piece);
   }
   return [...groups.values()].map(({ from, ranges }) => ({ ...from, ranges: mergeRanges(ranges) }));
 }

@@ -45,11 +45,10 @@ export function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
 }
 
 function headOf(profile: Profile): Head {
-  const known = heads.get(profile);
-  if (known !== undefined) return known;
-  const head = { text: `{"sender":${JSON.stringify(profile)},`, effects: new Map() };
-  heads.set(profile, head);
-  return head;
+  return heads.getOrInsertComputed(profile, () => ({
+    text: `{"sender":${JSON.stringify(profile)},`,
+    effects: new Map(),
+  }));
 }
 
 function addHead({ text, effects }: Head, digest: Digest): void {

@@ -10,9 +10,8 @@ export function sharedLookup(lookup?: LookupFunction): LookupFunction {
   const inProgress = new Map<string, Parameters<LookupFunction>[2][]>();
   return (name, options, done) => {
     const key = JSON.stringify([name, options]);
-    const waiting = inProgress.get(key) ?? [];
+    const waiting = inProgress.getOrInsert(key, []);
     if (waiting.push(done) > 1) return;
-    inProgress.set(key, waiting);
     (lookup ?? dns.lookup)(name, options, (...answer) => {
       inProgress.delete(key);
       for (const each of waiting) each(...answer);

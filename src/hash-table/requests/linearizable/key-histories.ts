@@ -283,20 +283,15 @@ export class KeyHistories implements RetryTable, WriteObserver {
   /** @param version the version of the key's record, up to which a new history knows nothing */
   private historyOf(key: string, version: Version): History {
     this.expire();
-    let history = this.byKey.get(key);
-    if (history === undefined) {
-      history = {
-        key,
-        forgotten: version,
-        copied: NO_VERSION,
-        head: undefined,
-        headBytes: 0,
-        spans: [],
-        facts: 0,
-      };
-      this.byKey.set(key, history);
-    }
-    return history;
+    return this.byKey.getOrInsertComputed(key, () => ({
+      key,
+      forgotten: version,
+      copied: NO_VERSION,
+      head: undefined,
+      headBytes: 0,
+      spans: [],
+      facts: 0,
+    }));
   }
 
   private setHead(history: History, head: Head | undefined): void {

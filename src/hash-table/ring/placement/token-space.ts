@@ -66,16 +66,11 @@ function cachePositions(positionOf: TokenSpace['positionOf']): TokenSpace['posit
 /** Returns a function that computes each node's tokens once and caches them. */
 function hashedTokens(count: number): TokenSpace['tokensOf'] {
   const own = new Map<Address, Uint32Array>();
-  const shared = sharedTokens.get(count) ?? new Map<Address, Uint32Array>();
-  sharedTokens.set(count, shared);
+  const shared = sharedTokens.getOrInsert(count, new Map());
   return (address) => {
     const known = address <= SHARED_ADDRESS_MAX ? shared : own;
-    const found = known.get(address);
-    if (found !== undefined) return found;
-    const tokens = Uint32Array.from({ length: count }, (_, i) =>
-      murmur3(`${nodeName(address)}#${i}`),
-    ).sort();
-    known.set(address, tokens);
-    return tokens;
+    return known.getOrInsertComputed(address, () =>
+      Uint32Array.from({ length: count }, (_, i) => murmur3(`${nodeName(address)}#${i}`)).sort(),
+    );
   };
 }

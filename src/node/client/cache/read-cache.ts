@@ -163,7 +163,7 @@ export class ReadCache {
   ): void {
     const fetch = { request, key, readAt: this.host.monotonicNow(), isPrefetch };
     const cache = { known: known?.result.version ?? NO_VERSION, reader: this.reader };
-    this.fetches.set(key, (this.fetches.get(key) ?? new Set<Fetch>()).add(fetch));
+    this.fetches.getOrInsertComputed(key, () => new Set()).add(fetch);
     this.execute(
       request,
       { operation: 'read', key, change: READ, cache },

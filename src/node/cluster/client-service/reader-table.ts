@@ -70,7 +70,7 @@ export class ReaderTable {
     if (known === undefined) this.charge(session, bytesOf(key));
     // Keep the older version, because the client may not receive the reply with the newer one.
     if (known === undefined || covers(known, version)) session.versions.set(key, version);
-    this.byKey.set(key, (this.byKey.get(key) ?? new Set<Session>()).add(session));
+    this.byKey.getOrInsertComputed(key, () => new Set()).add(session);
     return session.id;
   }
 

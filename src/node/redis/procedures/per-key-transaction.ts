@@ -26,9 +26,7 @@ export function execPerKey(commands: readonly Words[], call: CommandCall): void 
   const shares = commands.map((words) =>
     split(words).map((part): Share => {
       const key = parseKey(keysOf(part)[0] ?? firstKey);
-      const earlier = byKey.get(key) ?? [];
-      byKey.set(key, earlier);
-      return [key, earlier.push(part) - 1];
+      return [key, byKey.getOrInsert(key, []).push(part) - 1];
     }),
   );
   const keys = [...byKey.keys()];
