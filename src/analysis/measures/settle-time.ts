@@ -28,7 +28,7 @@ function throttledTicks({ cluster: { store }, workload, faults }: Scenario): num
   let bytes =
     bytesOf(clients?.keys.count, valueSizeOf(clients)?.maxBytes) + bytesOf(operations.length);
   for (const step of faults)
-    if ('burst' in step) bytes += bytesOf(step.keys.length, step.valueBytes);
+    if ('burst' in step) bytes += bytesOf(step.keys?.length, step.valueBytes);
   return Math.ceil((1_000 * store.replicas * bytes) / store.streamThroughput);
 }
 
