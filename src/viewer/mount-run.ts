@@ -13,7 +13,7 @@ export interface MountHooks {
   /** Called when the simulation finishes or fails, before the first draw. */
   readonly onEnd?: () => void;
   /** Called on the first draw, and when the selection, its state, the faults or a paused time change. */
-  readonly onSelect?: (state: ViewState) => void;
+  readonly onSelect?: () => void;
 }
 
 export interface MountedRun {
@@ -46,14 +46,14 @@ export function mountRun(
       const resumed = resume?.(outcome);
       onEnd?.();
       shown = new RunView(view, run, outcome, ask, player, signal);
-      shown.open(resumed, onSelect);
+      shown.open(player, resumed, onSelect);
       return shown;
     },
     ...(onEnd && { onFailure: onEnd }),
   });
   return {
     actions: findPart(view, 'actions'),
-    state: () => shown?.viewState,
+    state: () => shown && { ...shown.viewState, speed: player.speed },
     goToTime: (text) => shown && player.goToTime(text),
     unmount: () => {
       controller.abort();

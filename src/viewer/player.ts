@@ -6,6 +6,7 @@
 import { parseTime } from '../common/quantities';
 import { formatTime } from '../common/time-format';
 import { element, findPart, isEnter } from './ui/dom';
+import { releaseFocusAfterClicks } from './ui/pointer-focus';
 import { type Milestone, MILESTONES } from './data/notable-events';
 import type { TimeRange } from './diagram/fit-range';
 
@@ -27,6 +28,12 @@ export interface PlayerListener {
   /** Returns the time of the next event of a kind, or undefined if there is none. */
   nextMilestone(milestone: Milestone): number | undefined;
 }
+
+/** What a view may ask of its player, in the ticks of its own run. */
+export type Playback = Pick<
+  Player,
+  'isPlaying' | 'ticksPerSecond' | 'goTo' | 'selectAt' | 'setRange' | 'zoom'
+>;
 
 /** Playback speeds, as multiples of real time. */
 const SPEEDS = [0.001, 0.01, 0.1, 0.25, 0.5, 1, 2, 5, 10, 100];
@@ -91,6 +98,7 @@ export class Player {
       this.onKey(event);
     };
     document.addEventListener('keydown', onKey, { signal });
+    releaseFocusAfterClicks(signal);
     signal.addEventListener('abort', () => {
       this.lastFrameAt = undefined;
     });

@@ -12,7 +12,13 @@ import { type CausalHighlight, findHighlight } from './data/causal-highlight';
 import { type Milestone, NotableEvents } from './data/notable-events';
 import { MemberTableView } from './panels/member-table';
 import { activeFaults, type NodeRow, nodeRows, showNodes } from './panels/node-table';
-import { type PlayerListener, END_OF_TICK, MIN_RANGE_TICKS, type Player } from './player';
+import {
+  type PlayerListener,
+  END_OF_TICK,
+  MIN_RANGE_TICKS,
+  type Playback,
+  type Player,
+} from './player';
 import type { MemberTable } from './worker/member-timers';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
@@ -55,6 +61,8 @@ const INITIAL_EVENTS = 120;
  * chain.
  */
 const CAUSES_SHOWN = 6;
+/** The number of an event's latest causes whose hosts the diagram prefers to others. */
+const CAUSES_MAX = 20;
 const ZOOM = 2;
 /** For how many seconds of playback a message leaves a trail, and major news stays. */
 const TRAIL_SECONDS = 0.4;
@@ -104,8 +112,8 @@ export class RunView implements PlayerListener {
   private keyTable = '';
   /** The parts that are scrolled out of view, which playback need not draw. */
   private readonly unseen = new Set<Element>();
-  /** The rows that the table of nodes shows. */
-  private listed: readonly NodeRow[] | undefined;
+  /** What the table of nodes shows. */
+  private listed: { rows: readonly NodeRow[]; selected: Address | undefined } | undefined;
   private readonly keys: RequestThrottle<KeysRequest>;
   private readonly states: RequestThrottle<NodeStateRequest>;
   private readonly storeStates: RequestThrottle<StoreStatesRequest>;
@@ -121,13 +129,12 @@ export class RunView implements PlayerListener {
   private linkedMoment: number | undefined;
   /** The events that explain the failure being shown. */
   private cause: FailureCause | undefined;
-  private failingKey = '';
   private debugger: Debugger | undefined;
   /** Whether failures have a panel of their own. Runs that are shown side by side have none. */
   private hasFailurePanel = false;
   /** The node whose internal state is displayed. */
   private inspectedNode: Address | undefined;
-  private onSelect: ((state: ViewState) => void) | undefined;
+  private onSelect: (() => void) | undefined;
   /** The selection that `onSelect` last received, as JSON. */
   private reported = '';
 
@@ -141,7 +148,7 @@ export class RunView implements PlayerListener {
     private readonly run: ViewerRun,
     private readonly outcome: ViewerOutcome,
     private readonly request: (what: WorkerRequest) => void,
-    private readonly player: Player,
+    private readonly player: Playback,
     private readonly signal: AbortSignal,
   ) {
     this.keys = new RequestThrottle<KeysRequest>(request);
@@ -159,6 +166,9 @@ export class RunView implements PlayerListener {
       this.state,
       () => {
         this.draw();
+      },
+      (key) => {
+        this.selectKey(key);
       },
       (sent) => {
         this.chooseMessage(sent);
@@ -206,14 +216,14 @@ export class RunView implements PlayerListener {
   }
 
   /** Explains the first failed check. If none failed, jumps to where the run has something to show. */
-  open(resumed?: OpeningState, onSelect?: (state: ViewState) => void): void {
+  open(player: Player, resumed?: OpeningState, onSelect?: () => void): void {
     const { checks, columns, faults } = this.outcome;
     const moment = resumed?.moment ?? this.run.moment;
     this.onSelect = onSelect;
     // In a large cluster, the diagram shows the events of only HOSTS_MAX hosts, so lengthen the
     // time range to show about as many events.
     const events = INITIAL_EVENTS * Math.max(1, columns.hosts.length / HOSTS_MAX);
-    this.player.begin([this], (this.durationTicks * events) / columns.at.length);
+    player.begin([this], (this.durationTicks * events) / columns.at.length);
     this.hasFailurePanel = true;
     const event = moment === undefined ? findOpeningEvent(columns, faults[0]?.from) : undefined;
     // The list has unexpected failures before expected ones.
@@ -235,20 +245,21 @@ export class RunView implements PlayerListener {
     }
     if (resumed === undefined) return;
     this.ring.change(resumed);
-    if (resumed.time !== undefined) this.player.goToTime(resumed.time);
+    this.followKey(this.ring.settings.key);
+    if (resumed.time !== undefined) player.goToTime(resumed.time);
     if (resumed.time !== undefined && failed >= 0) this.linkedMoment = this.moment;
-    this.player.speed = resumed.speed ?? this.player.speed;
-    this.player.play(resumed.isPlaying === true);
+    player.speed = resumed.speed ?? player.speed;
+    player.play(resumed.isPlaying === true);
   }
 
-  get viewState(): ViewState {
+  get viewState(): Omit<ViewState, 'speed'> {
     const { moment } = this;
-    const { isPlaying, speed } = this.player;
+    const { isPlaying } = this.player;
     const { settings } = this.ring;
     const node = isClient(settings.node ?? 0) ? undefined : settings.node;
     this.state.goTo(indexAfter(this.outcome.columns.at, moment));
     const nodeState = node === undefined ? undefined : this.state.stateOf(node);
-    return { ...settings, moment, isPlaying, speed, node, nodeState };
+    return { ...settings, moment, isPlaying, node, nodeState };
   }
 
   private reportSelection(): void {
@@ -258,14 +269,15 @@ export class RunView implements PlayerListener {
     const selection = JSON.stringify([node, nodeState, key, faults, isPlaying || moment]);
     if (selection === this.reported) return;
     this.reported = selection;
-    this.onSelect?.(viewState);
+    this.onSelect?.();
   }
 
   showFailure(response: ExplanationResponse): void {
     this.cause = response.explanation.cause;
-    this.failingKey = response.explanation.key ?? '';
     this.highlight = undefined;
     if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
+    // The event that shows the failure may concern another key, or none.
+    if (response.explanation.key !== undefined) this.selectKey(response.explanation.key);
     const { linkedMoment = this.moment } = this;
     if (Math.floor(linkedMoment) !== Math.floor(this.moment)) this.player.goTo(linkedMoment);
     this.linkedMoment = undefined;
@@ -366,7 +378,7 @@ export class RunView implements PlayerListener {
   showKeys(keys: KeysResponse): void {
     this.keys.next();
     this.ring.showHoldings(keys.selected);
-    const table = JSON.stringify([keys.rows, keys.count]);
+    const table = JSON.stringify(keys);
     if (table === this.keyTable) return;
     this.keyTable = table;
     showKeys(this.view, keys, (key) => {
@@ -403,17 +415,31 @@ export class RunView implements PlayerListener {
     if (node !== undefined) this.states.request({ stateOf: node, at });
   }
 
+  /** Selects a key, and hides the events of all others. */
   private selectKey(key: string): void {
     this.filterKeys(key, (each) => each === key);
   }
 
+  /** The selected key is always one that the filter matches, unless it matches none. */
   private filterKeys(text: string, matches = (key: string) => key.includes(text)): void {
     (findPart(this.view, 'key') as HTMLInputElement).value = text;
     this.keyText = text;
     const { keys } = this.outcome.columns;
     this.shownKeys = new Set(keys.flatMap((key, i) => (i > 0 && matches(key) ? [i] : [])));
-    if (this.shownKeys.size === 1) this.ring.change({ key: keys[[...this.shownKeys][0]!]! });
-    this.draw();
+    const candidates = [
+      keys.indexOf(text),
+      keys.indexOf(this.ring.settings.key),
+      ...this.shownKeys,
+    ];
+    const selected = candidates.find((key) => this.shownKeys.has(key));
+    this.ring.change(selected === undefined ? {} : { key: keys[selected]! });
+  }
+
+  /** Selects a key, and changes the filter only if that would hide it. */
+  private followKey(key: string): void {
+    const index = this.outcome.columns.keys.indexOf(key);
+    if (index > 0 && this.keyText !== '' && !this.shownKeys.has(index)) this.selectKey(key);
+    else this.ring.change({ key });
   }
 
   private showChecks(): void {
@@ -525,12 +551,28 @@ export class RunView implements PlayerListener {
     if (this.keyText !== '' && this.shownKeys.size === 0) {
       return `No key contains ${JSON.stringify(this.keyText)}.`;
     }
-    if (hosts <= HOSTS_MAX) {
-      const keys = formatNumber(this.outcome.columns.keys.length - 1);
-      const shown = `Showing ${formatNumber(this.shownKeys.size)} of ${keys} keys.`;
-      return this.keyText === '' ? '' : `${shown} Clear the filter to see all events.`;
-    }
-    return `Showing ${HOSTS_MAX} of ${formatNumber(hosts)} nodes and clients. Use the Nodes menu to select others.`;
+    const keys = `${formatNumber(this.shownKeys.size)} of ${formatNumber(this.outcome.columns.keys.length - 1)} keys`;
+    return [
+      this.keyText !== '' && `Showing ${keys}. Clear the filter to see all events.`,
+      hosts > HOSTS_MAX &&
+        `Showing ${HOSTS_MAX} of ${formatNumber(hosts)} nodes and clients. Use the Nodes menu to select others.`,
+    ]
+      .filter(Boolean)
+      .join(' ');
+  }
+
+  /** Returns the hosts that the selected event, node and key concern, most important first. */
+  private selectedHosts(): number[] {
+    const { node, peer } = this.outcome.columns;
+    const hostsOf = (event: number) => [node[event]!, peer[event]!];
+    const { event, causes = [], effects = [] } = this.highlight ?? {};
+    const hosts = [
+      ...(event === undefined ? [] : hostsOf(event)),
+      this.ring.settings.node ?? 0,
+      ...this.ring.keyNodes,
+      ...[...Iterator.from(causes).take(CAUSES_MAX), ...effects].flatMap(hostsOf),
+    ];
+    return [...new Set(hosts)].filter((host) => host !== 0);
   }
 
   private isShown(event: number): boolean {
@@ -574,11 +616,8 @@ export class RunView implements PlayerListener {
     const messages = event === this.cause?.event ? this.cause.messages : undefined;
     const { columns } = this.outcome;
     this.highlight = findHighlight(columns, event, messages);
-    const key = columns.keys[columns.key[event]!]!;
-    const isFiltered =
-      key !== '' && this.keyText !== '' && !this.shownKeys.has(columns.key[event]!);
-    if (isFiltered) this.selectKey(key);
-    else this.ring.change({ key });
+    this.followKey(columns.keys[columns.key[event]!]!);
+    this.debugger?.follow(event);
     this.request({ describe: event, effects: this.highlight.effects });
   }
 
@@ -617,7 +656,11 @@ export class RunView implements PlayerListener {
     this.drawMembers();
     this.reportSelection();
     if (outcome.hasPluginState === true)
-      this.storeStates.request({ storeStatesAt: index, key: this.keyText || this.failingKey });
+      this.storeStates.request({
+        storeStatesAt: index,
+        key: selected,
+        nodes: this.selectedHosts(),
+      });
     if (outcome.placementRule !== undefined && columns.keys.length > 1)
       this.keys.request({ keysAt: index, text: this.keyText, selected });
   }
@@ -639,12 +682,17 @@ export class RunView implements PlayerListener {
   }
 
   private drawDiagram(): void {
-    const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
+    const allowed = new Set(this.outcome.columns.hosts).difference(this.hiddenHosts);
+    const ranked = new Set([
+      ...this.selectedHosts().filter((host) => allowed.has(host)),
+      ...allowed,
+    ]);
+    const hosts = [...ranked].slice(0, HOSTS_MAX).sort((a, b) => a - b);
     const isShown = (event: number) => this.isShown(event);
     this.diagramZoom.sync(
       this.diagram.draw(this.moment, this.range, { hosts, isShown }, this.highlight),
     );
-    findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
+    findPart(this.view, 'left-out').textContent = this.describeOmissions(allowed.size);
   }
 
   private drawNodes(index: number): void {
@@ -662,9 +710,11 @@ export class RunView implements PlayerListener {
     };
     this.ring.draw(rows, traffic, this.selectedMembers?.rows);
     this.news.follow(subject, isPlaying);
-    if (rows === this.listed || !this.needsDrawing('tables')) return;
-    this.listed = rows;
-    showNodes(this.view, rows, outcome, moment, (node) => {
+    const selected = this.ring.settings.node;
+    const isListed = rows === this.listed?.rows && selected === this.listed.selected;
+    if (isListed || !this.needsDrawing('tables')) return;
+    this.listed = { rows, selected };
+    showNodes(this.view, rows, outcome, { moment, selected }, (node) => {
       this.ring.change({ node });
       findPart(this.view, 'node-choice').focus();
     });

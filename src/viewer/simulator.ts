@@ -7,6 +7,8 @@ import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../explain/evidence/causal-chain';
 import { renamerOf, withHostNames } from '../explain/format/host-names';
+import { snapshotOf } from '../explain/format/state-diff';
+import { formatTime } from '../common/time-format';
 import { describeEvent } from '../explain/format/describe-event';
 import type { Story } from '../explain/model/story';
 import type { Application } from '../application/application';
@@ -32,16 +34,18 @@ import {
   type ListedCheck,
   listException,
 } from './worker/failures';
+import { builtInCopies, recordedCopies, transparentCopies } from './worker/copies';
+import { RecordLog } from './worker/record-log';
 import { KeyHoldings } from './worker/key-holdings';
 import { placementRuleOf } from './worker/key-placement';
 import { scriptedResults } from './worker/captions/scripted-results';
 import { pluginRingAt } from './worker/plugin-ring';
-import { pluginsIn } from '../scenario/model/cluster-plugins';
+import { isTransparent, pluginsIn } from '../scenario/model/cluster-plugins';
 import { runsOnlyPlugin } from '../scenario/model/under-test';
 import { pluginStateOf } from '../explain/story/state-changes';
 import { classOfMessage } from './worker/message-classes';
 import { MemberTimers } from './worker/member-timers';
-import { plainWords } from './worker/captions/plain-words';
+import { hasUnmetCondition, plainWords } from './worker/captions/plain-words';
 import { Narrator } from './worker/captions/narrator';
 import { NodeInspector } from './worker/node-inspector';
 import { type StateTable, tabulate } from './worker/state-table';
@@ -92,6 +96,8 @@ const NO_RECORDED_STATE = {
 let history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
+/** Undefined for a recording. */
+let records: RecordLog | undefined;
 let narrator: Narrator | undefined;
 let states: NodeInspector | undefined;
 let timers: MemberTimers | undefined;
@@ -119,17 +125,25 @@ page.onmessage = ({ data }) => {
       narrator ??= new Narrator(history, run!, timers);
       page.postMessage({ narration: narrator.tell(data) });
     } else if ('storeStatesAt' in data) {
-      const nodes = addressesOf(run!.scenario.cluster);
+      const nodes = [...new Set([...data.nodes, ...addressesOf(run!.scenario.cluster)])];
       const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
       const table = tabulate(statesAt(data.storeStatesAt, nodes), FIELDS_MAX.other, data.key);
       page.postMessage({ storeStates: table, ring });
     } else if ('stateOf' in data) sendNodeState(data.stateOf, data.at);
     else {
-      keys ??= new KeyHoldings(history, run!.scenario);
-      page.postMessage({ keys: keys.at(data.keysAt, data.text, data.selected) });
+      page.postMessage({ keys: keyHoldings().at(data.keysAt, data.text, data.selected) });
     }
   });
 };
+
+function keyHoldings(): KeyHoldings {
+  const { scenario } = run!;
+  const reader = () => {
+    if (records === undefined) return recordedCopies(history);
+    return isTransparent(scenario.cluster) ? transparentCopies(states!) : builtInCopies(records);
+  };
+  return (keys ??= new KeyHoldings(history, scenario, reader()));
+}
 
 function reportingErrors(work: () => void): void {
   try {
@@ -241,6 +255,8 @@ function runWithProgress(seeded: SeededScenario, sinks: readonly EventSink[], pr
   let running: Application;
   const onStart = (application: Application) => {
     running = application;
+    records = new RecordLog(application, HISTORY_EVENTS_MAX);
+    application.subscribe(records);
     const { fingerprint } = application.kernel.log;
     const on = () => {
       if (prints.length < HISTORY_EVENTS_MAX) prints.push(fingerprint.low32);
@@ -263,10 +279,7 @@ function lastHandled(): number {
 
 /** Loads the events of a real cluster. Checks are not evaluated, because they need the whole run. */
 function loadRecorded({ scenario, recorded }: ViewerRun): void {
-  readWindow(
-    Uint8Array.from(atob(recorded!.events), (byte) => byte.charCodeAt(0)),
-    history,
-  );
+  readWindow(Uint8Array.fromBase64(recorded!.events), history);
   run = new RunRecordBuilder().build(scenario, history.length);
   sendOutcome({
     fingerprint: '',
@@ -321,14 +334,15 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
   const named = (each: typeof event) => withHostNames(each, run!.scenario);
   const rename = (each: typeof event, text: string) =>
     each.kind === 'changed' ? renamerOf(run!.scenario)(text) : text;
-  // An operation that timed out has the same verdict here as in its caption.
+  // An operation that timed out or changed nothing has the same verdict here as in its caption.
   const describe = (each: typeof event) =>
-    'outcome' in each && each.outcome === 'unknown'
+    'outcome' in each && (each.outcome === 'unknown' || hasUnmetCondition(each))
       ? plainWords(each, run!)
       : rename(each, describeEvent(named(each), plan));
   const details = {
     event: index,
     text: describe(event),
+    fields: snapshotOf({ ...named(event), time: formatTime(event.time, run!.scenario.tickMicros) }),
     causes: chainSteps(chain.map(named), plan).map((step) => ({
       event: step.id - 1,
       text: rename(history.at(step.id - 1)!, step.text),

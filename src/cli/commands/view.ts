@@ -3,11 +3,13 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
+import { writtenSettings } from '../../comparison/effective-settings';
+import type { Part } from '../../scenario/formats/conf/read';
 import { seededReplay } from '../../history/replay-scenario';
 import { EVENTS_FILE, detectEdits } from '../../history/saved-run';
 import type { ViewerRun } from '../../viewer/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import { command, collectPositionals } from '../flags/command';
+import { command, collectPositionals, PART_FLAG } from '../flags/command';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
 import { renderViewer, renderPlaygroundHtml, whyNotShown } from '../../outputs/viewer-html';
@@ -69,6 +71,8 @@ export const view = command({
       out: 'all',
       'no-open': 'all',
       seed: ['scenario'],
+      part: ['scenario'],
+      'no-logs': ['scenario'],
       faults: ['scenario'],
       'fault-kinds': ['scenario'],
       beyond: ['scenario'],
@@ -80,7 +84,7 @@ export const view = command({
       to: ['recordings'],
     },
   },
-  run: async ({ runs, _: rest, seed, out, noOpen, from, to, onlySteps, ...paths }, mode) => {
+  run: async ({ runs, _: rest, seed, part, out, noOpen, from, to, onlySteps, ...paths }, mode) => {
     if (mode === 'editor') return viewPlayground(out, !noOpen);
     const given = collectPositionals(runs, rest, 'view');
     if (mode === 'recordings') {
@@ -98,7 +102,14 @@ export const view = command({
     if (onlySteps !== undefined && given.length !== 1)
       throw new InputError('--only-steps', 'this flag needs exactly one run');
     const { includeSecrets } = paths;
-    const options = { seed, faults, onlySteps, includeSecrets, plugins: await loadPlugins(paths) };
+    const options = {
+      seed,
+      part,
+      faults,
+      onlySteps,
+      includeSecrets,
+      plugins: await loadPlugins(paths),
+    };
     return viewCommand(given, options, out, !noOpen);
   },
 });
@@ -115,6 +126,8 @@ function viewFlags(flags: Argv) {
       seed: textFlag(
         `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
       ),
+      part: PART_FLAG,
+      'no-logs': switchFlag('Accepted as in a Replay command; view never writes log files'),
       'only-steps': ONLY_STEPS_FLAG,
       from: textFlag(`For recordings, the start of the window to show: ${MOMENT_FORMS}`),
       to: textFlag('For recordings, the end of the window to show'),
@@ -146,6 +159,7 @@ interface GivenRun {
 
 interface RunOptions {
   readonly seed: string | undefined;
+  readonly part: Part | undefined;
   readonly faults: FaultMode;
   readonly onlySteps: string | undefined;
   readonly includeSecrets: boolean;
@@ -169,6 +183,7 @@ async function viewCommand(
     const run = await load();
     runs.push(found.length === 1 ? run : { ...run, given: given[i]! });
   }
+  if (runs.length === 2) runs.splice(0, 2, ...withDifferences(runs));
   if (options.onlySteps !== undefined) {
     const { seeded } = await withOnlySteps(runs[0]!, options.onlySteps);
     runs[0] = await withException(seeded);
@@ -177,6 +192,15 @@ async function viewCommand(
   const { includeSecrets } = options;
   const { html, dataFiles } = renderViewer(runs, includeSecrets);
   return writePage({ path, inputs, title, text: html, shouldOpen, dataFiles, includeSecrets });
+}
+
+/** Gives each of two runs the settings in which it differs from the other. */
+function withDifferences(runs: readonly ViewerRun[]): ViewerRun[] {
+  const all = runs.map(({ scenario }) => writtenSettings(scenario));
+  return runs.map((run, i) => {
+    const own = [...all[i]!].filter(([path, value]) => all[1 - i]!.get(path) !== value);
+    return { ...run, settings: Object.fromEntries(own) };
+  });
 }
 
 /** Reports a bad path before the work on the page starts. */
@@ -227,7 +251,7 @@ function writePage({ path, inputs, title, text, shouldOpen, ...contents }: Page)
 }
 
 function readScenarioRun(file: string, options: RunOptions): GivenRun {
-  const [named] = readScenarios([file], undefined, options.plugins);
+  const [named] = readScenarios([file], options.part, options.plugins);
   return { name: named!.name, files: [file], load: () => runScenario(named!, options) };
 }
 

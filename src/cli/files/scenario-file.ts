@@ -102,18 +102,15 @@ export function explainCommand(file: string, seed: string, check: string, more: 
   return `${formatCommand('explain', file)} ${formatFlag('seed', seed)}${more} ${formatFlag('check', check)}`;
 }
 
-/**
- * Formats the `view` command for a run. Returns undefined if the viewer cannot show the run, for
- * example because it uses `--part`.
- */
+/** Formats the `view` command for a run. Returns undefined if the viewer cannot show the run. */
 export function viewCommand(
   file: string,
   scenario: Scenario,
   seed: string,
   part: Part | undefined,
 ): string | undefined {
-  if (part !== undefined || findViewerLimit(scenario) !== undefined) return undefined;
-  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}${formatPluginFlags(pluginPathsOf(scenario))}`;
+  if (findViewerLimit(scenario) !== undefined) return undefined;
+  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}${partFlag(part)}${formatPluginFlags(pluginPathsOf(scenario))}`;
 }
 
 /**

@@ -90,6 +90,12 @@ export function requireNoPositionals(rest: readonly (string | number)[], name: s
   );
 }
 
+export const PART_FLAG = {
+  choices: PARTS,
+  requiresArg: true,
+  describe: 'Course assignment of the .conf file (default: inferred from its contents)',
+} as const;
+
 /** Declares the arguments shared by commands that run scenarios. */
 export function withScenarioFlags(flags: Argv) {
   return flags
@@ -99,11 +105,7 @@ export function withScenarioFlags(flags: Argv) {
       describe: 'Scenario files to run',
     } as const)
     .options({
-      part: {
-        choices: PARTS,
-        requiresArg: true,
-        describe: 'Course assignment of the .conf file (default: inferred from its contents)',
-      } as const,
+      part: PART_FLAG,
       json: switchFlag('Print the result as one JSON document'),
     });
 }

@@ -198,8 +198,10 @@ function describeMemberOrOperationEvent(
 function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
   switch (event.kind) {
     case 'copied':
-      return isPlantedCopy(event)
-        ? `stored the preloaded or planted record of ${quoteValue(event.key)}`
+      if (isPlantedCopy(event))
+        return `stored the preloaded or planted record of ${quoteValue(event.key)}`;
+      return event.from === event.node
+        ? `stored a new version of ${quoteValue(event.key)}`
         : `stored a copy of ${quoteValue(event.key)} from ${event.from}`;
     case 'handedOff':
       return `dropped ${quoteValue(event.key)} after handing it off to its new owners`;
@@ -385,8 +387,7 @@ function describeDiskOperation(operation: DiskOperation['kind'], file: string): 
 }
 
 /**
- * No node has the storage ID 0, and no node sends a copy to itself. An event from a damaged log can
- * lack fields.
+ * No node has the storage ID 0. An event from a damaged log can lack fields.
  */
 function isPlantedCopy({ version, from, node }: Partial<CopiedEvent>): boolean {
   return version?.storageId === 0 && from === node;

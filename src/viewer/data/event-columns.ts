@@ -109,8 +109,7 @@ export function buildColumns(
     // An event without a key inherits the key of its cause. Timer events do not, because a timer
     // may work on any key.
     if (own === undefined) return before === 0 || kind === 'timer' ? 0 : key[before - 1]!;
-    if (!keys.has(own)) keys.set(own, keys.size);
-    return keys.get(own)!;
+    return keys.getOrInsert(own, keys.size);
   };
   let i = 0;
   const on = (event: EventView) => {

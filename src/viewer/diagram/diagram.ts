@@ -92,9 +92,7 @@ export class Diagram {
     for (let i = 0; i < kind.length; i++) {
       const isUp = changes[kind[i]!];
       if (isUp === undefined) continue;
-      const uptime = this.uptimes.get(node[i]!) ?? [];
-      uptime.push({ at: at[i]!, isUp });
-      this.uptimes.set(node[i]!, uptime);
+      this.uptimes.getOrInsert(node[i]!, []).push({ at: at[i]!, isUp });
     }
   }
 
@@ -102,18 +100,17 @@ export class Diagram {
   draw(
     moment: number,
     range: TimeRange,
-    { hosts, isShown }: DiagramFilter,
+    { hosts: rows, isShown }: DiagramFilter,
     highlight: CausalHighlight | undefined,
   ): TimeScale {
     const window = this.resolveRange(range);
-    const rows = hosts.slice(0, HOSTS_MAX);
     const row = Math.max(20, Math.min(48, (HEIGHT - AXIS_HEIGHT) / Math.max(1, rows.length)));
     const pen = prepareCanvas(this.canvas, AXIS_HEIGHT + rows.length * row);
     const lines = new Map(rows.map((host, i) => [host, AXIS_HEIGHT + (i + 0.5) * row]));
     const x = scaleLinear([window.from, window.to], [this.labelWidth, pen.width]);
     this.hitTargets = [];
     this.labels = [];
-    this.describe(window);
+    this.describe(window, rows);
     this.drawAxis(pen, x);
     this.drawHosts(pen, lines, window, x);
     const { context } = pen;
@@ -160,10 +157,10 @@ export class Diagram {
       : undefined;
   }
 
-  /** Tells screen readers which time range is visible. */
-  private describe({ from, to }: VisibleRange): void {
+  /** Tells screen readers which time range and hosts are visible. */
+  private describe({ from, to }: VisibleRange, hosts: readonly number[]): void {
     const format = (tick: number) => formatTime(Math.floor(tick), this.scenario.tickMicros);
-    this.canvas.ariaLabel = `Message diagram from ${format(from)} to ${format(to)}. Use the arrow keys to step through its events.`;
+    this.canvas.ariaLabel = `Message diagram from ${format(from)} to ${format(to)}, with ${hosts.map(this.nameOf).join(', ')}. Use the arrow keys to step through its events.`;
   }
 
   private resolveRange({ middle, length }: TimeRange): VisibleRange {

@@ -1,6 +1,6 @@
 /** Steps through a failure of user code, with the state, the system calls and the source of each step. */
 
-import type { Source } from '../../explain/model/story';
+import type { Source, StoryStep } from '../../explain/model/story';
 import type { Shape } from '../diagram/story-diagram';
 import { element, svg, reveal } from '../ui/dom';
 import type { ViewerRun, ViewerStory } from '../worker/protocol';
@@ -56,6 +56,14 @@ export class Debugger {
     event.preventDefault();
     event.stopPropagation();
     if (this.selected + move in this.rows) this.select(this.selected + move);
+  }
+
+  /** Shows the step that has the event at this index, if there is one. */
+  follow(event: number): void {
+    const has = ({ event: first, lastEvent }: StoryStep) => first <= event + 1 && event < lastEvent;
+    const { steps } = this.story;
+    const index = has(steps[this.selected]!) ? -1 : steps.findIndex(has);
+    if (index >= 0) this.show(index);
   }
 
   show(index: number): void {

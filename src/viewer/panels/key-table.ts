@@ -11,7 +11,7 @@ import type { KeysResponse } from '../worker/key-holdings';
  */
 export function showKeys(
   view: HTMLElement,
-  { rows, count }: KeysResponse,
+  { rows, count, total, selected }: KeysResponse,
   choose: (key: string) => void,
 ): void {
   const cells = rows.map(({ key, holdings }) => {
@@ -23,16 +23,18 @@ export function showKeys(
     const lines = holdings.map(({ text, nodes, state }) => {
       return element('li', '', element('span', state, text), ` ${nodes.map(nodeName).join(' ')}`);
     });
-    return element('tr', '', name, element('td', '', element('ul', '', ...lines)));
+    const style = key === selected?.key ? 'selected' : '';
+    return element('tr', style, name, element('td', '', element('ul', '', ...lines)));
   });
   const keys = findPart(view, 'keys');
   keys.hidden = false;
   replaceKeepingFocus(keys.querySelector('tbody')!, ...cells);
-  findPart(view, 'keys-count').textContent = formatKeyCount(rows.length, count);
+  findPart(view, 'keys-count').textContent = formatKeyCount(rows.length, count, total);
 }
 
-function formatKeyCount(shown: number, count: number): string {
-  if (count === 0) return 'No keys yet.';
-  const all = `${formatNumber(count)} ${count === 1 ? 'key' : 'keys'}`;
-  return count > shown ? `Showing the ${shown} most recently changed of ${all}.` : `${all}.`;
+function formatKeyCount(shown: number, count: number, total: number): string {
+  if (total === 0) return 'No keys yet.';
+  const all = `${formatNumber(total)} ${total === 1 ? 'key' : 'keys'}`;
+  const found = count < total ? `The filter matches ${formatNumber(count)} of ${all}.` : `${all}.`;
+  return count > shown ? `${found} Showing the selected and the most recently changed.` : found;
 }

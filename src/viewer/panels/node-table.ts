@@ -46,7 +46,8 @@ function commonDoubt(seen: PeerStatusCounts, isUp: boolean, hasPartialViews: boo
   const half = (Number(isUp) + known + suspected + removed + unknown) / 2;
   if (removed > half) return 'removed';
   if (removed + suspected > half) return 'suspected';
-  return removed + suspected + unknown > half ? 'unknown' : '';
+  if (unknown > half) return 'unknown';
+  return removed + suspected + unknown > half ? 'doubted' : '';
 }
 
 /**
@@ -57,12 +58,13 @@ export function showNodes(
   view: HTMLElement,
   rows: readonly NodeRow[],
   { faults, hasPartialViews = false }: ViewerOutcome,
-  moment: number,
+  { moment, selected }: { readonly moment: number; readonly selected: number | undefined },
   choose: (node: number) => void,
 ): void {
   const sorted = [...rows].sort((a, b) => a.node - b.node);
   const notable = sorted.length <= ROWS_MAX ? sorted : sorted.filter((row) => !row.isQuiet);
-  const some = notable.slice(0, ROWS_MAX);
+  const first = new Set(notable.slice(0, ROWS_MAX));
+  const some = sorted.filter((row) => first.has(row) || row.node === selected);
   findPart(view, 'nodes-count').textContent = formatRowCount(
     sorted.length,
     notable.length,
@@ -80,7 +82,7 @@ export function showNodes(
     name.scope = 'row';
     return element(
       'tr',
-      '',
+      node === selected ? 'selected' : '',
       name,
       element('td', '', badge),
       element('td', '', state === 'not started' ? '' : !hasViews ? '–' : formatPeerStatus(seen)),

@@ -52,15 +52,13 @@ export function timeIn(link: string): string | undefined {
 
 async function compress(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw'));
-  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
-  const letters = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
-  return btoa(letters).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  const bytes = await new Response(stream).bytes();
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 async function decompress(link: string): Promise<string> {
   try {
-    const letters = atob(link.replaceAll('-', '+').replaceAll('_', '/'));
-    const bytes = Uint8Array.from(letters, (letter) => letter.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(link, { alphabet: 'base64url' });
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw'));
     return await textOf(stream);
   } catch (error) {

@@ -43,6 +43,7 @@ export class RingScreen {
 
   /**
    * @param onChange called when the screen needs to be drawn again
+   * @param onKey called with a key that the user has chosen
    * @param onMessage called with the `sent` event of a message that the user has clicked
    */
   constructor(
@@ -51,6 +52,7 @@ export class RingScreen {
     private readonly outcome: ViewerOutcome,
     private readonly state: ClusterState,
     private readonly onChange: () => void,
+    private readonly onKey: (key: string) => void,
     private readonly onMessage: (sent: number) => void,
   ) {
     const { columns, placementRule } = outcome;
@@ -60,7 +62,7 @@ export class RingScreen {
     this.grid = new BeliefGrid(findPart(view, 'beliefs') as HTMLCanvasElement, state);
     for (let i = 0; i < columns.key.length && this.firstUses.length < KEYS_MAX; i++)
       if (columns.key[i]! > this.firstUses.length) this.firstUses.push(i);
-    const keys = placementRule === undefined ? [] : columns.keys.slice(1, 1 + KEYS_MAX);
+    const keys = columns.keys.slice(1, 1 + KEYS_MAX);
     this.current = {
       node: undefined,
       key: keys[0] ?? '',
@@ -97,8 +99,7 @@ export class RingScreen {
   change(changes: Partial<RingSettings>): void {
     const { node, key, viewpoint, hiddenMessages } = { ...this.current, ...changes };
     const keyMenu = this.menu('key-choice');
-    const { columns, placementRule } = this.outcome;
-    const isKnown = placementRule !== undefined && columns.keys.indexOf(key) > 0;
+    const isKnown = this.outcome.columns.keys.indexOf(key) > 0;
     if (isKnown && ![...keyMenu.options].some(({ value }) => value === key))
       keyMenu.append(optionOfKey(key));
     if (isKnown) keyMenu.value = key;
@@ -117,6 +118,11 @@ export class RingScreen {
     for (const box of findPart(this.view, 'traffic').querySelectorAll('input'))
       box.checked = !hiddenMessages.includes(box.value as MessageClass);
     this.onChange();
+  }
+
+  /** The nodes that store the selected key, or should. */
+  get keyNodes(): readonly Address[] {
+    return this.holdings?.holdings.flatMap(({ nodes }) => nodes) ?? [];
   }
 
   showHoldings(holdings: KeyRow | undefined): void {
@@ -207,7 +213,9 @@ export class RingScreen {
     };
     onChoice('node-choice', (menu) => ({ node: addressIn(menu) }));
     onChoice('viewpoint', (menu) => ({ viewpoint: addressIn(menu) }));
-    onChoice('key-choice', ({ value }) => ({ key: value }));
+    this.menu('key-choice').addEventListener('change', () => {
+      this.onKey(this.menu('key-choice').value);
+    });
     const traffic = findPart(view, 'traffic');
     traffic.addEventListener('change', () => {
       const boxes = traffic.querySelectorAll<HTMLInputElement>('input:not(:checked)');
@@ -220,6 +228,7 @@ export class RingScreen {
       const found =
         key !== undefined ? { key } : this.picture.find({ x: clientX - left, y: clientY - top });
       if ('message' in found) this.onMessage(found.message);
+      else if ('key' in found) this.onKey(found.key);
       else this.change(found);
     });
     findPart(view, 'beliefs').addEventListener('click', ({ offsetY }) => {

@@ -22,12 +22,11 @@ export function faultLane(faults: readonly FaultBand[]): Lane {
     height: rows.length * ROW,
     draw: (pen, x, top) => {
       for (const [i, row] of rows.entries()) {
+        let used = 0;
         for (const [place, band] of row.entries()) {
-          const before = row[place - 1];
           const after = row[place + 1];
-          const from = before === undefined ? 0 : x(before.to) + MIN_WIDTH;
           const to = after === undefined ? pen.width : x(after.from);
-          drawBand(pen, band, x, top + i * ROW, [from, to]);
+          used = drawBand(pen, band, x, top + i * ROW, [used + MIN_WIDTH, to - MIN_WIDTH]);
         }
       }
     },
@@ -48,8 +47,8 @@ function packRows(bands: readonly FaultBand[]): FaultBand[][] {
 }
 
 /**
- * Draws one fault as a labeled horizontal bar.
- * @param freeRange the x range between the neighboring bars, available for the label
+ * Draws one fault as a labeled horizontal bar, and returns the x coordinate at which both end.
+ * @param freeRange the x range between the previous bar or label and the next bar
  */
 function drawBand(
   { context, color }: DrawingContext,
@@ -57,7 +56,7 @@ function drawBand(
   x: TimeScale,
   top: number,
   freeRange: readonly [from: number, to: number],
-): void {
+): number {
   const left = x(from);
   const right = Math.max(left + MIN_WIDTH, x(to));
   context.fillStyle = color('fault');
@@ -82,4 +81,7 @@ function drawBand(
   context.textAlign = isBefore ? 'right' : 'left';
   context.fillText(fitted, isBefore ? end : start, top + ROW / 2 - 1);
   context.textAlign = 'start';
+  return isBefore || fitted === ''
+    ? right
+    : Math.max(right, start + context.measureText(fitted).width);
 }

@@ -39,11 +39,8 @@ export function prepareCanvas(canvas: HTMLCanvasElement, height: number): Drawin
   context.textBaseline = 'middle';
   const styles = getComputedStyle(canvas);
   const colorCache = new Map<string, string>();
-  const color = (name: string) => {
-    const known = colorCache.get(name) ?? styles.getPropertyValue(`--${name}`);
-    colorCache.set(name, known);
-    return known;
-  };
+  const color = (name: string) =>
+    colorCache.getOrInsertComputed(name, () => styles.getPropertyValue(`--${name}`));
   return { context, width, height, color };
 }
 

@@ -7,6 +7,7 @@ import { formatNumber } from '../ui/format';
 import type { RunView } from '../run-view';
 import { embeddedScriptUrl } from './embedded-script';
 import type {
+  EventDetails,
   RerunProgress,
   WorkerResponse,
   ViewerOutcome,
@@ -33,6 +34,7 @@ export function cloneTemplate(template: string): HTMLElement {
 export interface RunActions {
   /** Creates the view once the simulation has finished. */
   readonly show: (outcome: ViewerOutcome, request: (what: WorkerRequest) => void) => RunView;
+  readonly onDetails?: (details: EventDetails) => void;
   /** Called if the worker reports an error. */
   readonly onFailure?: () => void;
 }
@@ -46,7 +48,7 @@ export async function simulate(
   view: HTMLElement,
   run: ViewerRun,
   signal: AbortSignal,
-  { show, onFailure }: RunActions,
+  { show, onDetails, onFailure }: RunActions,
 ): Promise<void> {
   const { scenario, seed, given } = run;
   let shown: RunView | undefined;
@@ -95,8 +97,10 @@ export async function simulate(
     } else if ('problem' in data) fail(data.problem);
     // A worker that is reused may still answer the previous view.
     else if (shown === undefined) return;
-    else if ('details' in data) shown.showEvent(data.details);
-    else if ('explained' in data) shown.explain(data.explained, data.lines);
+    else if ('details' in data) {
+      shown.showEvent(data.details);
+      onDetails?.(data.details);
+    } else if ('explained' in data) shown.explain(data.explained, data.lines);
     else if ('nodeState' in data) shown.showState(data.nodeState);
     else if ('reruns' in data) showReruns(view, data.reruns);
     else if ('failure' in data) {

@@ -1,21 +1,19 @@
-/** Computes, in the worker, which version of each key every replica holds at a point of the run. */
+/** Says, in the worker, what every node holds for a key at a point of the run, and how new that is. */
 
-import { ReplicaTracker, type KeyReplication } from '../../analysis/state/replica-tracker';
 import { groups } from 'd3-array';
+import { ReplicaTracker, type KeyReplication } from '../../analysis/state/replica-tracker';
 import { quoteValue } from '../../common/quote-value';
-import { WriteVersions } from '../../analysis/state/write-versions';
 import type { OutcomeEvent } from '../../history/event';
 import type { History } from '../../history/history';
 import type { Address } from '../../host/base/address';
-import type { EventView } from '../../host/base/events';
-import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
-import type { Version } from '../../host/stored-record';
+import { compareVersions, covers, NO_VERSION } from '../../hash-table/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
+import type { Copy, CopyReader } from './copies';
 import { type PlacementRule, placementRuleOf } from './key-placement';
 
 /** One version of a key and the nodes that hold it. */
 export interface Holding {
-  /** The quoted value, `deleted`, `expired`, or words for a replica that lacks the key. */
+  /** The quoted values, `deleted`, `expired`, or words for a replica that lacks the key. */
   readonly text: string;
   readonly nodes: readonly Address[];
   /** False for the replicas that lack the key. */
@@ -37,36 +35,33 @@ export interface KeyRow {
   readonly ownReplicas: readonly Address[] | undefined;
 }
 
-/** The most recently changed keys. `count` is the total number of keys that match the filter. */
+/** The most recently changed keys that match the filter, and the selected one. */
 export interface KeysResponse {
-  readonly place: number;
   readonly rows: readonly KeyRow[];
+  /** The number of keys that match the filter. */
   readonly count: number;
-  /** The key that the ring shows, if any. */
+  /** The number of keys that have been written. */
+  readonly total: number;
   readonly selected: KeyRow | undefined;
 }
+
+type Content = Pick<Holding, 'text' | 'state'>;
 
 const ROWS_MAX = 8;
 
 export class KeyHoldings {
-  private readonly writes = new WriteVersions();
   private readonly rule: PlacementRule | undefined;
   private copies: ReplicaTracker;
-  /** For each key of a transparent store, the value that each node showed last. */
-  private readonly shown = new Map<string, Map<Address, string | undefined>>();
   /** Number of events replayed so far to reconstruct the contents of the replicas. */
   private place = 0;
 
   constructor(
     private readonly history: Pick<History, 'at' | 'replayInto'>,
     private readonly scenario: Scenario,
+    private readonly reader: CopyReader,
   ) {
     this.rule = placementRuleOf(history, scenario);
     this.copies = ReplicaTracker.of(scenario);
-    const on = ({ id, data }: EventView<'served' | 'completed'>) => {
-      this.writes.on(id, data);
-    };
-    history.replayInto({ kinds: ['served', 'completed'], on });
   }
 
   /**
@@ -77,34 +72,32 @@ export class KeyHoldings {
   at(place: number, text: string, selected = ''): KeysResponse {
     if (place < this.place) {
       this.copies = ReplicaTracker.of(this.scenario);
-      this.shown.clear();
       this.place = 0;
     }
     this.history.replayInto(this.copies, this.place, place);
-    this.history.replayInto({ kinds: ['looked'], on: this.onLook.bind(this) }, this.place, place);
     this.place = place;
-    const found = [...this.copies.keys].filter(([key]) => key.includes(text));
-    const latest = found.sort(([, a], [, b]) => b.changedAt - a.changedAt).slice(0, ROWS_MAX);
+    const { keys } = this.copies;
+    const found = [...keys.values()].filter(({ key }) => key.includes(text));
+    const count = found.length;
+    const latest = found
+      .sort(
+        (a, b) =>
+          Number(b.key === selected) - Number(a.key === selected) || b.changedAt - a.changedAt,
+      )
+      .slice(0, ROWS_MAX);
     const now = this.history.at(place - 1)?.time ?? 0;
+    const copiesOf = this.reader(place, this.copies);
     const rowOf = (key: string): KeyRow => {
-      const copies = this.copies.keys.get(key);
-      const holdings = copies ? this.holdings(copies, copies.expiresAt <= now) : [];
+      const holdings = this.holdings(key, copiesOf(key), now);
       return { key, holdings, ownReplicas: this.ownReplicasOf(key) };
     };
-    const rows = latest.map(([key]) => rowOf(key));
+    const rows = latest.map(({ key }) => rowOf(key));
     return {
-      place,
       rows,
-      count: found.length,
+      count,
+      total: keys.size,
       selected: selected === '' ? undefined : rowOf(selected),
     };
-  }
-
-  private onLook({ data }: EventView<'looked'>): void {
-    for (const { node, key, value } of data.changes) {
-      if (!this.shown.has(key)) this.shown.set(key, new Map());
-      this.shown.get(key)!.set(node, value);
-    }
   }
 
   private ownReplicasOf(key: string): readonly Address[] | undefined {
@@ -112,78 +105,80 @@ export class KeyHoldings {
     return placement.isOwn && placement.knows(key) ? placement.replicasOf(key) : undefined;
   }
 
-  /**
-   * Groups the running nodes that store a key by what they hold, and adds the replicas that lack it.
-   * @param isExpired whether the last acknowledged write has expired
-   */
-  private holdings(replication: KeyReplication, isExpired: boolean): Holding[] {
-    const { copies } = this;
-    const { key, held, isWritten } = replication;
-    const storing = copies.nodesStoring(key);
-    const stored =
-      copies.order === undefined
-        ? this.byVersion(storing, replication, isExpired)
-        : this.byValue(storing, replication, isExpired);
+  /** Groups the running nodes that store a key by what they hold, and adds the replicas that lack it. */
+  private holdings(key: string, copies: readonly Copy[], now: number): Holding[] {
+    const replication = this.copies.keys.get(key);
+    const isExpired = replication !== undefined && replication.expiresAt <= now;
+    const isBuiltIn = this.copies.order === undefined;
+    const described = copies.map((copy) => {
+      const content = isBuiltIn
+        ? byVersion(copy, replication!, isExpired)
+        : this.byValue(copy, replication, isExpired);
+      return { ...copy, ...content };
+    });
+    described.sort((a, b) =>
+      isBuiltIn
+        ? compareVersions(b.version, a.version)
+        : Number(b.state === 'pass') - Number(a.state === 'pass'),
+    );
+    const stored = groups(described, ({ state, text }) => state + text).map(([, alike]) => {
+      const { text, state } = alike[0]!;
+      const nodes = alike.map(({ node }) => node).sort((a, b) => a - b);
+      return { text, state, nodes, isStored: true };
+    });
     const isPlaced = this.rule === 'ring' || this.ownReplicasOf(key) !== undefined;
-    const nodes = isPlaced ? copies.liveReplicas(key).filter((node) => !held.has(node)) : [];
-    if (nodes.length === 0) return stored;
+    if (replication === undefined || !isPlaced) return stored;
+    const holders = new Set(copies.map(({ node }) => node));
+    const lacking = this.copies.liveReplicas(key).filter((node) => !holders.has(node));
+    // The tracker counts the log of a restarted node until that node has replayed it.
+    const recovering = lacking.filter((node) => isBuiltIn && replication.held.has(node));
+    const nodes = lacking.filter((node) => !recovering.includes(node));
     // Where nodes derive the ring from their views, a replica's turn comes only after a timeout.
     const isDue = this.scenario.cluster.ring.policy === 'auto' && this.rule === 'ring';
-    const state = isWritten && !isExpired ? 'fail' : 'muted';
-    return [...stored, { text: isDue ? 'not yet on' : 'missing', nodes, state, isStored: false }];
-  }
-
-  private byVersion(
-    storing: readonly Address[],
-    { acknowledged, held }: KeyReplication,
-    isExpired: boolean,
-  ): Holding[] {
-    const newestFirst = storing.toSorted((a, b) => compareVersions(held.get(b)!, held.get(a)!));
-    const holdings: (Holding & { readonly nodes: Address[] })[] = [];
-    let last: Version | undefined;
-    for (const node of newestFirst) {
-      const version = held.get(node)!;
-      if (last === undefined || compareVersions(version, last) !== 0) {
-        const newer = compareVersions(version, acknowledged);
-        const state = isExpired && newer <= 0 ? 'muted' : newer < 0 ? 'unknown' : 'pass';
-        const text = isExpired && newer === 0 ? 'expired' : this.textOf(version);
-        holdings.push({ text, nodes: [], state, isStored: true });
-      }
-      holdings.at(-1)!.nodes.push(node);
-      last = version;
-    }
-    return holdings;
+    const state = replication.isWritten && !isExpired ? 'fail' : 'muted';
+    const absent: Holding[] = [
+      { text: 'recovering', nodes: recovering, state: 'muted', isStored: false },
+      { text: isDue ? 'not yet on' : 'missing', nodes, state, isStored: false },
+    ];
+    return [...stored, ...absent.filter((each) => each.nodes.length > 0)];
   }
 
   /**
    * A transparent store shows no versions, so a value is stale only if its write cannot outrank the
-   * last acknowledged one. The store may ignore TTLs, so an expired value keeps its text.
+   * last acknowledged one.
    */
   private byValue(
-    storing: readonly Address[],
-    { key, acknowledged, held, writtenBy }: KeyReplication,
+    { values, version }: Copy,
+    replication: KeyReplication | undefined,
     isExpired: boolean,
-  ): Holding[] {
-    const values = this.shown.get(key);
+  ): Content {
+    const text = textOf(values);
+    if (isExpired || version === NO_VERSION) return { text, state: 'muted' };
+    const { writtenBy = 0, acknowledged = NO_VERSION } = replication ?? {};
     const write = this.history.at(writtenBy - 1) as OutcomeEvent | undefined;
     const latest = write?.operation === 'delete' ? undefined : write?.value;
-    const stateOf = (value: string | undefined, version: Version): Holding['state'] => {
-      if (isExpired || version === NO_VERSION) return 'muted';
-      if (write === undefined || value === latest) return 'pass';
-      return this.copies.covers(version, acknowledged) ? 'unordered' : 'unknown';
-    };
-    const holdings = groups(storing, (node) => values!.get(node)).map(([value, nodes]) => {
-      const state = stateOf(value, held.get(nodes[0]!)!);
-      const content = value === undefined ? 'deleted' : quoteValue(value);
-      const text = state === 'unordered' ? `${content} (order unknown)` : content;
-      return { text, nodes, state, isStored: true };
-    });
-    return holdings.sort((a, b) => Number(b.state === 'pass') - Number(a.state === 'pass'));
+    if (write === undefined || values![0] === latest) return { text, state: 'pass' };
+    return this.copies.covers(version, acknowledged)
+      ? { text: `${text} (order unknown)`, state: 'unordered' }
+      : { text, state: 'unknown' };
   }
+}
 
-  private textOf(version: Version): string {
-    const payload = this.writes.of(version)?.result;
-    if (payload === undefined) return 'unknown value';
-    return payload.operation === 'delete' ? 'deleted' : quoteValue(payload.value);
-  }
+/** @param isExpired whether the last acknowledged write has expired */
+function byVersion(
+  { values, version }: Copy,
+  { acknowledged, isWritten }: KeyReplication,
+  isExpired: boolean,
+): Content {
+  const newer = compareVersions(version, acknowledged);
+  // An expiry leaves a tombstone with the version of the value.
+  const hasExpired = values?.length === 0 && newer === 0 && isWritten && isExpired;
+  const text = hasExpired ? 'expired' : textOf(values);
+  if (isExpired && newer <= 0) return { text, state: 'muted' };
+  return { text, state: covers(version, acknowledged) ? 'pass' : 'unknown' };
+}
+
+function textOf(values: Copy['values']): string {
+  if (values === undefined) return 'value not recorded';
+  return values.length === 0 ? 'deleted' : values.map(quoteValue).join(' and ');
 }

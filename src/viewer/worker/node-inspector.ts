@@ -24,6 +24,19 @@ export class NodeInspector {
     return this.runTo(eventCount).inspect(node);
   }
 
+  /** Like `at`, but returns the records of each running node of a transparent store. */
+  recordsAt(eventCount: number): [Address, ReadonlyMap<string, string | undefined>][] {
+    const nodes = this.runTo(eventCount).upNodes();
+    return nodes.map((node) => {
+      try {
+        return [node, this.application!.observer!.storeAt(node)?.records() ?? new Map()];
+      } catch {
+        // The run has ended with this exception, which the page shows as its failure.
+        return [node, new Map()];
+      }
+    });
+  }
+
   runTo(eventCount: number): Application['kernel'] {
     // A simulation cannot run backward, so restart it to reach an earlier event.
     if (this.application === undefined || eventCount < this.eventCount) {

@@ -36,6 +36,8 @@ export interface ViewerRun {
   readonly limitTicks?: number;
   /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
+  /** In a comparison, the settings in which this run differs from the other, by their paths. */
+  readonly settings?: Readonly<Record<string, string>>;
   /** For a run with generated faults, the shell command that minimizes it. */
   readonly shrinkCommand?: string | undefined;
   /**
@@ -188,6 +190,8 @@ export interface DescribedEvent {
 }
 
 export interface EventDetails extends DescribedEvent {
+  /** The event as plain data, which may say more than its text. */
+  readonly fields: unknown;
   /** The chain of events that led to this event, most recent first. */
   readonly causes: readonly DescribedEvent[];
   readonly effects: readonly DescribedEvent[];
@@ -238,6 +242,8 @@ export interface StoreStatesRequest {
   readonly storeStatesAt: number;
   /** The key to list first. */
   readonly key: string;
+  /** The nodes that must be among those shown, most important first. */
+  readonly nodes: readonly Address[];
 }
 
 export interface NodeStateResponse {

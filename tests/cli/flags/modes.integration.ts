@@ -105,6 +105,7 @@ const UNSEEN = [
     'run one no-logs',
     'run several no-logs',
     'run seeds no-logs',
+    'view scenario no-logs',
     'explain recordings no-reruns',
     'search start no-faults',
   ],

@@ -6,6 +6,7 @@ import type { History } from '../../../src/history/history';
 import { nodeName } from '../../../src/host/base/address';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { Claim, Claims, Effect, Happening } from '../../../src/viewer/worker/captions/claim';
+import { valuesOf } from '../../../src/viewer/worker/copies';
 import type { Frame, Truth } from './truth';
 
 export interface Scene {
@@ -53,7 +54,7 @@ function callOf({ truth, event, now }: Scene) {
     ({ call: { request: id }, opened }) =>
       id.client === client && id.request === request && opened.events <= events,
   )!;
-  return { node, call, replies: call.replies.filter((_, i) => accepted[i]!.events <= events) };
+  return { node, call, replies: accepted.filter((each) => each.events <= events) };
 }
 
 function hasHappened({ event, members }: Happening, { truth }: Scene): boolean {
@@ -133,7 +134,7 @@ const CHECKS: { [K in keyof Claims]: (claim: Claim<K>, scene: Scene, frame: Fram
     history.at(history.at(event.cause - 1)!.cause - 1)!.node === node,
   silence: ({ node, members, limit = 0 }, { truth, now, event }) =>
     members.every((member) => {
-      const recent = truth.upTo(now).filter(({ time }) => time > event.time - limit);
+      const recent = truth.upTo(now, event.time - limit + 1);
       const rows = recent.map(({ nodes }) => nodes[node]!.table[member]);
       return rows.every((row) => row !== undefined && row.heartbeat === rows[0]!.heartbeat);
     }),
@@ -199,10 +200,18 @@ const CHECKS: { [K in keyof Claims]: (claim: Claim<K>, scene: Scene, frame: Fram
     const { call, replies } = callOf(scene);
     const actual = replies.map(({ from, reply }) => ({
       node: nodeName(from),
-      value: isRead && reply.ok ? reply.found[0]?.value : undefined,
+      values: isRead && reply.ok ? reply.found.flatMap(valuesOf) : [],
+      isHint:
+        reply.ok &&
+        !isRead &&
+        scene.scenario.cluster.store!.hints?.countTowardW !== true &&
+        call.quorum.targets.some(({ address, home }) => address === from && home),
       refusal: call.acknowledged.includes(from) ? undefined : reply.reason,
     }));
     const { required } = call.quorum;
+    const counted = answers.filter(({ refusal, isHint }) => refusal === undefined && !isHint);
+    const isShort = (scene.event as { reason?: string }).reason === 'no quorum';
+    if (isShort && !isMinimum && counted.length >= quorum) return false;
     return (
       isDeepStrictEqual(answers, actual) && (isMinimum ? quorum <= required : quorum === required)
     );
@@ -233,9 +242,16 @@ const CHECKS: { [K in keyof Claims]: (claim: Claim<K>, scene: Scene, frame: Fram
         .where({ kind: 'lost' })
         .some((each) => each.id < now && [each.node, each.to].some((end) => end === node)),
     ),
-  // The networks are fast enough for a coordinator, so only a client can be too impatient.
-  late: ({ nodes, observer }, { event }, frame) =>
-    event.kind === 'answered' && nodes.every((node) => isReachable(frame, node, observer)),
+  linksCut: ({ nodes }, scene) =>
+    nodes.every((node) =>
+      scene.history
+        .where({ kind: 'dropped', reason: 'cut' })
+        .some((each) => each.id < scene.now && [each.node, each.to].some((end) => end === node)),
+    ),
+  late: ({ nodes, observer }, scene, frame) =>
+    nodes.every((node) => isReachable(frame, node, observer)) &&
+    (scene.event.kind === 'answered' ||
+      callOf(scene).replies.every(({ from }) => !nodes.includes(nodeName(from)))),
   timedOut: ({ replicas, ticks }, scene, frame) => {
     const { time, node } = scene.history.at(startOf(scene) - 1)!;
     return frame.time - time >= ticks && replicas.every((each) => isReachable(frame, each, node!));

@@ -125,7 +125,7 @@ test('each result is a sentence, also if there is no answer', () => {
     'The read of "k" through n1 found no value.',
     'The write of "k" through n1 succeeded.',
     'The read of "k" through n2 returned "v".',
-    'The read of "k" through n2 failed: n2 was paused.',
+    'The read of "k" through n2 is still waiting when the run ends: n2 is paused.',
     'The read of "k" failed: its coordinator was down.',
     'The read of "k" through n1 failed: no quorum.',
   ]);

@@ -8,6 +8,7 @@ import { Violations } from '../violations';
 import { endEventKind, isAnswered } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';
 import { WrittenValues } from '../../trackers/bloom-filter';
+import { quoteValue } from '../../../common/quote-value';
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'readsWereWritten';
@@ -32,7 +33,7 @@ export class ReadsWereWritten implements EventSink {
     if (data.outcome === 'fail') return;
     const invented = (data.siblings ?? [value]).find((each) => !this.written.has(key, each));
     if (invented === undefined) return;
-    const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(invented)}`;
+    const what = `a read of ${JSON.stringify(key)} returned ${quoteValue(invented)}`;
     const description = `${what} at ${formatTime(time, this.tickMicros)}, which was never written`;
     this.violations.add({ code: 'neverWritten', key, description }, id);
   }

@@ -26,9 +26,11 @@ export interface Condition {
 
 export interface Answer {
   readonly node: string;
-  /** The value that a read found, if any. */
-  readonly value: string | undefined;
+  /** What a read found: nothing, a value, or siblings. */
+  readonly values: readonly string[];
   readonly refusal: Reason | undefined;
+  /** Whether the node stood in for a replica, and its answer does not count toward the quorum. */
+  readonly isHint: boolean;
 }
 
 /** What a message makes its receiver do. */
@@ -100,6 +102,8 @@ export interface Claims {
   deleted: { key: string };
   /** The network lost an operation's message to or from each of the nodes. */
   messagesLost: { nodes: Nodes };
+  /** A cut link dropped such a message. */
+  linksCut: { nodes: Nodes };
   late: { nodes: Nodes; observer: string };
   /** An operation ran out of time, although its replicas were reachable. */
   timedOut: { replicas: Nodes; ticks: number };

@@ -9,6 +9,7 @@ import type { StoredRecord } from '../../../host/stored-record';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { hasUserCode } from '../../../scenario/model/under-test';
 import { listOf } from '../../data/describe-partition';
+import { valuesOf } from '../copies';
 import { classOfMessage, type MessageClass } from '../message-classes';
 import type { Effect } from './claim';
 import { describeRequest } from './plain-words';
@@ -116,6 +117,10 @@ function describeFields({ rows, updates, entries, keys, found, record }: Fields)
   }
   const names = keys ?? entries?.map(({ key }) => key);
   if (names !== undefined) return listOf(names.map(quoteValue));
-  const value = (record ?? found?.[0])?.value ?? '';
-  return value === '' ? '' : `the value ${quoteValue(value)}`;
+  const stored = record ?? found?.[0];
+  // The reply to a write has its record without the value.
+  const values = stored === undefined ? [] : valuesOf(stored).filter(Boolean).map(quoteValue);
+  return values.length === 0
+    ? ''
+    : `the ${values.length > 1 ? 'siblings' : 'value'} ${listOf(values)}`;
 }

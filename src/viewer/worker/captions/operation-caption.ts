@@ -1,5 +1,6 @@
 /** Follows an operation: whom its coordinator asks, who has answered, and why it ended as it did. */
 
+import { groups } from 'd3-array';
 import { ReplicaTracker } from '../../../analysis/state/replica-tracker';
 import { isSameOperation } from '../../../explain/trace/call-graph';
 import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
@@ -10,6 +11,7 @@ import { nodeName } from '../../../host/base/address';
 import { type EventView, hasKind } from '../../../host/base/events';
 import { addressesOf, type Scenario } from '../../../scenario/model/scenario';
 import { classifyOutcome } from '../../data/outcomes';
+import { valuesOf } from '../copies';
 import type { Answer, Claim, OperationStart } from './claim';
 import type { Conditions, Observation } from './conditions';
 import type { RingHistory } from './ring-history';
@@ -28,8 +30,10 @@ interface Attempt {
   readonly asked: Set<string>;
   /** The answers that came in time, by replica. */
   readonly answers: Map<string, Answer>;
-  /** The hosts at either end of a message that the network has lost. */
-  readonly unlucky: Set<string>;
+  /** The asked nodes whose answers do not count toward the quorum. */
+  readonly fallbacks: Set<string>;
+  /** The hosts at either end of a message that the network has lost, or dropped on a cut link. */
+  readonly unlucky: Map<string, 'messagesLost' | 'linksCut'>;
 }
 
 const OPERATION_KINDS = ['asked', 'invoked', 'completed'] as const;
@@ -63,7 +67,7 @@ export class OperationCaptions {
     const claims: Claim[] = [];
     if (attempt.asked.size > 0) {
       const claim = this.answersOf(end, attempt);
-      const values = new Set(claim.answers.filter((each) => !each.refusal).map((a) => a.value));
+      const values = new Set(claim.answers.filter((each) => !each.refusal).map((a) => a.values[0]));
       claims.push(claim);
       if (end.outcome !== 'unknown' && values.size > 1 && end.siblings === undefined)
         claims.push({ kind: 'newestWins' });
@@ -99,7 +103,8 @@ export class OperationCaptions {
         : this.conditions.describeTroubled([node], seen);
     if (asked.size > 0) {
       const silent = [...asked].filter((each) => !answers.has(each));
-      const isShort = !isSilent || answers.size < this.quorumOf(end);
+      const counted = [...answers.values()].filter(({ isHint }) => !isHint);
+      const isShort = !isSilent || counted.length < this.quorumOf(end);
       // The answers to a paused coordinator may have been waiting for it.
       const late = own.length > 0 ? this.conditions.troubled(silent, seen) : silent;
       const others = late.filter((each) => own.length === 0 || each !== node);
@@ -132,18 +137,13 @@ export class OperationCaptions {
   private explainSilence(nodes: readonly string[], attempt: Attempt, seen: Observation): Claim[] {
     const troubled = this.conditions.troubled(nodes, seen);
     const healthy = nodes.filter((node) => !troubled.includes(node));
-    const others: Claim<'messagesLost' | 'late'>[] = [
-      { kind: 'messagesLost', nodes: healthy.filter((node) => attempt.unlucky.has(node)) },
-      {
-        kind: 'late',
-        observer: seen.node,
-        nodes: healthy.filter((node) => !attempt.unlucky.has(node)),
-      },
-    ];
-    return [
-      ...this.conditions.describe(troubled, seen),
-      ...others.filter((claim) => claim.nodes.length > 0),
-    ];
+    const others = groups(healthy, (node) => attempt.unlucky.get(node)).map(
+      ([kind, some]): Claim =>
+        kind === undefined
+          ? { kind: 'late', observer: seen.node, nodes: some }
+          : { kind, nodes: some },
+    );
+    return [...this.conditions.describe(troubled, seen), ...others];
   }
 
   private explainMissing(end: OutcomeEvent, { node, asked }: Attempt, seen: Observation): Claim[] {
@@ -191,7 +191,9 @@ export class OperationCaptions {
   }
 
   private trace(of: OperationStart | End, from: number, until: number): Attempt | undefined {
-    const timeout = this.scenario.cluster.store!.operationTimeoutTicks;
+    const { operationTimeoutTicks: timeout, hints } = this.scenario.cluster.store!;
+    const isRead = of.operation === 'read';
+    const countsFallbacks = isRead || hints?.countTowardW === true;
     let attempt: Attempt | undefined;
     let isOpen = false;
     /** The operation's messages, by the ID of their `sent` events. */
@@ -203,33 +205,50 @@ export class OperationCaptions {
         // A client that retries may have several coordinators at work.
         if (event.kind === 'completed' && nodeName(event.node) !== attempt?.node) return;
         isOpen = event.kind !== 'completed';
-        const empty = { asked: new Set<string>(), answers: new Map(), unlucky: new Set<string>() };
+        const empty = {
+          asked: new Set<string>(),
+          fallbacks: new Set<string>(),
+          answers: new Map(),
+          unlucky: new Map(),
+        };
         if (isOpen) attempt = { id, time, node: nodeName(event.node), ...empty };
       } else if (attempt === undefined) return;
       else if (event.kind === 'sent' && isSameOperation(of, event.data)) {
         const sent = event.data as StoreMessage;
         messages.set(id, sent);
         if (nodeName(event.node) !== attempt.node) return;
-        if (isOpen && sent.kind === 'replicaRequest') attempt.asked.add(nodeName(event.to));
-        else attempt.recipient = nodeName(event.to);
-      } else if (event.kind === 'lost' && message !== undefined)
-        attempt.unlucky.add(nodeName(event.node)).add(nodeName(event.to));
-      else if (isOpen && event.kind === 'delivered' && message?.kind === 'replicaReply') {
+        const to = nodeName(event.to);
+        if (isOpen && sent.kind === 'replicaRequest') {
+          attempt.asked.add(to);
+          if (!countsFallbacks && (sent.options?.home ?? 0) !== 0) attempt.fallbacks.add(to);
+        } else attempt.recipient = to;
+      } else if (
+        message !== undefined &&
+        (event.kind === 'lost' || (event.kind === 'dropped' && event.reason === 'cut'))
+      ) {
+        const why = event.kind === 'lost' ? 'messagesLost' : 'linksCut';
+        attempt.unlucky.set(nodeName(event.node), why).set(nodeName(event.to), why);
+      } else if (isOpen && event.kind === 'delivered' && message?.kind === 'replicaReply') {
         const node = nodeName(event.from);
         // A coordinator that was paused ignores the answers that it handles after the deadline.
         const counts = time <= attempt.time + timeout && nodeName(event.node) === attempt.node;
         if (counts && !attempt.answers.has(node))
-          attempt.answers.set(node, answerOf(node, message, of.operation === 'read'));
+          attempt.answers.set(node, answerOf(node, message, isRead, attempt.fallbacks.has(node)));
       }
     };
-    const kinds = [...OPERATION_KINDS, 'sent', 'lost', 'delivered'];
+    const kinds = [...OPERATION_KINDS, ...SENDING, 'delivered'];
     this.history.replayInto({ kinds, on }, from, until + 1);
     return attempt;
   }
 }
 
-function answerOf(node: string, { ok, reason, found }: ReplicaReply, isRead: boolean): Answer {
+function answerOf(
+  node: string,
+  { ok, reason, found }: ReplicaReply,
+  isRead: boolean,
+  isFallback: boolean,
+): Answer {
   const isAccepted = isRead ? reason === '' || reason === 'no such key' : ok;
-  const value = isRead && ok ? found[0]?.value : undefined;
-  return { node, value, refusal: isAccepted ? undefined : reason };
+  const values = isRead && ok ? found.flatMap(valuesOf) : [];
+  return { node, values, refusal: isAccepted ? undefined : reason, isHint: isFallback && ok };
 }

@@ -61,9 +61,21 @@ export function describeRequest(of: { operation: string; key: string; value: str
   return isPlain ? `to set ${key} to ${quoteValue(of.value)}` : `to change ${key}`;
 }
 
+/** The store gives the reason `exists` for any unmet condition, such as that of `EXPIRE GT`. */
+export function hasUnmetCondition({
+  operation,
+  outcome,
+  reason,
+}: AnsweredEvent | OutcomeEvent): boolean {
+  return (
+    outcome === 'fail' && reason === 'exists' && !['create', 'setIfAbsent'].includes(operation)
+  );
+}
+
 /** The one verdict that every panel gives an operation. A read without a result has simply failed. */
 export function verdictOf(end: AnsweredEvent | OutcomeEvent): string {
   const { operation, outcome, reason, siblings = [] } = end;
+  if (hasUnmetCondition(end)) return 'changed nothing: its condition did not hold';
   const isRead = operation === 'read';
   const values = siblings.length > 1 && `returned ${siblings.map(quoteValue).join(' and ')}`;
   const why = reason === '' || (isRead && reason === 'no such key') ? '' : `: ${reason}`;

@@ -27,15 +27,23 @@ export function scriptedResults(history: History, { plan }: RunRecord): Scripted
     if (end === undefined && coordinator === undefined)
       return { id, at, text: `${name} failed: its coordinator was down.` };
     if (end === undefined) {
-      const isBegun = begun.has(request);
-      const verdict = isBegun && operation !== 'read' ? MAY_HAVE_HAPPENED : 'failed';
-      return { id, at, text: `${name} ${verdict}: ${whyUnfinished(history, coordinator!, at)}.` };
+      const mayHaveHappened = begun.has(request) && operation !== 'read';
+      return {
+        id,
+        at,
+        text: `${name} ${describeUnfinished(history, coordinator!, at, mayHaveHappened)}.`,
+      };
     }
     return { id, at: end.time, text: `${name} ${verdictOf(end)}.` };
   });
 }
 
-function whyUnfinished(history: History, coordinator: Address, at: number): string {
+function describeUnfinished(
+  history: History,
+  coordinator: Address,
+  at: number,
+  mayHaveHappened: boolean,
+): string {
   const node = nodeName(coordinator);
   const changes = history.where({
     kind: ['crashed', 'stopped', 'paused', 'resumed', 'started'],
@@ -43,6 +51,9 @@ function whyUnfinished(history: History, coordinator: Address, at: number): stri
   });
   // In its tick, an operation begins after the faults.
   const end = changes.find(({ kind, time }) => time > at && STATES[kind] === 'down');
-  if (end !== undefined) return `${node} ${end.kind} before it answered`;
-  return changes.at(-1)?.kind === 'paused' ? `${node} was paused` : 'the run ended first';
+  if (end !== undefined)
+    return `${mayHaveHappened ? MAY_HAVE_HAPPENED : 'failed'}: ${node} ${end.kind} before it answered`;
+  // A later step, such as the end of the pause, can still let it succeed.
+  const why = changes.at(-1)?.kind === 'paused' ? `: ${node} is paused` : '';
+  return `is still waiting when the run ends${why}`;
 }

@@ -74,6 +74,8 @@ const SENTENCES: { [K in keyof Claims]: (claim: Claim<K>, run: RunRecord) => str
     const list = alike.map(([what, some]) => `${what} from ${namesOf(some)}`).join(', and ');
     if (!isOver) return `It needs ${count}.${list === '' ? '' : ` So far, it has ${list}.`}`;
     if (answers.length === 0) return `It needed ${count}, but got none.`;
+    if (answers.some(({ isHint }) => isHint))
+      return `It needed ${count} from replicas, and got ${list}.`;
     if (answers.length >= quorum) return `It needed ${count}: ${list}.`;
     return `It needed ${count}, but only ${namesOf(answers)} answered.`;
   },
@@ -90,6 +92,7 @@ const SENTENCES: { [K in keyof Claims]: (claim: Claim<K>, run: RunRecord) => str
   notAsked: ({ node, nodes }) => `${node} did not ask ${listOf(nodes)}.`,
   deleted: () => 'The key had been deleted, or had expired.',
   messagesLost: ({ nodes }) => `The network lost a message to or from ${listOf(nodes)}.`,
+  linksCut: ({ nodes }) => `A cut link dropped a message to or from ${listOf(nodes)}.`,
   late: ({ nodes, observer }) => `${were(nodes)} running, but did not answer ${observer} in time.`,
   timedOut: ({ ticks }, { scenario }) =>
     `They were reachable, but it took longer than the limit of ${formatDuration(ticks, scenario.tickMicros)}.`,
@@ -140,11 +143,12 @@ function describeHappening({ event, members }: Happening, run: RunRecord): strin
   return `At ${timeOf(event.time, run)}, ${plainWords(event, run, listOf(members))}.`;
 }
 
-function describeAnswer({ value, refusal }: Answer, isRead: boolean): string {
+function describeAnswer({ values, refusal, isHint }: Answer, isRead: boolean): string {
   if (refusal === 'wrong epoch') return 'a refusal (the rings differ)';
   if (refusal !== undefined) return `a refusal (${refusal})`;
-  if (!isRead) return 'OK';
-  return value === undefined ? 'no value' : quoteValue(value);
+  if (!isRead) return isHint ? 'a hint, which does not count,' : 'OK';
+  if (values.length > 1) return `the siblings ${listOf(values.map(quoteValue))}`;
+  return values.length === 0 ? 'no value' : quoteValue(values[0]);
 }
 
 function namesOf(answers: readonly Answer[]): string {
