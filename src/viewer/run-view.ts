@@ -1,6 +1,6 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
-import { type Address, isClient } from '../host/base/address';
+import { type Address, isClient, nodeName, parseAddress } from '../host/base/address';
 import { hostNamesOf } from '../scenario/model/machines';
 import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
@@ -26,7 +26,8 @@ import { News } from './ring/news';
 import { pluginScene, RingPicture } from './ring/ring-picture';
 import { RingScreen } from './ring/ring-screen';
 import { showConflict } from './panels/conflict-timeline';
-import type { Debugger } from './panels/debugger';
+import type { StepPanel } from './panels/step-panel';
+import { TablePanel } from './panels/table-panel';
 import type { StateTable } from './worker/state-table';
 import { showFailure } from './panels/failure';
 import { drawStoreStates } from './panels/store-states';
@@ -129,7 +130,9 @@ export class RunView implements PlayerListener {
   private linkedMoment: number | undefined;
   /** The events that explain the failure being shown. */
   private cause: FailureCause | undefined;
-  private debugger: Debugger | undefined;
+  /** The nodes that this failure names. */
+  private failingNodes: readonly Address[] = [];
+  private steps: StepPanel | undefined;
   /** Whether failures have a panel of their own. Runs that are shown side by side have none. */
   private hasFailurePanel = false;
   /** The node whose internal state is displayed. */
@@ -274,20 +277,28 @@ export class RunView implements PlayerListener {
 
   showFailure(response: ExplanationResponse): void {
     this.cause = response.explanation.cause;
-    this.highlight = undefined;
+    this.highlight = this.steps = undefined;
     if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
     // The event that shows the failure may concern another key, or none.
-    if (response.explanation.key !== undefined) this.selectKey(response.explanation.key);
+    const { key, table } = response.explanation;
+    if (key !== undefined) this.selectKey(key);
+    this.failingNodes = table?.focus.flatMap((name) => parseAddress(name) ?? []) ?? [];
+    if (table?.subject.kind === 'member')
+      this.ring.change({ node: parseAddress(table.subject.name) });
     const { linkedMoment = this.moment } = this;
     if (Math.floor(linkedMoment) !== Math.floor(this.moment)) this.player.goTo(linkedMoment);
     this.linkedMoment = undefined;
     if (!this.hasFailurePanel) return;
-    this.debugger = showFailure(this.view, this.outcome.checks, response, this.run, {
+    this.steps = showFailure(this.view, this.outcome.checks, response, this.run, {
       explain: (check) => {
         this.request({ explainCheck: check });
       },
       follow: (event) => {
         this.jump(event, undefined);
+        if (key !== undefined) this.selectKey(key);
+      },
+      selectNode: (name) => {
+        this.ring.change({ node: parseAddress(name) });
       },
       showTimeline: (event) => {
         if (event !== undefined) this.jump(event, undefined);
@@ -489,7 +500,7 @@ export class RunView implements PlayerListener {
       const event = this.diagram.eventNear(offsetX, offsetY);
       if (event !== undefined) this.selectEvent(event);
     });
-    addEventListener('keydown', (event) => this.debugger?.onKey(event), { signal, capture: true });
+    addEventListener('keydown', (event) => this.steps?.onKey(event), { signal, capture: true });
     mountFilterMenu(
       findPart(this.view, 'hosts') as HTMLDetailsElement,
       this.outcome.columns.hosts.map((host) => [host, hostNamesOf(this.run.scenario)(host)]),
@@ -569,6 +580,7 @@ export class RunView implements PlayerListener {
     const hosts = [
       ...(event === undefined ? [] : hostsOf(event)),
       this.ring.settings.node ?? 0,
+      ...this.failingNodes,
       ...this.ring.keyNodes,
       ...[...Iterator.from(causes).take(CAUSES_MAX), ...effects].flatMap(hostsOf),
     ];
@@ -617,7 +629,7 @@ export class RunView implements PlayerListener {
     const { columns } = this.outcome;
     this.highlight = findHighlight(columns, event, messages);
     this.followKey(columns.keys[columns.key[event]!]!);
-    this.debugger?.follow(event);
+    this.steps?.follow(event);
     this.request({ describe: event, effects: this.highlight.effects });
   }
 
@@ -653,6 +665,8 @@ export class RunView implements PlayerListener {
     findPart(this.view, 'shown').classList.toggle('drawn', true);
     const { node, key: selected } = this.ring.settings;
     this.inspect(node, index);
+    if (this.steps instanceof TablePanel)
+      this.steps.markNode(node === undefined ? node : nodeName(node));
     this.drawMembers();
     this.reportSelection();
     if (outcome.hasPluginState === true)

@@ -389,7 +389,7 @@ function sendFailure(check: number, explanation: ViewerExplanation): void {
   const hasSteps = story !== undefined && story.programs === undefined;
   const tables = hasSteps
     ? tabulateSteps(story, key)
-    : hasStates
+    : hasStates && explanation.table === undefined
       ? [atFailure(cause.event + 1)]
       : [];
   const ring = hasStates ? pluginRingAt(run!.scenario, states!, cause.event + 1) : undefined;

@@ -236,7 +236,8 @@ faults: [{ at: 0s, interrupt: { with: reset, call: send, apps: [store] } }]`,
     const stale = readFileSync('testcases/anomalies/S01-stale-read.fault.yaml', 'utf8');
     a.here.write('x.yaml', stale);
     await open('view', 'x.yaml', '--store', 'mine.ts');
-    expect((await texts('.step-state tbody tr'))[0]).toMatch(/^data\.cart.*"v1".*"v0"/);
-    await tab.page.locator('.store-panel tbody tr:first-child', { hasText: 'data.cart' }).waitFor();
+    await tab.page
+      .locator('.store-panel tbody tr:first-child', { hasText: /^data\.cart.*"v1".*"v0"/ })
+      .waitFor();
   });
 });

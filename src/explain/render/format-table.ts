@@ -123,7 +123,7 @@ function formatRows(table: Table, rows: readonly TableRow[], ticks: TickLength):
 }
 
 /** Returns the indexes of the nodes that the failure names, and then of those in the nearest rows. */
-function columnsOf({ nodes, focus, subject }: Table, rows: readonly TableRow[]): number[] {
+export function columnsOf({ nodes, focus, subject }: Table, rows: readonly TableRow[]): number[] {
   const nearest = rows.toSorted((a, b) => a.distance - b.distance || b.event - a.event);
   const holds = ({ state }: Cell) =>
     state !== 'absent' && state !== 'down' && state !== 'recovering';

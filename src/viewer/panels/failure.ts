@@ -13,6 +13,8 @@ import type {
   ViewerSection,
   ViewerStory,
 } from '../worker/protocol';
+import type { StepPanel } from './step-panel';
+import { TablePanel } from './table-panel';
 import { drawStoreStates } from './store-states';
 
 const SOURCE_CONTEXT_LINES = 3;
@@ -22,20 +24,21 @@ export interface FailureActions {
   readonly explain: (check: number) => void;
   /** Selects an event on the timeline, without scrolling there. */
   readonly follow: (event: number) => void;
+  readonly selectNode: (name: string) => void;
   /** Scrolls to the timeline, and selects an event if one is given. */
   readonly showTimeline: (event?: number) => void;
 }
 
-/** Returns the debugger, if the failure has one. */
+/** Returns the table or the debugger, if the failure has one. */
 export function showFailure(
   view: HTMLElement,
   checks: readonly ViewerCheck[],
   { check: index, explanation, states, ring }: ExplanationResponse,
   run: ViewerRun,
-  { explain, follow, showTimeline }: FailureActions,
-): Debugger | undefined {
+  { explain, follow, selectNode, showTimeline }: FailureActions,
+): StepPanel | undefined {
   const { name, text, isTest } = checks[index]!;
-  const { reason, needs, sections, report, picture, story } = explanation;
+  const { reason, needs, sections, report, picture, story, table } = explanation;
   const site = run.exception?.site;
   const others = checks.flatMap((other, i) => {
     const choose = () => {
@@ -62,6 +65,26 @@ export function showFailure(
   const stuck = element('p', 'stuck', keepUnits(story?.stuckLines.join('\n') ?? ''));
   const section = findPart(view, 'failure-panel');
   section.hidden = false;
+  const title = element('h2', 'fail', name === 'exception' ? name : `${name} failed`);
+  const mount = ({ root }: StepPanel, words: readonly Node[], hint: HTMLElement) => {
+    root.prepend(element('div', 'words', ...words), element('div', 'head', hint, timeline));
+    section.replaceChildren(root, details);
+    root.style.setProperty('--above', `${root.offsetTop}px`);
+  };
+  if (table !== undefined) {
+    const panel = new TablePanel(table, run, follow, selectNode);
+    const words = [
+      title,
+      element('p', 'reason', keepUnits(reason)),
+      ...needs.map(drawSection),
+      ...alsoFailed,
+    ];
+    mount(panel, words, element('p', 'muted', 'Click a row, or use the arrow keys.'));
+    panel.steps.before(panel.caption);
+    if (ring !== undefined) panel.steps.append(element('div', '', ...ringParts));
+    panel.show(table.rows.length - 1);
+    return panel;
+  }
   if (story !== undefined && story.steps.length > 0) {
     const panel = new Debugger(story, picture!, states, run, follow);
     const where = site ?? story.source;
@@ -78,10 +101,8 @@ export function showFailure(
       ...alsoFailed,
     ];
     const hint = element('p', 'muted', 'Click a step, or use the arrow keys.');
-    panel.root.prepend(element('div', 'words', ...words), element('div', 'head', hint, timeline));
     panel.steps.append(stuck, element('div', '', ...ringParts));
-    section.replaceChildren(panel.root, details);
-    panel.root.style.setProperty('--above', `${panel.root.offsetTop}px`);
+    mount(panel, words, hint);
     if (story.faults === undefined) {
       panel.steps.scrollTop = panel.steps.scrollHeight;
       panel.show(story.steps.length - 1);
@@ -98,7 +119,7 @@ export function showFailure(
     return panel;
   }
   const words = [
-    element('h2', 'fail', name === 'exception' ? name : `${name} failed`),
+    title,
     element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),
     ...(site === undefined ? [] : drawSource(run, site, SOURCE_CONTEXT_LINES)),
     ...alsoFailed,
@@ -117,10 +138,10 @@ export function showFailure(
         ...states.flatMap((table) => drawStoreStates('Plug-in state at the failure', table)),
       ]
     : [complete];
-  const title = element('h2', '', picture ? 'Messages involved' : 'Report');
+  const heading = element('h2', '', picture ? 'Messages involved' : 'Report');
   section.replaceChildren(
     element('div', 'words', ...words),
-    element('div', 'picture', element('div', 'head', title, timeline), ...shown),
+    element('div', 'picture', element('div', 'head', heading, timeline), ...shown),
     ...(picture ? [details] : []),
   );
   return undefined;

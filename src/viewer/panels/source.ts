@@ -1,11 +1,12 @@
 /** Shows the user's source around a line. */
 
 import type { SourceSite } from '../../runtime/process-types';
-import { element } from '../ui/dom';
+import { element, reveal } from '../ui/dom';
 import type { ViewerRun } from '../worker/protocol';
 
 /** Longer lines are cut, because the source may be minified. */
 const LINE_MAX = 400;
+const PANE_CONTEXT_LINES = 300;
 
 /**
  * @param site with line 0, no line is marked
@@ -32,6 +33,19 @@ export function drawSource(
   const list = element('ol', 'source', ...items);
   list.start = first;
   return [element('h3', 'site', nameOfSite(site)), list];
+}
+
+/** Fills a pane with a file, scrolled to a line. */
+export function showSource(
+  pane: HTMLElement,
+  run: ViewerRun,
+  site: SourceSite | undefined,
+  suspects?: readonly SourceSite[],
+): void {
+  const lines = site ? drawSource(run, site, PANE_CONTEXT_LINES, suspects) : [];
+  const hint = element('p', 'muted', 'The page has no source for this step.');
+  pane.replaceChildren(...(lines.length > 0 ? lines : [hint]));
+  reveal(pane.querySelector('.current'), pane.lastElementChild!);
 }
 
 export function nameOfSite({ file, line }: SourceSite): string {

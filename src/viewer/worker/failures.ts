@@ -26,6 +26,7 @@ import type {
   ViewerSection,
   ViewerStory,
 } from './protocol';
+import { subjectTableOf } from './subject-table';
 import { sequenceOf } from './sequence';
 import { formatExplanation, formatLine } from '../../explain/render/format-explanation';
 import { drive, driveInTurns } from '../../run/drive';
@@ -120,6 +121,22 @@ export function* explainFailure(
   }
   const report = formatExplanation(explanation, scenario);
   const { text: reason = '' } = sectionOf(explanation, 'headline') ?? {};
+  const needs = listsOf(explanation, 'needs', 'costs').map((each) => toViewerSection(each, run));
+  const table = failed === undefined ? sectionOf(explanation, 'table') : undefined;
+  const last = table?.rows.at(-1);
+  if (table !== undefined && last !== undefined) {
+    const cause = { event: last.lastEvent - 1, from: last.time, messages: [] };
+    const key = table.subject.kind === 'key' ? table.subject.name : undefined;
+    return {
+      needs,
+      report,
+      reason,
+      sections: [],
+      cause,
+      key,
+      table: subjectTableOf(table, scenario),
+    };
+  }
   const told = sectionOf(explanation, 'steps');
   // An exception and a student's mistake know more than the event that their explanation is about.
   const failure = check.isTest ? replay(failureOfTest(scenario, check.name)) : failed;
@@ -130,13 +147,15 @@ export function* explainFailure(
     ? sequenceOfSteps(story.steps)
     : replay(sequenceOf(explanation, check.text));
   const picture = sequence && drawSequence(sequence, scenario).picture;
-  const needs = listsOf(explanation, 'needs', 'costs').map((each) => toViewerSection(each, run));
   const shown = { needs, report, picture, story: story && formatForPage(story, run) };
   const diagram = sectionOf(explanation, 'diagram');
   if (diagram === undefined) {
     const first = story?.steps[0];
-    const last = story?.steps.at(-1);
-    const cause = first && { event: last!.event - 1, from: first.time, messages: [] };
+    const cause = first && {
+      event: story!.steps.at(-1)!.event - 1,
+      from: first.time,
+      messages: [],
+    };
     return { ...shown, reason: '', sections: [], ...(cause && { cause }) };
   }
   const event = history.at(diagram.event - 1)!;

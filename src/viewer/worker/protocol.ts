@@ -14,6 +14,7 @@ import type { Story } from '../../explain/model/story';
 import type { Shape } from '../diagram/story-diagram';
 import type { ScriptedResult } from './captions/scripted-results';
 import type { StateTable } from './state-table';
+import type { SubjectTable } from './subject-table';
 import type { KeysResponse } from './key-holdings';
 import type { PlacementRule } from './key-placement';
 import type { MemberTable } from './member-timers';
@@ -80,13 +81,13 @@ export interface ViewerSection {
   readonly lines: readonly string[];
 }
 
-/** The explanation of a failed check. */
 /** How many of a scenario's fault steps the reruns have tested. */
 export interface RerunProgress {
   readonly tested: number;
   readonly of: number;
 }
 
+/** The explanation of a failed check. */
 export interface ViewerExplanation {
   /** The faults that the failure needs, and what each of them costs. */
   readonly needs: readonly ViewerSection[];
@@ -96,6 +97,8 @@ export interface ViewerExplanation {
   readonly sections: readonly ViewerSection[];
   /** The output of the `explain` command. */
   readonly report: readonly string[];
+  /** What happened to a plug-in's key or member. It replaces the other evidence and the steps. */
+  readonly table?: SubjectTable;
   /** For a failure of user code, the steps that led to it. They replace the other evidence. */
   readonly story?: ViewerStory | undefined;
   /** The remaining fields are absent if no single event shows the failure. */

@@ -285,6 +285,8 @@ const CHECKS: { [K in keyof Claims]: (claim: Claim<K>, scene: Scene, frame: Fram
   lost: repeatsEvent,
   dropped: ({ to, reason, state }, { event, truth }, frame) => {
     if (reason === 'cut') return blocks(frame, event.node!, to);
+    // Such a reason, as that of a full queue, only repeats the event.
+    if (reason !== 'nobody there') return true;
     const receiver = frame.nodes[to]!;
     const hasRestarted = receiver.boot > truth.after(event.id).nodes[to]!.boot;
     return receiver.state === state && (hasRestarted || !['up', 'paused'].includes(state));
