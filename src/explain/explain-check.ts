@@ -6,7 +6,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import { notApplicable } from '../analysis/checks/applicability';
 import type { Cause, CauseFinder } from './cause/cause-finder';
 import { causeSection, stepSections } from './cause/describe-cause';
-import { explainByCheck, explainEvidence } from './checks/check-explainers';
+import { conflictOf, explainByCheck, explainEvidence } from './checks/check-explainers';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import type { JudgedCheck } from './trace/judge-check';
 import { replay, withResults } from '../run/replay';
@@ -73,7 +73,8 @@ function* findSections(judged: JudgedCheck, about: Address | undefined): Task<Ex
   const isTold = verdict.verdict === 'fail' && check !== 'appsPass' && hasStory(scenario, check);
   const told = isTold ? yield* tell(scenario, verdict) : undefined;
   const tabled = yield* explainByTable(judged, about);
-  if (tabled !== undefined) return told ? [...tabled, told.section] : tabled;
+  if (tabled !== undefined)
+    return [...tabled, ...(yield* conflictOf(judged)), ...(told ? [told.section] : [])];
   const sections = withStory(yield* explainByCheck({ ...judged, scenario, about, told }), told);
   const others = [...new Set(verdict.evidence)].slice(1);
   if (others.length === 0 || about !== undefined || check === 'replicasAgree') return sections;

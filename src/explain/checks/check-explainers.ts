@@ -248,13 +248,17 @@ function* explainActivity({ scenario, verdict }: Subject): Task<Explanation | un
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { earlier: [start!] });
 }
 
-/** Adds the timeline of the conflicting operations. */
-function* explainConflict(subject: Subject<Named<'linearizable'>>): Task<Explanation | undefined> {
-  if (subject.verdict.verdict !== 'fail') return undefined;
-  const check = new LinearizableCheck(subject.scenario, subject.expectation);
+function* explainConflict(subject: Subject): Task<Explanation> {
+  return [...(yield* conflictOf(subject)), ...(yield* byEvidence(subject))];
+}
+
+/** Returns the timeline of the conflicting operations, if the check is a failed `linearizable`. */
+export function* conflictOf({ run, expectation, verdict }: JudgedCheck): Task<Explanation> {
+  if (expectation.check !== 'linearizable' || verdict.verdict !== 'fail') return [];
+  const check = new LinearizableCheck(run.scenario, expectation);
   yield* replay(wholeRun([check.recorder]));
   const timeline = check.timeline();
-  return timeline && [{ role: 'conflict', ...timeline }, ...(yield* byEvidence(subject))];
+  return timeline ? [{ role: 'conflict', ...timeline }] : [];
 }
 
 /** Any fault of the run may be the one that the cluster did not recover from. */

@@ -15,9 +15,8 @@ import { wholeRun } from '../../run/sources/source';
 const TABLE_LINES = 22;
 
 /**
- * Returns the lines to print for each test: its cause, and for the first also the table.
- * There are none for built-in code. The caller
- * should mute the console, because the first run has already printed the student's output.
+ * Returns the lines to print for each test: its cause and its table. There are none for built-in code.
+ * The caller should mute the console, because the first run has already printed the student's output.
  */
 export function* describeMistakes(scenario: Scenario, tests: readonly string[]): Task<string[][]> {
   const mistakes = yield* findMistakes(scenario, tests);
@@ -27,8 +26,7 @@ export function* describeMistakes(scenario: Scenario, tests: readonly string[]):
     if (mistake === undefined) lines.push([]);
     else if (first < i) lines.push([`  cause    the same as for ${tests[first]!}`]);
     else {
-      const table =
-        lines.flat().length === 0 ? yield* tableLines(scenario, mistake.clues, TABLE_LINES) : [];
+      const table = yield* tableLines(scenario, mistake.clues, TABLE_LINES);
       lines.push([`  cause    ${mistake.text}`, ...(table.length > 0 ? ['', ...table, ''] : [])]);
     }
   }

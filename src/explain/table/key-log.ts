@@ -206,7 +206,7 @@ export class KeyLog extends SubjectLog {
       return this.isMain(attempt) && (attempt!.isOpen || isRequest) ? 'step' : 'message';
     }
     if (hasMoved && (this.holds(node) || this.isNamed(node))) return 'placement';
-    if (this.strayOf(call, ended) || (isRequest && !isRead)) return 'message';
+    if (this.strayOf(call, ended) || (isRequest && (!isRead || this.isOpaque))) return 'message';
     if (effects.length > 0 && !this.isOfKey(attempt)) return 'message';
     return began === undefined || isRead ? undefined : 'remote';
   }
@@ -223,10 +223,9 @@ export class KeyLog extends SubjectLog {
     const isReply = this.inputOf(call)?.isReply === true;
     if (began ?? (group === 'placement' || group === 'step' || this.isOpaque))
       effects.push(...describeSends(call));
-    if (effects.length === 0 && !isReply && (group === 'step' || group === 'message'))
-      effects.push({
-        text: call.trigger?.kind === 'delivered' && !this.isOpaque ? 'no change' : 'no response',
-      });
+    const isIdle = effects.length === 0 && !isReply && (group === 'step' || group === 'message');
+    if (isIdle && call.trigger?.kind === 'timer') effects.push({ text: 'no response' });
+    else if (isIdle && !this.isOpaque) effects.push({ text: 'no change' });
     const unrelated = { notes, sent: undefined, setter: undefined };
     if (began !== undefined) return { ...unrelated, input: describeStart(began, this.scenario) };
     // Of an operation that the failure does not cite, the result is enough.

@@ -10,6 +10,8 @@ import { durationOf, type TickLength, timeOf } from '../format/times';
 export interface Attempt {
   readonly start: EventView<'invoked'>;
   readonly request: RequestKey;
+  /** Whether any node has begun the same request before. */
+  readonly isRetry: boolean;
   /** False once it has ended, or its coordinator has gone down. */
   isOpen: boolean;
   /** Whether its coordinator went down first. */
@@ -23,6 +25,7 @@ const VALUE_WIDTH = 24;
 export class Operations {
   /** By the ID of a handler's event or of a message: its attempt, and the hops since that ended. */
   private readonly lineage = new Map<number, { attempt: Attempt; hops: number }>();
+  private readonly requests = new Set<RequestKey>();
   private readonly open = new Map<Address, Attempt[]>();
 
   attemptOf(event: number): Attempt | undefined {
@@ -38,7 +41,10 @@ export class Operations {
     const { id, kind, node, cause } = event;
     const parent = this.lineage.get(cause);
     if (kind === 'invoked') {
-      const attempt = { start: event.copy(), request: requestKey(event.data), isOpen: true };
+      const request = requestKey(event.data);
+      const isRetry = this.requests.has(request);
+      const attempt = { start: event.copy(), request, isRetry, isOpen: true };
+      this.requests.add(request);
       this.lineage.set(cause, { attempt, hops: 0 });
       this.open.set(node, [...this.openOn(node), attempt]);
       return attempt;
@@ -71,10 +77,11 @@ export class Operations {
 }
 
 /** Formats an operation on the table's key: `put "v" for 5 s`. */
-export function describeStart({ start }: Attempt, ticks: TickLength): string {
+export function describeStart({ start, isRetry }: Attempt, ticks: TickLength): string {
   const { operation, value, options: { ttlTicks = 0 } = {} } = start.data;
-  if (operation === 'read' || operation === 'delete') return operation;
-  return `${operation} ${quote(value)}${ttlTicks > 0 ? ` for ${durationOf(ttlTicks, ticks)}` : ''}`;
+  const name = isRetry ? `retried ${operation}` : operation;
+  if (operation === 'read' || operation === 'delete') return name;
+  return `${name} ${quote(value)}${ttlTicks > 0 ? ` for ${durationOf(ttlTicks, ticks)}` : ''}`;
 }
 
 /** Identifies an operation on any key: `the put of "k2" from 5 s`. */

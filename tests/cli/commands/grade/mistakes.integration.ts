@@ -259,7 +259,7 @@ test('a run names the line of an async protocol that removed a live node, and lo
   ]);
   const log = jest.spyOn(console, 'error').mockImplementation();
   const { stdout } = await runCli(a.here, 'run', 'testcases/singlefailure.conf', ...flags);
-  expect(sourcesIn(stdout)).toContain(removal);
+  expect(sourcesIn(stdout.slice(stdout.indexOf('accuracy:')))).toContain(removal);
   expect(log).toHaveBeenCalledTimes(1);
   log.mockRestore();
 });
@@ -296,7 +296,7 @@ describe('an async protocol', () => {
     const refresh = "for (let n = 1; n <= 10; n++) host.updateView(n, 'alive');";
     const stdout = await grade(['onMessage(_from, _message) {', `onMessage() {\n${refresh}`]);
     expect(unwrapped(stdout)).toMatch(/still called host\.updateView\(2, 'alive'\) at tick 69\d/);
-    expect(sourcesIn(stdout)).toContain(refresh);
+    expect(sourcesIn(stdout.slice(stdout.indexOf('still')))).toContain(refresh);
   });
 
   test('that sleeps without `await` is told so', async () => {
