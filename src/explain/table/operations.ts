@@ -79,7 +79,7 @@ export class Operations {
 /** Formats an operation on the table's key: `put "v" for 5 s`. */
 export function describeStart({ start, isRetry }: Attempt, ticks: TickLength): string {
   const { operation, value, options: { ttlTicks = 0 } = {} } = start.data;
-  const name = isRetry ? `retried ${operation}` : operation;
+  const name = isRetry ? `repeated ${operation}` : operation;
   if (operation === 'read' || operation === 'delete') return name;
   return `${name} ${quote(value)}${ttlTicks > 0 ? ` for ${durationOf(ttlTicks, ticks)}` : ''}`;
 }

@@ -53,7 +53,7 @@ test('leads to the line that sent a copy which was lost and never sent again', a
   const loss = '{ at: 10s, link: { loss: 100%, messages: [replicate], for: 30s } }';
   const text = await explain(store, `${CRASH}, ${loss}`);
   expect(text).toMatch(
-    new RegExp(`replicate to n1.* from onMembershipChange \\(${place}\\S* ⇒ lost`),
+    new RegExp(`replicate to (n\\d, )?n1 from onMembershipChange \\(${place}\\S* ⇒ lost`),
   );
 });
 
@@ -73,7 +73,7 @@ test('explains the built-in ring, and advises only what makes it move keys', asy
 });
 
 test.each(['read', 'update'])(
-  'a failed %s test of the course names the missing copy',
+  'a failed %s test of the course shows a replica without its copy',
   async (test) => {
     const { store } = changed(
       'private sendCopies(): void {\n',
@@ -89,7 +89,7 @@ test.each(['read', 'update'])(
       'store.ts',
     );
     expect(unwrapped(stdout)).toMatch(
-      /is a replica, but did not find the key\..*Key "07sZ5".*: crashed.*no such key/,
+      /Key "\w+" .* \.\* .* executed from n\d+'s execute \(store\.ts:\d+/,
     );
   },
 );

@@ -142,7 +142,7 @@ test('shows both attempts of a write that a retry completed twice', () => {
 faults: [{ id: slow, at: 400ms, link: { to: n1, latency: 2500ms, for: 600ms } }]
 expect: [linearizable]`;
   const text = explain(register(true), yaml, 'linearizable');
-  expect(text).toMatch(/n[23]: [^\n]*put ("\w+"): ok.* 3[\d.]* s n1: retried put \1: ok/s);
+  expect(text).toMatch(/n[23]: [^\n]*put ("[^"]+"): ok.*\s3[\d.]* s n1: repeated put \1: ok/s);
   expect(text).toMatch(
     /timer \(retry\) ⇒ sent the request.*n1 put \S+ \S+ from c\d \(sent at \d+ ms; delayed by step "slow"\) ⇒ started/s,
   );
