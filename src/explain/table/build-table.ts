@@ -1,6 +1,6 @@
 /** Builds the table of a key or a member in two replays: one for its rows, and one for their lines. */
 
-import { type Address, nodeName } from '../../host/base/address';
+import { type Address, isClient, nodeName } from '../../host/base/address';
 import { replay } from '../../run/replay';
 import type { PassResult, Task } from '../../run/task';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -41,7 +41,7 @@ export function* buildTable(
   const name = key ?? nodeName(member!);
   const longTicks = LONG_SHARE * timeoutOf(scenario);
   const rows = [...selected]
-    // A timer that has changed nothing has no bearing on the member.
+    // A timer that has changed nothing has no bearing on the subject.
     .filter(
       ([{ group, event }]) => group !== 'timer' || lines.calls.get(event)?.changes?.length !== 0,
     )
@@ -86,7 +86,9 @@ function rowOf(
   longTicks: number,
 ): Omit<TableRow, 'distance'> {
   const call = kind === 'lost' ? undefined : lines.calls.get(event);
-  const message = lines.messages.get(sent ?? 0);
+  const received = lines.messages.get(sent ?? 0);
+  // A client's request has no line, and the input already gives its content.
+  const message = draft.from !== undefined && isClient(draft.from) ? undefined : received;
   const step = plan.faults.find(({ id }) => id === draft.step);
   const effects = draft.effects.map(({ text, at }): Effect => {
     return { text, stack: (at === 'change' ? call?.change : lines.stacks.get(at ?? 0)) ?? [] };
@@ -96,7 +98,7 @@ function rowOf(
     message && kind !== 'lost' && (excerptOf(message.fields, name) as typeof message.fields);
   const content =
     fields && formatMessage(draft.input.split(' ')[0]!, fields).match(/ ([{"].*)/s)?.[1];
-  const isLate = message !== undefined && time - message.time >= longTicks;
+  const isLate = received !== undefined && time - received.time >= longTicks;
   const timer = draft.setter === undefined ? undefined : call?.timer;
   return {
     ...{ kind, event, lastEvent, time, cells },
@@ -104,7 +106,7 @@ function rowOf(
     input: (step && describeFault(step, scenario.tickMicros)) || draft.input,
     content: content ? cutText(content, CONTENT_WIDTH) : undefined,
     origin: message ? { handler: message.handler, stack: message.stack } : timer,
-    notes: [...(isLate ? [`sent at ${timeOf(message.time, scenario)}`] : []), ...draft.notes],
+    notes: [...(isLate ? [`sent at ${timeOf(received.time, scenario)}`] : []), ...draft.notes],
     effects: [...changes.map((text) => ({ text, stack: [] })), ...effects],
     replicas: draft.replicas.map(nodeName),
   };

@@ -208,6 +208,9 @@ export class KeyLog extends SubjectLog {
     if (hasMoved && (this.holds(node) || this.isNamed(node))) return 'placement';
     if (this.strayOf(call, ended) || (isRequest && (!isRead || this.isOpaque))) return 'message';
     if (effects.length > 0 && !this.isOfKey(attempt)) return 'message';
+    // Such a timer can only change the node's state, which may hold the key.
+    if (this.isOpaque && trigger?.kind === 'timer' && trigger.data === 'store' && !call.hasActed)
+      return 'timer';
     return began === undefined || isRead ? undefined : 'remote';
   }
 
@@ -226,11 +229,10 @@ export class KeyLog extends SubjectLog {
     const isIdle = effects.length === 0 && !isReply && (group === 'step' || group === 'message');
     if (isIdle && call.trigger?.kind === 'timer') effects.push({ text: 'no response' });
     else if (isIdle && !this.isOpaque) effects.push({ text: 'no change' });
-    const unrelated = { notes, sent: undefined, setter: undefined };
-    if (began !== undefined) return { ...unrelated, input: describeStart(began, this.scenario) };
+    if (began !== undefined) return { notes, input: describeStart(began, this.scenario) };
     // Of an operation that the failure does not cite, the result is enough.
     return ended && !this.isCited(ended) && !hasChanged && !stray
-      ? { ...unrelated, input: '' }
+      ? { notes, input: '', sent: undefined, setter: undefined }
       : { notes };
   }
 

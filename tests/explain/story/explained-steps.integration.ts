@@ -143,9 +143,7 @@ faults: [{ id: slow, at: 400ms, link: { to: n1, latency: 2500ms, for: 600ms } }]
 expect: [linearizable]`;
   const text = explain(register(true), yaml, 'linearizable');
   expect(text).toMatch(/n[23]: [^\n]*put ("[^"]+"): ok.*\s3[\d.]* s n1: repeated put \1: ok/s);
-  expect(text).toMatch(
-    /timer \(retry\) ⇒ sent the request.*n1 put \S+ \S+ from c\d \(sent at \d+ ms; delayed by step "slow"\) ⇒ started/s,
-  );
+  expect(text).toMatch(/n1: repeated put \S+ \[sent at \d+ ms] ⇒ sent access/);
 });
 
 test.each([true, false])('shows both elections of a double vote (events: %s)', (hasEvents) => {

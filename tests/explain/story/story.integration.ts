@@ -153,7 +153,7 @@ test('the step that throws has the line of the exception', async () => {
   expect(text).toMatch(/reply true from n\d mine.js:10\n/);
 });
 
-test("the steps of a store's schedule leave out the built-in membership protocol", async () => {
+test("the table of a store's schedule leaves out the built-in membership protocol", async () => {
   const code = `module.exports = require('ringsim').keyValueStore({
     name: 'forgetful', async: true, messages: { unused: {} },
     create: () => ({ onMessage() {}, onOperation: (_, respond) => respond('ok', 'wrong') }),
@@ -162,7 +162,7 @@ test("the steps of a store's schedule leave out the built-in membership protocol
 workload: { operations: [{ at: 2s, operation: read, key: k, coordinator: n1 }] }
 schedule: { from: 4s, steps: [] }\nexpect: [linearizable]`;
   const text = await output(code, yaml, 'run mine.yaml --no-logs');
-  expect(text).toMatch(/^ 1 .*read "k"/m);
+  expect(text).toMatch(/^2 s +n1: read ⇒ "wrong"/m);
   expect(text).not.toMatch(/gossip|Left out/);
 });
 
