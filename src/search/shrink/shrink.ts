@@ -45,7 +45,10 @@ export function* shrink(
   function* checkpoint(trials: Trials): Task<void> {
     // A candidate may have other problems too. But every command explains the first problem of a
     // scenario, so only a candidate that starts with this failure can be the result.
-    if (trials.isFirst) [smallest, events] = [trials.smallest, trials.result.events];
+    if (trials.isFirst) {
+      smallest = trials.smallest;
+      events = trials.result.events;
+    }
     best = {
       // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
       scenario: asReproducer(
