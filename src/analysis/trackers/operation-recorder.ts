@@ -142,7 +142,10 @@ export class OperationRecorder implements EventSink {
   private withPadding(operation: RecordedOperation): RecordedOperation {
     const restore = <T>(field: T) =>
       typeof field === 'string' && this.compacted.has(field) ? restorePadding(field) : field;
-    const fields = Object.entries(operation.input).map(([name, field]) => [name, restore(field)]);
+    const fields = Object.entries(operation.input).map(([name, field]: [string, unknown]) => [
+      name,
+      restore(field),
+    ]);
     const input = Object.fromEntries(fields) as StoreInput;
     return { ...operation, input, output: restore(operation.output) };
   }
