@@ -194,6 +194,7 @@ export type {
   Size,
   TargetMap,
   TargetSpec,
+  ZoneLatencySpec,
   ZonesSpec,
   TimeUnit,
 } from './scenario/values/value-input-types';

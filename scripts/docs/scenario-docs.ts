@@ -178,6 +178,24 @@ The range \`1ms..20ms\` would instead pick one delay for the whole run.
 | \`uniform\` | Between \`min\` and \`max\` |
 | \`exponential\` | At least \`floor\`, and \`mean\` on average |
 | \`tail\` | Between \`max\` and \`slow\` for the percentage \`slowShare\` of messages, and between \`min\` and \`max\` for the rest |
+
+\`zoneLatency\` also takes a table, with a time for each pair of zones. The
+[guide to planning](../guides/plan.md#what-do-three-regions-do-to-my-latency) has an example.
+
+| Key under \`zoneLatency\` | Value | A message takes |
+|---|---|---|
+| \`roundTrip\` | The text of a table, in milliseconds | Half of the time in the sender's row and the receiver's column |
+| \`roundTrip\` | A map such as \`{ east: { west: 70ms } }\` | Half of that time, from \`east\` to \`west\` |
+| \`oneWay\` | A map such as \`{ east: { west: 35ms } }\`, whose values may be distributions | That time, from \`east\` to \`west\` |
+
+- Each pair of zones needs a time in at least one direction, which then also applies to the other. If the two
+  directions have different round-trip times, a round trip takes their mean.
+- \`latency\` applies within a zone, and to hosts that are in no zone. The diagonal of a table is ignored, and so are
+  regions that the cluster lacks.
+- A round trip is rounded to whole ticks, and takes at least two. A warning says if that changes it by more than 10%.
+- Tabs, commas, semicolons or \`|\` separate the cells of a text. So do spaces, if each empty cell has a \`-\`. The first
+  line names the columns. In YAML, it must not be indented more than the others, so give its first cell a title.
+- Names in a text match without case, spaces and punctuation, so the zone \`east-us\` is the region "East US".
 `,
   workload: `For random load, set \`clients\` and either \`ratePerClient\` or \`thinkTime\`; [\`mix\`](#workloadmix) chooses the operations.
 To script individual operations at fixed times, list them under \`operations\`. A workload can do both.

@@ -144,11 +144,16 @@ function separateZones(kernel: Kernel, scenario: Scenario): void {
   const { cluster, network } = scenario;
   if (network.zoneDelay === undefined) return;
   const clients = workloadClientsOf(scenario);
-  const zones = Object.values(zonesWithClients(cluster.zones, cluster.coordinator, clients));
-  for (const [i, from] of zones.entries()) {
-    const to = zones.filter((other) => other !== from).flat();
-    kernel.net.addRule(`zone ${i}`, { from, to, delay: network.zoneDelay });
-  }
+  const zones = zonesWithClients(cluster.zones, cluster.coordinator, clients);
+  const { zoneDelay } = network;
+  if ('distribution' in zoneDelay)
+    for (const [zone, from] of Object.entries(zones)) {
+      const to = Object.values(zones).flatMap((other) => (other === from ? [] : other));
+      kernel.net.addRule(`zone ${zone}`, { from, to, delay: zoneDelay });
+    }
+  else
+    for (const { from, to, delay } of zoneDelay)
+      kernel.net.addRule(`zone ${from} to ${to}`, { from: zones[from]!, to: zones[to]!, delay });
 }
 
 function resetConnections(

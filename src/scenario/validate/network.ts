@@ -1,6 +1,6 @@
 import type { MembershipOptions } from '../../membership/core/parameters';
 import { protocolOf } from '../../membership/protocols';
-import type { Delay } from '../../simulation/network/delay';
+import type { Delay, ZoneLink } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
@@ -16,8 +16,11 @@ import { TICKS_MAX } from '../../common/quantities';
  */
 export function requireNetwork(network: NetworkOptions, membership: MembershipOptions): void {
   requireDelay(fieldAt('network', 'delay'), network.delay);
-  if (network.zoneDelay !== undefined)
-    requireDelay(fieldAt('network', 'zoneDelay'), network.zoneDelay);
+  const { zoneDelay = [] } = network;
+  const between = Array.isArray(zoneDelay)
+    ? zoneDelay.map(({ delay }: ZoneLink) => delay)
+    : [zoneDelay as Delay];
+  for (const delay of between) requireDelay(fieldAt('network', 'zoneDelay'), delay);
   requireFields('network', network, fields);
   if (network.maxMessageBytes === undefined) return;
   const { minMessageBytes = 1 } = protocolOf(membership);

@@ -2,6 +2,7 @@ import { ZONE_NAME, ZONE_NAME_RULE } from '../../hash-table/ring/placement/zones
 import { type Address, nodeName } from '../../host/base/address';
 import { fieldAt } from '../../common/field-location';
 import { InputError, quoteInput } from '../../common/input-error';
+import type { ZoneLink } from '../../simulation/network/delay';
 import type { Scenario } from '../model/scenario';
 import { requireNodes } from './assertions';
 
@@ -26,4 +27,19 @@ export function requireZones({ cluster: { zones, nodes }, network }: Scenario): 
       zoneOf.set(node, zone);
     }
   }
+  if (network.zoneDelay !== undefined && !('distribution' in network.zoneDelay))
+    requireEveryPair(network.zoneDelay, Object.keys(zones!));
+}
+
+/** A file always gives such links, but a saved run may have been edited. */
+function requireEveryPair(links: readonly ZoneLink[], zones: readonly string[]): void {
+  const given = new Set(links.map(({ from, to }) => `${from} ${to}`));
+  const pairs = zones.flatMap((from) =>
+    zones.flatMap((to) => (to === from ? [] : `${from} ${to}`)),
+  );
+  if (links.length !== pairs.length || !pairs.every((pair) => given.has(pair)))
+    throw new InputError(
+      fieldAt('network', 'zoneDelay'),
+      'needs one link from each zone to each other zone',
+    );
 }

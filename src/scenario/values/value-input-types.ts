@@ -84,3 +84,21 @@ export type LatencySpec =
       /** Maximum delay of the messages that take longer than `max`. */
       readonly slow: Duration;
     };
+
+/**
+ * Message delay between zones: one for all pairs of zones, or a table with one for each pair. A pair
+ * that is given in only one direction has the same time in the other.
+ */
+export type ZoneLatencySpec =
+  | LatencySpec
+  | {
+      /**
+       * Round-trip times, of which a message takes half: the text of a table in milliseconds, or a
+       * map such as `{ east: { west: '70ms' } }`. Rows and outer keys are the senders.
+       */
+      readonly roundTrip: string | Readonly<Record<string, Readonly<Record<string, Duration>>>>;
+    }
+  | {
+      /** The delay of a message, by the sending zone and then by the receiving zone. */
+      readonly oneWay: Readonly<Record<string, Readonly<Record<string, LatencySpec>>>>;
+    };

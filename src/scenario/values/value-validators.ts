@@ -1,7 +1,7 @@
 /** Validators for addresses, delays and fault targets in saved scenarios. */
 
 import type { Address } from '../../host/base/address';
-import type { Delay } from '../../simulation/network/delay';
+import type { Delay, ZoneDelay } from '../../simulation/network/delay';
 import {
   dynamic,
   list,
@@ -34,6 +34,11 @@ const DELAYS: Readonly<Record<string, Validator>> = {
 };
 export const delay: ValidatorOf<Delay> = dynamic((value, place) =>
   selectByTag(DELAYS, 'distribution', value, place),
+);
+
+const zoneLinks: Validator = list(object({ from: text, to: text, delay }));
+export const zoneDelay: ValidatorOf<ZoneDelay> = dynamic((value) =>
+  Array.isArray(value) ? zoneLinks : delay,
 );
 
 /** The validator for each way to select a fault's target nodes, such as `nodes` or `random`. */

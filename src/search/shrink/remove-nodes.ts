@@ -49,6 +49,7 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
       ...(cluster.zones && { zones: zonesByName(zones) }),
       membership: { ...membership, ...renamed({ introducers }, names) },
     },
+    network: betweenZones(scenario.network, zones),
     workload:
       'operations' in workload
         ? {
@@ -61,6 +62,18 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
     expect: renamed(expect, names),
     expectFailure: renamed(expectFailure, names),
   };
+}
+
+/** Drops the latencies of zones that have lost all their nodes. */
+function betweenZones(
+  network: Scenario['network'],
+  left: readonly NodeZone[],
+): Scenario['network'] {
+  const { zoneDelay } = network;
+  if (zoneDelay === undefined || 'distribution' in zoneDelay) return network;
+  const zones = new Set(left.map(({ zone }) => zone));
+  const links = zoneDelay.filter(({ from, to }) => zones.has(from) && zones.has(to));
+  return { ...network, zoneDelay: links };
 }
 
 /** Moves the clients of zones that have lost all their nodes to the other zones. */

@@ -27,6 +27,16 @@ export type Delay =
       readonly slowTicks: number;
     };
 
+/** The delay of the messages from one zone to another. */
+export interface ZoneLink {
+  readonly from: string;
+  readonly to: string;
+  readonly delay: Delay;
+}
+
+/** One delay between any two zones, or one for each ordered pair of a cluster's zones. */
+export type ZoneDelay = Delay | readonly ZoneLink[];
+
 /** The exclusive upper bound of the random integers from which delays are sampled. */
 const RANDOM_RANGE = 0x1_0000_0000;
 /**
@@ -123,11 +133,12 @@ function squared(x: number, times: number): number {
   return power;
 }
 
-/** Like `typicalTicks`, for the slower kind of a network's links. */
+/** Like `typicalTicks`, for the slowest of a network's links. */
 export function typicalLinkTicks(network: {
   readonly delay: Delay;
-  readonly zoneDelay?: Delay;
+  readonly zoneDelay?: ZoneDelay;
 }): number {
   const { delay, zoneDelay = delay } = network;
-  return Math.max(typicalTicks(delay), typicalTicks(zoneDelay));
+  const between = 'distribution' in zoneDelay ? [zoneDelay] : zoneDelay.map((link) => link.delay);
+  return between.reduce((most, each) => Math.max(most, typicalTicks(each)), typicalTicks(delay));
 }

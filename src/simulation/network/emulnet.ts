@@ -8,7 +8,7 @@
  */
 
 import { unwrap } from '../envelope';
-import type { Delay } from './delay';
+import type { Delay, ZoneDelay } from './delay';
 import {
   DROP_REASONS,
   type DropReason,
@@ -37,7 +37,7 @@ export interface NetworkOptions {
   /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
   /** Message latency between hosts in different zones. Default: `delay`. */
-  readonly zoneDelay?: Delay;
+  readonly zoneDelay?: ZoneDelay;
   /** With `local`, a host's messages to itself have no delay, loss or limit. Default: `network`. */
   readonly selfMessages?: 'network' | 'local';
   /**

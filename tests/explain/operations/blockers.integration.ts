@@ -89,6 +89,11 @@ test.each([
 
 test.each([
   ['network.zoneLatency', 'replication: { n: 3 }, zones: 3', 'zoneLatency: 300ms'],
+  [
+    'network.zoneLatency',
+    'replication: { n: 3 }, zones: 3',
+    'zoneLatency: { roundTrip: { a: { b: 600ms, c: 620ms }, b: { c: 640ms } } }',
+  ],
   ['network loss', PLAIN, 'loss: 60%'],
   ['cluster.cpu', `${PLAIN}, cpu: { perMessage: 200ms }`, ''],
 ])('without a fault, the reason is %s', (setting, cluster, network) => {

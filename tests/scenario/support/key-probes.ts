@@ -307,6 +307,8 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   ...latencyProbes('network.zoneLatency', ZONES),
   ...under('network', {
     zoneLatency: probe('5ms', ZONES, { 'cluster.zones': 1 }),
+    'zoneLatency.roundTrip': probe({ a: { b: '9ms' } }, ZONES),
+    'zoneLatency.oneWay': probe({ a: { b: '5ms' } }, ZONES),
     'loss.probability': probe('10%'),
     'loss.from': probe('100ms', LOSS),
     'loss.to': probe('50ms', LOSS),

@@ -23,27 +23,22 @@ const DISTRIBUTIONS = {
   tail: ['min', 'max', 'slowShare', 'slow'],
 } as const;
 
-const latencySchema = z.union([
-  duration('Constant delay of every message.').schema,
-  map(
-    {
-      distribution: word('Distribution of delays.', ['constant', 'uniform', 'exponential', 'tail'])
-        .schema,
-    },
-    {
-      delay: duration('Delay of every message in the `constant` distribution.').schema,
-      min: duration('Minimum delay in the `uniform` and `tail` distributions.').schema,
-      max: duration(
-        'Maximum delay in the `uniform` distribution, and of normal messages in `tail`.',
-      ).schema,
-      floor: duration('Minimum delay in the `exponential` distribution.').schema,
-      mean: duration('Mean delay in the `exponential` distribution; may be a fraction of a tick.')
-        .schema,
-      slowShare: share('Percentage of messages that are slow in the `tail` distribution.').schema,
-      slow: duration('Maximum delay of slow messages in the `tail` distribution.').schema,
-    },
-  ),
-]);
+export const constantLatency = duration('Constant delay of every message.').schema;
+export const distributionKeys = {
+  distribution: word('Distribution of delays.', ['constant', 'uniform', 'exponential', 'tail'])
+    .schema,
+  delay: duration('Delay of every message in the `constant` distribution.').schema,
+  min: duration('Minimum delay in the `uniform` and `tail` distributions.').schema,
+  max: duration('Maximum delay in the `uniform` distribution, and of normal messages in `tail`.')
+    .schema,
+  floor: duration('Minimum delay in the `exponential` distribution.').schema,
+  mean: duration('Mean delay in the `exponential` distribution; may be a fraction of a tick.')
+    .schema,
+  slowShare: share('Percentage of messages that are slow in the `tail` distribution.').schema,
+  slow: duration('Maximum delay of slow messages in the `tail` distribution.').schema,
+};
+const { distribution: name, ...parameters } = distributionKeys;
+const latencySchema = z.union([constantLatency, map({ distribution: name }, parameters)]);
 
 /**
  * Declares a latency setting. `inCourse` is its default, in ticks, for scenarios that use the
@@ -69,7 +64,7 @@ export function latency(
   };
 }
 
-function buildLatency(
+export function buildLatency(
   document: z.output<typeof latencySchema>,
   values: ValueResolver,
   path: Path,

@@ -2,6 +2,7 @@
 
 import { count, end, flag, moment, share, size, word } from '../core/scalar-kinds';
 import { latency } from './latency';
+import { zoneLatency } from './zone-latency';
 import { withShorthand, map } from '../core/container-kinds';
 
 const IN_FLIGHT_MAX = 10_000_000;
@@ -28,10 +29,7 @@ export const network = map(
         { implicitDefault: '0%' },
       ),
     ),
-    zoneLatency: latency('Message delay between zones, in the format of `latency`.', {
-      implicitDefault: 'that of `latency`',
-      field: 'zoneDelay',
-    }),
+    zoneLatency,
     selfMessages: word(
       "How a node's messages to itself travel. With `local`, they have no delay or loss, as on a real node, and no link fault or limit affects them. With `network`, they are like all others, as in the course's EmulNet.",
       ['network', 'local'],
