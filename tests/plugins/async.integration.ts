@@ -211,7 +211,7 @@ test.each([
   ['process.exit(0);', 'ended its process'],
   [`require('net').connect(7, 'no node');`, 'not an address in the simulation; use host.ipOf'],
   [`require('net').createServer().listen('a.sock');`, 'Unix socket a.sock is not available'],
-  [`require('net').connect({ port: 7, lookup() {} });`, 'option lookup of net'],
+  [`require('net').connect({ port: 7, blockList: {} });`, 'option blockList of net'],
   [`require('net').connect({ port: 7, localAddress: '10.0.0.2' });`, 'localAddress'],
   [`new (require('net').Socket)({ fd: 3 });`, 'option fd of net'],
   [`require('http').createServer({ joinDuplicateHeaders: true });`, 'joinDuplicateHeaders of http'],
