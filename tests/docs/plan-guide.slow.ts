@@ -6,7 +6,9 @@ import { sweep } from '../support/trials';
 
 const BLOCKS = codeBlocksOf('docs/guides/plan.md');
 const QUESTIONS = BLOCKS.flatMap(({ info, content }, i) =>
-  info === 'yaml' ? { steps: content, answer: BLOCKS[i + 1]!.content } : [],
+  info === 'yaml' && content.startsWith('  - ')
+    ? { steps: content, answer: BLOCKS[i + 1]!.content }
+    : [],
 );
 
 const a = tempDirectoryPerTest();
@@ -26,6 +28,14 @@ test('a throttle slows the last question down', () => {
   const [, setting] = /add `(.*)` to `cluster`/.exec(readDocument('docs/guides/plan.md'))!;
   const scenario = readDocument('examples/plan.yaml').replace('cluster:\n', `$&  ${setting!}\n`);
   a.here.write('plan.yaml', scenario + QUESTIONS.at(-1)!.steps);
-  const answer = BLOCKS.findLast(({ info }) => info === 'text')!.content;
+  const answer = BLOCKS.filter(({ info }) => info === 'text').at(-2)!.content;
   expect(missingExcerpts(answer, a.here.run('run', 'plan.yaml').stdout)).toEqual([]);
+});
+
+test('three regions have the table and the latency that the guide shows', () => {
+  const [table, , answer] = BLOCKS.slice(-4).map(({ content }) => content);
+  const scenario = readDocument('examples/regions.yaml');
+  expect(scenario).toContain(table);
+  a.here.write('regions.yaml', scenario);
+  expect(missingExcerpts(answer!, a.here.run('run', 'regions.yaml').stdout)).toEqual([]);
 });
