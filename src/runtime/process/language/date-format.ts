@@ -33,15 +33,14 @@ function partsOf(date: Date, options: Options): { type: string; value: string }[
     add(':', 'minute', date.getUTCMinutes(), '2-digit');
     add(':', 'second', date.getUTCSeconds(), '2-digit');
     add('.', 'fractionalSecond', date.toISOString().slice(-4, Number(digits) - 4), digits);
-    add('\u202F', 'dayPeriod', hours < 12 ? 'AM' : 'PM', cycle === 'h12');
+    add(' ', 'dayPeriod', hours < 12 ? 'AM' : 'PM', cycle === 'h12');
   }
   add(hour ? ' ' : ', ', 'timeZoneName', timeZoneName === 'short' ? 'UTC' : 'GMT+0');
   return parts;
 }
 
-/** Node.js has a narrow space only in the parts. */
 export const formatDate = (date: Date, options: Options) =>
-  partsOf(date, options).reduce((text, { value }) => text + value.replace('\u202F', ' '), '');
+  partsOf(date, options).reduce((text, { value }) => text + value, '');
 
 function dateOf(time: unknown): Date {
   const type = Object.prototype.toString.call(time).slice('[object '.length, -1);
