@@ -7,8 +7,8 @@ import { writeFailingStore } from './failing-store';
 import { openView } from './open-page';
 
 const a = tempDirectoryPerTest();
-/** Firefox lacks the command with which Playwright sets these media features. */
-const NO_EMULATION = { colorScheme: null, reducedMotion: null, forcedColors: null, contrast: null };
+/** Firefox lacks the command with which Playwright would set any other color scheme. */
+const NO_EMULATION = { colorScheme: 'no-preference' } as const;
 
 (FIREFOX === undefined ? describe.skip : describe)('in Firefox', () => {
   const tab = tabPerTest(startFirefox, NO_EMULATION);

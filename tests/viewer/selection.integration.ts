@@ -35,7 +35,7 @@ describeInBrowser('the selection', () => {
     await find('.subject-table tr:visible', /^7\.5 s"v1"/)
       .first()
       .click();
-    await find('.keys tr.selected', /"v1".* n1.*"v0" n2 n3/).waitFor();
+    await find('.keys tr.selected', /"v0" n2 n3"v1" \(order unknown\) n1/).waitFor();
     await find('.step-source .current').waitFor();
     await find('.subject-table th button', 'n2').click();
     await find('.nodes tr.selected', 'n2').waitFor();

@@ -87,7 +87,7 @@ test.each(sweep(PINNED, withStore))('the viewer shows what the nodes hold in %s'
   if (file.includes('S06-lost-update.cure')) expect([...texts].join('\n')).toMatch(/" and "/);
 });
 
-test.each(sweep(['wal'], ['lsm']))('and while a node with %s storage restarts', (storage) => {
+test.each(sweep(['log'], ['lsm']))('and while a node with %s storage restarts', (storage) => {
   const text = `duration: 8s
 cluster: { nodes: 3, preset: production, storage: { kind: ${storage} } }
 workload: { clients: 2, thinkTime: 200ms, keys: 5, mix: { put: 60%, delete: 10%, expire: 30% } }
@@ -99,7 +99,7 @@ test("and in a user's store with too many records to look at after each handler"
   const loaded = createPlugins({ store: quorumStore });
   const text = `duration: 8s
 cluster: { nodes: 3, replication: {} }
-workload: { clients: 4, ratePerClient: 25/s, keys: 5000, preload: false, from: 2s, mix: { put: 90%, delete: 10% } }`;
+workload: { clients: 4, ratePerClient: 25/s, keys: 5000, from: 2s, mix: { put: 90%, delete: 10% } }`;
   const { scenarioFor } = readYaml('x.yaml', new TextEncoder().encode(text), [], loaded);
   expect(compare(scenarioFor('1'), '1').size).toBeGreaterThan(300);
 });
