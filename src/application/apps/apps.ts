@@ -95,7 +95,9 @@ export class Apps {
       deployment.appNetwork = {
         lan: this.lan,
         draws: kernel.random.stream('connections of apps'),
-        onReply: (client, bytes) => this.context.taps.get(client)!.onServed(bytes),
+        onReply: (client, bytes) => {
+          this.context.taps.get(client)!.onServed(bytes);
+        },
       };
     interrupts.lan = this.lan;
     this.halfOpen = new HalfOpenConnections(kernel, this.lan, (machine) =>

@@ -14,6 +14,10 @@ export class AssumptionGuard {
 
   constructor(private readonly assumptions: InjectorContext['assumptions']) {}
 
+  beginStep(): void {
+    this.wasRuledOut = false;
+  }
+
   allows(fault: ProposedFault): boolean {
     const isAllowed = this.assumptions?.allows(fault) !== false;
     this.wasRuledOut ||= !isAllowed;

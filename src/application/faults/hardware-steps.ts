@@ -6,7 +6,7 @@ import type { Action } from '../../scenario/model/fault-plan';
 import { takesDown } from '../../scenario/model/fault-traits';
 import { DISK_DELAYS } from '../../simulation/disk';
 import type { ProcessSteps } from './process-steps';
-import { StepExecutor, type StepOf } from './step-executor';
+import { StepExecutor, type StepOf, type StepTools } from './step-executor';
 import type { Occurrence } from './step-scheduler';
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
@@ -23,7 +23,7 @@ export class HardwareSteps extends StepExecutor {
   private readonly restarts = new Map<Address, Restarts>();
 
   constructor(
-    tools: StepExecutor,
+    tools: StepTools,
     private readonly processes: ProcessSteps,
   ) {
     super(tools);

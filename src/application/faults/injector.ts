@@ -176,7 +176,7 @@ export class FaultInjector {
   private applyNow(occurrence: Occurrence): SingleAction | undefined {
     const { id, at, step, drawn } = occurrence;
     const window = step.during && this.cluster.apps!.window;
-    this.guard.wasRuledOut = false;
+    this.guard.beginStep();
     const action = this.execute(drawn as SingleStep, occurrence);
     const why = idleReasonOf(action);
     this.idle.update(step, why && this.guard.wasRuledOut ? 'it would break an assumption' : why);

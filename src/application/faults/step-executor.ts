@@ -12,6 +12,9 @@ import type { TargetSelector } from './target-selector';
 export type SingleStep = SingleAction & Trigger & StepName & StepWindow;
 export type StepOf<Kind extends keyof Faults> = Extract<SingleStep, Record<Kind, unknown>>;
 
+/** The parts of the injector that all executors share. */
+export type StepTools = Readonly<StepExecutor>;
+
 /**
  * A subclass has a method for each of its kinds of step, with the name of that kind. The method
  * returns the step's action with each target replaced by a list of nodes, or undefined to skip it.
@@ -24,7 +27,7 @@ export abstract class StepExecutor {
   readonly guard: AssumptionGuard;
   readonly idle: IdleSteps;
 
-  constructor(tools: StepExecutor) {
+  constructor(tools: StepTools) {
     this.kernel = tools.kernel;
     this.cluster = tools.cluster;
     this.scheduler = tools.scheduler;

@@ -86,9 +86,8 @@ export class RedisPort {
 
   /** Does nothing if it listens already. */
   listen(port: number): void {
-    this.listener ??= this.tcp.listen({ address: '0.0.0.0', port, isShared: false }, (socket) =>
-      this.accept(socket as Connection),
-    ) as HostListener;
+    const binding = { address: '0.0.0.0', port, isShared: false };
+    this.listener ??= this.tcp.listen(binding, this.accept.bind(this)) as HostListener;
   }
 
   receive(from: Address, segment: Segment): void {

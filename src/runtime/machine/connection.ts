@@ -124,7 +124,11 @@ export class Connection implements HostSocket, OpenConnection {
   }
 
   /** @param listener returns the server, which may close before a paused process accepts */
-  accept(listener: () => Accept | undefined, site: SystemCall['site'], client?: Connection): void {
+  accept(
+    listener: () => Accept<Connection> | undefined,
+    site: SystemCall['site'],
+    client?: Connection,
+  ): void {
     this.isEstablished = this.isServer = this.hasHeard = true;
     this.site = site;
     this.other = client;

@@ -110,7 +110,7 @@ export interface HostListener {
   close(): void;
 }
 
-export type Accept = (socket: HostSocket) => SocketEvents;
+export type Accept<Socket = HostSocket> = (socket: Socket) => SocketEvents;
 
 export interface WriteLabel {
   /** Such as `POST /vote`. It needs a space, which tells it from a misspelled kind of message. */

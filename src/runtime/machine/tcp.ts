@@ -19,7 +19,7 @@ import type {
 import { type EphemeralPorts, PortTable } from './ports';
 
 interface Listener {
-  readonly accept: Accept;
+  readonly accept: Accept<Connection>;
   readonly site: SystemCall['site'];
 }
 
@@ -47,7 +47,7 @@ export class Tcp implements Stack, Owner {
     return listeners.taken.size > 0 || connections.values().some((each) => !each.isWithStore);
   }
 
-  listen(binding: Binding, accept: Accept): HostListener | BindError {
+  listen(binding: Binding, accept: Accept<Connection>): HostListener | BindError {
     const { listeners } = this;
     const listener = listeners.bind(binding, { accept, site: this.calls.caller.site() });
     if (typeof listener === 'string') return listener;

@@ -439,7 +439,10 @@ export class Socket extends Duplex {
     rejectOptions('net.Socket.setKeepAlive', options, ['interval', 'count']);
     const periodMs = delayMs >= KEEP_ALIVE_MS.min ? delayMs : KEEP_ALIVE_MS.default;
     this.#keepAliveMs = isEnabled ? periodMs : undefined;
-    if (!this.pending) callHost(() => this.#connection!.setKeepAlive(this.#keepAliveMs));
+    if (!this.pending)
+      callHost(() => {
+        this.#connection!.setKeepAlive(this.#keepAliveMs);
+      });
     return this;
   }
 
