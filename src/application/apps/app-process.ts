@@ -2,9 +2,8 @@
 
 import { createProcess } from '../../runtime/create-process';
 import type { Connection } from '../../runtime/machine/connection';
-import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
-import { Machine } from '../../runtime/machine/machine';
+import { type AppHardware, Machine } from '../../runtime/machine/machine';
 import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
 import {
   type CompiledProgram,
@@ -287,7 +286,7 @@ export class AppProcess implements Reactor, AppMachine, TapOwner {
     hit.pause(this.address);
   }
 
-  private hardware(): Hardware {
+  private hardware(): AppHardware {
     const { host, app, context } = this;
     const disk = isProgram(app)
       ? programDisk(host, context.kernel.machineOf(host.self).disk, 'app', this.diskSteps)
@@ -450,7 +449,7 @@ export class AppProcess implements Reactor, AppMachine, TapOwner {
   }
 
   private connectToStore(
-    ...[name, port, events, open]: Parameters<NonNullable<Hardware['connectToStore']>>
+    ...[name, port, events, open]: Parameters<NonNullable<AppHardware['connectToStore']>>
   ) {
     const { context } = this;
     const route = context.store?.route(this.address, name, port);

@@ -1,9 +1,8 @@
 /** The machine of a server or a client. It records what a verdict needs to know of its sockets. */
 
 import { Connection } from '../../runtime/machine/connection';
-import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
-import { Machine } from '../../runtime/machine/machine';
+import { type AppHardware, Machine } from '../../runtime/machine/machine';
 import type { Accept, Binding, Receive, SocketEvents } from '../../runtime/machine/system-calls';
 import type { AppAnswered, RecordedAppEvent } from '../../scenario/model/app-events';
 
@@ -18,7 +17,7 @@ export class ProgramMachine extends Machine {
   private readonly answers = new Set<string>();
 
   constructor(
-    hardware: Hardware,
+    hardware: AppHardware,
     lan: Lan,
     private readonly record: (event: RecordedAppEvent) => void,
     private readonly now: () => number,

@@ -6,8 +6,6 @@ import type { Random } from '../../host/host';
 import type { DiskError, SimulatedDisk } from '../../simulation/disk';
 import type { Files } from '../../simulation/file-system';
 import type { ProjectFiles } from '../process-types';
-import type { Connection } from './connection';
-import type { Connected, ConnectError, SocketEvents } from './system-calls';
 
 /** The part that sockets need. */
 export interface NetworkHardware {
@@ -26,16 +24,6 @@ export interface Hardware extends NetworkHardware {
   readonly project: ProjectFiles;
   wallMs(): number;
   disk(): ProgramDisk;
-  /**
-   * Connects to the built-in store. Returns undefined if the address is not one of the store's.
-   * @param open creates this machine's end of the connection, and sends nothing yet
-   */
-  connectToStore?(
-    name: string,
-    port: number,
-    events: SocketEvents,
-    open: (node: Address, port: number) => Connection | ConnectError,
-  ): Connected;
 }
 
 export type DiskFaults = Pick<SimulatedDisk, 'isFaulty' | 'attempt' | 'attemptWrite'>;

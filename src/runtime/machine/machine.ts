@@ -6,6 +6,7 @@ import { type Datagram, isSegment, type Segment } from '../../host/base/segment'
 import type { DiskError } from '../../simulation/disk';
 import { ipOf } from './addresses';
 import { Calls } from './calls';
+import type { Connection } from './connection';
 import { Failure } from './file-tree';
 import type { Hardware } from './hardware';
 import type { Lan } from './lan';
@@ -16,6 +17,7 @@ import type {
   Binding,
   Caller,
   Connected,
+  ConnectError,
   DatagramSocket,
   FileCalls,
   HostListener,
@@ -26,6 +28,20 @@ import type {
 import { Tcp } from './tcp';
 import { Udp } from './udp';
 import { EphemeralPorts } from './ports';
+
+/** Only the machine of an app can reach the built-in store. */
+export interface AppHardware extends Hardware {
+  /**
+   * Connects to the built-in store. Returns undefined if the address is not one of the store's.
+   * @param open creates this machine's end of the connection, and sends nothing yet
+   */
+  connectToStore?(
+    name: string,
+    port: number,
+    events: SocketEvents,
+    open: (node: Address, port: number) => Connection | ConnectError,
+  ): Connected;
+}
 
 export class Machine implements SystemCalls {
   protected readonly calls: Calls;
@@ -38,7 +54,7 @@ export class Machine implements SystemCalls {
   private skippedWaits = 0;
 
   constructor(
-    protected readonly hardware: Hardware,
+    protected readonly hardware: AppHardware,
     protected readonly lan: Lan,
   ) {
     const ports = new EphemeralPorts(lan.options.seed, hardware);
