@@ -2,13 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import {
-  type Browser,
-  type BrowserContextOptions,
-  chromium,
-  firefox,
-  type Page,
-} from 'playwright-core';
+import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
 /** The headless shell comes first, because a full browser spends CPU time on its own windows. */
 const NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
@@ -24,16 +18,10 @@ const QUIET = [
 
 /** The browser's path, from `RINGSIM_BROWSER` or `PATH`. Undefined if none is installed. */
 export const BROWSER = process.env['RINGSIM_BROWSER'] ?? findOnPath(NAMES);
-export const FIREFOX = findOnPath(['firefox-esr', 'firefox']);
 
-function findOnPath(names: readonly string[]): string | undefined {
+export function findOnPath(names: readonly string[]): string | undefined {
   const paths = names.flatMap((name) => FOLDERS.map((folder) => join(folder, name)));
   return paths.find((path) => existsSync(path));
-}
-
-/** This channel drives an unpatched Firefox, with WebDriver BiDi. */
-export function startFirefox(): Promise<Browser> {
-  return firefox.launch({ channel: 'moz-firefox', executablePath: FIREFOX! });
 }
 
 /** Launches the browser with a temporary profile. */

@@ -1,6 +1,6 @@
 /** Fixtures for browser tests. */
 
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { BROWSER, openPage, startBrowser } from './browser';
 
 /** Like `describe`, but skips the suite if no browser is installed. */
@@ -15,13 +15,13 @@ export interface Tab {
 const VIEWPORT = { width: 1280, height: 720 };
 
 /** Gives each test of a suite a blank page. They share a tab, which is slow to open. */
-export function tabPerTest(start = startBrowser, options?: BrowserContextOptions): Tab {
+export function tabPerTest(): Tab {
   let browser: Browser;
   let page: Page;
   let requests: string[] = [];
   beforeAll(async () => {
-    browser = await start();
-    page = await openPage(browser, options);
+    browser = await startBrowser();
+    page = await openPage(browser);
     page.on('request', (request) => requests.push(request.url()));
   });
   beforeEach(async () => {

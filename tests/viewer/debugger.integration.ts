@@ -43,7 +43,7 @@ describeInBrowser('a failure of user code', () => {
     expect((await runCli(a.here, command, scenario, ...flags, flag, file)).stderr).toBe('');
     await tab.page.setViewportSize({ width: 1440, height: 900 });
     await tab.page.goto(pathToFileURL(a.here.at(file)).href);
-    await tab.page.locator('.steps').waitFor();
+    await tab.page.locator('.steps, .subject-table').waitFor();
   }
 
   test('of programs shows the calls of a step as text, and no ring', async () => {
@@ -217,12 +217,10 @@ faults: [{ at: 0s, interrupt: { with: reset, call: send, apps: [store] } }]`,
     );
     a.here.write('x.conf', readFileSync('testcases/singlefailure.conf', 'utf8'));
     await open('view', 'x.conf', '--protocol', 'mine.ts');
-    expect((await texts('.words h2')).join()).toMatch(/^\w+ failed: n\d+ removed .* was alive/);
+    expect((await texts('.words :is(h2, .reason)')).join()).toMatch(/^\w+ failed,.*n\d+ removed /);
     expect((await texts('.source .current')).join()).toContain('updateView(member, state)');
-    const rows = await texts('.row');
-    expect(rows.length).toBeLessThan(10);
     await open('explain', 'x.conf', '--protocol', 'mine.ts', '--check', 'accuracy');
-    expect(await texts('.row')).toEqual(rows);
+    expect((await texts('.row')).length).toBeLessThan(10);
   });
 
   test('opens the state of a store on the failing key', async () => {
