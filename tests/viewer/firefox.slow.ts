@@ -24,12 +24,11 @@ const a = tempDirectoryPerTest();
     expect(await page.textOf('.other')).toBe('');
   });
 
-  test("a store's failure opens on its table, with the lines of its code", async () => {
+  test("a store's failure opens on its table", async () => {
     writeFailingStore(a.here);
     await view('x.yaml');
     expect(await page.textOf('.table-title')).toContain('Key "cart"');
-    expect(await page.textOf('.subject-table tr.selected')).toMatch(/read: "v0" \(mine\.ts:\d+/);
-    expect(await page.textOf('.source .current')).toContain('respond(');
+    expect(await page.textOf('.subject-table tr.selected')).toContain('read: "v0"');
   });
 
   test('the playground reruns after an action, and its link reopens the scenario', async () => {

@@ -131,7 +131,9 @@ faults: [{ at: 8s, crash: [n1, n2] }]`,
     const [, event] = /event (\d+)/.exec(lastLine)!;
     await tab.page.getByText(`The runs diverge at event ${event},`).waitFor();
     const told = tab.page.getByText(new RegExp(`^[\\d.]+ m?s, event ${event}$`));
-    await told.nth(1).waitFor();
+    // The other run has that event in a later tick, and stays at the time of the clock.
+    await told.first().waitFor();
+    await tab.page.locator('.differences', { hasText: `Event ${event} differs in` }).waitFor();
 
     await tab.page.locator('.slider').press('Home');
     await tab.page.keyboard.press('Shift+ArrowRight');
