@@ -1,6 +1,6 @@
 /**
  * Entry point of `make schema`. Generates the scenario reference and the JSON Schema from the key
- * declarations, and updates the tables of the membership and results pages.
+ * declarations, and updates the tables of the other reference pages.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -93,7 +93,7 @@ key explicitly.
 - \`crash.wipe\` means the key \`wipe\` inside \`crash\`, and \`[]\` marks a list.
 - A *time* can be zero, whereas a *duration* is at least one tick. A *count* is a nonnegative 32-bit integer.
 - Booleans default to false unless stated otherwise.
-- Keys marked † need \`preset: production\` in the [cluster](#cluster) section, which also changes many defaults.
+- The keys and checks that need \`preset: production\` have [a page of their own](production.md#keys).
 `;
 
 /** Title of the section that documents the node selectors shared by all actions. */
@@ -158,7 +158,7 @@ const PLAIN_WRITE_CHECKS = Object.entries(CHECK_TRAITS)
 
 /** Text that precedes a section's table. Unlike a key's description, editors do not show it. */
 const SECTION_NOTES: Readonly<Record<string, string>> = {
-  cluster: `\`preset: production\` [simulates the real server](search.md#the-production-preset). It replaces the defaults on this page
+  cluster: `\`preset: production\` [simulates the real server](production.md). It replaces the defaults on this page
 with [those of the server](../operations/deploy.md#configuration), each of which you can override.
 `,
   'cluster.membership': `See [Membership protocols](membership.md) for the protocol parameters.
@@ -233,6 +233,17 @@ const CHECKS = 'expect[]';
 const CHECK_OPTIONS = 'Some checks take options, as in `viewsAgree: { within: 10s }`:\n';
 const MIX = 'workload.mix';
 const NEEDS_PRESET = ' Needs `preset: production`.';
+/** The keys that are useful only with the preset, although their descriptions do not say so. */
+const ALSO_PRODUCTION = [
+  'cluster.knobs',
+  'cluster.redis',
+  'workload.cache',
+  ...['restore', 'clone', 'addOwner.spare', 'rollingRestart.waitToStop'].map(
+    (key) => `faults[].${key}`,
+  ),
+  ...['locksAreExclusive', 'tokensNeverFall', 'cacheCoherent'].map((check) => `expect[].${check}`),
+];
+const PRODUCTION_KEYS = /(<!-- keys -->\n)[^]*?(<!-- end -->)/;
 
 /** The terms that the introduction defines for common ranges. */
 const RANGE_NAMES: Readonly<Record<string, string>> = {
@@ -247,6 +258,19 @@ type Row = readonly [key: string, description: string, value: string, defaultVal
 
 /** Returns the text of the scenario reference page. */
 export function scenarioDocs(schema: Schema): string {
+  return referenceOf(schema).page;
+}
+
+/** Returns the page about the production node, with its tables of keys regenerated. */
+export function withProductionKeys(document: string, schema: Schema): string {
+  const tables = referenceOf(schema).production.join('\n').replaceAll('](#', '](scenarios.md#');
+  return document.replace(
+    PRODUCTION_KEYS,
+    (_, begin: string, end: string) => `${begin}\n${tables}\n${end}`,
+  );
+}
+
+function referenceOf(schema: Schema): { page: string; production: string[] } {
   const link = mapIn(itemOf(schema.properties!['faults']!))!.properties!['link']!;
   const nodes = mapIn(mapIn(link)!.properties!['from']!)!;
   const selectors = Object.keys(nodes.properties!);
@@ -272,22 +296,29 @@ export function scenarioDocs(schema: Schema): string {
       if (isAnomaly) anomalies.push([`\`${path}.${key.slice(1)}`, ...cells]);
       return !isAnomaly;
     });
-  const sectionsOf = (path: string, map: Schema, intro: readonly string[] = []): string[] => [
-    `## ${path}\n`,
-    ...intro,
-    ...(path in SECTION_NOTES ? [SECTION_NOTES[path]!] : []),
-    ...tablesOf(path, ordinaryRowsOf(path, map)),
-    ...keysOf(path, map).flatMap((key) => {
-      const child = childOf(path, map, key);
-      if (!child || !hasSection(path, child.path)) return [];
-      return sectionsOf(
-        child.path,
-        child.map,
-        isOnlyMap(child.field) ? [introOf(child.field)] : [],
-      );
-    }),
-  ];
-  return [
+  const production: string[] = [];
+  const sectionsOf = (path: string, map: Schema, intro: readonly string[] = []): string[] => {
+    const rows = splitRows(path, ordinaryRowsOf(path, map));
+    if (rows.production.length > 0)
+      production.push(`### ${path}\n`, ...tablesOf(path, rows.production));
+    if (ALSO_PRODUCTION.includes(path)) return [];
+    return [
+      `## ${path}\n`,
+      ...intro,
+      ...(path in SECTION_NOTES ? [SECTION_NOTES[path]!] : []),
+      ...tablesOf(path, rows.common),
+      ...keysOf(path, map).flatMap((key) => {
+        const child = childOf(path, map, key);
+        if (!child || !hasSection(path, child.path)) return [];
+        return sectionsOf(
+          child.path,
+          child.map,
+          isOnlyMap(child.field) ? [introOf(child.field)] : [],
+        );
+      }),
+    ];
+  };
+  const page = [
     HEAD,
     ...sectionsOf(TOP_LEVEL, schema),
     `## ${NODES}\n\n${NODES_INTRO}\n`,
@@ -296,6 +327,25 @@ export function scenarioDocs(schema: Schema): string {
     ANOMALIES_HEAD,
     tableOf(anomalies),
   ].join('\n');
+  return { page, production };
+}
+
+/** Separates the rows of the keys that need the preset, and of the keys inside those. */
+function splitRows(path: string, rows: readonly Row[]): { common: Row[]; production: Row[] } {
+  const pathOf = ([key]: Row) => `${path}.${key.slice(1, -1)}`;
+  const marked = rows.filter(([, description]) => description.includes(NEEDS_PRESET));
+  const roots = [...ALSO_PRODUCTION, ...marked.map(pathOf)];
+  const isProduction = (row: Row) => roots.some((root) => `${pathOf(row)}.`.startsWith(`${root}.`));
+  return {
+    common: rows.filter((row) => !isProduction(row)),
+    production: rows
+      .filter(isProduction)
+      .map(([key, description, ...cells]) => [
+        key,
+        description.replace(NEEDS_PRESET, ''),
+        ...cells,
+      ]),
+  };
 }
 
 function hasSection(parent: string, path: string): boolean {
@@ -343,8 +393,8 @@ function keyRow({ properties, required = [] }: Schema, key: string, prefix = '')
   const defaultValue = field['x-default'] ?? (required.includes(key) ? 'required' : '');
   const description = field['x-is'] ?? '';
   return [
-    `\`${prefix}${key}\`${description.includes(NEEDS_PRESET) ? '†' : ''}`,
-    description.replace(NEEDS_PRESET, ''),
+    `\`${prefix}${key}\``,
+    description,
     valueOf(field),
     defaultValue === 'false' ? '' : defaultValue,
   ];
@@ -419,4 +469,7 @@ if (require.main === module) {
   writeFileSync(membership, withTables(readFileSync(membership, 'utf8')));
   const results = join(reference, 'results.md');
   writeFileSync(results, withTypes(readFileSync(results, 'utf8'), top));
+  const production = join(reference, 'production.md');
+  const withKeys = withProductionKeys(readFileSync(production, 'utf8'), jsonSchema());
+  writeFileSync(production, withTypes(withKeys, top));
 }

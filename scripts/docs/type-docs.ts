@@ -23,6 +23,10 @@ type Member =
 const FIELDS = /(<!-- fields of (\w+) in (\S+) -->\n)[^]*?(<!-- end -->)/g;
 const EVENTS = /(<!-- events -->\n)[^]*?(<!-- end -->)/;
 
+const PRODUCTION_EVENTS = /(<!-- production events -->\n)[^]*?(<!-- end -->)/;
+/** Ends the first sentence of the docstring of an event that only the production node has. */
+const PRODUCTION_ONLY = ' (production preset only)';
+
 const EVENT_FILES = ['src/history/event.ts', 'src/scenario/model/app-events.ts'];
 
 /** Base types whose fields are common to all events, and are left out of the table. */
@@ -44,14 +48,18 @@ export function withTypes(document: string, root: string): string {
       return `${begin}\n${table([['Field', 'Description'], ...rows])}\n${end}`;
     },
   );
-  return fields.replace(EVENTS, (_, begin: string, end: string) => {
-    const rows = eventRows(new Map(EVENT_FILES.flatMap((file) => [...typesIn(file)])));
-    const tables = Object.keys(EVENT_LEVELS).map((level) => {
-      const own = rows.filter(([of]) => of === level).map((row) => row.slice(1));
+  const rows = eventRows(new Map(EVENT_FILES.flatMap((file) => [...typesIn(file)])));
+  const tablesOf = (isProduction: boolean) => (_: string, begin: string, end: string) => {
+    const tables = Object.keys(EVENT_LEVELS).flatMap((level) => {
+      const own = rows
+        .filter(([of, , text]) => of === level && text!.includes(PRODUCTION_ONLY) === isProduction)
+        .map((row) => row.slice(1).map((cell) => cell.replace(PRODUCTION_ONLY, '')));
+      if (own.length === 0) return [];
       return `### Level \`${level}\`\n\n${table([['Kind', 'Description', 'Fields'], ...own])}`;
     });
     return `${begin}\n${tables.join('\n')}\n${end}`;
-  });
+  };
+  return fields.replace(EVENTS, tablesOf(false)).replace(PRODUCTION_EVENTS, tablesOf(true));
 }
 
 /** Returns the level, kinds, description and fields of each event type. */
@@ -122,7 +130,7 @@ function isPrivate(node: ts.Declaration): boolean {
 
 /** Returns the first sentence of the docstring. The others describe fields, like the API reference. */
 function summaryOf(node: ts.Node): string {
-  return docOf(node).replace(/\. .*/, '.').replace(' (production preset only).', '.†');
+  return docOf(node).replace(/\. .*/, '.');
 }
 
 /** Returns the docstring on a single line. */

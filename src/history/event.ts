@@ -220,7 +220,7 @@ export interface AskedEvent extends Omit<InvokedEvent, 'kind'> {
   readonly command?: AtomicCommand | undefined;
 }
 
-/** A simulated gRPC client sent a write again with the same request ID. `node` is the client. */
+/** A simulated gRPC client sent a write again with the same request ID (production preset only). `node` is the client. */
 export interface RetriedEvent extends NodeEvent {
   readonly kind: 'retried';
   readonly client: number;
@@ -298,7 +298,7 @@ export interface ClockRecoveredEvent extends NodeEvent {
   readonly kind: 'clockRecovered';
 }
 
-/** A read was a hit or a miss in the client's cache. */
+/** A read was a hit or a miss in the client's cache (production preset only). */
 export interface CacheReadEvent extends NodeEvent {
   readonly kind: 'cacheRead';
   readonly request: number;
@@ -307,7 +307,7 @@ export interface CacheReadEvent extends NodeEvent {
   readonly result: 'hit' | 'prefetchHit' | 'miss';
 }
 
-/** A client stored the result of a read or a prefetch in its cache. */
+/** A client stored the result of a read or a prefetch in its cache (production preset only). */
 export interface CacheFilledEvent extends NodeEvent {
   readonly kind: 'cacheFilled';
   readonly request: number;
@@ -317,14 +317,14 @@ export interface CacheFilledEvent extends NodeEvent {
   readonly version: Version;
 }
 
-/** A client learned from a node that a key has changed, and removed the key from its cache. */
+/** A client learned from a node that a key has changed, and removed the key from its cache (production preset only). */
 export interface CacheInvalidatedEvent extends NodeEvent {
   readonly kind: 'cacheInvalidated';
   readonly key: string;
   readonly from: NodeName;
 }
 
-/** A client began to read a key that it expects to need soon. */
+/** A client began to read a key that it expects to need soon (production preset only). */
 export interface PrefetchingEvent extends NodeEvent {
   readonly kind: 'prefetching';
   readonly request: number;
@@ -345,7 +345,7 @@ export interface ReplyForgottenEvent extends NodeEvent {
   readonly request: number;
 }
 
-/** For lack of memory, a replica forgot request IDs early, so a gRPC retry may be applied again. */
+/** For lack of memory, a replica forgot request IDs early, so a gRPC retry may be applied again (production preset only). */
 export interface RequestIdsEvictedEvent extends NodeEvent {
   readonly kind: 'requestIdsEvicted';
 }
@@ -513,7 +513,7 @@ export interface RingChangeStalledEvent extends NodeEvent {
   readonly from: readonly NodeName[];
 }
 
-/** `node` had unfinished work, such as a stream or a hint. Recorded twice per second, and only for the check `goesQuiet`. */
+/** `node` had unfinished work, such as a stream or a hint (production preset only). Recorded twice per second, and only for the check `goesQuiet`. */
 export interface WorkPendingEvent extends NodeEvent {
   readonly kind: 'workPending';
   /** The kind of work, such as `stream` or `hint`. */
@@ -617,7 +617,7 @@ export interface TableDamagedEvent extends NodeEvent {
   readonly kind: 'tableDamaged';
 }
 
-/** A real node is importing the files of `log` storage into `lsm` storage. */
+/** A real node is importing the files of `log` storage into `lsm` storage (production preset only). */
 export interface MigratingEvent extends NodeEvent {
   readonly kind: 'migrating';
   /** The number of entries imported so far. */
