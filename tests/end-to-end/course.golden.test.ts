@@ -6,7 +6,7 @@ import { expectGolden } from '../support/golden';
 
 const WHY = 'If this change is intended, run `make golden` and explain why in the commit message.';
 
-test('the fingerprints of the seven scenarios with seed 1 never change', () => {
+test('the fingerprints of the seven scenarios with seed 1 match the golden ones', () => {
   const fingerprints = Object.fromEntries(
     SCENARIOS.map((name) => [name, runToEnd(courseScenario(name), '1').fingerprint]),
   );

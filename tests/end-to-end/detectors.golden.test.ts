@@ -29,7 +29,7 @@ function fingerprintOf(protocol: 'swim' | 'lifeguard' | 'phi'): string {
   return runToEnd(scenario, '1').fingerprint;
 }
 
-test('the fingerprints of swim, lifeguard and phi with seed 1 never change', () => {
+test('the fingerprints of swim, lifeguard and phi with seed 1 match the golden ones', () => {
   expectGolden('detectors', {
     swim: fingerprintOf('swim'),
     lifeguard: fingerprintOf('lifeguard'),

@@ -132,7 +132,7 @@ function sendCommands(application: Application, replies: string[]): void {
   }
 }
 
-test('the fingerprints of the store under faults with seed 1 never change', () => {
+test('the fingerprints of the store under faults with seed 1 match the golden ones', () => {
   const results = Object.entries(CASES).map(([name, given]) => {
     const application = createApplication(scenarioOf(yamlOf(given)), '1', []);
     const replies: string[] = [];

@@ -1,12 +1,10 @@
 /** Parses the editor's text into a scenario and diagnostics. */
 
-import { Document } from 'yaml';
 import { readConf } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { readYaml } from '../../scenario/formats/yaml/read';
-import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
-import { findIgnoredKeys } from '../../scenario/schema/conditions';
+import { stringifyForEditing } from '../../scenario/formats/yaml/write';
 import { findViewerLimit } from '../viewer-limits';
 import { type Draft, isConfFile, type EditorDiagnostic } from './draft';
 
@@ -39,12 +37,7 @@ export function readDraft({ file, text, seed }: Draft): ParsedDraft {
 export function convertToYaml(draft: Draft): Draft | undefined {
   const { scenario } = readDraft(draft);
   const file = draft.file.replace(/\.conf$/, '.yaml');
-  if (scenario === undefined) return undefined;
-  // A saved scenario states every default, but the editor warns about those that do not apply.
-  const written = new Document(toFileObject(scenario), { aliasDuplicateObjects: false });
-  for (const { path } of findIgnoredKeys(scenario, (key) => written.hasIn(key.split('.'))))
-    if (written.hasIn(path)) written.deleteIn(path);
-  return { ...draft, file, text: stringifyFileObject(written.toJS() as object) };
+  return scenario && { ...draft, file, text: stringifyForEditing(scenario) };
 }
 
 function readFile(file: string, bytes: Uint8Array, given: string) {

@@ -2,6 +2,7 @@
 
 import { Document, visit } from 'yaml';
 import { withNumbers } from '../../values/field-ranges';
+import { findIgnoredKeys } from '../../schema/conditions';
 import type { FaultStep } from '../../model/fault-plan';
 import { nodeName } from '../../../host/base/address';
 import { apps as appKeys } from '../../schema/keys/apps';
@@ -168,4 +169,12 @@ function triggerOf(step: FaultStep, ticks: Ticks): object {
     tick === undefined ? tick : ticks(tick),
   );
   return { when, ...omitUndefined({ from, to }), after: ticks(step.after), times: step.times };
+}
+
+/** Omits the defaults that do not apply to the scenario, because a reader warns about those. */
+export function stringifyForEditing(scenario: Scenario): string {
+  const written = new Document(toFileObject(scenario), { aliasDuplicateObjects: false });
+  for (const { path } of findIgnoredKeys(scenario, (key) => written.hasIn(key.split('.'))))
+    if (written.hasIn(path)) written.deleteIn(path);
+  return stringifyFileObject(written.toJS() as object);
 }
