@@ -12,7 +12,7 @@ import { startBrowser } from '../../tests/support/browser';
 
 const CLI = resolve('dist/ringsim.js');
 const LESSON = resolve('testcases/lessons/3-stabilization.yaml');
-const SEARCH = 'search election.yaml --faults --fail-fast --seeds 20 --jobs 1'.split(' ');
+const SEARCH = 'search election.js --fail-fast --seeds 200 --jobs 1'.split(' ');
 
 async function takeScreenshots(cwd: string): Promise<void> {
   const guide = readFileSync('docs/guides/write-a-protocol.md', 'utf8');

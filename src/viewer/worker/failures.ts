@@ -152,7 +152,7 @@ export function* explainFailure(
   if (diagram === undefined) {
     const first = story?.steps[0];
     const cause = first && {
-      event: story!.steps.at(-1)!.event - 1,
+      event: story.steps.at(-1)!.event - 1,
       from: first.time,
       messages: [],
     };
