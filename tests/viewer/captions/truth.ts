@@ -108,11 +108,14 @@ export class Truth {
       (calls as { byNumber: Set<QuorumCall> } | undefined)?.byNumber.values(),
     );
     for (const call of current)
-      open.add(this.calls.getOrInsert(call, { node, call, opened: frame, accepted: [] }));
+      if (!this.calls.has(call))
+        open.add(this.calls.getOrInsert(call, { node, call, opened: frame, accepted: [] }));
     for (const each of open) {
       for (const reply of each.call.replies.slice(each.accepted.length))
         each.accepted.push({ ...reply, events: frame.events });
-      if (each.node === node && !current.has(each.call)) open.delete(each);
+      // A call outlives its outcome for repairs, but a later reply is no part of the operation.
+      const isGone = each.node === node && !current.has(each.call);
+      if (isGone || each.call.outcome !== undefined) open.delete(each);
     }
   }
 }
