@@ -7,6 +7,8 @@ import type { QuorumCall, ReceivedReply } from '../../../src/hash-table/requests
 import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
 import { allNodes, nodeName } from '../../../src/host/base/address';
 import type { StoredRecord } from '../../../src/host/stored-record';
+import { StandaloneCoordinator } from '../../../src/node/client/standalone-coordinator';
+import { StoreClient } from '../../../src/node/client/store-client';
 import { Node } from '../../../src/node/node';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { Kernel } from '../../../src/simulation/kernel';
@@ -103,7 +105,13 @@ export class Truth {
   /** @param open the calls that may still accept a reply */
   private watchCalls(kernel: Kernel, address: number, frame: Frame, open: Set<CallTruth>): void {
     const node = nodeName(address);
-    const calls = nodeOf(kernel, address)?.store?.calls as unknown;
+    const own = kernel.reactorOf(address);
+    // A smart client has a coordinator of its own.
+    const reactor: unknown = own instanceof StoreClient ? Reflect.get(own, 'coordinator') : own;
+    const calls: unknown =
+      reactor instanceof StandaloneCoordinator
+        ? Reflect.get(reactor, 'calls')
+        : nodeOf(kernel, address)?.store?.calls;
     const current = new Set(
       (calls as { byNumber: Set<QuorumCall> } | undefined)?.byNumber.values(),
     );
