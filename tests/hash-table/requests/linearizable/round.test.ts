@@ -188,7 +188,9 @@ function roundsLackingEvidence() {
   const cluster = new ProductionCluster({ nodes: 3 }).wait(3);
   const start = jest.spyOn(Round.prototype, 'start').mockImplementation();
   jest.spyOn(KeyState.prototype, 'find').mockReturnValueOnce('new').mockReturnValue('missing');
-  const promise = { ballot: NO_VERSION, receipts: { since: NO_VERSION, list: [] }, requests: [] };
+  const versions = { forgotten: NO_VERSION, copied: NO_VERSION, accepted: NO_VERSION };
+  const evidence = { ...versions, receipts: [], witnessed: [], spans: [] };
+  const promise = { ballot: NO_VERSION, evidence, requests: [] };
   const promises = [1, 2].map((from) => ({ from, promise: promise as never }));
   const listener = () => Reflect.get(start.mock.contexts.at(-1), 'listener') as RoundListener;
   const waitsFor = (...nodes: number[]) => listener().propose(promises, nodes) === undefined;
