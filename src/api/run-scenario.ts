@@ -12,7 +12,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/checks';
 import { faultModeOf, type FaultOptions } from '../search/plan/options';
-import { runSeed } from '../search/runs/seed-run';
+import { runSeed } from '../search/seeds/seed-run';
 import { describeGenerated } from './describe-generated';
 import { requireScenario } from './require-scenario';
 

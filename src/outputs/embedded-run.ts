@@ -9,7 +9,7 @@ import type { CompiledProgram } from '../runtime/process-types';
 import { programsOf } from '../scenario/builder/programs';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { hasPrograms } from '../scenario/model/under-test';
-import { endingAt } from '../search/shrink/times';
+import { endingAt } from '../search/plan/times';
 import type { ViewerRun } from '../viewer/worker/protocol';
 import { filesUsedBy, projectsOf, secretsAmong } from './secrets/run-secrets';
 import { shownPath } from './secrets/secret-files';

@@ -1,7 +1,7 @@
 /** Formats the reproducer with which the report of a search ends. */
 
 import { escapeControlCharacters } from '../common/input-error';
-import type { NeededFaults } from '../search/report/needed-faults';
+import type { NeededFaults } from '../search/shrink/needed-faults';
 import type { Reproducer } from './reproducer';
 
 /** A scenario with more lines than this is not printed. */

@@ -14,7 +14,7 @@ import {
   type NeededFaults,
   neededFaults,
   type ShrunkFailure,
-} from '../search/report/needed-faults';
+} from '../search/shrink/needed-faults';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from '../inputs/app-programs';
 import { describeSystemError } from '../common/system-error';

@@ -16,9 +16,14 @@ test('the architecture page lists exactly the directories of src, the three laye
     parent = top ?? parent;
     listed.push(top ?? `${parent}/${nested!}`);
   }
-  const existing = ['src', 'src/api', 'src/hash-table', 'src/node', 'src/plugins'].flatMap((path) =>
-    directoriesIn(path).map((name) => `${path}/${name}`),
-  );
+  const existing = [
+    'src',
+    'src/api',
+    'src/hash-table',
+    'src/node',
+    'src/plugins',
+    'src/search',
+  ].flatMap((path) => directoriesIn(path).map((name) => `${path}/${name}`));
   expect(listed.slice(0, 3)).toEqual(['src/application', 'src/membership', 'src/hash-table']);
   expect(listed.toSorted()).toEqual(existing.toSorted());
 });

@@ -1,5 +1,5 @@
 import { type Assumption, cluster, membershipProtocol } from '../../src';
-import { assumptionsRestrictOrder } from '../../src/search/runs/assumption-scope';
+import { assumptionsRestrictOrder } from '../../src/search/plan/assumption-scope';
 
 test.each<[string, boolean, Assumption]>([
   ['one node down at a time', false, (fault, up) => fault.kind !== 'crash' || up.size === 3],

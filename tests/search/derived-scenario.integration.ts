@@ -1,9 +1,9 @@
 import { keyValueStore, membershipProtocol } from '../../src/index';
 import { createPlugins } from '../../src/scenario/builder/plugins';
 import { workloadClientsOf } from '../../src/scenario/model/machines';
-import { casesOfSeed } from '../../src/search/runs/case-runs';
+import { casesOfSeed } from '../../src/search/plan/case-runs';
 import { deriveScenario } from '../../src/search/plan/derived-scenario';
-import type { FaultMode } from '../../src/search/results/saved-search';
+import type { FaultMode } from '../../src/search/plan/options';
 import { CASES } from '../../src/application/conformance/cases';
 
 const BASE = { name: 'mine', messages: { ping: {} } };

@@ -2,7 +2,7 @@
 
 import type { FaultKindName } from '../../src/common/fault-kinds';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { programLines } from '../../src/search/coverage/program-coverage';
+import { programLines } from '../../src/search/report/program-coverage';
 import { ResultAccumulator } from '../../src/search/results/results';
 import { client, server } from '../support/programs';
 import { runSeedSync } from '../support/run-seed';

@@ -1,12 +1,12 @@
 /** A search says under which faults it tested each check, and what it did not inject. */
 
 import { cluster, fields, keyValueStore, type PluginOptions, type Scenario } from '../../src/index';
-import { checkedLines } from '../../src/search/coverage/checked';
-import { describeInjected } from '../../src/search/coverage/coverage-report';
+import { checkedLines } from '../../src/search/report/checked';
+import { describeInjected } from '../../src/search/results/coverage-report';
 import { ResultAccumulator } from '../../src/search/results/results';
-import type { FaultMode } from '../../src/search/results/saved-search';
+import type { FaultMode } from '../../src/search/plan/options';
 import { testedIn } from '../../src/search/coverage/tested';
-import { untriedFaultLines } from '../../src/search/coverage/untried-faults';
+import { untriedFaultLines } from '../../src/search/report/untried-faults';
 import { ringStore } from '../support/ring-store';
 import { runSeedSync } from '../support/run-seed';
 import { scenarioOf } from '../support/yaml-files';

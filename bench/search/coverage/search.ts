@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { crashOf } from '../../../src/run/failure-identity';
 import { drive } from '../../../src/run/drive';
-import { runSeed } from '../../../src/search/runs/seed-run';
+import { runSeed } from '../../../src/search/seeds/seed-run';
 
 /** Runs one seed of `search FILE --faults`, and returns the check that failed, if any. */
 export function searchSeed(file: string, seed: string): string | undefined {

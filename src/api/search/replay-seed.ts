@@ -4,8 +4,8 @@ import { consoleSink } from '../../analysis/summary/console-output';
 import type { Task } from '../../run/task';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import type { FaultMode } from '../../search/results/saved-search';
-import { runSeed, type SeedOptions } from '../../search/runs/seed-run';
+import type { FaultMode } from '../../search/plan/options';
+import { runSeed, type SeedOptions } from '../../search/seeds/seed-run';
 import type { SeedRun } from '../../search/runs/single-run';
 
 /** A seed can have several runs. The first has its faults, and a failure or an error ends the last. */

@@ -10,15 +10,15 @@ import { type AssertionResult, evaluateAssertion } from '../../search/runs/asser
 import { reimport } from '../../inputs/imported-plugins';
 import { describeNeeded } from '../../outputs/reproducer-text';
 import { REPEATED_SEEDS, requireRepeatable } from '../../search/runs/repeated-run';
-import { type FinishedSeed, runSeeds } from '../../search/results/seed-loop';
-import type { FaultMode } from '../../search/results/saved-search';
+import { type FinishedSeed, runSeeds } from '../../search/seeds/seed-loop';
+import type { FaultMode } from '../../search/plan/options';
 import {
   type FailedRun,
   reportSearch,
   type Reproducing,
   type SearchReport,
 } from '../../search/report/search-report';
-import { runSeed } from '../../search/runs/seed-run';
+import { runSeed } from '../../search/seeds/seed-run';
 import type { SeedRun } from '../../search/runs/single-run';
 import type { CoverageFile } from './coverage-file';
 import { type CallSite, errorAt, failureError, summaryLines } from './format-search';

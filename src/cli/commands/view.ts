@@ -36,7 +36,7 @@ import { pluginPathsOf, type Plugins } from '../../scenario/builder/plugins';
 import { hasPlugins } from '../../scenario/model/under-test';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../runs/with-generated-faults';
-import type { FaultMode } from '../../search/results/saved-search';
+import type { FaultMode } from '../../search/plan/options';
 import { ONLY_STEPS_FLAG, withOnlySteps } from '../runs/only-steps';
 import { withException } from '../runs/viewer-exception';
 import { areRecordings, rejectOtherDirectories } from './recordings/arguments';

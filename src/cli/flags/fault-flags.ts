@@ -4,7 +4,7 @@ import type { Argv } from 'yargs';
 import { FAULT_KINDS, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { isCourseFile } from '../../inputs/load-scenario';
-import type { FaultMode } from '../../search/results/saved-search';
+import type { FaultMode } from '../../search/plan/options';
 
 export interface FaultFlags {
   readonly faults?: boolean | undefined;

@@ -8,7 +8,7 @@ import type { Plugins } from '../../scenario/builder/plugins';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { FailedSearch } from '../../search/advice/seed-trials';
-import type { FaultMode } from '../../search/results/saved-search';
+import type { FaultMode } from '../../search/plan/options';
 import { readScenarios } from '../files/scenario-file';
 import { parseSeed } from '../flags/seeds';
 import { driveCommand } from './drive-command';

@@ -7,7 +7,7 @@ import { expecting } from '../../outputs/viewer-html';
 import type { EventView } from '../../host/base/events';
 import type { SourceSite } from '../../runtime/process-types';
 import type { ViewerRun } from '../../viewer/worker/protocol';
-import { endingAt } from '../../search/shrink/times';
+import { endingAt } from '../../search/plan/times';
 import { printProse } from '../terminal/terminal';
 import { isHang } from '../../run/async/guarded-advance';
 import { driveRun } from './drive-command';

@@ -2,7 +2,7 @@
 
 import { isHang } from '../../run/async/guarded-advance';
 import { muted } from '../../run/task';
-import type { FaultMode } from '../../search/results/saved-search';
+import type { FaultMode } from '../../search/plan/options';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { SeedRun } from '../../search/runs/single-run';
 import { warn } from '../terminal/terminal';
@@ -20,7 +20,7 @@ export async function withGeneratedFaults(
 ): Promise<SeededScenario & Pick<SeedRun, 'crashTick'>> {
   if (mode === 'none') return seeded;
   // Loaded on demand, to keep the generator out of the startup time of other runs.
-  const { runSeed } = await import('../../search/runs/seed-run.js');
+  const { runSeed } = await import('../../search/seeds/seed-run.js');
   const { scenario, crashTick } = await driveCommand(muted(runSeed(seeded, mode, { isHang })));
   const { generationLines } = await import('../../search/report/changes.js');
   if (!isQuiet) for (const line of generationLines(seeded.scenario, scenario)) warn(line);

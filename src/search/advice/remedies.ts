@@ -18,7 +18,7 @@ import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { stampsWrites } from '../../scenario/sections/clients';
 import { kindsIn } from '../plan/step-kinds';
-import type { FaultMode } from '../results/saved-search';
+import type { FaultMode } from '../plan/options';
 
 type Check = Expectation['check'];
 /** Keys of a scenario file, such as `cluster.replication.r`, with their values. */

@@ -1,6 +1,10 @@
 /** What a search left untested, which its report states even if every run passed. */
 
+import type { FaultKindName } from '../../common/fault-kinds';
 import type { Lan } from '../../runtime/machine/lan';
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../scenario/model/scenario';
+import { faultToleranceOf, isTolerated } from '../plan/fault-tolerance';
 
 /** The most causes of refused connections that a run reports. */
 const REFUSALS_MAX = 3;
@@ -107,4 +111,17 @@ export function connectionWarnings(caveats: readonly Caveat[]): string[] {
     .toSorted((a, b) => b.runs - a.runs);
   if (commonest === undefined || caveats.some(({ kind }) => kind === 'connected')) return [];
   return [`no connections between machines succeeded in any run: ${commonest.subject}`];
+}
+
+/** Names the plug-ins with a disk, unless the power can fail while one of their syncs is pending. */
+export function untestedSyncs(scenario: Scenario): Caveat[] {
+  const { cluster, disk } = scenario;
+  const allows = (kind: FaultKindName) =>
+    isTolerated({ needs: [kind] }, faultToleranceOf(scenario));
+  const takesTime = disk.latencyTicks + (disk.fsyncTicks ?? 0) > 0;
+  const names = pluginsIn(cluster).flatMap(({ name, usesDisk }) =>
+    !usesDisk || (allows('power-failure') && (takesTime || allows('slow-disk'))) ? [] : name,
+  );
+  const intolerant = allows('power-failure') ? [] : names;
+  return [...caveatsOf('untestedSyncs', names), ...caveatsOf('noPowerFailures', intolerant)];
 }

@@ -15,7 +15,7 @@ import { storageEvents } from '../../hash-table/storage/storage-events';
 import { storeEvents } from '../../hash-table/messages/store-events';
 import { hasPrograms, runsOnlyPlugin } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { Explored } from '../order/explored';
+import type { Explored } from './explored';
 
 /** A kind of fault or event, and the number of runs in which it occurred. */
 export interface KindCount {

@@ -50,6 +50,7 @@ import {
   isTolerated,
   maxLostNodes,
 } from '../plan/fault-tolerance';
+import type { FaultMode } from '../plan/options';
 import { lastingFaultsOf, stopsProtocolNodes } from '../plan/lasting-faults';
 import { noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { generateRingRun, type RingRunType } from './ring/ring-run';
@@ -64,6 +65,10 @@ export interface GenerateOptions {
   readonly isFixed?: boolean;
   /** The checks of a fixed run. By default, the listed ones that must hold under faults. */
   readonly checks?: Scenario['expect'];
+}
+
+export function faultOptionsOf(mode: FaultMode): GenerateOptions {
+  return typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
 }
 
 export interface GeneratedScenario {

@@ -4,7 +4,7 @@ import type { Application } from '../../application/application';
 import { ReactorError, UnsupportedError } from '../../simulation/execution-context';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole, withLeakGuard } from '../../simulation/leak-guard';
-import { stoppedRuns } from '../runs/stopped-run';
+import { stoppedRuns } from '../plan/stopped-run';
 
 /** It is fixed, so that the result does not depend on which seeds a process searches. */
 export const PROBE_SEED = '1';

@@ -4,7 +4,7 @@ import type { Stepper } from '../../application/schedule/stepper';
 import type { Scenario } from '../../scenario/model/scenario';
 import { nodeOfStep, type Schedule, type Step, stepsOf } from '../../scenario/sections/schedule';
 import { type FailureIdentity, identityKey } from '../../run/failure-identity';
-import { endingAt } from '../shrink/times';
+import { endingAt } from '../plan/times';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';
 import { withSteps } from './schedule-source';

@@ -9,7 +9,7 @@
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Schedule } from '../../scenario/sections/schedule';
-import type { PropertyCoverage } from '../coverage/property-coverage';
+import type { PropertyCoverage } from '../runs/property-coverage';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';
 import type { ScheduleSource } from './schedule-source';

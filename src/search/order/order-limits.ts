@@ -8,7 +8,7 @@ import { workloadClientsOf } from '../../scenario/model/machines';
 import { pluginMessagesOf, type Scenario, startTick } from '../../scenario/model/scenario';
 import type { ClientsOptions } from '../../scenario/sections/clients';
 import type { RandomRoot } from '../../simulation/random';
-import { assumptionsRestrictOrder } from '../runs/assumption-scope';
+import { assumptionsRestrictOrder } from '../plan/assumption-scope';
 import { type FaultTolerance, isTolerated } from '../plan/fault-tolerance';
 import { faultTargetsOf } from '../generate/cluster/fault-targets';
 import { withGeneratedWorkload } from '../generate/cluster/workload';

@@ -9,7 +9,7 @@ import { advanceTo, type Task } from '../../run/task';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SearchEvaluation } from '../runs/generated-run';
-import { endingAt } from '../shrink/times';
+import { endingAt } from '../plan/times';
 import { type ScheduleSource, withSteps } from './schedule-source';
 
 /** The steps may take this much longer once a timeout is edited. */

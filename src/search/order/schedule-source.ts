@@ -14,7 +14,7 @@ import { checksOf } from '../generate/checks';
 import { withoutCpu } from '../generate/cluster/overload';
 import { generateScenario } from '../generate/generate-scenario';
 import { logUniform, oneOf } from '../generate/random-choice';
-import type { FaultMode } from '../results/saved-search';
+import type { FaultMode } from '../plan/options';
 import { type OrderLimits, orderLimitsOf } from './order-limits';
 import { STRATEGIES } from './strategies';
 import type { Strategy } from './strategy';

@@ -5,7 +5,7 @@
 
 import type { PropertyMonitor } from '../../plugins/running/property-monitor';
 import type { BareNode } from './bare-node';
-import { STATE_HASHES } from './explored';
+import { STATE_HASHES } from '../coverage/explored';
 
 const { imul } = Math;
 const { isArray } = Array;

@@ -7,7 +7,7 @@ import { customProtocolOf } from '../../membership/protocols';
 import { pluginsOf } from '../../scenario/builder/plugins';
 import { optionsOf, ownerOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
-import { CASES_OF } from '../runs/case-runs';
+import { CASES_OF } from './case-runs';
 
 /** Makes a search of the scenario include the cases, if it has a custom membership protocol. */
 export function withCases(scenario: Scenario): Scenario {

@@ -15,7 +15,7 @@ import {
 } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { withCases } from './case-scenarios';
-import { seedNumberOf } from '../runs/seed-number';
+import { seedNumberOf } from './seed-number';
 
 /** Seeds take turns at these sizes. An even one exposes a majority that is only a half. */
 const SIZES = { ring: [5, 6, 4], group: [3, 5, 4] };

@@ -10,8 +10,6 @@ import { parameterOf } from '../../membership/core/parameters';
 import { hasHybridTime } from '../../hash-table/clock/hybrid-clock';
 import { stampsWrites } from '../../scenario/sections/clients';
 import type { Expectation } from '../../scenario/model/expectation';
-import { type Caveat, caveatsOf } from '../coverage/caveats';
-import type { FaultKind } from '../generate/fault-kind';
 import { assumes, CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
 import {
   type FaultClass,
@@ -22,12 +20,7 @@ import {
 } from '../../scenario/model/fault-traits';
 import { lastingFaultsOf, stopsProtocolNodes } from './lasting-faults';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
-import {
-  hasPluginDisk,
-  isTransparent,
-  linksOf,
-  pluginsIn,
-} from '../../scenario/model/cluster-plugins';
+import { hasPluginDisk, isTransparent, linksOf } from '../../scenario/model/cluster-plugins';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
@@ -67,25 +60,15 @@ const CLASS_OF: Readonly<Record<FaultKindName, FaultClass | undefined>> = {
 
 /** Whether every part of a generated fault is both selected and tolerated. */
 export function isTolerated(
-  { needs, faultClass }: Pick<FaultKind, 'needs' | 'faultClass'>,
+  {
+    needs,
+    faultClass,
+  }: { readonly needs: readonly FaultKindName[]; readonly faultClass?: FaultClass },
   { classes, kinds }: FaultTolerance,
 ): boolean {
   const allows = (each?: FaultClass) => each === undefined || classes.has(each);
   const isNamed = needs.every((name) => kinds?.includes(name) !== false);
   return isNamed && allows(faultClass) && needs.every((name) => allows(CLASS_OF[name]));
-}
-
-/** Names the plug-ins with a disk, unless the power can fail while one of their syncs is pending. */
-export function untestedSyncs(scenario: Scenario): Caveat[] {
-  const { cluster, disk } = scenario;
-  const allows = (kind: FaultKindName) =>
-    isTolerated({ needs: [kind] }, faultToleranceOf(scenario));
-  const takesTime = disk.latencyTicks + (disk.fsyncTicks ?? 0) > 0;
-  const names = pluginsIn(cluster).flatMap(({ name, usesDisk }) =>
-    !usesDisk || (allows('power-failure') && (takesTime || allows('slow-disk'))) ? [] : name,
-  );
-  const intolerant = allows('power-failure') ? [] : names;
-  return [...caveatsOf('untestedSyncs', names), ...caveatsOf('noPowerFailures', intolerant)];
 }
 
 /**

@@ -1,12 +1,16 @@
 /** Validates the options that select the faults and the length of a search. */
 
-import type { GenerateOptions } from '../generate/generate-scenario';
 import { type FaultKindName, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { kindOf } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { parseTime } from '../../common/quantities';
-import type { FaultMode } from '../results/saved-search';
+
+/**
+ * Which faults a search injects: `none`, only those that the cluster's settings tolerate
+ * (`survivable`), any fault (`beyond`), or the listed kinds.
+ */
+export type FaultMode = 'none' | 'survivable' | 'beyond' | readonly FaultKindName[];
 
 /** The number of seeds in the search of a test, or of a plug-in's module. */
 export const DEFAULT_SEEDS = 100;
@@ -58,8 +62,4 @@ export function parseMaxTime(place: string, given: unknown): number {
   const time = typeof given === 'string' ? parseTime(given) : undefined;
   if (time !== undefined && 'micros' in time && time.micros > 0) return time.micros / 1000;
   throw new InputError(place, 'must be a positive duration with a unit, such as 30s or 5min');
-}
-
-export function faultOptionsOf(mode: FaultMode): GenerateOptions {
-  return typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
 }

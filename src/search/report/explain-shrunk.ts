@@ -4,7 +4,7 @@ import { formatExplanation } from '../../explain/render/format-explanation';
 import type { Task } from '../../run/task';
 import { advise, describeAdvice } from '../advice/advise';
 import { findCause } from './cause';
-import type { ShrunkFailure } from './needed-faults';
+import type { ShrunkFailure } from '../shrink/needed-faults';
 import type { FailedRun } from './search-report';
 import { shrink, type ShrinkOptions } from '../shrink/shrink';
 

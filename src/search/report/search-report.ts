@@ -9,9 +9,9 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import { type FailureIdentity, NONDETERMINISM } from '../../run/failure-identity';
 import type { FailureGroup, SearchResults } from '../results/outcomes';
-import type { Findings } from '../results/seed-loop';
-import type { FaultMode } from '../results/saved-search';
-import { runSeed, type SeedOptions } from '../runs/seed-run';
+import type { Findings } from '../seeds/seed-loop';
+import type { FaultMode } from '../plan/options';
+import { runSeed, type SeedOptions } from '../seeds/seed-run';
 import { type SearchSummary, summarizeSearch } from './summary';
 
 export interface SearchReport<Reproducer> {

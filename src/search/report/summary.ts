@@ -4,7 +4,7 @@ import { describeIdleStep } from '../../application/untested';
 import { describeFailedRuns } from '../../run/run-evaluator';
 import { caveatLines, connectionWarnings, knownFailureLines } from '../coverage/caveats';
 import { unusedCatchLines } from '../coverage/code-coverage';
-import { describeInjected, injectedKinds } from '../coverage/coverage-report';
+import { describeInjected, injectedKinds } from '../results/coverage-report';
 import type { FailureGroup, Goal, SearchResults } from '../results/outcomes';
 import { vacuityWarnings } from '../coverage/property-reads';
 import {

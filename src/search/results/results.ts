@@ -13,7 +13,7 @@ import { type Caveat, caveatsOf } from '../coverage/caveats';
 import { type CodeCoverage, mergeCoverage } from '../coverage/code-coverage';
 import type { CallCount, Coverage, KindCount } from '../coverage/coverage';
 import { type Failure, failureOf, identityKey } from '../../run/failure-identity';
-import { type Explored, mergeExplored, NOTHING_EXPLORED } from '../order/explored';
+import { type Explored, mergeExplored, NOTHING_EXPLORED } from '../coverage/explored';
 import type { FailureGroup, Goal, SearchResults, SeedResult } from './outcomes';
 import { mergeReads, type PropertyReads } from '../coverage/property-reads';
 import { mergeTested, type Tested } from '../coverage/tested';

@@ -3,7 +3,8 @@
 import { HALF_OPEN } from '../../history/verdict';
 import { canonicalJson } from '../../history/canonical-json';
 import { parseJson, requireFormat } from '../../history/file-format';
-import { FAULT_KINDS, type FaultKindName } from '../../common/fault-kinds';
+import { FAULT_KINDS } from '../../common/fault-kinds';
+import type { FaultMode } from '../plan/options';
 import { InputError } from '../../common/input-error';
 import {
   count,
@@ -21,7 +22,7 @@ import { type Caveat, CAVEAT_KINDS } from '../coverage/caveats';
 import type { CodeCount, CodeCounts } from '../coverage/code-coverage';
 import type { CallCount, Coverage, KindCount } from '../coverage/coverage';
 import { GENERATOR_VERSION } from '../generate/generator-version';
-import type { Explored } from '../order/explored';
+import type { Explored } from '../coverage/explored';
 import type { ConstantRead } from '../../plugins/running/read-set';
 import type { PropertyReads } from '../coverage/property-reads';
 import type { Crash, FailureGroup, Goal, SearchResults } from './outcomes';
@@ -39,12 +40,6 @@ export interface SeedRange {
   readonly first: number;
   readonly last: number;
 }
-
-/**
- * Which faults a search injects: `none`, only those that the cluster's settings tolerate
- * (`survivable`), any fault (`beyond`), or the listed kinds.
- */
-export type FaultMode = 'none' | 'survivable' | 'beyond' | readonly FaultKindName[];
 
 /** The parameters that identify a search. */
 export interface Search {

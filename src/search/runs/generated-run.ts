@@ -26,7 +26,7 @@ import {
 import { EarlyEnd } from './early-end';
 import { Outages } from '../generate/programs/outages';
 import { Strangers } from '../plan/strangers';
-import { endingAt } from '../shrink/times';
+import { endingAt } from '../plan/times';
 import { isDropped, requiredOf, type Requirements } from '../../run/result-rules';
 import {
   actionsOf,

@@ -15,7 +15,13 @@ import { minimize, bisect } from '../../common/delta-debugging';
 import { reduceSteps } from '../../run/reduce';
 import type { Task } from '../../run/task';
 import { hasPrograms, makesSystemCalls } from '../../scenario/model/under-test';
-import { endingAt, roundingUnitsOf, type TimeField, unevenTimes, withRoundTimes } from './times';
+import {
+  endingAt,
+  roundingUnitsOf,
+  type TimeField,
+  unevenTimes,
+  withRoundTimes,
+} from '../plan/times';
 import type { Trials } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import {

@@ -9,7 +9,7 @@ import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
 import { canRunBare } from '../order/bare-setup';
 import { BareShrinker } from '../order/bare-shrinker';
-import { endingAt } from './times';
+import { endingAt } from '../plan/times';
 import { HANDLER_MS, type Trials } from './trials';
 
 /** A message and its reply, or a stall and its sync, can often go only together. */

@@ -6,7 +6,7 @@ import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import { type FailureIdentity, HANG } from '../../run/failure-identity';
-import type { ShrunkFailure } from '../report/needed-faults';
+import type { ShrunkFailure } from './needed-faults';
 import { allPasses } from './passes';
 import { sizeOf } from './size';
 import { StoppedError, type TrialOptions, Trials, untilStopped } from './trials';

@@ -10,7 +10,7 @@ import { drive } from '../../../src/run/drive';
 import { runToEnd } from '../../../src/run/run-to-end';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { withoutRepetition } from '../../../src/scenario/model/step-ids';
-import { runSeed } from '../../../src/search/runs/seed-run';
+import { runSeed } from '../../../src/search/seeds/seed-run';
 import { materialize } from '../../../src/search/shrink/materialize';
 import { ROOT, tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';

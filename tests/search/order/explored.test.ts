@@ -3,7 +3,7 @@ import {
   mergeExplored,
   NOTHING_EXPLORED,
   STATE_HASHES,
-} from '../../../src/search/order/explored';
+} from '../../../src/search/coverage/explored';
 import { Stream } from '../../../src/simulation/random';
 
 test.each([

@@ -5,7 +5,7 @@ import { drive } from '../../../src/run/drive';
 import { workMeter } from '../../../src/runtime/work-meter';
 import { toFileObject } from '../../../src/scenario/formats/yaml/write';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { neededFaults } from '../../../src/search/report/needed-faults';
+import { neededFaults } from '../../../src/search/shrink/needed-faults';
 import { Effort } from '../../../src/search/shrink/effort';
 import { shrink } from '../../../src/search/shrink/shrink';
 import { failureIn } from '../../../src/search/shrink/trials';

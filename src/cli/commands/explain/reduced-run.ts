@@ -12,7 +12,7 @@ import { identityKey } from '../../../run/failure-identity';
 import { FEW_STEPS } from '../../../run/reduce';
 import { muted, type StopSignal } from '../../../run/task';
 import type { SeededScenario } from '../../../scenario/model/seeding';
-import { neededFaults } from '../../../search/report/needed-faults';
+import { neededFaults } from '../../../search/shrink/needed-faults';
 import { driveCommand, withProgress } from '../../runs/drive-command';
 import { formatOnlySteps } from '../../runs/only-steps';
 import { adviseOn } from '../../runs/user-search';

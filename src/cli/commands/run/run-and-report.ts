@@ -49,7 +49,7 @@ import {
 } from '../../terminal/terminal';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
-import type { FaultMode } from '../../../search/results/saved-search';
+import type { FaultMode } from '../../../search/plan/options';
 import { consoleSink } from '../../../analysis/summary/console-output';
 import { progressScaleOf } from '../../../run/progress-scale';
 

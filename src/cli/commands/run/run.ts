@@ -25,7 +25,7 @@ import { hasPlugins } from '../../../scenario/model/under-test';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { warn } from '../../terminal/terminal';
 import { withGeneratedFaults } from '../../runs/with-generated-faults';
-import type { FaultMode } from '../../../search/results/saved-search';
+import type { FaultMode } from '../../../search/plan/options';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { INCLUDE_SECRETS_FLAG } from '../../flags/secrets-flag';
 

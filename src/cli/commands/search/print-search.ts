@@ -3,7 +3,7 @@
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { boundsLines } from '../../../search/coverage/bounds';
-import { checkedLines, uncheckedDataLines } from '../../../search/coverage/checked';
+import { checkedLines, uncheckedDataLines } from '../../../search/report/checked';
 import { unusedCatches } from '../../../search/coverage/code-coverage';
 import type { FailureGroup } from '../../../search/results/outcomes';
 import { formatShare } from '../../../search/report/summary';
@@ -14,10 +14,10 @@ import {
   type SeedRange,
 } from '../../../search/results/saved-search';
 import { skippedChecks } from '../../../search/generate/checks';
-import { programLines } from '../../../search/coverage/program-coverage';
-import { coverageLines, injectedKinds } from '../../../search/coverage/coverage-report';
-import { untriedFaultLines } from '../../../search/coverage/untried-faults';
-import { distinctStatesOf } from '../../../search/order/explored';
+import { programLines } from '../../../search/report/program-coverage';
+import { coverageLines, injectedKinds } from '../../../search/results/coverage-report';
+import { untriedFaultLines } from '../../../search/report/untried-faults';
+import { distinctStatesOf } from '../../../search/coverage/explored';
 import { formatJson } from '../../terminal/json';
 import type { Reproducer } from '../../../outputs/reproducer';
 import { formatAllRuns } from '../run/sweep';

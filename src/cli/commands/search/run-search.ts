@@ -35,11 +35,7 @@ import {
 import { printLine } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../runs/worker-pool';
 import { wait } from '../../../run/task';
-import {
-  type FinishedSeed,
-  runSeeds,
-  type SearchProgress,
-} from '../../../search/results/seed-loop';
+import { type FinishedSeed, runSeeds, type SearchProgress } from '../../../search/seeds/seed-loop';
 import { driveCommand } from '../../runs/drive-command';
 import { formatSearchCommand, type Searched } from './search-commands';
 import { shrinkAndPrint } from './shrink-and-print';

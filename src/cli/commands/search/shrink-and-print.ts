@@ -6,7 +6,7 @@ import { isHang } from '../../../run/async/guarded-advance';
 import { exitCodeOf, type Extent } from '../../../run/result-rules';
 import { wait } from '../../../run/task';
 import type { SearchResults } from '../../../search/results/outcomes';
-import type { Findings } from '../../../search/results/seed-loop';
+import type { Findings } from '../../../search/seeds/seed-loop';
 import { countOf, hasOtherGenerator } from '../../../search/results/saved-search';
 import { reportSearch, type Reproducing } from '../../../search/report/search-report';
 import { driveCommand } from '../../runs/drive-command';

@@ -9,7 +9,7 @@ import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../run/failure-identity';
-import type { ShrunkFailure } from '../../../search/report/needed-faults';
+import type { ShrunkFailure } from '../../../search/shrink/needed-faults';
 import type { ExplainedFailure } from '../../../search/report/explain-shrunk';
 import { analyzeRun, driveCommand } from '../../runs/drive-command';
 import { unlessAborted } from '../../../run/async/turns';

@@ -29,10 +29,10 @@ import {
   type UserSearch,
 } from '../../runs/user-search';
 import { formatExplanation } from '../../../explain/render/format-explanation';
-import type { FaultMode } from '../../../search/results/saved-search';
+import type { FaultMode } from '../../../search/plan/options';
 import { JOBS_FLAG, parseJobs } from '../../flags/jobs-flag';
 import { hasStory } from '../../../explain/story/story';
-import { neededFaults, type ShrunkFailure } from '../../../search/report/needed-faults';
+import { neededFaults, type ShrunkFailure } from '../../../search/shrink/needed-faults';
 import { pluralize } from '../../../common/pluralize';
 import { describeNeeded, SHOWN_MAX } from '../../../outputs/reproducer-text';
 import { muted, wait } from '../../../run/task';

@@ -8,7 +8,7 @@ import { partialApi } from '../complete-api';
 import { failure, invalidType } from '../node-errors';
 import { format } from '../utilities/util';
 import { AssertionError, type Failure } from './assertion-error';
-import { isDeepEqual, type Mode } from './deep-equal';
+import { isDeepEqual, type Mode } from '../utilities/deep-equal';
 import { errorAssertions, mismatchOf } from './expected-errors';
 import { showValue } from './show-value';
 

@@ -3,7 +3,7 @@
 import { isObject } from '../execution';
 import { failure, invalidType } from '../node-errors';
 import { AssertionError, type Failure } from './assertion-error';
-import { isDeepEqual } from './deep-equal';
+import { isDeepEqual } from '../utilities/deep-equal';
 import { showValue } from './show-value';
 
 /** What the code under test has thrown, if anything. */

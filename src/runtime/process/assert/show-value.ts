@@ -1,6 +1,6 @@
 /** Prints a value for the message of an assertion: one item on each line, and sorted keys. */
 
-import { keysOf } from './deep-equal';
+import { keysOf } from '../utilities/deep-equal';
 
 /** A longer string is split at its line breaks. */
 const STRING_WIDTH = 76;

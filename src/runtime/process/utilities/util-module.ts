@@ -16,7 +16,7 @@ type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 const packaged = () => asPackage(() => require('util') as typeof NodeUtil);
 
-const comparisons = () => require('../assert/deep-equal') as typeof import('../assert/deep-equal');
+const comparisons = () => require('./deep-equal') as typeof import('./deep-equal');
 
 // eslint-disable-next-line no-control-regex -- a terminal's commands start with an escape
 const CONTROL_SEQUENCE = /\x1b(\[[0-?]*[ -/]*[@-~]|\].*?(\x07|\x1b\\))/g;

@@ -8,7 +8,7 @@ import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { healableIds } from '../../../scenario/model/step-ids';
 import type { Script } from '../../../scenario/sections/workload';
 import type { RandomRoot } from '../../../simulation/random';
-import { endingAt } from '../../shrink/times';
+import { endingAt } from '../../plan/times';
 import { type FaultKinds, someNodes } from '../fault-kind';
 import { logUniform, oneOf } from '../random-choice';
 

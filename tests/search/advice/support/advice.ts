@@ -4,8 +4,8 @@ import { parseDocument } from 'yaml';
 import { formatExplanation } from '../../../../src/explain/render/format-explanation';
 import { drive } from '../../../../src/run/drive';
 import { advise, describeAdvice } from '../../../../src/search/advice/advise';
-import type { FaultMode } from '../../../../src/search/results/saved-search';
-import { runSeed } from '../../../../src/search/runs/seed-run';
+import type { FaultMode } from '../../../../src/search/plan/options';
+import { runSeed } from '../../../../src/search/seeds/seed-run';
 import { scenarioOf } from '../../../support/yaml-files';
 
 /** Returns the check that a seed of a search fails, if any. */

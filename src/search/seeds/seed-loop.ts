@@ -3,8 +3,8 @@
 import { NONDETERMINISM } from '../../run/failure-identity';
 import { pause, showProgress, type Task } from '../../run/task';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { FailureGroup, SearchResults, SeedResult } from './outcomes';
-import { NO_RESULTS, ResultAccumulator } from './results';
+import type { FailureGroup, SearchResults, SeedResult } from '../results/outcomes';
+import { NO_RESULTS, ResultAccumulator } from '../results/results';
 
 export interface SeedPlan {
   /** The number by which the results refer to the first seed. */

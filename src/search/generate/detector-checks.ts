@@ -6,9 +6,9 @@
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import { faultToleranceOf, isTolerated } from './fault-tolerance';
-import { isExempt, isRequiredUnderFaults } from '../generate/checks';
-import type { FaultMode } from '../results/saved-search';
+import { faultToleranceOf, isTolerated } from '../plan/fault-tolerance';
+import { isExempt, isRequiredUnderFaults } from './checks';
+import type { FaultMode } from '../plan/options';
 
 const CHECKS: readonly Expectation['check'][] = [
   'noFalseRemovals',

@@ -5,7 +5,7 @@ import { ReadSet } from '../../plugins/running/read-set';
 import { traceReads } from '../../plugins/running/trace-reads';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import { requiresCoverage, type Scenario } from '../../scenario/model/scenario';
-import type { PropertyReads } from './property-reads';
+import type { PropertyReads } from '../coverage/property-reads';
 import type { Goal } from '../results/outcomes';
 
 /** The interval between traced states grows by one for each `every` states, up to `max`. */

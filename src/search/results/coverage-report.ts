@@ -1,11 +1,11 @@
 /** Describes what a search with generated faults did and did not test. */
 
-import type { Coverage, KindCount } from './coverage';
+import type { Coverage, KindCount } from '../coverage/coverage';
 import { FAULT_KINDS, type FaultKindName } from '../../common/fault-kinds';
 import { APP_KINDS } from '../generate/programs/redis-faults';
 import { GENERATED_KINDS } from '../generate/cluster/fault-schedule';
 import { pluralize } from '../../common/pluralize';
-import type { SearchResults } from '../results/outcomes';
+import type { SearchResults } from './outcomes';
 
 export function coverageLines({ faults, skipped = [], calls }: Coverage): string[] {
   if (calls !== undefined) return [];

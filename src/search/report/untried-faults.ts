@@ -4,12 +4,11 @@ import { FAULT_KINDS, type FaultKindName } from '../../common/fault-kinds';
 import { hasWal } from '../../hash-table/storage/storage-options';
 import { hasPluginDisk, pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
-import { possibleKinds } from './coverage-report';
+import { possibleKinds } from '../results/coverage-report';
 import { faultToleranceOf, isTolerated } from '../plan/fault-tolerance';
 import { lastingFaultsOf } from '../plan/lasting-faults';
-import { defaultFaultMode } from '../plan/options';
+import { type FaultMode, defaultFaultMode } from '../plan/options';
 import type { SearchResults } from '../results/outcomes';
-import type { FaultMode } from '../results/saved-search';
 
 const OF_DISKS: readonly FaultKindName[] = [
   'power-failure',

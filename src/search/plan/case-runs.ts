@@ -2,10 +2,10 @@
 
 import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
-import { faultToleranceOf } from '../plan/fault-tolerance';
-import type { FaultMode } from '../results/saved-search';
+import { faultToleranceOf } from './fault-tolerance';
+import type { FaultMode } from './options';
 import { seedNumberOf } from './seed-number';
-import { kindsIn } from '../plan/step-kinds';
+import { kindsIn } from './step-kinds';
 
 /** A symbol survives a modified copy, but is in no saved run or reproducer. */
 export const CASES_OF = Symbol.for('ringsim.cases');

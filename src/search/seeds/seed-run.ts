@@ -4,12 +4,11 @@ import { usesTcp } from '../../scenario/model/cluster-plugins';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import type { AssertionResult, MatchedCheck } from './assertion';
-import { casesOfSeed } from './case-runs';
-import { caveatsOf } from '../coverage/caveats';
+import type { AssertionResult, MatchedCheck } from '../runs/assertion';
+import { casesOfSeed } from '../plan/case-runs';
+import { caveatsOf, untestedSyncs } from '../coverage/caveats';
 import { CodeRecorder } from '../coverage/code-coverage';
-import { detectorChecksOf, detectorKindsOf } from '../plan/detector-checks';
-import { untestedSyncs } from '../plan/fault-tolerance';
+import { detectorChecksOf, detectorKindsOf } from '../generate/detector-checks';
 import {
   isDecidedUnderFaults,
   isExempt,
@@ -17,17 +16,22 @@ import {
   withOmittedChecks,
 } from '../generate/checks';
 import { omitsWrittenFaults } from '../generate/cluster/overload';
-import type { GenerateOptions } from '../generate/generate-scenario';
+import { faultOptionsOf, type GenerateOptions } from '../generate/generate-scenario';
 import { generateGentleRun } from '../generate/plugins/gentle-run';
-import { faultOptionsOf } from '../plan/options';
-import { GeneratedRun } from './generated-run';
+import { GeneratedRun } from '../runs/generated-run';
 import { searchOrders } from '../order/search-orders';
-import { PropertyCoverage } from '../coverage/property-coverage';
+import { PropertyCoverage } from '../runs/property-coverage';
 import type { SeedResult } from '../results/outcomes';
 import { combineResults, countDecided, seedResultOf } from '../results/results';
-import type { FaultMode } from '../results/saved-search';
+import type { FaultMode } from '../plan/options';
 import { clockBackRun, repairRun, ringRun } from './ring-runs';
-import { plainDirector, runConfirmed, type Seed, type SeedRun, withOnlyChecks } from './single-run';
+import {
+  plainDirector,
+  runConfirmed,
+  type Seed,
+  type SeedRun,
+  withOnlyChecks,
+} from '../runs/single-run';
 import { withChecks } from '../coverage/tested';
 import { hasNothingToCheck, type Requirements } from '../../run/result-rules';
 import type { Task } from '../../run/task';

@@ -4,7 +4,7 @@ import { readsData, traitsOfCheck } from '../../scenario/model/check-traits';
 import { ownerOf, propertiesOf, showsRecords } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SearchResults } from '../results/outcomes';
-import type { FaultMode } from '../results/saved-search';
+import type { FaultMode } from '../plan/options';
 
 /** Omits a check that never had anything to examine, and one that broke without being required. */
 function decidedChecks({ decided, broken, caveats }: SearchResults): string[] {

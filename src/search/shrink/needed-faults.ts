@@ -13,7 +13,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import { withoutConsole } from '../../simulation/leak-guard';
 import { identityKey } from '../../run/failure-identity';
-import { runSeed } from '../runs/seed-run';
+import { runSeed } from '../seeds/seed-run';
 import { kindsIn } from '../plan/step-kinds';
 import { usesTcp } from '../../scenario/model/cluster-plugins';
 import { wholeRun } from '../../run/sources/source';

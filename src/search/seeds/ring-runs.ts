@@ -2,17 +2,16 @@
 
 import type { Requirements } from '../../run/result-rules';
 import type { Task } from '../../run/task';
-import { generateForRing } from '../generate/generate-scenario';
+import { faultOptionsOf, generateForRing } from '../generate/generate-scenario';
 import { clockBack } from '../generate/ring/clock-back';
 import { growth } from '../generate/ring/growth';
 import { missed } from '../generate/ring/missed-writes';
 import { ringChanges } from '../generate/ring/ring-changes';
 import { hasRingRuns, type RingRunType } from '../generate/ring/ring-run';
 import { steadyRing } from '../generate/ring/steady-ring';
-import { faultOptionsOf } from '../plan/options';
-import { GeneratedRun } from './generated-run';
-import { seedNumberOf } from './seed-number';
-import { runConfirmed, type Seed, type SeedRun, withOnlyChecks } from './single-run';
+import { GeneratedRun } from '../runs/generated-run';
+import { seedNumberOf } from '../plan/seed-number';
+import { runConfirmed, type Seed, type SeedRun, withOnlyChecks } from '../runs/single-run';
 
 /** Seeds take turns at these, so that even a short search has each. */
 const RING_RUNS = [steadyRing, ringChanges, ringChanges, steadyRing, ringChanges, growth];

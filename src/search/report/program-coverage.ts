@@ -3,7 +3,7 @@
 import { FAULT_KINDS } from '../../common/fault-kinds';
 import { pluralize } from '../../common/pluralize';
 import { formatDuration } from '../../common/time-format';
-import type { CallCount } from './coverage';
+import type { CallCount } from '../coverage/coverage';
 import type { SearchResults } from '../results/outcomes';
 
 /** The most lines with untried faults that a report names. `--json` has them all. */
