@@ -59,7 +59,7 @@ export const INACCESSIBLE = `crypto Intl performance ${IN_PLUGINS['globalThis']!
 /** What synchronous code uses instead. For the others, only an async plug-in helps. */
 export const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/random|crypto/, 'host.random'],
-  [/locale/i, "a method that does not depend on the machine's locale"],
+  [/locale|^Intl\./i, "a method that does not depend on the machine's locale"],
   [/^Date\.prototype\.(get|set|to)/, 'a method that works in UTC'],
   [/^Date\.now|^Temporal/, 'host.wallNow(), or host.monotonicNow() for a duration'],
   [/^Date\b/, 'host.wallNow()'],

@@ -42,6 +42,7 @@ const METHOD_PATCHES: Patch[] = [];
 for (const [name, portable] of Object.entries({ ...portableMath, ...portableTrigonometry }))
   METHOD_PATCHES.push(() => replace(Math, name, portable));
 PATCHES.push(...METHOD_PATCHES, ...CONSOLE_METHODS.map(allowOutput));
+METHOD_PATCHES.push(guardFormatters);
 forbidAll(IN_EVERY_RUN);
 
 let guardsPlugins = false;
@@ -185,6 +186,28 @@ function allowOutput(name: string): Patch {
     isSpied = 'mock' in Object(Reflect.get(console, name));
     return replace(console, name, unguarded);
   };
+}
+
+/** An object of `Intl` that a module creates while it loads keeps the real clock, time zone and locale. */
+function guardFormatters(): void {
+  for (const name of Object.getOwnPropertyNames(Intl)) {
+    const type: unknown = Reflect.get(Intl, name);
+    // A `Locale` is an argument of the others, and reads nothing from the machine.
+    if (typeof type !== 'function' || !('supportedLocalesOf' in type)) continue;
+    const create = (args: unknown[]) =>
+      new Proxy(Reflect.construct(type, args) as object, {
+        get(target, key) {
+          const member: unknown = Reflect.get(target, key);
+          if (typeof member !== 'function') return member;
+          return throwingStub(`Intl.${name}.prototype.${String(key)}`, member.bind(target));
+        },
+      });
+    const traps: ProxyHandler<object> = {
+      construct: (_, args: unknown[]) => create(args),
+      apply: (_, __, args: unknown[]) => create(args),
+    };
+    replace(Intl, name, new Proxy(type, traps));
+  }
 }
 
 function forbidAll(apis: ForbiddenApis): void {

@@ -256,6 +256,18 @@ test('the functions that engines approximate are portable during a run', () => {
   expect(withLeakGuard(() => Math.log2(1024))).toBe(10);
 });
 
+test('a formatter that a module creates while it loads throws only during a run', () => {
+  const { formatter, compare } = withDormantGuard(() => ({
+    formatter: new Intl.DateTimeFormat('en-US', { timeZone: 'UTC' }),
+    compare: Reflect.get(Intl.Collator('en'), 'compare'),
+  }));
+  expect([formatter.format(0), compare('a', 'b')]).toEqual(['1/1/1970', -1]);
+  expect(() => withLeakGuard(() => formatter.format())).toThrow(
+    'Intl.DateTimeFormat.prototype.format',
+  );
+  expect(() => withLeakGuard(() => compare('a', 'b'))).toThrow('Intl.Collator.prototype.compare');
+});
+
 test('a reference that a module saves while it loads throws only during a run', () => {
   const saved = withDormantGuard(() => [Date.now, Math.random, nodeCrypto.randomUUID]);
   for (const each of saved) {

@@ -184,6 +184,10 @@ compareWithNode(PRELUDE, {
   'the roots of Windows': `
     const { win32 } = require('node:path');
     for (const path of ['a/b.c', '/a', 'C:a', 'c:\\\\a\\\\b', '//host/share/a']) log(win32.isAbsolute(path), win32.parse(path));`,
+  'structuredClone of objects with internal slots': `
+    const instant = Temporal.Instant.fromEpochMilliseconds(0);
+    for (const value of [instant, new Map().keys(), (function* () {})(), new URL('http://a'), Math])
+      try { log(structuredClone({ value })); } catch (error) { log(error.name); }`,
   structuredClone: `
     const buffer = new ArrayBuffer(4), copy = structuredClone([new Uint8Array(buffer), new DataView(buffer, 2), /a/g, Object(1n)], { transfer: [buffer] });
     copy[0][2] = 7;

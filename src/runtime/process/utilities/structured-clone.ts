@@ -9,6 +9,10 @@ type View = new (buffer: unknown, offset: number, length: number) => object;
 
 const ERRORS = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
 
+/** The tags of the objects whose state is in internal slots that Node.js does not serialize. */
+const OPAQUE =
+  /^(Temporal\.(?!Now)|Intl\.|WeakRef$|FinalizationRegistry$|URL$)|(Iterator|Generator|DisposableStack)$/;
+
 const uncloneable = new WeakSet();
 
 export function markAsUncloneable(value: unknown): void {
@@ -22,12 +26,13 @@ export function structuredClone(root: unknown, options?: { transfer?: unknown[] 
   const copies = new Map<unknown, object>();
   const clone = (value: unknown): unknown => {
     const types = [Function, Symbol, Promise, WeakMap, WeakSet];
-    if (uncloneable.has(value as object) || types.some((type) => Object(value) instanceof type))
+    const tag = isObject(value) ? String(Reflect.get(value, Symbol.toStringTag)) : '';
+    const isOpaque = OPAQUE.test(tag) || types.some((type) => Object(value) instanceof type);
+    if (isOpaque || uncloneable.has(value as object))
       throw new DOMException(`${typeof value} could not be cloned.`, 'DataCloneError');
     if (!isObject(value) || copies.has(value)) return copies.get(value) ?? value;
     const keep = <T extends object>(copy: T) => (copies.set(value, copy), copy);
     // Keys never change, and a shared buffer is not copied.
-    const tag = String(Reflect.get(value, Symbol.toStringTag));
     if (/^(CryptoKey|KeyObject)$/.test(tag) || value instanceof SharedArrayBuffer) return value;
     if (value instanceof Map) {
       const copy = keep(new Map());
