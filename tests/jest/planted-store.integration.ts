@@ -62,16 +62,18 @@ function messageOf(name: string): string | undefined {
 
 test('the report shows the handler that acknowledges too early', () => {
   const message = messageOf('planted')!.replaceAll(/\s+/g, ' ');
-  expect(message).toMatch(/store\.js:23 ack \{id: \d\} from n\d ⇒ \w+ "\w+" succeeded/);
+  expect(message).toMatch(
+    /ack from n\d's write \(store\.js:22\) \{id: \d\} ⇒ put "[\w.]+": ok \(store\.js:23\)/,
+  );
   expect(message).toMatch(
     /Replay: [^(]+ Faults needed in the shrunk run: partition\. [^(]+\(\S*store\.test\.js:6/,
   );
   expect(messageOf('fixed')).toBeUndefined();
 });
 
-test('the cause comes before the steps, and the report fits on a screen', () => {
+test('the failure comes before the table of its key, and the report fits on a screen', () => {
   const [report = ''] = messageOf('planted')!.split(/\n +at /);
-  expect(report).toMatch(/^a read of .*\n\n +1 /ms);
+  expect(report).toMatch(/^A read of .*\n\nKey "/ms);
   expect(report.split('\n').length).toBeLessThanOrEqual(45);
 });
 

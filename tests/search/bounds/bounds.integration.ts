@@ -36,18 +36,23 @@ async function report(...flags: string[]): Promise<Report> {
   return JSON.parse((await search(...flags, '--json')).stdout) as Report;
 }
 
+test('a synchronous protocol passes without a bound, and the report shows how small the faults were', async () => {
+  write('lease', 'wallClock');
+  const { failures, bounds } = await report(...SEARCH);
+  expect(failures).toEqual([]);
+  expect(bounds.clockStepTicks).toBeGreaterThan(0);
+  expect(bounds.clockStepTicks).toBeLessThanOrEqual(10);
+});
+
+test('an async protocol that owns its node needs no bound, whichever function defines it', async () => {
+  write('ledger', 'lateDedupe');
+  expect((await report(...SEARCH, '--fail-fast')).failures).toMatchObject([{ site: 'paidOnce' }]);
+});
+
 describe.each([
   ['lease', 'wallClock', 'oneHolder', 'maxClockStepTicks', 'clockStepTicks'],
   ['ledger', 'lateDedupe', 'paidOnce', 'maxDiskDelayTicks', 'diskDelayTicks'],
 ] as const)('%s with the bug %s', (name, bug, site, member, figure) => {
-  test('passes without a bound, and the report shows how small the faults were', async () => {
-    write(name, bug);
-    const { failures, bounds } = await report(...SEARCH);
-    expect(failures).toEqual([]);
-    expect(bounds[figure]).toBeGreaterThan(0);
-    expect(bounds[figure]).toBeLessThanOrEqual(10);
-  });
-
   test('fails with a large bound', async () => {
     write(name, bug, `${member}: 2000`);
     expect((await report(...SEARCH, '--fail-fast')).failures).toMatchObject([{ site }]);
@@ -61,9 +66,9 @@ describe.each([
     expect(await report(...SEARCH)).toMatchObject({ failures: [], bounds: { [figure]: ticks } });
   });
 
-  test('rejects a bound that is not a number of ticks', () => {
-    expect(() => loadScenario(write(name, bug, `${member}: '2s'`))).toThrow(
-      new RegExp(`${member}: .*an integer from 1 to`),
+  test('rejects a bound that is not a time', () => {
+    expect(() => loadScenario(write(name, bug, `${member}: 'soon'`))).toThrow(
+      new RegExp(`${member}: .*soon`),
     );
   });
 });
