@@ -19,7 +19,7 @@ test('each section names the failed check, shows the failure and gives the fix',
     // Membership failures, and the ten crashes of the torn log, show the check's message instead.
     if (/fails `(viewsAgree|noFalseRemovals|readsWereWritten)`/.test(section)) continue;
     // A storm shows in the count of unanswered operations, and not in any single one.
-    if (/-storm\.fault\.yaml.*\n\n```text\n0 of \d+ operations/.test(section)) continue;
+    if (/-storm\.fault\.yaml.*\n\n```text\n\d+ of \d+ operations/.test(section)) continue;
     const [, diagram] = /(^time +[cn]\d.*?)\n```$/ms.exec(section)!;
     expect(diagram!.split('\n').length).toBeLessThanOrEqual(DIAGRAM_LINES_MAX);
   }

@@ -98,7 +98,8 @@ export const EVERY_ACTION: Scenario = cluster({
     { check: 'oneVersionPerRequest' },
     { check: 'storageKeepsAcknowledged' },
     { check: 'damageIsNotHidden' },
-    { check: 'sometimes', kind: 'removed', node: 1, member: 5, key: 'k' },
+    { check: 'sometimes', kind: 'removed', node: 1, member: 5 },
+    { check: 'sometimes', kind: 'copied', key: 'k' },
   ],
   expectFailure: [{ check: 'noFalseRemovals' }, { check: 'deletesStayDeleted' }],
 });
