@@ -21,6 +21,7 @@ import { formatTable } from './format-table';
 export const SCREEN_LINES = 40;
 /** The text is shortened to leave the user's steps or table this many lines. Other pictures get what is left. */
 const STEPS_LINES = 12;
+const TEXT_LINES_MIN = 4;
 const PICTURE_LINES_MIN = 6;
 /** More columns are too narrow for their marks. */
 const COLUMNS_MAX = 5;
@@ -46,7 +47,8 @@ export function formatBrief(
   };
   const isUsers = picture?.role === 'steps' || picture?.role === 'table';
   const reserved = isUsers ? Math.min(STEPS_LINES, draw(linesMax).length) + 1 : 0;
-  const text = shortened(explanation.filter(isText), linesMax - reserved, format);
+  const textLines = Math.max(linesMax - reserved, TEXT_LINES_MIN);
+  const text = shortened(explanation.filter(isText), textLines, format);
   const room = linesMax - text.length - 1;
   const fits = draw(linesMax).length <= room || room >= PICTURE_LINES_MIN;
   const drawn = fits ? abridge(draw(room), room) : [];

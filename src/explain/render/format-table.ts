@@ -15,6 +15,7 @@ import { formatSource } from './format-source';
 /** The time and the cells leave the rest of a line to the text. */
 const CELLS_WIDTH_MAX = 44;
 const FRAMES = { effect: 3, origin: 2 };
+const GAP = '...';
 const NAMES_MAX = 4;
 const VALUE_WIDTH_MAX = 30;
 /** The content of a row's message counts as a row of its own, which is farther away. */
@@ -85,11 +86,23 @@ function formatRows(table: Table, rows: readonly TableRow[], ticks: TickLength):
   const ordered = [...columns].sort(([a], [b]) => a - b);
   const left = (time: string, line: number) =>
     `${time.padStart(timeWidth)}  ${ordered.map(([, texts]) => texts[line]).join('')}`;
+  const leftOut = table.omitted + table.rows.length - rows.length;
   const body = rows.flatMap((row, i) => {
     const head = left(times[i]!, i + 1);
     const [first, ...rest] = describeRow(row, WIDTH - head.length - 2).map(escapeControlCharacters);
     const indent = ' '.repeat(head.length + 2);
-    return wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
+    const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
+    // Without the mark, the row would seem to have made the changes of the rows that are left out.
+    const isAfterGap =
+      leftOut > 0 &&
+      ordered.some(([j]) => {
+        const isActing = row.kind !== 'lost' && row.nodes.includes(table.nodes[j]!);
+        return (
+          !isActing &&
+          JSON.stringify(row.cells[j]) !== JSON.stringify((rows[i - 1] ?? row).cells[j])
+        );
+      });
+    return isAfterGap ? [GAP.padStart(timeWidth), ...lines] : lines;
   });
   const states = new Set(rows.flatMap(({ cells }) => ordered.map(([i]) => cells[i]!.state)));
   const legend = [
@@ -107,7 +120,7 @@ function formatRows(table: Table, rows: readonly TableRow[], ticks: TickLength):
     ),
   ];
   const omissions = [
-    [table.omitted + table.rows.length - rows.length, 'less direct row'] as const,
+    [leftOut, 'less direct row'] as const,
     [wanted.length - columns.size, 'column'] as const,
   ].flatMap(([count, noun]) => (count > 0 ? pluralize(count, noun) : []));
   const { kind, name } = table.subject;

@@ -1,5 +1,6 @@
 /** Builds the table of a key or a member in two replays: one for its rows, and one for their lines. */
 
+import { stepOf } from '../../analysis/state/fault-steps';
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import { replay } from '../../run/replay';
 import type { PassResult, Task } from '../../run/task';
@@ -74,7 +75,8 @@ function regroup(
     const { group, node, step = '', event, lastEvent } = draft;
     if (evidence.includes(draft) || events.some((id) => id >= event && id <= lastEvent))
       return 'cited';
-    return group === 'fault' && (!involved.has(node) || innocent?.has(step)) ? 'remote' : group;
+    const isFault = group === 'fault' || group === 'outage';
+    return isFault && (!involved.has(node) || innocent?.has(step)) ? 'remote' : group;
   };
 }
 
@@ -90,6 +92,9 @@ function rowOf(
   // A client's request has no line, and the input already gives its content.
   const message = draft.from !== undefined && isClient(draft.from) ? undefined : received;
   const step = plan.faults.find(({ id }) => id === draft.step);
+  const crash =
+    draft.input === 'crashed' && stepOf({ kind: 'crashed', time, node: nodeName(node) }, plan);
+  const input = crash && 'unsynced' in crash ? 'lost power' : draft.input;
   const effects = draft.effects.map(({ text, at }): Effect => {
     return { text, stack: (at === 'change' ? call?.change : lines.stacks.get(at ?? 0)) ?? [] };
   });
@@ -103,7 +108,7 @@ function rowOf(
   return {
     ...{ kind, event, lastEvent, time, cells },
     nodes: node === 0 ? [] : [nodeName(node)],
-    input: (step && describeFault(step, scenario.tickMicros)) || draft.input,
+    input: (step && describeFault(step, scenario.tickMicros)) || input,
     content: content ? cutText(content, CONTENT_WIDTH) : undefined,
     origin: message ? { handler: message.handler, stack: message.stack } : timer,
     notes: [...(isLate ? [`sent at ${timeOf(received.time, scenario)}`] : []), ...draft.notes],
@@ -127,7 +132,7 @@ function mergeRows(rows: readonly TableRow[], longTicks: number): TableRow[] {
 
 function mergePair(first: TableRow | undefined, second: TableRow): TableRow | undefined {
   const restOf = ({ kind, content, origin, notes, effects, replicas }: TableRow) =>
-    JSON.stringify([kind, content, origin, notes, effects, replicas]);
+    JSON.stringify([kind, content, origin, notes, effects, kind === 'fault' || replicas]);
   if (first === undefined || restOf(first) !== restOf(second)) return undefined;
   const both = { ...second, distance: Math.min(first.distance, second.distance) };
   const isSameNode = second.nodes.every((node) => first.nodes.includes(node));

@@ -19,11 +19,14 @@ import { type Call, type Draft, type DraftEffect, type Sent, SubjectLog } from '
 /** A look visits every record. Beyond this many, unrelated handlers share one, so the cost stays linear. */
 const RECORDS_PER_HANDLER = 250;
 const NAMES_MAX = 5;
+const ABSENT: Cell = { state: 'absent' };
 const VIEW_SIGNS = { joined: '+', returned: '+', removed: '-', left: '-' };
 
 /** A running node. */
 interface Boot {
   store?: CustomStoreNode;
+  /** Whether its start has rows. A first boot has none until the key is in use. */
+  readonly isShown: boolean;
   replicas: readonly Address[];
   /** The records that the latest look visited, and the handlers that have run since. */
   records: number;
@@ -52,6 +55,8 @@ export class KeyLog extends SubjectLog {
   private readonly operations = new Operations();
   private readonly replies = new RepeatedReplies();
   private readonly findings = new KeyFindings(this.focus, this.scenario);
+  /** Each node's latest record of the key, which a restart may fail to bring back. */
+  private readonly held = new Map<Address, Cell>();
   private deeds: Deeds = { notes: [] };
   private lastRead: string | undefined;
   private lastViewer: Address = 0;
@@ -90,7 +95,11 @@ export class KeyLog extends SubjectLog {
     this.replies.on(event);
     if (kind === 'started') {
       const blank = { replicas: [], records: 0, unseen: 0, viewChanges: [] };
-      this.boots.set(node, { ...blank, unsynced: new Set() });
+      this.boots.set(node, {
+        ...blank,
+        isShown: event.boot > 1 || this.isUsed,
+        unsynced: new Set(),
+      });
       this.setCell(node, { state: 'recovering' });
     } else if (kind === 'crashed' || kind === 'stopped') {
       for (const notes of (kind === 'crashed' && this.boots.get(node)?.unsynced) || [])
@@ -120,8 +129,11 @@ export class KeyLog extends SubjectLog {
     const isNotice = trigger?.kind === 'timer' && trigger.data === 'ringChange';
     const viewChanges = isNotice ? boot.viewChanges.splice(0) : [];
     const cell = this.lookAfter(call, boot, isNotice);
-    // A boot that begins without the key has dropped nothing.
-    deeds.hasChanged = cell && (cell.state !== 'absent' || this.holds(node));
+    const held = this.held.get(node) ?? ABSENT;
+    // A boot without a disk is expected to begin without the key.
+    deeds.hasChanged =
+      cell &&
+      (call.isRecovery ? !isSameCell(cell, held) : cell.state !== 'absent' || this.holds(node));
     deeds.hasMoved = this.place(boot, viewChanges);
     const group = this.groupOf(call, deeds);
     if (group !== undefined) this.lookAround(node);
@@ -129,9 +141,11 @@ export class KeyLog extends SubjectLog {
     if (group === undefined) return;
 
     if (deeds.hasChanged) {
-      const text = cell!.state === 'absent' ? 'dropped' : 'stored';
+      const loss = call.isRecovery ? `without the ${held.state}` : 'dropped';
+      const text = cell!.state === 'absent' ? loss : 'stored';
       effects.unshift({ text, at: 'change' });
-      if (this.cells.filter((each) => isSameCell(each, cell!)).length === 1 && text === 'stored')
+      const isFirst = this.cells.filter((each) => isSameCell(each, cell!)).length === 1;
+      if (isFirst && text === 'stored' && this.isWrite(this.operations.attemptOf(call.event)))
         this.findings.onNewValue(this.now);
       this.isUsed = true;
     }
@@ -143,6 +157,11 @@ export class KeyLog extends SubjectLog {
     const attempt = deeds.began ?? deeds.ended;
     this.findings.onRow(draft, boot.store?.ringVersion().owners.length ?? 0);
     if (this.isCited(attempt)) this.findings.onCited(draft, deeds.began, deeds.repeat);
+  }
+
+  protected override setCell(node: Address, cell: Cell): void {
+    super.setCell(node, cell);
+    if (cell.state !== 'down' && cell.state !== 'recovering') this.held.set(node, cell);
   }
 
   protected groupOfLoss({ id }: Sent): Group {
@@ -190,9 +209,11 @@ export class KeyLog extends SubjectLog {
     const attempt = this.operations.attemptOf(call.event);
     const isRequest = this.inputOf(call)?.isReply === false && began === undefined;
     const isRead = attempt?.start.data.operation === 'read';
-    if (trigger?.kind === 'started' && (trigger.boot > 1 || this.isUsed)) return 'fault';
+    const { isShown } = this.boots.get(node)!;
+    if (trigger?.kind === 'started' && isShown) return 'fault';
     if (this.isCited(ended)) return 'cited';
-    if (hasChanged) return 'change';
+    if (hasChanged) return call.isRecovery ? 'recovery' : 'change';
+    if (call.isRecovery && !this.isOpaque && isShown) return 'fault';
     if (ended?.start.data.operation === 'read') {
       // A read matters if its result is news.
       const isNews = this.lastRead !== (this.lastRead = effects.at(-1)!.text);
@@ -244,7 +265,9 @@ export class KeyLog extends SubjectLog {
       trigger?.kind === 'delivered' &&
       attempt?.start.node === node &&
       attempt.start.cause !== event;
-    return isReply && waiting !== undefined && waiting !== attempt ? attempt : undefined;
+    if (!isReply || waiting === undefined || waiting === attempt) return undefined;
+    // Replies about other keys are routine, unless one ends the operation or its ID predates a restart.
+    return ended || attempt.isOrphan || this.isOfKey(attempt) ? attempt : undefined;
   }
 
   /** Returns the node's cell if the handler has changed it. */
@@ -305,6 +328,10 @@ export class KeyLog extends SubjectLog {
 
   private isOfKey(attempt: Attempt | undefined): boolean {
     return attempt?.start.data.key === this.key;
+  }
+
+  private isWrite(attempt: Attempt | undefined): boolean {
+    return this.isOfKey(attempt) && attempt!.start.data.operation !== 'read';
   }
 
   private isCited(attempt: Attempt | undefined): boolean {

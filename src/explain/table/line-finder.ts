@@ -56,6 +56,7 @@ export class LineFinder implements PluginSink {
   private readonly nodes = new Map<Address, Node>();
   private readonly last: number;
   private trigger: EventView | undefined;
+  private handler = handlerOf(undefined);
   /** The events that wait for the line that has recorded them. */
   private recorded: EventView[] = [];
   private running:
@@ -82,6 +83,7 @@ export class LineFinder implements PluginSink {
     if (!hasKind(event, HANDLER_KINDS)) return;
     this.afterHandler();
     this.trigger = event.copy();
+    this.handler = handlerOf(event);
     const draft = this.drafts.get(event.id);
     if (draft === undefined) return;
     const found = {};
@@ -99,6 +101,7 @@ export class LineFinder implements PluginSink {
     if (running?.state !== undefined)
       running.found.changes = diffStates(running.state, this.inspect());
     this.running = this.trigger = undefined;
+    this.handler = handlerOf(undefined);
   }
 
   watch(monitor: PropertyMonitor): void {
@@ -106,10 +109,12 @@ export class LineFinder implements PluginSink {
     if (plugin.kind !== this.focus.plugin.kind) return;
     monitor.create = (host, options) => {
       this.nodes.delete(host.self);
+      if (this.trigger?.kind === 'stored') this.handler = 'recovery';
       if (plugin.isAsync) this.followLines(host);
       else this.followCalls(host);
       const node = plugin.create(host, options);
       this.nodes.set(host.self, node);
+      this.afterCreate();
       if (plugin.isAsync) return node;
       return new Proxy(node, {
         get: (_, name) => {
@@ -163,7 +168,7 @@ export class LineFinder implements PluginSink {
     const timed: typeof setTimer = (delay, callback: () => unknown) => {
       const isWanted = this.setters.has(this.trigger?.id);
       const origin = isWanted && {
-        handler: handlerOf(this.trigger),
+        handler: this.handler,
         stack: stackOfCaller().slice(0, 1),
       };
       return setTimer(delay, () => {
@@ -224,11 +229,25 @@ export class LineFinder implements PluginSink {
   /** Takes the first line at which the cell has changed, or else the last line that was seen. */
   private probe(stack: () => Stack): void {
     const { running } = this;
-    const awaited = running?.awaited;
-    if (running === undefined || awaited === undefined || ++running.probes > PROBES_MAX) return;
+    if (running?.awaited === undefined || ++running.probes > PROBES_MAX) return;
     const lines = stack();
     if (lines.length === 0) return;
     running.found.change = lines;
+    this.checkAwaited();
+  }
+
+  /** Nothing can look into a node before `create` returns, so what that has done gets no later line. */
+  private afterCreate(): void {
+    this.settle(() => []);
+    if (this.running?.awaited === undefined) return;
+    delete this.running.found.change;
+    this.checkAwaited();
+  }
+
+  /** Ends the probes once the cell has changed. */
+  private checkAwaited(): void {
+    const running = this.running!;
+    const awaited = running.awaited!;
     // `stored` may do what causes a probe.
     delete running.awaited;
     const pairs = attempt(() => [...this.nodes.get(this.trigger!.node)!.stored!()]);
@@ -243,7 +262,7 @@ export class LineFinder implements PluginSink {
       this.stacks.set(event.id, stack);
       if (event.kind !== 'sent') continue;
       const { time, message: fields = {} } = toSimulationEvent(event);
-      this.messages.set(event.id, { handler: handlerOf(this.trigger), stack, time, fields });
+      this.messages.set(event.id, { handler: this.handler, stack, time, fields });
     }
   }
 

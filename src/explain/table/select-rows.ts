@@ -8,7 +8,10 @@ const WEIGHTS = {
   cited: 0,
   /** A step of a cited operation. */
   step: 0.5,
+  /** A node has come back with something other than it had. */
+  recovery: 0.5,
   change: 1,
+  outage: 1,
   operation: 1.5,
   fault: 1.5,
   placement: 2,

@@ -56,6 +56,8 @@ export interface Call {
   /** Whether a handler of the plug-in has run, and whether it has sent any message or set a timer. */
   hasRun?: true;
   hasActed?: true;
+  /** Whether it has created the plug-in from what its disk held. */
+  isRecovery?: true;
 }
 
 export interface Sent {
@@ -117,6 +119,7 @@ export abstract class SubjectLog implements PluginSink {
     monitor.onTimerSet = () => this.call && (this.call.hasActed = true);
     monitor.create = (host, options) => {
       if (!this.isDone) this.spyOn(host);
+      if (this.call?.trigger?.kind === 'stored') this.call.isRecovery = true;
       return plugin.create(host, options);
     };
   }
@@ -171,6 +174,7 @@ export abstract class SubjectLog implements PluginSink {
       if (deliveries > 1) draft.notes.unshift('a duplicate');
       return draft;
     }
+    if (call.isRecovery) return this.add(group, { ...common, input: 'recovered', ...more });
     const input = trigger?.kind === 'started' ? describeStart(trigger) : handlerOf(trigger);
     const setter = input === 'timer' ? trigger!.cause : undefined;
     const kind = trigger?.kind === 'started' ? 'fault' : 'handler';
@@ -237,7 +241,7 @@ export abstract class SubjectLog implements PluginSink {
   private onLoss(event: EventView<'lost' | 'dropped'>): void {
     const sent = this.messages.get(event.cause);
     if (sent === undefined) return;
-    const text = event.kind === 'lost' ? 'lost' : `lost (${event.reason})`;
+    const text = event.kind === 'lost' ? 'lost' : `lost (${this.reasonOf(event)})`;
     const input = `${sent.name} to ${nodeName(sent.to)}`;
     const ids = { event: event.id, lastEvent: event.id, sent: sent.id };
     const fields = { ...ids, kind: 'lost' as const, node: sent.from, input, effects: [{ text }] };
@@ -249,10 +253,17 @@ export abstract class SubjectLog implements PluginSink {
     else this.losses.push(add);
   }
 
+  /** No fault cuts the messages that are still waiting when a schedule ends. */
+  private reasonOf({ reason, time }: EventView<'dropped'>): string {
+    const isLeftOver = reason === 'cut' && time === this.scenario.schedule?.until;
+    return isLeftOver ? 'the schedule ended first' : reason;
+  }
+
   private onFault(event: EventView): void {
     const { kind, node, time } = event;
     if (isClient(node)) return;
-    if (kind === 'crashed' || kind === 'stopped') this.setCell(node, DOWN);
+    const isOutage = kind === 'crashed' || kind === 'stopped';
+    if (isOutage) this.setCell(node, DOWN);
     this.lookAround(node);
     if (kind === 'changed') {
       const { step, text } = event.data;
@@ -262,7 +273,7 @@ export abstract class SubjectLog implements PluginSink {
       return;
     }
     const input = describeAction(toSimulationEvent(event), { faults: [] });
-    this.add('fault', { kind: 'fault', node, input });
+    this.add(isOutage ? 'outage' : 'fault', { kind: 'fault', node, input });
   }
 }
 
@@ -287,7 +298,7 @@ export function handlerOf(trigger: EventView | undefined): string {
     case 'started':
       return 'create';
     case 'stored':
-      return `disk ${trigger.data}`;
+      return 'disk sync';
     case 'acted':
       return trigger.data.name;
     default:

@@ -31,7 +31,10 @@ module.exports = keyValueStore({
       waiting.delete(id);
       if (respond) respond(result);
     }
-    for (const saved of host.disk.recovered) keep(saved);
+    for (const saved of host.disk.recovered) {
+      keep(BUG === 'garbles its disk' ? { ...saved, stamp: saved.stamp + 1e7, value: 'v0' } : saved);
+      if (BUG === 'forgets deletes' && saved.value === undefined) table.delete(saved.key);
+    }
     return {
       onOperation({ type, key, value, quorum }, respond) {
         const found = table.get(key)?.value;

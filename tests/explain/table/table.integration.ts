@@ -11,8 +11,10 @@ import { loadScenario } from '../../../src/inputs/load-scenario';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { unwrap } from '../../support/explained-runs';
+import { runCli } from '../../support/run-cli';
 import { runWith } from '../../support/random-plans';
 import { scaledTrials } from '../../support/trials';
+import { writeFailingStore } from '../../viewer/failing-store';
 import { protocolSource, storeSource, type Variant, withLinesReported } from './broken-plugins';
 
 const a = tempDirectoryPerTest();
@@ -133,7 +135,9 @@ function compare(
       expectRan(row, row.origin.stack, causes.get(cause)!, /host\.send/);
     for (const { text: effect, stack } of row.kind === 'handler' ? row.effects : []) {
       const statement = STATEMENTS.find(([words]) => words.test(effect))?.[1];
-      if (statement && !row.input.startsWith('disk')) expectRan(row, stack, row.event, statement);
+      // A change in `create` has no line.
+      if (statement && (row.input !== 'recovered' || stack.length > 0))
+        expectRan(row, stack, row.event, statement);
     }
   }
   return checked;
@@ -156,6 +160,7 @@ test.each<Case>([
   ['store', 'coordinatorsAnswer', { bug: 'is silent after a timeout' }],
   ['store', 'stabilizes', { bug: 'never copies' }],
   ['store', 'linearizable', { bug: 'has no tombstones', isAsync: true, hasDisk: true }],
+  ['store', 'stabilizes', { bug: 'garbles its disk', isAsync: true, hasDisk: true }],
   ['protocol', 'noFalseRemovals', { bug: 'is impatient' }],
   ['protocol', 'failedRemoved', { bug: 'never removes', isAsync: true }],
   ['protocol', 'viewsAgree', { bug: 'never readmits' }],
@@ -214,4 +219,91 @@ workload:
   const { rows } = explain(scenario, '1', 'outcome').table;
   expect(rows.flatMap(({ effects }) => effects.map(({ text }) => text))).not.toContain('dropped');
   expect(rows.at(-1)!.cells).toEqual(Array(3).fill({ state: 'absent' }));
+});
+
+/** Syncs each write, but recovers no tombstone. */
+const FORGETFUL = storeSource({ bug: 'forgets deletes', isAsync: true, hasDisk: true }).replace(
+  "if (message.kind === 'write')",
+  "host.disk.sync(); if (message.kind === 'write')",
+);
+const POWER_FAILURE = `duration: 12s
+cluster: { nodes: 3, replication: {} }
+workload:
+  operations:
+    - { at: 5s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 7s, operation: delete, key: k, coordinator: n1 }
+    - { at: 11s, operation: read, key: k, coordinator: n1 }
+faults:
+  - { at: 6500ms, link: { loss: 100%, to: n3, messages: [write], for: 1s } }
+  - { at: 8s, crash: { nodes: [n1, n2, n3], restartAfter: 1ms, unsynced: lost } }`;
+
+test('rows tell of a power failure, and of what each node has recovered', () => {
+  const [plain, reporting] = [FORGETFUL, withLinesReported(FORGETFUL)].map((each) =>
+    load('store', each, POWER_FAILURE, 'deletesStayDeleted'),
+  );
+  const { table, lines, explanation } = explain(plain!, '1', 'deletesStayDeleted');
+  expect(compare(table, FORGETFUL, observe(reporting!, '1', 'store'))).toBeGreaterThan(0);
+  for (const [i, row] of table.rows.entries()) {
+    const before = (table.rows[i - 1] ?? row).cells;
+    const cells = row.cells.map((cell, j) =>
+      row.nodes.includes(table.nodes[j]!) ? cell : before[j],
+    );
+    expect(row).toEqual({ ...row, cells });
+  }
+  expect(unwrap(lines)).toMatch(
+    /n1, n2, n3: lost power.*n1, n2: recovered ⇒ without the tombstone/s,
+  );
+  expect(JSON.stringify(table)).not.toContain('fsync');
+
+  const short = formatBrief(explanation, plain!, 12);
+  expect(short.length).toBeLessThanOrEqual(12);
+  expect(short[0]).toMatch(/^A read of "k" returned "v"/);
+  expect(short.map((line) => line.trim())).toContain('...');
+});
+
+test('a recovery is not taken for a write, and cites no later line', () => {
+  const source = storeSource({ bug: 'never copies', isAsync: true, hasDisk: true });
+  const yaml = `duration: 45s
+cluster: { nodes: 3, replication: {} }
+workload:
+  operations:
+    - { at: 5s, operation: put, key: k, value: v1, coordinator: n1 }
+    - { at: 7s, operation: put, key: k, value: v2, coordinator: n1 }
+faults: [{ at: 6s, leave: { nodes: n2, restartAfter: 2s } }]`;
+  const { lines } = explain(load('store', source, yaml, 'stabilizes'), '1', 'stabilizes');
+  expect(unwrap(lines)).toMatch(/Since the write at 7 s, no node has sent n2/);
+
+  const garbling = storeSource({ bug: 'garbles its disk', isAsync: true, hasDisk: true });
+  const { table } = explain(load('store', garbling, yaml, 'stabilizes'), '1', 'stabilizes');
+  const { effects } = table.rows.find(({ input }) => input === 'recovered')!;
+  expect(effects).toEqual([{ text: 'stored', stack: [] }]);
+});
+
+test('the table of a key has no routine reply about another', () => {
+  writeFailingStore(a.here);
+  const { table } = explain(loadScenario(a.here.at('x.yaml')), '1', 'acknowledgedWritesSurvive');
+  expect(table.subject.name).toBe('cart');
+  expect(JSON.stringify(table)).not.toContain('plum');
+});
+
+test('a message that a schedule leaves undelivered is not blamed on a cut', () => {
+  const yaml = `duration: 25s
+cluster: { nodes: 5 }
+schedule: { until: 1s, pause: true, steps: [{ wake: n1 }] }
+faults: [{ at: 2s, crash: n1 }]`;
+  const scenario = load(
+    'protocol',
+    protocolSource({ bug: 'never removes' }),
+    yaml,
+    'failedRemoved',
+  );
+  const text = JSON.stringify(explain(scenario, '1', 'failedRemoved').table);
+  expect(text).toContain('lost (the schedule ended first)');
+});
+
+test('a run lists no generated step as having had no effect', async () => {
+  a.here.write('mine.js', storeSource({ bug: 'none' }));
+  const args = ['run', 'mine.js', '--seed', '3', '--faults'];
+  expect((await runCli(a.here, ...args, '--json')).stdout).toMatch(/"idleSteps":\s*\[\s*\{/);
+  expect((await runCli(a.here, ...args)).stdout).not.toContain('had no effect');
 });

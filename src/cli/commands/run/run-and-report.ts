@@ -193,8 +193,18 @@ async function runOne(
     saver?.commit();
     // A generated run may lack a plug-in that the command needs to generate it again.
     const view = whyNoPage ? undefined : viewCommand(file, seeded.scenario, seed, part);
+    // The user cannot correct a generated step that has had no effect.
+    const isGenerated = (id: string) => hasStep(scenario, id) && !hasStep(seeded.scenario, id);
+    const idleSteps = report.idleSteps.filter(({ id }) => !isGenerated(id));
     if (!flags.json)
-      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? [], view);
+      await printReport(
+        { ...report, idleSteps },
+        scenario,
+        flags,
+        runner,
+        saver?.summaryLines() ?? [],
+        view,
+      );
     const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
     const outcome = grade === undefined ? { expected } : { grade };
@@ -286,6 +296,8 @@ function checkToTell({ run, evaluation: { expected = [] } }: Report): string | u
   const failed = expected.filter(({ verdict }) => verdict.verdict === 'fail');
   return (failed.find(({ result }) => result === 'fail') ?? failed[0])?.verdict.check;
 }
+
+const hasStep = ({ faults }: Scenario, id: string) => faults.some((step) => step.id === id);
 
 async function printReport(
   report: Report,
