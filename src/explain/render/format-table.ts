@@ -143,9 +143,10 @@ export function columnsOf({ nodes, focus, subject }: Table, rows: readonly Table
   const holders = (row: TableRow) => nodes.filter((_, i) => holds(row.cells[i]!));
   const all = new Set(nearest.flatMap((row) => [...row.replicas, ...holders(row)]));
   // A coordinator that never has the key would only add a column of dots.
-  const named = [...focus, ...nearest.flatMap((row) => row.nodes)].filter(
-    (node) => all.has(node) || (subject.kind === 'member' && focus.includes(node)),
-  );
+  const named = [
+    ...focus,
+    ...nearest.flatMap((row) => (row.kind === 'fault' ? [] : row.nodes)),
+  ].filter((node) => all.has(node) || (subject.kind === 'member' && focus.includes(node)));
   return Array.from(new Set([...named, ...all]), (node) => nodes.indexOf(node)).filter(
     (i) => i >= 0,
   );
