@@ -153,7 +153,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   keyCommand: ({ linearizable }, from, command) =>
     linearizable?.coordinator.onCommand(from, command),
   keyCancel: ({ linearizable }, _, cancel) => linearizable?.coordinator.onCancel(cancel),
-  keyBusy: ({ forwarder }, from, { key }) => forwarder.onBusy(from, key!),
+  keyBusy: ({ forwarder }, from, { key }) => forwarder.onBusy(from, key),
   keyResponse: ({ linearizable }, from, response) => linearizable?.onResponse(from, response),
   keyPrepare: ({ linearizable }, from, prepare) =>
     linearizable?.coordinator.acceptor.onPrepare(from, prepare),

@@ -37,7 +37,6 @@ export function withholdSearch(found: SearchResults): SearchResults {
     // A thrown string is its own site.
     ...(group.code === 'thrown' && { site: undefined }),
     reason: WITHHELD,
-    example: WITHHELD,
   });
   return {
     ...found,

@@ -57,9 +57,9 @@ test("a course test keeps to the failed read's key", async () => {
   );
   const args = [join(ROOT, 'testcases/read.conf'), '--store', 'store.ts'];
   const [, key] = /the read of ("\w+")/.exec(await screenOf(...args))!;
-  // The steps of an earlier read of that key begin with its create, among 99 others.
+  // The table begins with the create of that key, among 99 others.
   const text = await explain(...args, '--check', 'availability', '--full');
-  expect(new Set(text.match(/(?<=\bcreate\s+(of\s+)?)"\w+"/g))).toEqual(new Set([key]));
+  expect(new Set(text.match(/(?<=\b(Key|of)\s+)"\w+"/g))).toEqual(new Set([key]));
 });
 
 test.each([

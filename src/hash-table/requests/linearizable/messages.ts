@@ -226,7 +226,7 @@ export type AtomicMessage =
   | Prepare
   | Accept
   | AcceptorReply
-  /** Postpones the failover of the commands that the sender coordinates for a key. */
+  /** Postpones the failover of the commands that the sender coordinates, or of those for one key. */
   | { readonly kind: 'keyBusy'; readonly key?: string | undefined }
   /** Tells the replicas the final results of commands that have IDs. */
   | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };

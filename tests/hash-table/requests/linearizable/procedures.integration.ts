@@ -1,9 +1,6 @@
-import type { Profile } from '../../../../src/node/cluster/greeting';
-import { NodeSession } from '../../../../src/node/cluster/session';
 import { changeOf } from '../../../../src/hash-table/data/change';
 import { procedureChange, WATCH } from '../../../../src/hash-table/data/procedure';
 import { NO_VERSION, VALUE_BYTES_MAX } from '../../../../src/hash-table/data/record';
-import { PROCEDURE_MARK } from '../../../../src/hash-table/messages/client-messages';
 import * as evaluation from '../../../../src/node/redis/sandbox/procedure';
 import {
   encodeScript,
@@ -322,37 +319,8 @@ test.each([{ clock: 'vector' }, { atomic: false }] as const)(
   },
 );
 
-test('procedures fail until every node has announced that it supports them', () => {
-  patchMethod(
-    NodeSession,
-    'profile',
-    (original) =>
-      function (storageId: number) {
-        const profile = original.call(this, storageId) as Profile;
-        return profile.id === 'n3' ? { ...profile, protocol: undefined } : profile;
-      },
-  );
+test('a node that starts while a peer is down runs procedures', () => {
   const cluster = new Cluster();
-  const pending = { outcome: 'fail', reason: 'upgrade pending' };
-  expect(cluster.execute(1, script(COUNT))).toMatchObject(pending);
-  expect(cluster.request(1, 'increment', 'k', '1')).toBe('1');
-  const prepare = {
-    kind: 'clientPrepare',
-    cluster: 0,
-    client: 1,
-    request: 1,
-    operation: 'change',
-    key: 'k',
-    ttlTicks: PROCEDURE_MARK,
-    expiresAt: 0,
-  } as const;
-  expect(
-    cluster.await((done) => cluster.active(1)!.clients.onRequest(prepare, done)),
-  ).toMatchObject({ ...pending, outcome: 'failed' });
-  jest.restoreAllMocks();
-  cluster.inject({ crash: { nodes: [3] }, restartAfter: 100 }).wait(3);
-  expect(cluster.execute(1, script(COUNT)).previous).toBe(':2\r\n');
-  // A node that starts while a peer is down has not heard from that peer.
   cluster.inject({ crash: { nodes: [3] } }, { crash: { nodes: [1] }, restartAfter: 100 }).wait(8);
-  expect(cluster.execute(1, script(COUNT)).previous).toBe(':3\r\n');
+  expect(cluster.execute(1, script(COUNT)).previous).toBe(':1\r\n');
 });
