@@ -564,11 +564,15 @@ test('without the preset, the verdict says what the check needs', () => {
 });
 
 test('every invariant has a planted bug, and the statement of the manual', () => {
-  const sources = ['application/simulated-server/audit', 'membership', 'hash-table', 'node'].flatMap(
-    (directory) =>
-      readdirSync(join(ROOT, 'src', directory), { recursive: true, encoding: 'utf8' })
-        .filter((file) => file.endsWith('.ts'))
-        .map((file) => readFileSync(join(ROOT, 'src', directory, file), 'utf8')),
+  const sources = [
+    'application/simulated-server/audit',
+    'membership',
+    'hash-table',
+    'node',
+  ].flatMap((directory) =>
+    readdirSync(join(ROOT, 'src', directory), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.ts'))
+      .map((file) => readFileSync(join(ROOT, 'src', directory, file), 'utf8')),
   );
   const namesIn = (text: string, pattern: RegExp) =>
     new Set(Array.from(text.matchAll(pattern), ([, name]) => name));

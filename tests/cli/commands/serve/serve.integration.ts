@@ -61,7 +61,7 @@ test.each([
   ['--bootstrap-expect 3', 'requires --join with the address of every initial member'],
   ['--bootstrap-expect three', 'must be an integer from 1 to 999'],
   ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
-  ['--log loud', '--log: invalid value "loud": expected one of text, json, words'],
+  ['--log loud', '--log: invalid value "loud": expected one of text, json'],
 ])('rejects %s with a one-line error', async (flags, problem) => {
   const { code, stdout, stderr } = await runCli(a.here, ...NODE, ...flags.split(' '));
   expect(stderr).toContain(problem);
