@@ -27,7 +27,7 @@ function partsOf(date: Date, options: Options): { type: string; value: string }[
   add('/', 'year', year > 0 ? year : 1 - year);
   add(' ', 'era', year > 0 ? 'AD' : 'BC');
   if (hour) {
-    const cycle = hour12 === undefined ? hourCycle : hour12 ? 'h12' : 'h24';
+    const cycle = hour12 === undefined ? hourCycle : hour12 ? 'h12' : 'h23';
     if (cycle === 'h12') add(', ', 'hour', hours % 12 || 12);
     else add(', ', 'hour', cycle === 'h24' ? hours || 24 : hours, '2-digit');
     add(':', 'minute', date.getUTCMinutes(), '2-digit');
