@@ -262,7 +262,7 @@ function idOf(operation: unknown): string {
 
 function describeOperation(found: ClientOperation, run: ObservedRun): string {
   const { operation, key, coordinator, outcome, reason, invokedAt, completedAt } = found;
-  const value = found.value as string | undefined;
+  const { value } = found;
   const what = `${operation} of ${JSON.stringify(key)} via ${coordinator ?? 'a node that was down'}`;
   const end =
     completedAt === undefined

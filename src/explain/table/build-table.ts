@@ -102,13 +102,17 @@ function rowOf(
   const fields =
     message && kind !== 'lost' && (excerptOf(message.fields, name) as typeof message.fields);
   const content =
-    fields && formatMessage(draft.input.split(' ')[0]!, fields).match(/ ([{"].*)/s)?.[1];
+    fields && / ([{"].*)/s.exec(formatMessage(draft.input.split(' ')[0]!, fields))?.[1];
   const isLate = received !== undefined && time - received.time >= longTicks;
   const timer = draft.setter === undefined ? undefined : call?.timer;
   return {
-    ...{ kind, event, lastEvent, time, cells },
+    kind,
+    event,
+    lastEvent,
+    time,
+    cells,
     nodes: node === 0 ? [] : [nodeName(node)],
-    input: (step && describeFault(step, scenario.tickMicros)) || input,
+    input: step ? describeFault(step, scenario.tickMicros) : input,
     content: content ? cutText(content, CONTENT_WIDTH) : undefined,
     origin: message ? { handler: message.handler, stack: message.stack } : timer,
     notes: [...(isLate ? [`sent at ${timeOf(received.time, scenario)}`] : []), ...draft.notes],

@@ -82,7 +82,9 @@ function cluesOf(
   const [first = 0, second = Infinity] = evidence;
   const isState = isConvergenceCheck(check) || member !== undefined;
   return {
-    ...{ key, member, nodes },
+    key,
+    member,
+    nodes,
     // Later evidence belongs to other problems, unless the problem is a conflict of many operations.
     evidence: check === 'linearizable' ? evidence : evidence.slice(0, second < first ? 2 : 1),
     tick: problem.tick ?? (isState ? end : undefined),

@@ -102,8 +102,8 @@ export class KeyLog extends SubjectLog {
       });
       this.setCell(node, { state: 'recovering' });
     } else if (kind === 'crashed' || kind === 'stopped') {
-      for (const notes of (kind === 'crashed' && this.boots.get(node)?.unsynced) || [])
-        notes.push('its append was not synced before the crash');
+      const unsynced = kind === 'crashed' ? this.boots.get(node)?.unsynced : undefined;
+      for (const notes of unsynced ?? []) notes.push('its append was not synced before the crash');
       this.boots.delete(node);
     } else if (hasKind(event, ['joined', 'returned', 'removed', 'left']))
       this.boots.get(node)?.viewChanges.push(VIEW_SIGNS[event.kind] + nodeName(event.data.member));

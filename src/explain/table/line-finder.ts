@@ -164,7 +164,9 @@ export class LineFinder implements PluginSink {
 
   /** A synchronous plug-in is not instrumented, so only the functions that it calls reveal its lines. */
   private followCalls(host: PluginHost): void {
-    const { setTimer, updateView, disk } = { ...host };
+    const { disk } = host;
+    const setTimer = host.setTimer.bind(host);
+    const updateView = host.updateView.bind(host);
     const timed: typeof setTimer = (delay, callback: () => unknown) => {
       const isWanted = this.setters.has(this.trigger?.id);
       const origin = isWanted && {
@@ -181,11 +183,16 @@ export class LineFinder implements PluginSink {
         this.running.found.change ??= stackOfCaller();
       updateView(member, state, incarnation);
     };
-    const sync = (callback: () => unknown) => disk.sync(this.probed(callback));
+    const sync = (callback: () => unknown) => {
+      disk.sync(this.probed(callback));
+    };
     Object.assign(host, { setTimer: timed, updateView: reported });
     for (const [name, member] of Object.entries(host))
       if (typeof member === 'function') Reflect.set(host, name, this.spyOn(member as Handler));
-    const spies = { append: this.spyOn(disk.append as Handler), sync: this.spyOn(sync as Handler) };
+    const spies = {
+      append: this.spyOn(disk.append.bind(disk) as Handler),
+      sync: this.spyOn(sync as Handler),
+    };
     Object.assign(host, { disk: { ...disk, ...spies } });
   }
 
@@ -209,7 +216,9 @@ export class LineFinder implements PluginSink {
       );
       if (this.running?.awaited === undefined) return handler(...args);
       const { key } = this.focus;
-      const probe = () => this.probe(stackOfCaller);
+      const probe = () => {
+        this.probe(stackOfCaller);
+      };
       // eslint-disable-next-line @typescript-eslint/unbound-method -- they are called with `apply`
       const originals = { set: Map.prototype.set, delete: Map.prototype.delete };
       for (const [name, original] of Object.entries(originals))

@@ -35,7 +35,7 @@ export function* clockBackRun(seed: Seed): Task<SeedRun | undefined> {
 export function* repairRun(seed: Seed): Task<SeedRun | undefined> {
   if (!hasTurn(seed, TURNS.repair)) return undefined;
   const puts = yield* runOnRing(missed('put'), seed);
-  if (puts === undefined || puts.evaluation === undefined) return puts;
+  if (puts?.evaluation === undefined) return puts;
   if (puts.evaluation.unmet.length > 0 || puts.scenario.expect.length === 0) return undefined;
   const run = yield* runOnRing(missed('delete'), seed, () => 'noFailure');
   // A pass would list the check, although it is required only under this one fault.

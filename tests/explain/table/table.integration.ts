@@ -114,7 +114,7 @@ function compare(
     });
     expect({ row, statement: text[cited[0]! - 1] }).toEqual({
       row,
-      statement: expect.stringMatching(statement),
+      statement: expect.stringMatching(statement) as unknown,
     });
     checked++;
   };

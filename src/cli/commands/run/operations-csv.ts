@@ -41,7 +41,7 @@ export class OperationsCsv {
     const { invokedAt, completedAt } = operation;
     const time = (ticks: number) => (ticks * (this.scenario.tickMicros ?? 1e6)) / 1e6;
     const latency = completedAt === undefined ? '' : time(completedAt - invokedAt);
-    const value = (operation.value as string | undefined) ?? '';
+    const value = operation.value ?? '';
     const shown = {
       ...operation,
       value: padsValues(this.scenario) ? abbreviatePadding(value) : value,

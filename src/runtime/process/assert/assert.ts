@@ -73,7 +73,6 @@ const matching =
     fail({ actual, expected, operator, message }, rest[0] ? rest : []);
   };
 
-// eslint-disable-next-line eqeqeq -- `assert.equal` is defined by the operator
 const isLooselyEqual: Test = (a, b) => a == b || Object.is(a, b);
 const deeply =
   (mode: Mode): Test =>

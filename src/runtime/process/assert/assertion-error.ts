@@ -26,7 +26,8 @@ const VALUE_LENGTH_MAX = 512;
 const isRecord = (value: unknown) => typeof value === 'object' && value !== null;
 
 function difference({ actual, expected, operator = '', message }: Failure): string {
-  const [a, b] = [showValue(actual), showValue(expected)];
+  const a = showValue(actual);
+  const b = showValue(expected);
   const areObjects = isRecord(actual) && isRecord(expected);
   const areFunctions = typeof actual === 'function' && typeof expected === 'function';
   let heading = HEADINGS[operator]!;

@@ -73,9 +73,11 @@ function objectionOfFields(error: unknown, fields: object): string | undefined {
     const message = "The argument 'error' may not be an empty object. Received {}";
     throw failure('ERR_INVALID_ARG_VALUE', message, TypeError);
   }
-  const [actual, expected] = [new Fields(), new Fields()];
+  const actual = new Fields();
+  const expected = new Fields();
   for (const key of keys) {
-    const [found, wanted] = [Reflect.get(error, key), Reflect.get(fields, key)] as unknown[];
+    const found: unknown = Reflect.get(error, key);
+    const wanted: unknown = Reflect.get(fields, key);
     const isMatch = typeof found === 'string' && wanted instanceof RegExp && wanted.test(found);
     if (key in error) Reflect.set(actual, key, found);
     Reflect.set(expected, key, isMatch ? found : wanted);

@@ -39,7 +39,8 @@ function shortestScript(actual: readonly string[], expected: readonly string[]):
       }
       const lines = [];
       for (; covered < actual.length && covered - surplus < expected.length; covered++) {
-        const [a, b] = [actual[covered]!, expected[covered - surplus]!];
+        const a = actual[covered]!;
+        const b = expected[covered - surplus]!;
         if (!isSame(a, b)) break;
         lines.push(a.endsWith(',') ? a : b);
       }

@@ -213,7 +213,10 @@ export class ClientRequest extends OutgoingMessage {
     const onEnd = () => {
       if (!this.shouldKeepAlive) {
         if (socket.writable) socket.end(() => socket.destroy());
-      } else if (!this.writableFinished) this.once('finish', () => this.destroyed || onEnd());
+      } else if (!this.writableFinished)
+        this.once('finish', () => {
+          if (!this.destroyed) onEnd();
+        });
       else {
         release();
         this.destroyed = true;

@@ -37,7 +37,7 @@ export function validateHeaderValue(name: string, value: Value | undefined): voi
 
 /** Takes an object, a list of pairs, or a list in which names and values alternate. */
 export function headerPairs(headers?: HeaderList | Pairs<Value> | null): Pairs<Value> {
-  if (!Array.isArray(headers)) return Object.entries(headers ?? {}) as Pairs<Value>;
+  if (!Array.isArray(headers)) return Object.entries(headers ?? {});
   return Array.isArray(headers[0]) ? headers : pairsOf(headers as Value[]);
 }
 

@@ -141,6 +141,7 @@ const DEFAULTS = {
   maxHeaderSize: MAX_HEADER_SIZE,
   requireHostHeader: true,
   optimizeEmptyRequests: false,
+  // eslint-disable-next-line @typescript-eslint/no-unused-vars -- a program's callback gets the request
   shouldUpgradeCallback(this: EventEmitter, _request: IncomingMessage): unknown {
     return this.listenerCount('upgrade') > 0;
   },

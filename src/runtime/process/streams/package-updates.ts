@@ -197,7 +197,9 @@ function stagesOf(args: unknown[]): Writable[] {
 
 /** A pipeline that has failed reports that only when its streams have released their resources. */
 function afterClosing(stages: Writable[], report: () => void): void {
-  const open = stages.filter((each) => each.destroyed && Reflect.get(each, 'closed') === false);
+  const open = stages.filter(
+    (each) => each.destroyed && (each.closed as boolean | undefined) === false,
+  );
   let waiting = open.length;
   if (waiting === 0) report();
   for (const each of open)

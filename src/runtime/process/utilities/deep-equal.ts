@@ -52,7 +52,6 @@ class Comparison {
   readonly matches: Matches = (a, b) => {
     if (Object.is(a, b)) return true;
     if (isRecord(a) && isRecord(b)) return this.#objectsMatch(a, b);
-    // eslint-disable-next-line eqeqeq -- this mode is defined by the operator
     return this.mode === 'loose' && !isRecord(a) && !isRecord(b) && a == b;
   };
 
@@ -96,7 +95,7 @@ class Comparison {
 
   #arraysMatch(a: unknown[], b: unknown[]): boolean {
     // `filter` and `every` skip holes.
-    const itemsOf = (array: unknown[]) => array.filter(() => true);
+    const itemsOf = (array: unknown[]) => array.filter((_, index) => index in array);
     if (this.mode === 'partial')
       return a.length >= b.length && isSubsequence(itemsOf(a), itemsOf(b), this.matches);
     if (a.length !== b.length || itemsOf(a).length !== itemsOf(b).length) return false;
