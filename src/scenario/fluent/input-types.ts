@@ -94,8 +94,6 @@ export interface ScenarioSpec extends ClusterSpec {
   readonly knownFailures?: readonly string[];
   /** Checks that ringsim must not add, to the scenario or in a search. Those in `expect` still count. */
   readonly skipChecks?: readonly (Expectation['check'] | 'coverage')[];
-  /** @deprecated Use `skipChecks: ['eventually']`. */
-  readonly addEventually?: boolean;
 }
 
 /** Options for a scenario whose `apps` have a server or a client, and which needs no nodes. */

@@ -45,8 +45,11 @@ interface BuilderState {
   readonly redo?: (seed: string) => BuilderState;
 }
 
-/** `cluster()` takes the seed and the plug-ins in its second argument. */
-const FILE_ONLY_KEYS = ['cluster', 'seed', ...PLUGIN_KINDS];
+/**
+ * `cluster()` takes the seed and the plug-ins in its second argument. Only stored reproducers need
+ * `addEventually`.
+ */
+const FILE_ONLY_KEYS = ['cluster', 'seed', ...PLUGIN_KINDS, 'addEventually'];
 /** Options that a scenario file has at the top level instead of in its `cluster` section. */
 const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter(
   (key) => !FILE_ONLY_KEYS.includes(key),

@@ -17,7 +17,7 @@ const PARTS: readonly [
   Same<keyof Step, keyof typeof FAULTS>,
   Same<
     keyof words.ScenarioSpec,
-    | Exclude<keyof ScenarioDocument, 'cluster' | 'seed' | 'store' | 'protocol'>
+    | Exclude<keyof ScenarioDocument, 'cluster' | 'seed' | 'store' | 'protocol' | 'addEventually'>
     | keyof NonNullable<ScenarioDocument['cluster']>
   >,
   Same<Keys<words.StepSpec>, keyof StepDocument>,
