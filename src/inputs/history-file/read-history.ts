@@ -27,6 +27,7 @@ export interface HistoryFile {
   readonly notes: readonly string[];
   /** The number of failed cas operations that the `mismatch` rule might check. */
   readonly failedCas: number;
+  /** Whether some checked result depends on the order of the operations. */
   readonly hasObservation: boolean;
 }
 
@@ -56,17 +57,16 @@ export function readHistory(file: string, text: string, options: HistoryOptions 
   const isChecked = (call: Call) =>
     options.failedCas === 'mismatch' && isFailedCas(call) && isMismatch(call, model.initial);
   const times = new Map(timeline.map((entry, time) => [entry, time]));
-  const operations = calls
-    .filter((call) => call.completion?.type !== 'fail' || isChecked(call))
-    .map(({ invocation, completion, key, argument, result }) => ({
-      key: key === undefined || typeof key === 'string' ? key : valueKey(key),
-      client: `process ${invocation.process}`,
-      ...translations[invocation.f]!(argument, result, invocation.place),
-      ...(completion?.type === 'fail' ? { output: false } : {}),
-      invokedAt: times.get(invocation)!,
-      completedAt:
-        completion === undefined || completion.type === 'info' ? undefined : times.get(completion),
-    }));
+  const checked = calls.filter((call) => call.completion?.type !== 'fail' || isChecked(call));
+  const operations = checked.map(({ invocation, completion, key, argument, result }) => ({
+    key: key === undefined || typeof key === 'string' ? key : valueKey(key),
+    client: `process ${invocation.process}`,
+    ...translations[invocation.f]!(argument, result, invocation.place),
+    ...(completion?.type === 'fail' ? { output: false } : {}),
+    invokedAt: times.get(invocation)!,
+    completedAt:
+      completion === undefined || completion.type === 'info' ? undefined : times.get(completion),
+  }));
   const hasLines = parsed[0]!.line !== parsed.at(-1)!.line;
   const locate = (time: number) =>
     hasLines ? `line ${timeline[time]!.line!}` : `entry ${timeline[time]!.number}`;
@@ -78,9 +78,9 @@ export function readHistory(file: string, text: string, options: HistoryOptions 
   const failedCas = calls.filter(isFailedCas).length;
   const succeeded = calls.filter(({ completion }) => completion?.type === 'ok');
   // Unconditional writes alone fit any order.
-  const hasObservation = succeeded.some(
-    ({ invocation }) => failedCas > 0 || ['read', 'get', 'cas'].includes(invocation.f),
-  );
+  const hasObservation =
+    succeeded.some(({ invocation }) => ['read', 'get', 'cas'].includes(invocation.f)) ||
+    (succeeded.length > 0 && checked.some(isFailedCas));
   return { modelName, model, operations, locate, notes, failedCas, hasObservation };
 }
 

@@ -51,7 +51,8 @@ test('a failed cas is ignored with a notice, unless --failed-cas selects a rule'
   const check = (...flags: string[]) => runCli(a.here, 'check', a.here.write('h', log), ...flags);
   const unsaid = await check();
   const ignored = await check('--failed-cas', 'ignore');
-  expect([unsaid.code, ignored.code]).toEqual([0, 0]);
+  // Without the cas, only a write is left to check.
+  expect([unsaid.code, ignored.code]).toEqual([3, 3]);
   expect(unsaid.stdout).toContain('Ignored 1 failed cas, as Jepsen does.');
   expect(ignored.stdout).not.toContain('Ignored');
   const { code, stdout } = await check('--failed-cas', 'mismatch');
@@ -63,6 +64,8 @@ test.each([
   ['0 :invoke :write 1\n0 :info :write 1\n1 :invoke :read nil\n1 :fail :read nil', 3],
   ['0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :fail :read nil', 3],
   ['0 :invoke :cas [1 2]\n0 :fail :cas [1 2]', 3],
+  ['0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas :timed-out', 3],
+  ['0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [3 2]\n0 :fail :cas [3 2]', 0],
   ['0 :invoke :cas [nil 2]\n0 :fail :cas [nil 2]', 1],
 ])('%j has no successful read, and exits with %i', async (text, expected) => {
   const file = a.here.write('h', text);
