@@ -3,6 +3,7 @@
  * messages, so the comparisons follow each change of a view or fault at growing intervals.
  */
 
+import { VIEW_CHANGES } from '../analysis/state/views';
 import { type Address, isClient } from '../host/base/address';
 import { type EventSink, hasKind, type ViewFor } from '../host/base/events';
 import type { PlacementComparison, PlacementConflict } from '../host/base/look';
@@ -13,7 +14,6 @@ import type { Kernel } from '../simulation/kernel';
 const FIRST_SHARE = 1 / 8;
 /** Bounds the calls of `replicasOf` in one comparison, though each node is asked for one key. */
 const CALLS_MAX = 2000;
-const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
 
 export class PlacementComparer implements EventSink {
   readonly kinds = [

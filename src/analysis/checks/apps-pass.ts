@@ -134,7 +134,7 @@ export class AppsPass implements EventSink {
     }
     if (event.kind === 'appWaiting') {
       const note = `; ${this.nameOf(node)} is still waiting after ${event.ms / 1000} s (${event.source})`;
-      if (!this.waits.has(event.source)) this.waits.set(event.source, note);
+      this.waits.getOrInsert(event.source, note);
       return;
     }
     if (event.kind === 'appHalfOpen') {

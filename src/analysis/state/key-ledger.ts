@@ -59,7 +59,7 @@ export class KeyLedger {
     }));
     attempts.count++;
     attempts.open++;
-    if (!attempts.starts.has(request)) attempts.starts.set(request, time);
+    attempts.starts.getOrInsert(request, time);
     if (ttlTicks === 0) return;
     attempts.expiresAt = Math.min(attempts.expiresAt, time + ttlTicks);
     this.expiring.add(attempts);

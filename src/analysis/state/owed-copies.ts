@@ -15,7 +15,8 @@ import { typicalLinkTicks } from '../../simulation/network/delay';
 import { earlyExpiryTicks } from './early-expiry';
 import { Keepers } from './keepers';
 import { type KeyReplication, ReplicaTracker } from './replica-tracker';
-import { UnknownLosses, VIEW_CHANGES } from './unknown-losses';
+import { UnknownLosses } from './unknown-losses';
+import { VIEW_CHANGES } from './views';
 
 /** A write that all replicas of its key have held. */
 export interface OwedWrite {

@@ -5,8 +5,7 @@
 
 import type { Address } from '../../host/base/address';
 import { type EventView, hasKind } from '../../host/base/events';
-
-export const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
+import { VIEW_CHANGES } from './views';
 
 interface Loss {
   readonly time: number;
@@ -26,7 +25,7 @@ export class UnknownLosses {
     if (event.kind === 'started') this.startedAt.set(node, time);
     else if (hasKind(event, VIEW_CHANGES))
       for (const { learned } of this.failures.get(event.data.member) ?? [])
-        if (!learned.has(node)) learned.set(node, time);
+        learned.getOrInsert(node, time);
   }
 
   /** Notes that a node has gone down with some keys. */

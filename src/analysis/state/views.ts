@@ -7,6 +7,8 @@ import { isClient } from '../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import { InitialViews } from './initial-views';
 
+export const VIEW_CHANGES = ['joined', 'returned', 'removed', 'left'] as const;
+
 /** The state of a node since its most recent start. */
 export interface NodeBoot {
   readonly startedAt: number;

@@ -73,8 +73,7 @@ export class ConflictOutcomes {
       const replicas = this.copies.replicasOf(key);
       if (data.outcome !== 'ok' || known?.quorum !== replicas.length || this.copies.hasDiverged)
         return;
-      for (const replica of replicas)
-        if (!known.executions.has(replica)) known.executions.set(replica, { event: id, time });
+      for (const replica of replicas) known.executions.getOrInsert(replica, { event: id, time });
     } else if (known !== undefined) known.attempts++;
     else {
       const version = order.valueVersion(key, value)!;

@@ -1,3 +1,4 @@
+import { VIEW_CHANGES } from '../../analysis/state/views';
 import { deepCopy } from '../../common/deep-copy';
 import { InputError } from '../../common/input-error';
 import { rejectExtraArgument, requireKnownOptions } from '../../common/options';
@@ -194,8 +195,7 @@ export class SimulatedNode {
 
   /** For a protocol that keeps its own view, which need not tell incarnations. */
   private recordedIncarnationOf(address: Address): number {
-    const kind = ['joined', 'returned', 'removed', 'left'] as const;
-    const filter = { kind, node: this.name, member: nodeName(address) };
+    const filter = { kind: VIEW_CHANGES, node: this.name, member: nodeName(address) };
     return this.run.events.where(filter).at(-1)?.incarnation ?? 0;
   }
 

@@ -38,8 +38,8 @@ function formatRecord(file: string, counts: readonly CodeCount[]): string {
   /** Numbers the decisions of each line. */
   const blocks = new Map<number, (string | undefined)[]>();
   const formatBranch = ({ line, decision, isElse, runs }: CodeCount) => {
-    const known = blocks.get(line) ?? [];
-    if (!known.includes(decision)) blocks.set(line, known).get(line)!.push(decision);
+    const known = blocks.getOrInsert(line, []);
+    if (!known.includes(decision)) known.push(decision);
     const taken = reached.has(line) ? runs : '-';
     return `BRDA:${line},${known.indexOf(decision)},${isElse ? 1 : 0},${taken}`;
   };

@@ -12,10 +12,8 @@ const SHOWN_MAX = 3;
 
 export function mergeReads(all: readonly PropertyReads[]): PropertyReads[] {
   const sets = new Map<string, ReadSet>();
-  for (const { property, constants } of all) {
-    if (!sets.has(property)) sets.set(property, new ReadSet());
-    sets.get(property)!.addAll(constants);
-  }
+  for (const { property, constants } of all)
+    sets.getOrInsertComputed(property, () => new ReadSet()).addAll(constants);
   return Array.from(sets, ([property, { constants }]) => ({ property, constants }));
 }
 

@@ -47,8 +47,7 @@ export class PropertyCoverage {
     let open = [...plugin.invariants(options), ...plugin.eventually(options)].flatMap(
       ([name, property]) => {
         const label = this.labelOf(monitor, name);
-        const reads = this.reads.get(label) ?? new ReadSet();
-        this.reads.set(label, reads);
+        const reads = this.reads.getOrInsertComputed(label, () => new ReadSet());
         return reads.hasVaried ? [] : { label, property, reads };
       },
     );

@@ -154,9 +154,7 @@ export class LinkRules {
 
   private listsOf({ from }: ActiveRule): ActiveRule[][] {
     if (from === 'all' || from.size > OWN_SENDERS_MAX) return [this.shared];
-    return [...from].map((sender) => {
-      return this.bySender.getOrInsert(sender, []);
-    });
+    return [...from].map((sender) => this.bySender.getOrInsert(sender, []));
   }
 }
 

@@ -77,7 +77,7 @@ export class RingChangesFinish implements EventSink {
     const { kind, node, time, id, data } = event;
     const { rings, requests } = this;
     if (kind === 'joined' || kind === 'knewAll') {
-      if (!rings.has(node)) rings.set(node, { ring: INITIAL_RING, time: 0, event: 0 });
+      rings.getOrInsert(node, { ring: INITIAL_RING, time: 0, event: 0 });
     } else if (kind === 'command') {
       if (data.kind === 'operation' || !rings.has(node)) return;
       this.lastChange = time;

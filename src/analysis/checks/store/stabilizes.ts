@@ -23,7 +23,7 @@ import {
 } from '../../measures/settle-time';
 import { faultTimeline } from '../../state/fault-timeline';
 import { OwedCopies } from '../../state/owed-copies';
-import { VIEW_CHANGES } from '../../state/unknown-losses';
+import { VIEW_CHANGES } from '../../state/views';
 import { UnnoticedRestarts } from '../../state/unnoticed-restarts';
 import { ConflictOutcomes } from '../../trackers/conflict-outcomes';
 import { formatNodeList } from '../format-nodes';

@@ -123,7 +123,7 @@ export class WritesKeepHolders implements EventSink {
     this.violations.examined++;
     if (state.duties.some((each) => implies(each, duty))) return;
     state.duties = [...state.duties.filter((each) => !implies(duty, each)), duty];
-    if (!this.due.has(duty.key)) this.due.set(duty.key, []);
+    this.due.getOrInsert(duty.key, []);
   }
 
   /** @param last the tick of the latest acknowledgments to judge */

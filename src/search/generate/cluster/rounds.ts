@@ -160,7 +160,7 @@ function tourPeriods(
   for (const [i, name] of [...temporary, ...slots.filter(isPermanent)].entries()) {
     const most = Math.max(1, Math.min(SLOTS_PER_FAULT_MAX, temporary.length - i));
     const ticks = logUniform(draw, slotTicks, most * slotTicks);
-    periods.set(name, [...(periods.get(name) ?? []), { at: firstTick + i * slotTicks, ticks }]);
+    periods.getOrInsert(name, []).push({ at: firstTick + i * slotTicks, ticks });
   }
   return periods;
 }

@@ -43,8 +43,7 @@ export class Plan {
     const window = hasClient(this.scenario) ? ({ during: 'faults' } as const) : {};
     const tick = Math.min(this.offsetOf(Math.floor(at)), this.scenario.durationTicks - 1);
     this.steps.push({ id, at: tick, ...action, ...window });
-    for (const key of ofCase ? [name, ofCase] : [name])
-      this.ids.set(key, [...(this.ids.get(key) ?? []), id]);
+    for (const key of ofCase ? [name, ofCase] : [name]) this.ids.getOrInsert(key, []).push(id);
   }
 
   /** Adds the steps of one fault, if the run has room for it. */

@@ -140,7 +140,7 @@ function choicesOf(scenario: Scenario, named: readonly FaultKindName[] | undefin
     for (const each of casesOf(prober(plan.steps), probe, targets).filter(isNamed)) {
       const key = `${each.title} ${each.line}`;
       const title = `${each.title} (following ${provocation.title})`;
-      if (!provoked.has(key)) provoked.set(key, { ...each, title, provocation });
+      provoked.getOrInsert(key, { ...each, title, provocation });
     }
   }
   const healthy = casesOf(probe, probe, targets).filter(isNamed);
