@@ -14,7 +14,7 @@ export interface AuditSubject {
  * between handlers. Unlike those of `invariant`, they may therefore be slow, and may cover a state
  * from which a real node would recover. Stating them must have no side effects.
  *
- * Each `name` is a constant that docs/internals/invariants.md lists.
+ * Each `name` is a constant that `MECHANISMS` lists.
  */
 export interface Audit {
   require(holds: boolean, name: string, subject?: AuditSubject): void;

@@ -563,7 +563,7 @@ test('without the preset, the verdict says what the check needs', () => {
   );
 });
 
-test('every invariant has a planted bug, and the statement of the manual', () => {
+test('every invariant has a planted bug and a statement', () => {
   const sources = [
     'application/simulated-server/audit',
     'membership',
@@ -576,14 +576,10 @@ test('every invariant has a planted bug, and the statement of the manual', () =>
   );
   const namesIn = (text: string, pattern: RegExp) =>
     new Set(Array.from(text.matchAll(pattern), ([, name]) => name));
-  const manual = readFileSync(join(ROOT, 'docs/internals/invariants.md'), 'utf8');
   const planted = new Set(BUGS.map(([invariant]) => invariant));
   expect(namesIn(sources.join(), /audit\.require\w*\([^;]*?'([a-z]+[A-Z]\w+)'/g)).toEqual(planted);
-  expect(namesIn(manual, /^\| `(\w+)` \|/gm)).toEqual(planted);
-  const rows = Array.from(manual.matchAll(/^\| `(\w+)` \| (.*?)(?:\. .*)? \|$/gm));
-  expect(Object.assign({}, ...MECHANISMS.map(({ statements }) => statements))).toEqual(
-    Object.fromEntries(rows.map(([, name, statement]) => [name, statement])),
-  );
+  const stated = MECHANISMS.flatMap(({ statements }) => Object.keys(statements));
+  expect(new Set(stated)).toEqual(planted);
 });
 
 test('a search adds the check to a production cluster with safe settings', () => {

@@ -3,7 +3,7 @@
 export interface Mechanism {
   /** The kinds of its events, and the names of its timers and messages, separated by spaces. */
   readonly activity: string;
-  /** For each invariant, the first sentence of its row in docs/internals/invariants.md. */
+  /** For each invariant, the sentence that the explanation of a violation quotes. */
   readonly statements: Readonly<Record<string, string>>;
 }
 
@@ -12,6 +12,7 @@ export const MECHANISMS: readonly Mechanism[] = [
     activity:
       'joined returned suspected aliveAgain removed left probe suspicion gossip ping ack news',
     statements: {
+      // A suspected or dead member is alive again only with a higher incarnation.
       memberStateNeverRegresses: "A member's incarnation never falls",
       suspicionEndsByDeadline: 'No suspicion outlasts the maximum suspicion timeout',
       deathFollowsSuspicionTimeout:
@@ -88,6 +89,7 @@ export const MECHANISMS: readonly Mechanism[] = [
         'A finished session leaves the receiver with the records that the source held when it first answered, and with their open promises, unless either node has removed them since',
       streamsHaveEnoughSources:
         'Before a ring change or a rebuild is reported done, each range came from the replaced replica, or from N − W + 1 replicas',
+      // A probe is not a request.
       streamAwaitsItsSource:
         'A session sends at most two requests without an answer from its source in between',
       streamsAreRetried: 'A retry is scheduled while a session is open',
@@ -97,6 +99,7 @@ export const MECHANISMS: readonly Mechanism[] = [
     activity: 'served copied tombstoned purged recovered stored snapshotBegun snapshotTaken batch',
     statements: {
       indexMatchesRecords: 'The key counts and Merkle sums of the index match the records',
+      // With `fsync: never`, only a process crash counts. A disk with bit rot is exempt.
       filesMatchMemory:
         "With no change in flight, the snapshot and WAL that would survive a power failure hold exactly the node's records and hints, and its open promises",
       walAdvances: 'Each commit, snapshot and queued change waits for a disk operation or a timer',
@@ -109,6 +112,7 @@ export const MECHANISMS: readonly Mechanism[] = [
   {
     activity: 'invoked completed operation answer clientReply keyCommand keyResponse requestTimer',
     statements: {
+      // A node that is still checking its clock may take one more timeout.
       commandEndsByDeadline:
         'Each command gets a result within the timeout, or within three without consensus',
       endedCommandIsForgotten:
