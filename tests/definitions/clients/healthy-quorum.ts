@@ -1,4 +1,4 @@
-/** "Health" in docs/reference/generated-faults.md. */
+/** "Health" in docs/reference/production.md. */
 
 import type { ClientReply } from '../../../src/hash-table/messages/client-messages';
 import type {

@@ -1,4 +1,4 @@
-/** "Slow requests" in docs/reference/generated-faults.md. */
+/** "Slow requests" in docs/reference/production.md. */
 
 import { isClient } from '../../../src/host/base/address';
 import { allOf, type Answer, type Log } from '../definition';

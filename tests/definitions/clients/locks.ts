@@ -1,4 +1,4 @@
-/** The checks of locks, from docs/reference/scenarios.md and results.md. */
+/** The checks of locks, from docs/reference/production.md. */
 
 import { allOf, type Answer, type Log, passIf } from '../definition';
 import { mayHaveEnded } from '../model/clocks';

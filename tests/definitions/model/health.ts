@@ -1,4 +1,4 @@
-/** "Health" in docs/reference/generated-faults.md. The production preset has ticks of 1 ms. */
+/** "Health" in docs/reference/production.md. The production preset has ticks of 1 ms. */
 
 import { ticksFrom } from './deadlines';
 import { allNodes, isClient } from '../../../src/host/base/address';

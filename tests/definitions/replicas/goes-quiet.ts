@@ -1,4 +1,4 @@
-/** "Unfinished work" in docs/reference/generated-faults.md. */
+/** "Unfinished work" in docs/reference/production.md. */
 
 import { WORK_SAMPLE_TICKS } from '../../../src/node/cluster/cluster-events';
 import { allOf, type Answer, type Definition, eventsOf, type Log, memoized } from '../definition';
