@@ -8,6 +8,7 @@ import { Failures } from './simulation/failures';
 import { noteSeedOfRun } from './simulation/test-seed';
 import type { SimulationOptions } from './simulation/simulation';
 import { drive } from '../run/drive';
+import { untestedAsWritten } from '../run/untested-as-written';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from '../search/generate/checks';
@@ -38,9 +39,10 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   });
   Failures.of(run)!.onUse = noteSeedOfRun(run, scenario, others);
   const expected = [...run.expected, ...unmetOmittedChecks(written, generated, seed)];
-  Object.assign(run, { expected });
-  const untested = uncovered(run.untested, expected, run.scenario);
-  Failures.of(run)!.afterFinish(run, [...failedChecks(expected), ...untested]);
+  const untested = drive(untestedAsWritten(run.untested, { scenario: written, seed }));
+  Object.assign(run, { expected, untested });
+  const gaps = uncovered(untested, expected, run.scenario);
+  Failures.of(run)!.afterFinish(run, [...failedChecks(expected), ...gaps]);
   return run;
 }
 

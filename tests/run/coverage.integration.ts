@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { loadScenario, runScenario } from '../../src';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 import { asWritten } from '../support/as-written';
@@ -42,6 +43,7 @@ describe('a fault step', () => {
     write('', when('never'));
     const undecided = saying(3, 'the step "it" had no effect');
     expect(await run()).toEqual(undecided);
+    expect(await run('--faults')).toEqual(undecided);
     expect(await run('--seeds', '2')).toEqual(undecided);
     expect(await search('--seeds', '2')).toEqual(undecided);
     expect(await search('--seeds', '2', '--faults')).toEqual(undecided);
@@ -50,6 +52,21 @@ describe('a fault step', () => {
     for (const shard of ['1', '2'])
       expect((await search('--seeds', '2', '--shard', `${shard}/2`, '--out', shard))[0]).toBe(0);
     expect(await ask('search', '--merge', '1', '2')).toEqual(undecided);
+  });
+
+  test('is not blamed if a generated fault has taken its node', async () => {
+    const file = a.here.write(
+      's.yaml',
+      `duration: 20s
+cluster: { nodes: 4 }
+faults: [{ id: it, at: 15s, crash: { nodes: n2, restartAfter: 1s } }]
+expect: [newerIncarnations]`,
+    );
+    const idle = saying(0, 'it (no node to act on)');
+    expect(await run('--seed', '2', '--fault-kinds', 'crash')).toEqual(idle);
+    const options = { seed: 2, faults: ['crash'], strict: true } as const;
+    const { idleSteps } = runScenario(loadScenario(a.here.at(file)), options);
+    expect(idleSteps).toContainEqual({ id: 'it', why: 'no node to act on' });
   });
 
   test('needs only one seed', async () => {

@@ -21,6 +21,7 @@ import { exitCodeOf } from '../../../run/result-rules';
 import { type AssessedRun, Assessment, type Evaluator } from '../../../run/assessment';
 import { simulated } from '../../../run/sources/simulated';
 import type { ProgressBar, Task } from '../../../run/task';
+import { untestedAsWritten } from '../../../run/untested-as-written';
 import type { OutputFiles } from '../../files/output-files';
 import {
   formatOutputFlag,
@@ -169,7 +170,7 @@ async function runOne(
     saver = runner.createSaver?.({ scenario, seed }, files);
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
 
-    const recorded = await record(runner, scenario, seed, files, saver, flags).catch(
+    const recorded = await record(runner, scenario, seeded, files, saver, flags).catch(
       async (error: unknown) => {
         // An exception of a plug-in is the cause of the error that reports it.
         const isTold = isShown && error instanceof InputError && error.cause !== undefined;
@@ -215,15 +216,19 @@ async function runOne(
   }
 }
 
-/** Runs a scenario, and writes its logs after each slice of events. */
+/**
+ * Runs a scenario, and writes its logs after each slice of events.
+ * @param seeded the scenario without any generated faults
+ */
 async function record(
   runner: Runner,
   scenario: Scenario,
-  seed: string,
+  seeded: SeededScenario,
   files: OutputFiles,
   saver: RunSaver | undefined,
-  { quiet, json }: ReportFlags,
+  { quiet, json, faults = 'none' }: ReportFlags,
 ): Promise<RunResults> {
+  const { seed } = seeded;
   const isShown = !quiet && !json;
   // The `performance` global would take a millisecond to load.
   const startedAt = process.uptime();
@@ -266,8 +271,12 @@ async function record(
     const assessed = await runner.drive(assessment.play(source, sinks), progress);
     for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
     await saver?.finish(assessed.run);
-    const evaluation = withUntested(assessed.evaluation, assessed.untested);
-    return { ...assessed, evaluation, wallSeconds: process.uptime() - startedAt };
+    const untested =
+      faults === 'none'
+        ? assessed.untested
+        : await runner.drive(untestedAsWritten(assessed.untested, seeded), progress);
+    const evaluation = withUntested(assessed.evaluation, untested);
+    return { ...assessed, untested, evaluation, wallSeconds: process.uptime() - startedAt };
   } finally {
     // The last lines before an error are the ones that explain it.
     if (isShown && scenario.apps && printed !== '') print(printed);
