@@ -92,7 +92,7 @@ export class CopySender {
 
   private sendQueued(): void {
     for (const [key, generation] of this.queued) {
-      if (!this.window.hasRoom || !this.throttle.admits(this.onTurn)) return;
+      if (!this.window.hasRoomForRequested || !this.throttle.admits(this.onTurn)) return;
       this.queued.delete(key);
       const record = this.replica.get(key);
       if (record === undefined) continue;

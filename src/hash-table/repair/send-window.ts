@@ -20,6 +20,10 @@ const OVERHEAD_BYTES = 256;
 const WINDOW_BYTES_MIN = knob('repairMinWindowBytes', 320 * 1024, 1);
 /** The largest window. It bounds the memory used by the send buffer. */
 const WINDOW_BYTES_MAX = knob('repairMaxWindowBytes', 48 * 1024 * 1024, 64);
+/** The room for requested values, until acknowledgments show that the link can carry more. */
+const SLOW_START_BYTES = 16 * 1024;
+/** That room grows while records queue for at most one round trip and this many times `targetTicks`. */
+const SLOW_START_TARGETS = 10;
 
 interface Unacknowledged {
   readonly version: Version;
@@ -27,6 +31,8 @@ interface Unacknowledged {
   readonly sentAt: number;
   /** The value of `SendWindow.delivered` at that time. */
   readonly delivered: number;
+  /** Whether the window was empty at that time. */
+  readonly isFirst: boolean;
 }
 
 export class SendWindow {
@@ -37,6 +43,9 @@ export class SendWindow {
   private delivered = 0;
   /** The bytes that the peer can store within `targetTicks`, at its measured rate. */
   private capacity = 0;
+  private slowStartBytes = SLOW_START_BYTES;
+  /** The latest round trip of a record that did not queue behind others of this window. */
+  private baseTicks = 0;
   /** How many records the next probe may give up without evidence that they are lost. */
   private doubtfulMax = 1;
 
@@ -54,6 +63,15 @@ export class SendWindow {
     return this.bytes < Math.min(limit, WINDOW_BYTES_MAX.on(this.host));
   }
 
+  /**
+   * Requested records also observe a slow start, because a full window to each peer would delay the
+   * heartbeats on a slow link. Hints do not, because anti-entropy would then fetch their keys too.
+   */
+  get hasRoomForRequested(): boolean {
+    const valueBytes = this.bytes - OVERHEAD_BYTES * this.inFlight.size;
+    return this.hasRoom && valueBytes < Math.max(this.capacity, this.slowStartBytes);
+  }
+
   /** Sends a record, unless it may still be on its way. Returns whether it was sent. */
   send(copy: Copy): boolean {
     const { key, record } = copy;
@@ -64,7 +82,9 @@ export class SendWindow {
     this.release(key);
     const bytes = OVERHEAD_BYTES + valuesLength(record);
     const sentAt = this.host.monotonicNow();
-    this.inFlight.set(key, { version: record.version, bytes, sentAt, delivered: this.delivered });
+    const { delivered } = this;
+    const isFirst = this.bytes === 0;
+    this.inFlight.set(key, { version: record.version, bytes, sentAt, delivered, isFirst });
     this.bytes += bytes;
     this.throttle.onSent(key, record);
     this.host.send(this.peer, copy);
@@ -80,6 +100,9 @@ export class SendWindow {
     this.doubtfulMax = 1;
     this.delivered += sent.bytes;
     const ticks = Math.max(1, this.host.monotonicNow() - sent.sentAt);
+    if (sent.isFirst) this.baseTicks = ticks;
+    if (ticks <= 2 * this.baseTicks + SLOW_START_TARGETS * this.targetTicks)
+      this.slowStartBytes += sent.bytes;
     const measured = ((this.delivered - sent.delivered) * this.targetTicks) / ticks;
     // A low rate without a delay shows only that there was little to send.
     this.capacity = ticks > this.targetTicks ? measured : Math.max(this.capacity, measured);

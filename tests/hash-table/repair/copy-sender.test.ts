@@ -9,10 +9,10 @@ const RETRY = 1000;
 const version = { timestamp: 1, storageId: 1, counter: 1 };
 const KEYS = Array.from({ length: 2000 }, (_, i) => `k${i}`);
 
-/** Sends records of 100 kB, of which the first window holds four. */
-function setUp(throttle: { streamThroughput?: number } = {}) {
+/** By default, the first window holds four records, and one is too large for a plain retry. */
+function setUp(valueBytes = 5_000, throttle: { streamThroughput?: number } = {}) {
   const host = new FakeHost(1);
-  const record = { version, deleted: false, value: 'v'.repeat(100_000) };
+  const record = { version, deleted: false, value: 'v'.repeat(valueBytes) };
   const { afterWrites } = IDLE_REPLICA as { afterWrites: unknown };
   const replica = { afterWrites, get: () => record, peek: () => record } as unknown as Replica;
   const exchange = new RecordExchange(host, { offerRetryTicks: RETRY, ...throttle }, replica);
@@ -27,7 +27,7 @@ function setUp(throttle: { streamThroughput?: number } = {}) {
 }
 
 test('the window grows with the rate of acknowledgments, up to its limit, and shrinks with it', () => {
-  const { sender, copies, acknowledge } = setUp();
+  const { sender, copies, acknowledge } = setUp(100_000);
   sender.onWant(KEYS, undefined);
   let sent = copies();
   const sizes = [sent.length];
@@ -35,7 +35,23 @@ test('the window grows with the rate of acknowledgments, up to its limit, and sh
     sent = acknowledge(sent, ticks);
     sizes.push(sent.length);
   }
-  expect(sizes).toEqual([4, 40, 503, 51, 4]);
+  expect(sizes).toEqual([1, 10, 503, 51, 4]);
+});
+
+test.each([
+  ['doubles with each round trip to a distant peer', 20 * RETRY, 0, [4, 8, 16, 33, 63, 63]],
+  ['hardly grows if each record waits for the one before it', 0, 6 * RETRY, [4, 6, 6, 6, 6, 6]],
+])('the first window %s', (_, latency, spacing, expected) => {
+  const { host, sender, copies, acknowledge } = setUp();
+  sender.onWant(KEYS, undefined);
+  let sent = copies();
+  const sizes = expected.map(() => {
+    const { length } = sent;
+    host.now += latency;
+    sent = sent.flatMap((key) => acknowledge([key], spacing));
+    return length;
+  });
+  expect(sizes).toEqual(expected);
 });
 
 test('a record in flight is sent again only once a probe has passed it', () => {
@@ -95,7 +111,7 @@ test('a withheld record is sent when it is released, unless the ring has changed
 });
 
 test('throttled peers take turns, and the answer to a probe waits for the records before it', () => {
-  const { host, exchange, sender } = setUp({ streamThroughput: 1_000_000 });
+  const { host, exchange, sender } = setUp(5_000, { streamThroughput: 50_000 });
   const log: string[] = [];
   sender.onWant(['a', 'b', 'c'], undefined);
   exchange.senderTo(3).onWant(['x', 'y'], undefined);

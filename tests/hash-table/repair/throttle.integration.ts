@@ -10,7 +10,7 @@ const KEYS = 150;
 /** A value of 1 kB with its key and version. */
 const RECORD_BYTES = 1_030;
 
-/** Runs a scenario with preloaded keys, and returns its copies and the times of its offered keys. */
+/** Runs a scenario with preloaded keys, and returns its copies, offered keys and removed members. */
 function measure(cluster: string, faults: string, keys = KEYS) {
   const copies: { node: number; time: number; target: string }[] = [];
   const offers: number[] = [];
@@ -24,8 +24,12 @@ duration: 40s
 cluster: { ${cluster} }
 workload: { clients: 1, ratePerClient: 2/s, keys: { count: ${keys}, preload: true }, valueSize: 1kB, mix: { read: 100% } }
 faults: [${faults}]`;
-  runToEnd(scenarioOf(text), '1', [{ kinds: ['sent'], on }]);
-  return { copies, offers, needed: new Set(copies.map(({ target }) => target)).size };
+  let removals = 0;
+  runToEnd(scenarioOf(text), '1', [
+    { kinds: ['sent'], on },
+    { kinds: ['removed'], on: () => void removals++ },
+  ]);
+  return { copies, offers, removals, needed: new Set(copies.map(({ target }) => target)).size };
 }
 
 const RING = 'ring: { hash: murmur3, tokens: 8 }';
@@ -86,4 +90,14 @@ test('offers do not fill a slow link', () => {
   const { copies, offers, needed } = measure(cluster, `${link}, ${LOSE_N1}`, 400);
   expect(offers.length).toBeLessThan(15 * needed);
   expect(offers.at(-1)).toBeLessThan(copies.at(-1)!.time + 15_000);
+});
+
+test('the first records on a slow link do not delay heartbeats until their sender is removed', () => {
+  const { needed, removals } = measure(
+    `nodes: 4, ${RING}, replication: { n: 1, r: 1, w: 1 }`,
+    '{ at: 0s, link: { bandwidth: 10kB } }, { at: 5s, removeOwner: n1 }',
+    1_200,
+  );
+  expect(needed).toBeGreaterThan(200);
+  expect(removals).toBe(0);
 });

@@ -148,6 +148,7 @@ export const FIXED_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   'it affects only speed, traffic or what is reported': [
     'membership/swim/push-pull UNSCALED_MEMBERS',
     'hash-table/repair/offers REST_FACTOR',
+    'hash-table/repair/send-window SLOW_START_BYTES SLOW_START_TARGETS',
     'hash-table/repair/throttle BURST_TICKS',
     'hash-table/replica/retention REPORT_TICKS',
     'hash-table/ring/placement/token-ring RECENT_MAX',
