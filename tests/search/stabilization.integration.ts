@@ -72,6 +72,7 @@ test.each<[bug: Bug, code: string, seed: number, replicas?: number]>([
   ['confirms a copy before the sync', 'missingValue', 5],
   ['acknowledges before the sync', 'missingValue', 3],
   ['credits a sync with later writes', 'missingValue', 3],
+  ['reuses its request IDs after a restart', 'belowQuorum', 3],
 ])('a search finds a store that %s, as %s', (...[bug, code, seed, replicas]) => {
   expectFound(ring({ store: ringStore({ bug }) }, replicas), seed, { code });
 });

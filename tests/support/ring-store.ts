@@ -35,7 +35,8 @@ export type Bug =
   | 'acknowledges before the sync'
   | 'credits a sync with later writes'
   | 'lets its versions follow the clock back'
-  | 'repairs no deletes';
+  | 'repairs no deletes'
+  | 'reuses its request IDs after a restart';
 
 export interface Variant {
   readonly bug?: Bug | undefined;
@@ -91,6 +92,7 @@ export class RingNode {
   /** The messages that wait for the running sync. */
   private readonly unsynced: [Address, Message][] = [];
   private time = 0;
+  private requests = 0;
   private hasTimer = false;
   readonly replicasOf?: (key: string) => Address[];
 
@@ -124,7 +126,8 @@ export class RingNode {
     const { type, key, value, ttlTicks } = operation;
     const expiry = ttlTicks > 0 && { expiresAt: host.wallNow() + ttlTicks };
     const entry = { ...this.newEntry(key, type === 'delete' ? undefined : value), ...expiry };
-    const id = `${host.boot} ${entry.time}`;
+    const boot = this.bug === 'reuses its request IDs after a restart' ? 0 : host.boot;
+    const id = `${boot} ${++this.requests}`;
     pending.set(id, { operation, respond, replies: [] });
     for (const node of this.place(key)) host.send(node, { kind: 'request', id, operation, entry });
     host.setTimer(this.options.timeoutTicks, () => {

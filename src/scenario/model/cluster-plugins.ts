@@ -40,9 +40,12 @@ export function actionsOf({ membership }: Selection): string[] {
   return [...(pluginBehind(customProtocolOf(membership))?.actions.keys() ?? [])];
 }
 
-export function propertiesOf(cluster: Cluster, check: 'invariants' | 'eventually'): string[] {
+export function propertiesOf(
+  cluster: Cluster,
+  kind: 'invariants' | 'eventually' | 'sometimes',
+): string[] {
   return pluginsIn(cluster).flatMap((plugin) => [
-    ...plugin[check](optionsOf(plugin, cluster)).keys(),
+    ...plugin[kind](optionsOf(plugin, cluster)).keys(),
   ]);
 }
 

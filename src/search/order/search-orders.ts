@@ -1,6 +1,6 @@
 /** Follows the timed run of a seed with schedules: many in the explorer, and a few in the simulator. */
 
-import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { pluginsIn, propertiesOf } from '../../scenario/model/cluster-plugins';
 import { makesSystemCalls } from '../../scenario/model/under-test';
 import type { Scenario } from '../../scenario/model/scenario';
 import { HangError } from '../../simulation/hang-error';
@@ -9,6 +9,7 @@ import { mergeBounds, NO_BOUNDS } from '../coverage/bounds';
 import { caveatsOf } from '../coverage/caveats';
 import { CRASH } from '../../run/failure-identity';
 import { mergeTested } from '../coverage/tested';
+import { seedNumberOf } from '../plan/seed-number';
 import { endingAt } from '../plan/times';
 import { type Director, plainDirector, runOnce, type Seed, type SeedRun } from '../runs/single-run';
 import type { BareCluster } from './bare-cluster';
@@ -36,6 +37,8 @@ const SLICE_WORK = 500;
 /** A schedule shrinks much faster than a timed failure, which repays a longer search for one. */
 const KNOWN_FAILURE_FACTOR = 4;
 const EXPLORED_CHECKS = ['invariants', 'linearizable', CRASH];
+/** Other runs find most exceptions sooner, so an exploration for nothing else has one seed in this many. */
+const EXCEPTIONS_PERIOD = 4;
 
 /**
  * If a schedule and the timed run fail the same check, returns the schedule's run, which shrinks to
@@ -90,6 +93,11 @@ class OrderSearch {
     const { scenario } = source;
     if (!canRunBare(scenario) || !EXPLORED_CHECKS.includes(known ?? CRASH)) return undefined;
     const expect = scenario.expect.filter(({ check }) => EXPLORED_CHECKS.includes(check));
+    const hasAim =
+      expect.length > 0 ||
+      known !== undefined ||
+      propertiesOf(scenario.cluster, 'sometimes').length > 0;
+    if (!hasAim && seedNumberOf(seed.seed) % EXCEPTIONS_PERIOD !== 0) return undefined;
     const wanted = expect.filter(({ check }) => check === (known ?? check));
     const explorer = new Explorer(
       { ...scenario, expect: wanted },

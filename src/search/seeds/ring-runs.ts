@@ -5,6 +5,7 @@ import type { Task } from '../../run/task';
 import { faultOptionsOf, generateForRing } from '../generate/generate-scenario';
 import { clockBack } from '../generate/ring/clock-back';
 import { growth } from '../generate/ring/growth';
+import { lateReplies } from '../generate/ring/late-replies';
 import { missed } from '../generate/ring/missed-writes';
 import { ringChanges } from '../generate/ring/ring-changes';
 import { hasRingRuns, type RingRunType } from '../generate/ring/ring-run';
@@ -13,15 +14,26 @@ import { GeneratedRun } from '../runs/generated-run';
 import { seedNumberOf } from '../plan/seed-number';
 import { runConfirmed, type Seed, type SeedRun, withOnlyChecks } from '../runs/single-run';
 
-/** Seeds take turns at these, so that even a short search has each. */
-const RING_RUNS = [steadyRing, ringChanges, ringChanges, steadyRing, ringChanges, growth];
+/** These cost more than the steady ring, so seeds take turns at them, and some seeds have none. */
+const CHANGING_RINGS = [undefined, ringChanges, ringChanges, undefined, ringChanges, growth];
 /** The other runs vary little between seeds, so each has one seed in this many. */
 const PROBE_PERIOD = 25;
-const TURNS = { clockBack: 7, repair: 9 };
+const TURNS = { lateReplies: 3, clockBack: 7, repair: 9 };
 
-/** Tests stabilization or quorums. */
-export function ringRun(seed: Seed): Task<SeedRun | undefined> {
-  return runOnRing(RING_RUNS[seedNumberOf(seed.seed) % RING_RUNS.length]!, seed);
+/** Tests stabilization. */
+export function* changingRingRun(seed: Seed): Task<SeedRun | undefined> {
+  const type = CHANGING_RINGS[seedNumberOf(seed.seed) % CHANGING_RINGS.length];
+  return type && (yield* runOnRing(type, seed));
+}
+
+/** Tests quorums. No other run finds as many bugs of a store for its cost, so every seed has one. */
+export function steadyRingRun(seed: Seed): Task<SeedRun | undefined> {
+  return runOnRing(steadyRing, seed);
+}
+
+/** Requires a coordinator to ignore the replies that were meant for its previous boot. */
+export function* lateRepliesRun(seed: Seed): Task<SeedRun | undefined> {
+  return hasTurn(seed, TURNS.lateReplies) ? yield* runOnRing(lateReplies, seed) : undefined;
 }
 
 /** Its faults do not count as tested, because it tests no skew between the nodes. */

@@ -24,7 +24,13 @@ import { PropertyCoverage } from '../runs/property-coverage';
 import type { SeedResult } from '../results/outcomes';
 import { combineResults, countDecided, seedResultOf } from '../results/results';
 import type { FaultMode } from '../plan/options';
-import { clockBackRun, repairRun, ringRun } from './ring-runs';
+import {
+  changingRingRun,
+  clockBackRun,
+  lateRepliesRun,
+  repairRun,
+  steadyRingRun,
+} from './ring-runs';
 import {
   plainDirector,
   runConfirmed,
@@ -51,7 +57,9 @@ type OptionalRun = Task<SeedRun | undefined>;
 
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,
-  ringRun,
+  changingRingRun,
+  steadyRingRun,
+  lateRepliesRun,
   clockBackRun,
   repairRun,
   gentleRun,

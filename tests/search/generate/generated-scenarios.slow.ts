@@ -15,7 +15,7 @@ test('a generated scenario round-trips through YAML', () => {
 
 test('the faults of each seed change only together with the generator version', () => {
   const plans = SEEDS.map((seed) => generateScenario(SAFE, seed).faults);
-  expect([GENERATOR_VERSION, digestOf(plans)]).toEqual([26, '600f8de161a7192e']);
+  expect([GENERATOR_VERSION, digestOf(plans)]).toEqual([27, '600f8de161a7192e']);
 });
 
 test('every event-triggered fault stops matching before the last quarter of the run', () => {

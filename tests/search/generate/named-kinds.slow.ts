@@ -93,7 +93,7 @@ test('the faults of a production cluster change only together with the generator
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(6);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
-    26,
+    27,
     'e03cb746985e211c',
   ]);
 });
