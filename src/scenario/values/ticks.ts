@@ -22,7 +22,7 @@ export function ticksOf<T>(
   if (parsed === undefined) throw reject("is not a duration such as '250ms' or '1.5s'");
   if ('ticks' in parsed) return parsed.ticks;
   if (tickMicros === undefined)
-    throw reject('needs a tick length; pass a number of ticks, or give the scenario a `duration`');
+    throw reject("needs a tick length, which the course's scenarios lack; pass a number of ticks");
   if (parsed.micros % tickMicros === 0) return parsed.micros / tickMicros;
   throw reject(`must be a multiple of the tick length, ${formatDurationLiteral(1, tickMicros)}`);
 }

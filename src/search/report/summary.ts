@@ -64,7 +64,7 @@ export function summarizeSearch(
         .filter((each) => each.kind === gap && each.runs === runs)
         .map(({ subject }) =>
           gap === 'idleStep'
-            ? `${describeIdleStep(subject)} in any run; correct or remove it`
+            ? `${describeIdleStep(subject)} in any run; run more seeds, or correct or remove it`
             : subject,
         ),
   );
