@@ -43,7 +43,7 @@ function writeProtocols(helper: string): void {
 }
 
 describe('a stack trace names the source files and lines', () => {
-  const callLine = TRACKING_BOOTS.split('\n').indexOf('    note(this.host);') + 1;
+  const callLine = TRACKING_BOOTS.split('\n').indexOf('    note(host);') + 1;
   const expectFrames = (output: string, extension: string) => {
     expect(output).toContain(`my dir/é%.${extension}:4:9`);
     expect(output).toContain(`my dir/mine.${extension}:${callLine}:5`);
