@@ -97,7 +97,12 @@ const readline = () =>
   (require('./streams/readline') as typeof import('./streams/readline')).readline();
 const small = () =>
   require('./utilities/small-modules') as typeof import('./utilities/small-modules');
-const path = () => withModule(require('path-browserify') as object, 'win32', 'path/win32');
+const path = () =>
+  withModule(
+    (require('./utilities/path') as typeof import('./utilities/path')).path,
+    'win32',
+    'path/win32',
+  );
 const util = () => require('./utilities/util-module') as typeof import('./utilities/util-module');
 
 /** Gives a module a member that is another module, which is evaluated on first use. */

@@ -17,6 +17,16 @@ compareWithNode(
     'a write that completes at once causes no backpressure': `
       const target = new Writable({ highWaterMark: 1, write: (_chunk, _encoding, done) => done() });
       return [target.write('abc'), target.write(new Uint16Array(2)), target.writableNeedDrain];`,
+    'an operator does not wait for a chunk if its signal is already aborted': `
+      const options = { signal: AbortSignal.abort() }, work = () => (log('called'), []);
+      for (const name of ['toArray', 'reduce', 'map', 'filter', 'flatMap', 'drop', 'take', 'forEach', 'some', 'every', 'find'])
+        for (const source of [filled(), filled(null), filled('a')]) {
+          const args = { toArray: [], reduce: [work, 0], drop: [1], take: [1] }[name] ?? [work];
+          const result = source[name](...args, options);
+          log(name, await (result.toArray?.() ?? result).catch((error) => [error.name, error.code]));
+          await new Promise(setImmediate);
+          log(source.destroyed);
+        }`,
     'pipeline refuses a destroyed target': `
       await attempt(() => void stream.pipeline(filled(), new PassThrough().destroy(), () => {}));
       await attempt(() => stream.promises.pipeline(filled(), new PassThrough().destroy()));`,

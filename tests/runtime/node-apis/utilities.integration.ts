@@ -181,6 +181,16 @@ compareWithNode(PRELUDE, {
     log(util.parseArgs({ args: ['--all', '--all', 'x'], options, allowPositionals: true }), await codeOf(() => util.parseArgs({ args: ['--other'] })));
     log([{}, new Proxy({}, {})].map(util.types.isProxy), util.types.isPromise({ then() {}, catch() {} }), util.isArray([]));
     log(util.stripVTControlCharacters('\\x1b[1;31ma\\x1b[0m'), escape(util.toUSVString('\\ud800😀')), require('node:url').pathToFileURL('/a#b%').href);`,
+  'a digest after the first': `
+    for (const create of [() => crypto.createHmac('md5', 'k'), () => crypto.createHash('md5')]) {
+      const used = create(), streamed = create().end('a'), late = create();
+      log(used.digest('hex'), streamed.read(), late.digest(), late.end().read());
+      for (const call of [() => used.digest(), () => used.digest('hex'), () => used.update('a'), () => streamed.digest('hex'), () => streamed.digest()])
+        log(await codeOf(call));
+    }`,
+  'path.format': `
+    for (const parts of [{ name: 'a', ext: 'b' }, { name: 'a', ext: '.b' }, { name: 'a', ext: '' }, { root: '/', ext: 'b' }, { dir: 'c', base: 'd', ext: 'b' }])
+      log(require('node:path').format(parts));`,
   'the roots of Windows': `
     const { win32 } = require('node:path');
     for (const path of ['a/b.c', '/a', 'C:a', 'c:\\\\a\\\\b', '//host/share/a']) log(win32.isAbsolute(path), win32.parse(path));`,

@@ -143,6 +143,35 @@ Reflect.set(
   },
 );
 
+/** Yields at once, and releases the stream when that has its first chunk. */
+function* withoutWaiting(source: Readable): Generator {
+  const chunks = source[Symbol.asyncIterator]();
+  chunks
+    .next()
+    .then(() => chunks.return?.())
+    .catch(() => undefined);
+  yield;
+}
+
+// The package notices an aborted signal only at the next chunk, which may never come.
+const operators = stream.Readable.prototype as unknown as Record<string, AnyFunction>;
+const isAborted = (options: unknown) =>
+  (options as { signal?: AbortSignal } | undefined)?.signal?.aborted === true;
+for (const name of ['map', 'filter', 'flatMap', 'forEach', 'some', 'every', 'find']) {
+  const operator = operators[name]!;
+  operators[name] = function (work, options) {
+    const source = isAborted(options) ? withoutWaiting(this as Readable) : this;
+    return operator.call(source, work, options);
+  };
+}
+const { toArray, reduce } = operators as Record<'toArray' | 'reduce', AnyFunction>;
+operators['toArray'] = function (options) {
+  // Only `reduce` destroys its stream and fails at once.
+  return isAborted(options)
+    ? reduce.call(this, () => [], [], options)
+    : toArray.call(this, options);
+};
+
 /** Replaces the callback, which is the last argument if there is one. */
 function withCallback(args: unknown[], change: (callback: AnyFunction) => unknown): unknown[] {
   return typeof args.at(-1) === 'function'

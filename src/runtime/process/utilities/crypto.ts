@@ -70,10 +70,10 @@ const keyParser = (name: string) => (key: unknown) => {
   throw failure('ERR_OSSL_UNSUPPORTED', 'error:1E08010C:DECODER routines::unsupported');
 };
 
+const finalized = () => failure('ERR_CRYPTO_HASH_FINALIZED', 'Digest already called');
+
 class Digest extends Transform {
   #state: State | undefined;
-  /** A stream's result, which `digest` can still return. */
-  #flushed: Uint8Array | undefined;
 
   constructor(state: State, options?: TransformOptions) {
     super(options);
@@ -83,7 +83,14 @@ class Digest extends Transform {
 
   protected get _state(): State {
     if (this.#state) return this.#state;
-    throw failure('ERR_CRYPTO_HASH_FINALIZED', 'Digest already called');
+    throw finalized();
+  }
+
+  /** Returns the result, which is empty if an earlier call has taken it. */
+  protected _finish(): Uint8Array {
+    const bytes = this.#state?.digest() ?? new Uint8Array();
+    this.#state = undefined;
+    return bytes;
   }
 
   update(data: unknown, encoding?: BufferEncoding): this {
@@ -91,23 +98,17 @@ class Digest extends Transform {
     return this;
   }
 
-  digest(encoding?: string): Buffer | string {
-    const bytes = this.#flushed ?? this._state.digest();
-    this.#state = this.#flushed = undefined;
-    return encoded(bytes, encoding);
-  }
-
   override _transform(chunk: Buffer, encoding: BufferEncoding, done: TransformCallback): void {
     this.update(chunk, encoding);
     done();
   }
-
-  override _flush(done: TransformCallback): void {
-    done(null, (this.#flushed = this.digest() as Buffer));
-  }
 }
 
 class Hash extends Digest {
+  /** The stream and `digest` can each return the result once. */
+  #result: Uint8Array | undefined;
+  #isDigested = false;
+
   constructor(algorithm: string | Hash, options?: TransformOptions) {
     const isCopy = algorithm instanceof Hash;
     super(isCopy ? (algorithm._state.clone() as State) : algorithmOf(algorithm).create(), options);
@@ -116,11 +117,29 @@ class Hash extends Digest {
   copy(options?: TransformOptions): Hash {
     return new Hash(this, options);
   }
+
+  digest(encoding?: string): Buffer | string {
+    if (this.#isDigested) throw finalized();
+    this.#isDigested = true;
+    return encoded((this.#result ??= this._finish()), encoding);
+  }
+
+  override _flush(done: TransformCallback): void {
+    done(null, encoded((this.#result ??= this._finish())));
+  }
 }
 
 class Hmac extends Digest {
   constructor(algorithm: string, key: unknown, options?: TransformOptions) {
     super(noble.hmac().create(algorithmOf(algorithm), keyBytes(key, options?.encoding)), options);
+  }
+
+  digest(encoding?: string): Buffer | string {
+    return encoded(this._finish(), encoding);
+  }
+
+  override _flush(done: TransformCallback): void {
+    done(null, this.digest());
   }
 }
 
