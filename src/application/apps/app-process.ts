@@ -65,6 +65,7 @@ export interface ProcessContext {
   readonly assertions: Assertions;
   /** Beside servers or clients, the verdict also counts the requests and assertions of other apps. */
   readonly hasPrograms: boolean;
+  readonly hasKnownFailures: boolean;
   /** Runs a step of `inject`, and then calls `done`. Throws an InputError if the step is invalid. */
   readonly inject: (step: unknown, done: () => void) => void;
   /** The numbers of Redis commands and of connections to the store so far. */
@@ -393,9 +394,10 @@ export class AppProcess implements Reactor, AppMachine, TapOwner {
     return () => this.failures.delete(entry);
   }
 
-  /** Records the first failure at each line. */
+  /** Records each message once for each line, because a known failure may match only some. */
   private recordFailures(): void {
-    for (const [first] of Map.groupBy(this.failures, ({ site }) => formatSite(site)).values())
+    const groups = Map.groupBy(this.failures, (each) => `${formatSite(each.site)} ${each.failure}`);
+    for (const [first] of groups.values())
       this.assert({ assertion: 'assert', name: '', failure: first!.failure }, first!.site);
     this.failures.clear();
   }
@@ -476,8 +478,8 @@ export class AppProcess implements Reactor, AppMachine, TapOwner {
       const what = error === '' ? `exited with code ${code}` : `threw "${error.split('\n')[0]!}"`;
       if (isFailure)
         this.context.firstFailure ??= `${this.name} ${what} (${formatSite(end.site) || this.app.run})`;
-      // The error of a failed assertion may be what ended the process.
-      if (isFailure) this.failures.clear();
+      // The exit may be the program's response to them, and fails the run unless it is known.
+      if (isFailure && !this.context.hasKnownFailures) this.failures.clear();
       this.recordFailures();
       this.machine.exit();
       this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;

@@ -88,6 +88,7 @@ export class Apps {
       ),
       hasPrograms: hasPrograms(scenario),
       inject: this.injected.run.bind(this.injected),
+      hasKnownFailures: (scenario.knownFailures ?? []).length > 0,
       calls: 0,
       connections: 0,
     };

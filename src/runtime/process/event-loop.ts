@@ -21,7 +21,7 @@ import {
   resetSteps,
   stop,
 } from './execution';
-import { givenMessages } from './failed-assertions';
+import { excuse, givenMessages } from './failed-assertions';
 import { hideNativeConstructors } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { useOverrides } from './language/overrides';
@@ -319,6 +319,8 @@ function handleUncaught(error: unknown, site: number, origin = 'uncaughtExceptio
     // Neither an error nor `process.exit` in a listener may hide the uncaught error.
     if (execution.stop?.kind === 'exit') execution.stop = undefined;
   }
+  // The exit reports this error, which the program has not caught.
+  excuse(error);
   const end = { kind: 'uncaught', message, site: siteWithCallers(site) } as const;
   stop(isAssertion(error, CAUSES_MAX) ? { ...end, isAssertion: true } : end);
 }

@@ -68,6 +68,13 @@ test.each([
   expect(judge([NO_BOOT, client(`await call('store').catch(() => {}); ${code}`)])).toMatch(verdict);
 });
 
+test.each([
+  `try { assert.equal(1, 2); } catch {} throw new Error('reports are ' + 'broken');`,
+  `for (const text of ['reports are ' + 'broken', '1 == 2']) try { assert.fail(text); } catch {}`,
+])('a known failure hides no assertion that a client has caught: %s', (code) => {
+  expect(judge([BROKEN, client(`await call('store'); ${code}`)])).toMatch(/^fail.*caught.*1 == 2/);
+});
+
 test('an assertion that only ever fails in a known way tests nothing', () => {
   const asserting = client(`await call('store'); always(false, 'reports are broken');`);
   expect(judge([BROKEN, asserting])).toMatch(/^unknown/);
