@@ -11,6 +11,9 @@ compareWithNode(`const { format } = require('util');`, {
     log(({}) instanceof MessagePort, typeof TextEncoderStream);`,
   'a large random integer has random low bits': `
     return new Set(Array.from({ length: 400 }, () => require('crypto').randomInt(2 ** 40) % 4)).size;`,
+  'irregular texts of dates': `
+    for (const text of ['Jan 2 2024 1:2:3:400-5', '10:20 Jan-2-2024 Z', 'Jan 2 2024 10:: Z', 'Jan 2 2024 10: +1', 'Jan 2 2024 10:20 Z\\0 EST'])
+      log(Date.parse(text));`,
   localeCompare: `
     let state = 1;
     const below = (bound) => (state = (state * 48271) % 2147483647) % bound;

@@ -35,6 +35,7 @@ test.each([
   [`'a'.localeCompare('b', 'en', { caseFirst: 'upper' })`, 'with the option caseFirst'],
   [`new Intl.DateTimeFormat('en', { timeZone: 'A/B' })`, 'Intl.DateTimeFormat is not available'],
   [`new Intl.DateTimeFormat('de').format()`, 'Intl.DateTimeFormat is not available'],
+  [`new Date('Jan 2 2024 10:-5')`, 'write the time as HH:MM:SS'],
   [`for (;;) try { while (true); } catch {}`, 'endless loop'],
   [`const end = Date.now() + 1; while (Date.now() < end);`, 'endless loop'],
   [`for (;;) await null`, 'endless chain'],

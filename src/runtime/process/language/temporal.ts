@@ -1,5 +1,6 @@
 /** The engine's `Temporal`, on the machine's wall clock, with the time zone UTC and the locale en-US. */
 
+import { withFixedDefaults } from '../../../common/utc-date';
 import { realm } from '../current-realm';
 import { override } from './overrides';
 import { wallMs } from './wall-clock';
@@ -22,16 +23,9 @@ const classes: Record<string, unknown> = {};
 for (const { name, type, toLocaleString: native } of realm.natives.temporalClasses) {
   classes[name] = type;
   override(type.prototype, {
-    toLocaleString(this: unknown, locales: unknown = [], options: { timeZone?: unknown } = {}) {
-      // The engine uses the real machine's locale if it has none of those listed.
-      const listed = [locales, 'en-US'].flat();
+    toLocaleString(this: unknown, ...args: unknown[]) {
       // A `ZonedDateTime` has its own zone, and refuses the option.
-      const lacksZone = name !== 'ZonedDateTime' && options.timeZone === undefined;
-      return native.call(
-        this,
-        listed,
-        lacksZone ? { __proto__: options, timeZone: 'UTC' } : options,
-      );
+      return native.apply(this, withFixedDefaults(args, name !== 'ZonedDateTime'));
     },
   });
 }
