@@ -9,6 +9,7 @@
 import { portableMath } from '../common/portable-math';
 import { portableTrigonometry } from '../common/portable-trigonometry';
 import { mapStack } from '../common/source-maps';
+import { withFixedDefaults } from '../common/utc-date';
 import { ASYNC_ADVICE } from '../host/host';
 import {
   type ForbiddenApis,
@@ -18,6 +19,7 @@ import {
   REPLACEMENTS,
 } from './forbidden-apis';
 import { CONSOLE_METHODS, labeled, type Print, printAsCaller } from './labeled-console';
+import { LOAD_TIME_MS, LoadingMachine } from './loading-machine';
 
 /**
  * Thrown when simulated code uses a nondeterministic global. The message names the global and its
@@ -42,7 +44,7 @@ const METHOD_PATCHES: Patch[] = [];
 for (const [name, portable] of Object.entries({ ...portableMath, ...portableTrigonometry }))
   METHOD_PATCHES.push(() => replace(Math, name, portable));
 PATCHES.push(...METHOD_PATCHES, ...CONSOLE_METHODS.map(allowOutput));
-METHOD_PATCHES.push(guardFormatters);
+METHOD_PATCHES.push(guardFormatters, () => replace(performance, 'timeOrigin', LOAD_TIME_MS));
 forbidAll(IN_EVERY_RUN);
 
 let guardsPlugins = false;
@@ -64,6 +66,8 @@ export const isGuarded = (): boolean => restorers.length > 0 && !isLoading;
 /** Empty unless the guard is active. */
 const restorers: (() => void)[] = [];
 let isLoading = false;
+/** Answers the calls of the module that is loading. */
+let machine: LoadingMachine | undefined;
 let currentLabel: (() => string) | undefined;
 
 /**
@@ -90,29 +94,48 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
 }
 
 /**
- * Evaluates a plug-in's module. The stubs are in place, but forward their calls outside a run. So a
- * reference that the module saves, as in `const { now } = Date`, is guarded too.
+ * Puts the stubs in place for the evaluation of a plug-in's module, until `liftLeakGuard`. They
+ * answer from a `LoadingMachine`, and later forward their calls outside a run. So a reference that
+ * the module saves, as in `const { now } = Date`, is guarded too.
  */
-export function withDormantGuard<T>(load: () => T): T {
+export function beginLoading(instance = 0): void {
   guardPlugins();
-  if (restorers.length > 0) return load();
+  isLoading = true;
+  machine = new LoadingMachine(instance);
+  for (const patch of METHOD_PATCHES) patch();
+}
+
+/** Evaluates a module as `beginLoading` describes. In a nested call, the clock starts anew. */
+export function withDormantGuard<T>(load: () => T, instance = 0): T {
+  if (restorers.length > 0) return withMachine(machine?.restarted(), load);
   try {
-    isLoading = true;
-    for (const patch of METHOD_PATCHES) patch();
+    beginLoading(instance);
     return load();
   } finally {
     liftLeakGuard();
   }
 }
 
-/** Evaluates a further instance of a plug-in's module, and discards its output. */
-export function loadDuringRun<T>(load: () => T): T {
-  return withoutLeakGuard(() =>
-    withDormantGuard(() => {
-      silenceConsole();
-      return load();
-    }),
-  );
+/**
+ * Evaluates a further instance of a plug-in's module, and discards its output.
+ * @param instance selects the time and the random numbers that it sees
+ */
+export function loadDuringRun<T>(load: () => T, instance?: number): T {
+  const silently = () => {
+    silenceConsole();
+    return load();
+  };
+  return withoutLeakGuard(() => withDormantGuard(silently, instance));
+}
+
+function withMachine<T>(inner: typeof machine, work: () => T): T {
+  const outer = machine;
+  machine = inner;
+  try {
+    return work();
+  } finally {
+    machine = outer;
+  }
 }
 
 function endGuard(): void {
@@ -154,10 +177,11 @@ export function liftLeakGuard(): void {
   // A time limit can abort this loop, so each function stays listed until it has returned.
   for (; restorers.length > 0; restorers.pop()) restorers.at(-1)!();
   isLoading = false;
+  machine = undefined;
 }
 
 export function withoutLeakGuard<T>(work: () => T): T {
-  if (isLoading) return work();
+  if (isLoading) return withMachine(undefined, work);
   const wasGuarding = isGuarded();
   const wasSilent = console.log === discard;
   liftLeakGuard();
@@ -188,14 +212,14 @@ function allowOutput(name: string): Patch {
   };
 }
 
-/** An object of `Intl` that a module creates while it loads keeps the real clock, time zone and locale. */
+/** An object of `Intl` that a module creates while it loads could read the real clock in a run. */
 function guardFormatters(): void {
   for (const name of Object.getOwnPropertyNames(Intl)) {
     const type: unknown = Reflect.get(Intl, name);
     // A `Locale` is an argument of the others, and reads nothing from the machine.
     if (typeof type !== 'function' || !('supportedLocalesOf' in type)) continue;
     const create = (args: unknown[]) =>
-      new Proxy(Reflect.construct(type, args) as object, {
+      new Proxy(Reflect.construct(type, machine ? withFixedDefaults(args) : args) as object, {
         get(target, key) {
           const member: unknown = Reflect.get(target, key);
           if (typeof member !== 'function') return member;
@@ -279,10 +303,13 @@ function forbidStatics(stub: object, original: object, shown: string): void {
 function throwingStub(shown: string, original: unknown): () => unknown {
   // Not an arrow function, so that it also works with `new`.
   const stub = function (this: unknown, ...args: unknown[]): unknown {
-    if (!isGuarded() && typeof original === 'function')
-      return (new.target as unknown)
-        ? Reflect.construct(original, args, new.target)
-        : Reflect.apply(original, this, args);
+    if (!isGuarded() && typeof original === 'function') {
+      const target = new.target as (() => unknown) | undefined;
+      const forward = (...given: unknown[]): unknown =>
+        target ? Reflect.construct(original, given, target) : Reflect.apply(original, this, given);
+      const call = { name: shown, self: this, args, isNew: target !== undefined, forward };
+      return machine ? machine.answer(call) : forward(...args);
+    }
     const [, replacement] = REPLACEMENTS.find(([pattern]) => pattern.test(shown)) ?? [];
     const advice = replacement === undefined ? ASYNC_ADVICE : `use ${replacement}`;
     throw new LeakError(`${shown} was used inside the simulation${caller(stub)}; ${advice}`);

@@ -58,6 +58,7 @@ import type {
   WorkerRequest,
 } from './worker/protocol';
 import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
+import { withDormantGuard } from '../simulation/leak-guard';
 import { definitionIn, PLUGIN_API } from '../plugins/definition/plugin-module';
 import { attachPrograms } from '../scenario/builder/programs';
 import { asyncDefinition } from '../plugins/loading/async-module';
@@ -167,7 +168,9 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
     }
     const factory = evaluateModule(compiled!);
     definitions[kind] = () =>
-      definitionIn(factory((name) => (name === 'ringsim' ? PLUGIN_API : undefined)));
+      withDormantGuard(() =>
+        definitionIn(factory((name) => (name === 'ringsim' ? PLUGIN_API : undefined))),
+      );
     paths[kind] = compiled!.sources.at(-1)!;
   }
   return attachPlugins(attachPrograms(scenario, programs), createPlugins(definitions, paths));

@@ -39,6 +39,7 @@ const ELECTION = {
 
 test.each([
   ['a message', 'let last = 0', { boot: 'n = ++last' }],
+  ['a message, by the time of loading,', 'const loaded = Date.now()', { boot: 'n = loaded % 997' }],
   ['only an invariant', 'let leader', ELECTION],
 ])('shared state that affects %s stops the search', async (_, top, parts) => {
   const output = await search(top, parts);

@@ -275,3 +275,11 @@ test('a reference that a module saves while it loads throws only during a run', 
     expect(leakOf(each).message).toContain('was used inside the simulation');
   }
 });
+
+test('the random numbers of a module do not depend on whether its packages have loaded before', () => {
+  const draw = (loadPackage: () => unknown) =>
+    withDormantGuard(() => (withDormantGuard(loadPackage), [Math.random(), Math.random()]));
+  const [first, second] = draw(() => Math.random());
+  expect(draw(() => undefined)).toEqual([first, second]);
+  expect(first).not.toBe(second);
+});

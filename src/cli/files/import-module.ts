@@ -4,6 +4,7 @@ import { createRequire, registerHooks, type ResolveHookSync } from 'node:module'
 import { pathToFileURL } from 'node:url';
 import { PACKAGE_FILE } from '../../plugins/loading/compile-module';
 import { evaluate } from '../../plugins/loading/compiled-module';
+import { beginLoading, liftLeakGuard } from '../../simulation/leak-guard';
 
 /** Counts ES module loads. Node.js caches modules by URL, so each load uses a new URL fragment. */
 let loads = 0;
@@ -27,5 +28,28 @@ export function importModule(file: string): Promise<unknown> {
   for (const name in cache) if (!PACKAGE_FILE.test(name)) Reflect.deleteProperty(cache, name);
   if (loads === 0) registerHooks({ resolve });
   const url = `${pathToFileURL(file).href}#load${++loads}`;
-  return evaluate(`import(${JSON.stringify(url)})`) as Promise<unknown>;
+  return importGuarded(url);
+}
+
+const importUrl = (url: string) => evaluate(`import(${JSON.stringify(url)})`) as Promise<object>;
+const inline = (code: string) => `data:text/javascript,${encodeURIComponent(code)}`;
+
+/**
+ * Node.js evaluates the imports of a module in order, and lets no other code run between them. So
+ * the two that surround the plug-in guard just its top-level code, up to the first `await`.
+ */
+async function importGuarded(url: string): Promise<unknown> {
+  const shared = inline(`export default {}; // ${url}`);
+  const { default: hooks } = (await importUrl(shared)) as { default: object };
+  Object.assign(hooks, { beginLoading, liftLeakGuard });
+  const calling = (name: string) =>
+    JSON.stringify(inline(`import hooks from ${JSON.stringify(shared)}; hooks.${name}();`));
+  const source = `import ${calling('beginLoading')};
+    export * as exports from ${JSON.stringify(url)};
+    import ${calling('liftLeakGuard')};`;
+  try {
+    return Reflect.get(await importUrl(inline(source)), 'exports');
+  } finally {
+    liftLeakGuard();
+  }
 }

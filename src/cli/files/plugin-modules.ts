@@ -23,6 +23,7 @@ import {
 } from '../../scenario/builder/plugins';
 import { definitionIn, type Loader } from '../../plugins/definition/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
+import { withDormantGuard } from '../../simulation/leak-guard';
 import { withTimeLimit } from '../../simulation/time-limit';
 import { formatThrown, UserCodeError } from '../../run/async/user-code-error';
 import { importModule } from './import-module';
@@ -75,7 +76,7 @@ async function loadDefinition(path: string, kind: PluginKind): Promise<Loaded> {
 async function importDefinition(path: string): Promise<Loaded> {
   try {
     const exports = await importModule(resolveModule(path));
-    const definition = withTimeLimit(() => definitionIn(exports));
+    const definition = withDormantGuard(() => withTimeLimit(() => definitionIn(exports)));
     if (!isAsync(definition)) return { loader: 'import', definition };
     return { loader: 'async', definition: loadAsyncModule(path)?.definition };
   } catch (error) {

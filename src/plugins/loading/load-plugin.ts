@@ -113,7 +113,8 @@ function commonJsFactory(entry: string): () => unknown {
       const found = shared.resolve(name);
       const isShared = isBuiltin(name) || PACKAGE_FILE.test(found) || found.endsWith('.node');
       try {
-        if (isShared) return shared(name);
+        // A package loads only once, so it must not use up the random numbers of one instance.
+        if (isShared) return withDormantGuard((): unknown => shared(name));
       } catch (error) {
         // Jest cannot require a package of ES modules.
         const { name: type, code = '' } = Object(error) as NodeJS.ErrnoException;

@@ -75,9 +75,12 @@ function* findDifference(scenario: Scenario, seed: string, reimport: Reimport) {
 
 /** @param states if given, receives samples of the nodes' states, and no property is evaluated */
 function variantOf(instantiate: Instantiate, isFreshPerBoot: boolean, states: string[] | false) {
+  let instances = 0;
   const fresh = () => {
     noteProgress();
-    return loadDuringRun(instantiate) as Members & { create(...args: unknown[]): unknown };
+    return loadDuringRun(instantiate, ++instances) as Members & {
+      create(...args: unknown[]): unknown;
+    };
   };
   const base = fresh();
   const changes: Record<string, unknown> = {

@@ -63,20 +63,34 @@ const PROBE = `const SavedDate = Date, instant = new Date(1e12).toTemporalInstan
           attempt(key, () => value.call(self, key.startsWith('set') ? 1 : 'zz'));
         }
     attempt('new', () => [+new SavedDate(2020, 1), +new SavedDate()]);
-    for (const text of ['2024-06-01 12:00', '12345', '1EST', 'Jun 1 2024 (a (b) Z)']) attempt(text, () => SavedDate.parse(text));
+    for (const text of ['2024-06-01 12:00', '12345', '1EST', 'Jun 1 2024 (a (b) Z)', '2024-6-1\\0', '1 Jun_Z 2024']) attempt(text, () => SavedDate.parse(text));
   }`;
 
 const plugin = (isAsync: boolean) => `${PROBE}
   module.exports = { name: 'probe', async: ${String(isAsync)}, ownsNode: true, messages: {},
     create: () => (probe(), { onMessage() {}, inspect: () => ({}) }) };`;
+const AT_TOP_LEVEL = `${PROBE} probe();
+  console.log('probe', Date(), Date.now(), Math.random(), performance.now(), performance.timeOrigin, process.uptime(),
+    process.hrtime([0, 1]), process.hrtime.bigint(), Intl.DateTimeFormat(undefined, { timeStyle: 'full' }).format());
+  const definition = { name: 'probe', ownsNode: true, messages: {}, create: () => ({ onMessage() {} }) };`;
 const PLUGIN_SCENARIO = 'protocol: ./code.js\nduration: 1s\ncluster: { nodes: 1 }';
 
 test.each([
   ['an app', 'duration: 1s\napps: [{ name: a, run: ./code.js }]', `${PROBE} probe();`],
   ['an async plug-in', PLUGIN_SCENARIO, plugin(true)],
   ['a synchronous plug-in', PLUGIN_SCENARIO, plugin(false)],
+  [
+    'the top level of a CommonJS module',
+    PLUGIN_SCENARIO,
+    `${AT_TOP_LEVEL} module.exports = definition;`,
+  ],
+  [
+    'the top level of an imported module',
+    PLUGIN_SCENARIO,
+    `${AT_TOP_LEVEL} import './empty.cjs'; export default definition;`,
+  ],
 ])('%s gets the same results in every time zone and locale', (_, scenario, code) => {
-  const cwd = writeFiles({ 's.yaml': scenario, 'code.js': code });
+  const cwd = writeFiles({ 's.yaml': scenario, 'code.js': code, 'empty.cjs': '' });
   const [first, second] = [
     { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' },
     { TZ: 'Asia/Kathmandu', LC_ALL: 'tr_TR.UTF-8' },
