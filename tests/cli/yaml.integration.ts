@@ -30,7 +30,7 @@ expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
   expect(lastLine).toBe(`small met both expectations. Replay: ${replay}`);
   expect((await runCliCommand(here, replay)).fingerprint).toBe(fingerprint);
   expect(here.list()).toEqual(['x.yaml']);
-  expect((await runCli(here, 'x.yaml', '--out', '.')).replay).toBe(`${replay} --out .`);
+  expect((await runCli(here, 'x.yaml', '--out', '.')).replay).toBe(replay);
   // msgcount.log is not written, because it would have an entry per node per millisecond.
   expect(here.list()).toEqual(['dbg.log', 'stats.log', 'x.yaml']);
   expect(here.read('dbg.log')).toContain('CREATE OPERATION KEY: 007 VALUE: bond at time: 5000');

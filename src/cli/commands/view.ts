@@ -9,7 +9,7 @@ import { seededReplay } from '../../history/replay-scenario';
 import { EVENTS_FILE, detectEdits } from '../../history/saved-run';
 import type { ViewerRun } from '../../viewer/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import { command, collectPositionals, PART_FLAG } from '../flags/command';
+import { command, collectPositionals, NO_LOGS_FLAG, PART_FLAG } from '../flags/command';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
 import { renderViewer, renderPlaygroundHtml, whyNotShown } from '../../outputs/viewer-html';
@@ -127,7 +127,7 @@ function viewFlags(flags: Argv) {
         `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
       ),
       part: PART_FLAG,
-      'no-logs': switchFlag('Accepted as in a Replay command; view never writes log files'),
+      'no-logs': NO_LOGS_FLAG,
       'only-steps': ONLY_STEPS_FLAG,
       from: textFlag(`For recordings, the start of the window to show: ${MOMENT_FORMS}`),
       to: textFlag('For recordings, the end of the window to show'),

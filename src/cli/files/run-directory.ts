@@ -8,7 +8,6 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { formatGigabytes } from '../process/memory-check';
 import { OutputFiles, type Outputs, requireWritable } from './output-files';
 import { EVENTS_FILE, RUN_FILE } from '../../history/saved-run';
-import { formatFlag } from './scenario-file';
 import { warn } from '../terminal/terminal';
 import {
   COUNTS_LOG_FORMAT,
@@ -100,13 +99,10 @@ function warnIfLogIsLarge(scenario: Scenario): void {
 }
 
 /**
- * Formats the `--save`, `--out` or `--no-logs` flag that makes a replay use the same output
- * directory. The flag is preceded by a space.
+ * Formats the flag that keeps a replay from writing logs where its run has written none. A replay
+ * has no `--save` or `--out`, which would overwrite the run's files and which `view` cannot take.
  */
 export function formatOutputFlag(directory: RunDirectory | undefined, scenario: Scenario): string {
-  const isCourse = scenario.rubric !== undefined;
-  if (directory === undefined) return isCourse ? ' --no-logs' : '';
-  const { path, isSaved } = directory;
-  if (isSaved) return ` ${formatFlag('save', path)}`;
-  return isCourse && path === '.' ? '' : ` ${formatFlag('out', path)}`;
+  const isDefault = directory?.path === '.' && !directory.isSaved;
+  return scenario.rubric === undefined || isDefault ? '' : ' --no-logs';
 }

@@ -91,7 +91,7 @@ export function printWarnings(warnings: readonly string[]): void {
 }
 
 export function replayCommand(file: string, seed: string, part: Part | undefined): string {
-  return `${formatCommand('run', file)} ${formatFlag('seed', seed)}${partFlag(part)}`;
+  return `${formatCommand('run', file)} ${formatFlag('seed', seed)}${formatPartFlag(part)}`;
 }
 
 /**
@@ -110,7 +110,7 @@ export function viewCommand(
   part: Part | undefined,
 ): string | undefined {
   if (findViewerLimit(scenario) !== undefined) return undefined;
-  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}${partFlag(part)}${formatPluginFlags(pluginPathsOf(scenario))}`;
+  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}${formatPartFlag(part)}${formatPluginFlags(pluginPathsOf(scenario))}`;
 }
 
 /**
@@ -124,7 +124,7 @@ export function formatSeedRangeCommand(
   part: Part | undefined,
 ): string {
   const range = `${seeds[0]}..${seeds.at(-1)}`;
-  return `${formatCommand(name, ...files)} ${formatFlag('seeds', range)}${partFlag(part)}`;
+  return `${formatCommand(name, ...files)} ${formatFlag('seeds', range)}${formatPartFlag(part)}`;
 }
 
 /** Formats the flags that load the given plug-ins, each with a leading space. */
@@ -135,7 +135,7 @@ export function formatPluginFlags(paths: PluginPaths): string {
   }).join('');
 }
 
-function partFlag(part: Part | undefined): string {
+export function formatPartFlag(part: Part | undefined): string {
   return part === undefined ? '' : ` --part ${part}`;
 }
 

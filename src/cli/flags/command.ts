@@ -96,6 +96,9 @@ export const PART_FLAG = {
   describe: 'Course assignment of the .conf file (default: inferred from its contents)',
 } as const;
 
+/** For the commands that can take the place of `run` in a Replay command. */
+export const NO_LOGS_FLAG = switchFlag('Accepted as in a Replay command; no log files are written');
+
 /** Declares the arguments shared by commands that run scenarios. */
 export function withScenarioFlags(flags: Argv) {
   return flags

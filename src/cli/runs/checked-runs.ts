@@ -13,6 +13,7 @@ import { simulated } from '../../run/sources/simulated';
 import { formatOutputFlag } from '../files/run-directory';
 import {
   explainCommand,
+  formatPartFlag,
   replayCommand,
   type ScenarioFile,
   viewCommand,
@@ -61,7 +62,9 @@ export async function* runAndCheckAll(
         const replay =
           replayCommand(file, seed, part) + flags + formatOutputFlag(undefined, scenario);
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
-          isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
+          isExplainable
+            ? explainCommand(file, seed, name, formatPartFlag(part) + flags)
+            : undefined;
         const checked = await unlessAborted([signal], () =>
           runAndCheckSeed(scenario, seed, survivesCrashes),
         );

@@ -5,6 +5,7 @@ import { seededReplay } from '../../history/replay-scenario';
 import { isHang } from '../../run/async/guarded-advance';
 import { unlessAborted } from '../../run/async/turns';
 import type { Plugins } from '../../scenario/builder/plugins';
+import type { Part } from '../../scenario/formats/conf/read';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { FailedSearch } from '../../search/advice/seed-trials';
@@ -22,8 +23,9 @@ export function searchOfFile(
   given: string | undefined,
   mode: FaultMode,
   plugins: Plugins,
+  part?: Part,
 ): UserSearch {
-  const { scenarioFor, seed } = readScenarios([file], undefined, plugins)[0]!;
+  const { scenarioFor, seed } = readScenarios([file], part, plugins)[0]!;
   return { scenarioFor, mode, seed: given === undefined ? seed : parseSeed(given) };
 }
 

@@ -100,6 +100,28 @@ test('a failed run prints the view command, unless --page writes the page', asyn
 });
 
 test.each([
+  ['x.yaml --seed 7 --save kept', 'view explain shrink'],
+  ['x.yaml --fault-kinds loss --out logs', 'view explain shrink'],
+  // Only a YAML scenario can be shrunk.
+  ['x.conf --part store --out logs', 'view explain'],
+])('in the Replay command of %s, each of "%s" can replace run', async (args, names) => {
+  const { here } = a;
+  here.write('x.conf', 'MAX_NNB: 2\nSINGLE_FAILURE: 1\nCRUD_TEST: CREATE\n');
+  here.write(
+    'x.yaml',
+    `duration: 2s
+cluster: { nodes: 3, replication: {} }
+workload: { operations: [{ id: a, at: 1s, operation: read, key: k }] }
+expect: [{ outcome: { operation: a, is: ok } }]`,
+  );
+  const { replay, firstLine } = await runCli(here, ...args.split(' '));
+  for (const name of names.split(' ')) {
+    const { stdout } = await runCliCommand(here, replay.replace(' run ', ` ${name} `));
+    expect(stdout.replace(/\s+/g, ' ')).toContain(firstLine.replace('x: ', ''));
+  }
+});
+
+test.each([
   [['view', '--seed', '7'], /--seed: this flag cannot be used with the scenario editor/],
   [['view', 'x.conf', 'x.conf', 'x.conf'], /at most two runs/],
   [['view', 'x.conf', '--out', 'x.conf'], /would overwrite the input file x.conf/],

@@ -146,13 +146,13 @@ test.each([
   [['x.conf', 'short.conf', '--out', 'both'], 'both'],
   [['short.conf', '--seeds', '1'], undefined],
   [['grade', 'short.conf', '--seeds', '1'], undefined],
-])('the replay command of %j writes only where the original run did', async (args, folder) => {
+])('the replay command of %j writes nothing', async (args, folder) => {
   const { here } = a;
   here.write('short.conf', SHORT);
   const { replay } = await runCli(here, ...args);
+  if (folder !== undefined) rmSync(here.at(folder), { recursive: true });
   const before = here.list();
   here.write('dbg.log', 'mine');
-  if (folder !== undefined) rmSync(here.at(folder), { recursive: true });
   const again = await runCliCommand(here, replay);
   expect(again.stderr).toBe('');
   expect(here.read('dbg.log')).toBe('mine');

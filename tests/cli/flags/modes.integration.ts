@@ -106,6 +106,7 @@ const UNSEEN = [
     'run several no-logs',
     'run seeds no-logs',
     'view scenario no-logs',
+    'explain scenario no-logs',
     'explain recordings no-reruns',
     'search start no-faults',
   ],

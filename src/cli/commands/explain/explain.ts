@@ -6,7 +6,13 @@ import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError } from '../../../common/input-error';
 import { muted } from '../../../run/task';
-import { command, requirePositionals, collectPositionals } from '../../flags/command';
+import {
+  command,
+  requirePositionals,
+  collectPositionals,
+  NO_LOGS_FLAG,
+  PART_FLAG,
+} from '../../flags/command';
 import { withProgress } from '../../runs/drive-command';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { VERSION } from '../../../common/bundle';
@@ -14,7 +20,12 @@ import { isReproducible, explainSavedCheck, describeSavedEvent } from './explain
 import { SingleOutputFile } from '../../files/single-output-file';
 import { isSavedRunPath, type SavedRunFile, readSavedRunFile } from '../../files/saved-run-file';
 import { EVENTS_FILE } from '../../../history/saved-run';
-import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
+import {
+  formatCommand,
+  formatFlag,
+  formatPartFlag,
+  formatPluginFlags,
+} from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../inputs/default-seed';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
@@ -56,6 +67,8 @@ export const explain = command({
         seed: textFlag(
           `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
         ),
+        part: PART_FLAG,
+        'no-logs': NO_LOGS_FLAG,
         svg: textFlag('Also write a diagram of the explanation to this SVG file'),
         'no-reruns': switchFlag('Do not rerun the seed to find the faults that a failure needs'),
         'only-steps': ONLY_STEPS_FLAG,
@@ -84,6 +97,8 @@ export const explain = command({
       full: 'all',
       json: 'all',
       seed: ['scenario'],
+      part: ['scenario'],
+      'no-logs': ['scenario'],
       faults: ['scenario'],
       'fault-kinds': ['scenario'],
       beyond: ['scenario'],
@@ -103,6 +118,7 @@ export const explain = command({
       key,
       at,
       seed,
+      part,
       svg,
       json: isJson,
       full: isFull,
@@ -123,7 +139,7 @@ export const explain = command({
     if (more.length > 0) throw new InputError(CLI_NAME, 'the explain command accepts only one run');
     const plugins = await loadPlugins(paths);
     const faults = parseFaultMode(paths, [file!]);
-    const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
+    const flags = (seed === undefined ? '' : ` ${formatFlag('seed', seed)}`) + formatPartFlag(part);
     const commandFor = (name: string) =>
       formatCommand(name, file!) + flags + formatFaultFlag(faults) + formatPluginFlags(paths);
     const kept = mode === 'saved' ? readSavedRunFile(file!, plugins) : undefined;
@@ -145,7 +161,9 @@ export const explain = command({
       printReport(reportSavedEvents(kept, event, check), styleOf(seededReplay(kept.saved)));
       return 0;
     }
-    const written = kept ? searchOfSaved(kept.saved) : searchOfFile(file!, seed, faults, plugins);
+    const written = kept
+      ? searchOfSaved(kept.saved)
+      : searchOfFile(file!, seed, faults, plugins, part);
     // The notes of the fault generator would not fit on the screen.
     const whole = await failedRunOf(written, !isFull && !isJson);
     const { seeded, only } = await withOnlySteps(whole, onlySteps);

@@ -34,6 +34,7 @@ import { findViewerLimit } from '../../../viewer/viewer-limits';
 import type { SaveOptions, RunSaver } from './run-saver';
 import {
   explainCommand,
+  formatPartFlag,
   replayCommand,
   type ScenarioFile,
   viewCommand,
@@ -181,14 +182,13 @@ async function runOne(
     );
     const { file } = named;
     const own = formatFaultFlag(faults) + formatPluginFlags(paths);
-    // `explain` has no `--part` flag.
-    const check = part === undefined ? pickCheckToExplain(recorded.evaluation) : undefined;
+    const check = pickCheckToExplain(recorded.evaluation);
     const report = {
       file,
       drawn: named.drawnFor(seed),
       ...recorded,
       replay: replayCommand(file, seed, part) + own + formatOutputFlag(directory, scenario),
-      explain: check && explainCommand(file, seed, check.name, own),
+      explain: check && explainCommand(file, seed, check.name, formatPartFlag(part) + own),
     };
     files.commit();
     saver?.commit();
