@@ -57,6 +57,9 @@ export class KeyLog extends SubjectLog {
   private readonly findings = new KeyFindings(this.focus, this.scenario);
   /** Each node's latest record of the key, which a restart may fail to bring back. */
   private readonly held = new Map<Address, Cell>();
+  /** The row of each reply to a read. Only the replies to `lastChanger` stay in the table. */
+  private readonly readReplies = new Map<Draft, Attempt>();
+  private lastChanger: Attempt | undefined;
   private deeds: Deeds = { notes: [] };
   private lastRead: string | undefined;
   private lastViewer: Address = 0;
@@ -64,7 +67,15 @@ export class KeyLog extends SubjectLog {
   private mayExpire = false;
 
   override finish() {
-    return [...super.finish(), ...this.findings.finish()];
+    const findings = [...super.finish(), ...this.findings.finish()];
+    const { drafts, readReplies, lastChanger } = this;
+    const shown = new Set<number>();
+    for (const [row, read] of readReplies)
+      if (read === lastChanger) shown.add(row.event);
+      else drafts.delete(row);
+    // The row of the deciding reply has the result too.
+    for (const row of drafts) if (row.group === 'read' && shown.has(row.event)) drafts.delete(row);
+    return findings;
   }
 
   /** An append that waits behind a sync records no event. */
@@ -136,16 +147,20 @@ export class KeyLog extends SubjectLog {
       (call.isRecovery ? !isSameCell(cell, held) : cell.state !== 'absent' || this.holds(node));
     deeds.hasMoved = this.place(boot, viewChanges);
     const group = this.groupOf(call, deeds);
-    if (group !== undefined) this.lookAround(node);
+    const read = (group ?? 'read') === 'read' ? this.readRepliedTo(call, deeds) : undefined;
+    if ((group ?? read) !== undefined) this.lookAround(node);
     if (cell !== undefined) this.setCell(node, cell);
+    if (read !== undefined)
+      this.readReplies.set(this.addCall('reply', call, { effects: [...effects] }), read);
     if (group === undefined) return;
 
     if (deeds.hasChanged) {
       const loss = call.isRecovery ? `without the ${held.state}` : 'dropped';
       const text = cell!.state === 'absent' ? loss : 'stored';
       effects.unshift({ text, at: 'change' });
+      this.lastChanger = this.operations.attemptOf(call.event);
       const isFirst = this.cells.filter((each) => isSameCell(each, cell!)).length === 1;
-      if (isFirst && text === 'stored' && this.isWrite(this.operations.attemptOf(call.event)))
+      if (isFirst && text === 'stored' && this.isWrite(this.lastChanger))
         this.findings.onNewValue(this.now);
       this.isUsed = true;
     }
@@ -268,6 +283,14 @@ export class KeyLog extends SubjectLog {
     if (!isReply || waiting === undefined || waiting === attempt) return undefined;
     // Replies about other keys are routine, unless one ends the operation or its ID predates a restart.
     return ended || attempt.isOrphan || this.isOfKey(attempt) ? attempt : undefined;
+  }
+
+  /** Returns the read of the key to which the handler's message is a reply. */
+  private readRepliedTo(call: Call, { ended }: Deeds): Attempt | undefined {
+    const attempt = this.operations.attemptOf(call.event);
+    const isReply = this.inputOf(call)?.isReply === true && attempt?.start.node === call.node;
+    const isRead = this.isOfKey(attempt) && !this.isWrite(attempt);
+    return isReply && isRead && !this.strayOf(call, ended) ? attempt : undefined;
   }
 
   /** Returns the node's cell if the handler has changed it. */

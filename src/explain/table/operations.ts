@@ -57,8 +57,8 @@ export class Operations {
     if (kind === 'crashed' || kind === 'stopped')
       for (const each of this.openOn(node)) this.close(Object.assign(each, { isOrphan: true }));
     else if (parent === undefined) return undefined;
-    else if (kind === 'sent' || kind === 'stored' || (kind === 'timer' && parent.attempt.isOpen))
-      this.lineage.set(id, parent);
+    else if (kind === 'sent' || kind === 'stored') this.lineage.set(id, parent);
+    else if (kind === 'timer' && ownsTimer(parent.attempt, cause)) this.lineage.set(id, parent);
     else if (kind === 'delivered' && parent.hops < HOPS_MAX)
       this.lineage.set(id, { ...parent, hops: parent.attempt.isOpen ? 0 : parent.hops + 1 });
     return undefined;
@@ -74,6 +74,11 @@ export class Operations {
     );
     return attempt;
   }
+}
+
+/** The timeout of a read that has ended may still start its repair. */
+function ownsTimer({ isOpen, start }: Attempt, setter: number): boolean {
+  return isOpen || (start.data.operation === 'read' && start.cause === setter);
 }
 
 /** Formats an operation on the table's key: `put "v" for 5 s`. */

@@ -200,6 +200,8 @@ export abstract class SubjectLog implements PluginSink {
       ...fields,
     };
     this.drafts.add(draft);
+    // Most of these are deleted at the end, so they must not separate repeats.
+    if (group === 'reply') return draft;
     if (!REPETITIVE.includes(group)) repeats.clear();
     else {
       // Any message from a member is a sign of life, whatever its kind.

@@ -279,6 +279,57 @@ faults: [{ at: 6s, leave: { nodes: n2, restartAfter: 2s } }]`;
   expect(effects).toEqual([{ text: 'stored', stack: [] }]);
 });
 
+/** Reads every replica, and then gives all of them the oldest copy. */
+const BACKWARDS = `const { fields, keyValueStore } = require('ringsim');
+const entry = { fields: { key: fields.text(9), value: fields.text(9) } };
+module.exports = keyValueStore({
+  name: 'backwards', transparent: true, operations: ['put', 'read'],
+  messages: { ask: entry, held: entry, copy: entry },
+  create(host) {
+    const table = new Map();
+    const tell = (kind, key, value) => [1, 2, 3].forEach((to) => host.send(to, { kind, key, value }));
+    let read;
+    return {
+      onOperation({ type, key, value }, respond) {
+        tell(type === 'put' ? 'copy' : 'ask', key, value ?? '');
+        if (type === 'put') return respond('ok');
+        const values = [];
+        read = { values, respond };
+        host.setTimer(100, () => tell('copy', key, values.sort()[0]));
+      },
+      onMessage(from, { kind, key, value }) {
+        if (kind === 'copy') table.set(key, value);
+        else if (kind === 'ask') host.send(from, { kind: 'held', key, value: table.get(key) });
+        else if (read.values.push(value) === 2) read.respond('ok', read.values.sort()[1]);
+      },
+      stored: () => [...table],
+    };
+  },
+});`;
+
+test('the replies of a read are shown if its repair has made the last change', () => {
+  const yaml = `duration: 7s
+cluster: { nodes: 3, replication: {} }
+workload:
+  operations:
+    - { at: 3s, operation: put, key: k, value: v1, coordinator: n1 }
+    - { at: 3500ms, operation: read, key: k, coordinator: n3 }
+    - { at: 4500ms, operation: put, key: k, value: v2, coordinator: n1 }
+    - { at: 5s, operation: read, key: k, coordinator: n2 }
+    - { at: 6s, operation: read, key: k, coordinator: n1 }
+faults: [{ at: 4s, link: { loss: 100%, to: n3, messages: [copy], for: 900ms } }]`;
+  const check = 'acknowledgedWritesSurvive';
+  const { lines, table } = explain(load('store', BACKWARDS, yaml, check), '1', check);
+  expect(lines.length).toBeLessThanOrEqual(SCREEN_LINES);
+  expect(unwrap(lines)).toMatch(
+    /n2: held from n\d's ask \S+ \{value: "v2"\}.*n2: held from n3's ask \S+ \{value: "v1"\}.*copy from n2's timer/s,
+  );
+  const rowsOf = (node: string) =>
+    table.rows.filter(({ nodes, input }) => nodes.join() === node && /^(held|$)/.test(input));
+  // The earlier read has only its result.
+  expect([rowsOf('n2').length, rowsOf('n3').length]).toEqual([3, 1]);
+});
+
 test('the table of a key has no routine reply about another', () => {
   writeFailingStore(a.here);
   const { table } = explain(loadScenario(a.here.at('x.yaml')), '1', 'acknowledgedWritesSurvive');
