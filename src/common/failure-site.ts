@@ -5,6 +5,8 @@ import { mapStack } from './source-maps';
 /** Callers distinguish the assertions that share a helper. More would split a bug into many. */
 const FRAMES_MAX = 3;
 const STACK_DEPTH = 16;
+const V8_FRAME = /^ +at (?:.*? \((.+:\d+:\d+)\)|(.+:\d+:\d+))$/gm;
+const FIREFOX_FRAME = /^.*?@(.+:\d+:\d+)$/gm;
 
 /** Formats locations, innermost first, as in `assert.js:3 < audit.js:12`. */
 export function siteOf(locations: readonly string[]): string {
@@ -78,7 +80,7 @@ export function siteSuffix(thrown: unknown): string {
 
 /** Returns the `file:line:column` of each frame outside Node.js. */
 function locationsIn(stack: string): string[] {
-  const frames = mapStack(stack).matchAll(/^ +at (?:.*? \((.+:\d+:\d+)\)|(.+:\d+:\d+))$/gm);
+  const frames = mapStack(stack).matchAll(/^ +at /m.test(stack) ? V8_FRAME : FIREFOX_FRAME);
   const locations = Array.from(frames, ([, named, anonymous]) => named ?? anonymous!);
   return locations.filter((location) => !/^(node:|evalmachine)/.test(location));
 }

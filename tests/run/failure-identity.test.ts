@@ -63,6 +63,8 @@ test.each(['/home/a/', 'file:///ci/my%20job/', 'C:\\Program Files (x86)\\'])(
     const siteOf = (list: string[]) => siteOfStack(['Error: x', ...list].join('\n    at '));
     expect(siteOf(frames)).toBe('store.js:3 < store.js:12');
     expect(siteOf(frames.slice(0, 3))).toBe('chai.js:700:1 < kernel.ts:5:1');
+    const firefox = `check@${directory}@me/store.js:3:9\n@${directory}store.js:12:5\n`;
+    expect(siteOfStack(firefox)).toBe('store.js:3 < store.js:12');
   },
 );
 

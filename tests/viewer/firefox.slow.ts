@@ -24,11 +24,13 @@ const a = tempDirectoryPerTest();
     expect(await page.textOf('.other')).toBe('');
   });
 
-  test("a store's failure opens on its table", async () => {
+  test("a store's failure opens on its table, with the lines of the report", async () => {
     writeFailingStore(a.here);
     await view('x.yaml');
     expect(await page.textOf('.table-title')).toContain('Key "cart"');
-    expect(await page.textOf('.subject-table tr.selected')).toContain('read: "v0"');
+    const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--no-reruns');
+    const [result] = /read: "v0" \(mine\.ts:[\d<]+\)/.exec(stdout.replace(/\s+/g, ' '))!;
+    expect(await page.textOf('.subject-table tr.selected')).toContain(result);
   });
 
   test('the playground reruns after an action, and its link reopens the scenario', async () => {
