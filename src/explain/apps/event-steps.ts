@@ -36,6 +36,10 @@ export const PLAIN_STEP = {
 export interface EventStep extends StoryStep {
   /** Whether the step ends a fault. */
   readonly isRecovery?: true;
+  /** The state in which it leaves its machine, for a time that `input` does not give. */
+  readonly outage?: 'down' | 'paused' | undefined;
+  /** Whether the subject of `input` is a part of its machine, as in `disk on c1 is full`. */
+  readonly namesMachine?: boolean;
   /** Equal for the events of one fault step, including its end. */
   readonly fault?: string | number;
   /** Whether it is an error or a long wait that does not fail the run. */
@@ -112,7 +116,10 @@ function describeProgramEvent(event: AppEvent, call: Call | undefined, plan: Tim
     return { role: 'failure', input: input.length > FAILURE_MAX ? input.split(': ')[0]! : input };
   if (event.kind === 'appInterrupted') {
     const interrupted = call && { key: call.key, values: [], isWrite: false };
-    return { role: 'fault', fault: event.step, input, call: interrupted };
+    const outage = ['crash', 'power-failure', 'terminate'].includes(event.fault)
+      ? 'down'
+      : undefined;
+    return { role: 'fault', fault: event.step, input, outage, call: interrupted };
   }
   return { input, isMishap: event.kind !== 'appAsserted' && event.kind !== 'appExited' };
 }
@@ -121,10 +128,10 @@ function describeProgramEvent(event: AppEvent, call: Call | undefined, plan: Tim
 function describeLifecycle(event: SimulationEvent, plan: TimedPlan): Details {
   const isCrash = event.kind === 'crashed' || event.kind === 'clientCrashed';
   const step = isCrash ? stepOf({ ...event, kind: 'crashed' }, plan) : undefined;
-  if (step !== undefined && 'unsynced' in step) return { input: 'lost power', role: 'fault' };
-  const input = describeAction(event, plan);
+  const input = step && 'unsynced' in step ? 'lost power' : describeAction(event, plan);
+  const outage = isCrash ? 'down' : event.kind === 'paused' ? 'paused' : undefined;
   const isRecovery = RECOVERIES.some((kind) => kind === event.kind);
-  return isRecovery ? { input, isRecovery } : { input, role: 'fault' };
+  return isRecovery ? { input, isRecovery } : { input, role: 'fault', outage };
 }
 
 /** Describes a step that changes the network, a clock, a disk or a program. */
@@ -140,7 +147,8 @@ function describeFaultStep(event: EventOf<'changed'>, plan: TimedPlan): Details 
   const input = describeCut(step) ?? textOf(step);
   // A step that begins no fault of a device restores it.
   const isRecovery = hasEffect(step, 'device') && faultTimeline([step]).length === 0;
-  return isRecovery ? { input, isRecovery, fault } : { input, role: 'fault', fault };
+  const namesMachine = 'disk' in step || 'clock' in step;
+  return isRecovery ? { input, isRecovery, fault } : { input, role: 'fault', fault, namesMachine };
 }
 
 function describeCut(step: ResolvedFault): string | undefined {

@@ -2,11 +2,12 @@
 
 import { formatSite, NEAR_CALLERS, pathOf, type SourceSite } from '../../runtime/process-types';
 import { formatSource, withSource } from '../render/format-source';
+import { isReply } from '../story/describe-calls';
 import { stackOf } from '../story/helpers';
 import { marksOf, type PassingRuns, waitMark } from '../story/passing-runs';
 import { isSameLine, type Turn } from '../story/system-trace';
 import { timeOf } from '../format/times';
-import { calleeOf, isReply, type ProgramContext } from './program-steps';
+import { calleeOf, type ProgramContext } from './program-steps';
 
 /** Anything that began more recently may just be in progress. */
 const LONG_WAIT_TICKS = 1000;

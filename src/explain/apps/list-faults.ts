@@ -25,7 +25,7 @@ export function listFaults(
   );
   const acts = [...turns.values()].flatMap((turn) => turn.acts.filter(({ fault }) => fault));
   const lines = firsts.map((step) => {
-    const { node, time, event, fault } = step;
+    const { node, time, event, fault, outage, namesMachine = false } = step;
     const act = acts.find((each) => each.fault!.id === event);
     const input = act ? describer.describeFault(act, true) : step.input;
     const source = act ? helpers.lineOf(act.site) : step.source;
@@ -38,15 +38,13 @@ export function listFaults(
     );
     const hits = faults.filter((each) => each.fault === fault && each.node === node);
     const length = end && durationOf(end.time - time, plan);
-    const isDown = /^(crashed|lost power|was sent SIGTERM)/.test(input);
-    const namesMachine = /^(disk|clock) on /.test(input);
     const isHalfOpen = plan.faults.some(
       (each) => each.id === fault && 'halfOpen' in each && each.halfOpen,
     );
     const what = [
       withSource(namesMachine ? `the ${input}` : `${node} ${input}`.trimStart(), source),
-      length && isDown && `, and was down for ${length}`,
-      length && (node === '' || input === 'was paused') && ` for ${length}`,
+      length && outage === 'down' && `, and was down for ${length}`,
+      length && (node === '' || outage === 'paused') && ` for ${length}`,
       isHalfOpen && '; the connection stayed half open',
       hits.length > 1 && `, ${hits.length} times until ${timeOf(hits.at(-1)!.time, plan)}`,
     ];

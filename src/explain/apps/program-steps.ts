@@ -3,7 +3,7 @@
 import type { Address } from '../../host/base/address';
 import { formatSite, type SourceSite } from '../../runtime/process-types';
 import { wordsIn } from '../format/payload';
-import type { CallDescriber, Fact } from '../story/describe-calls';
+import { type CallDescriber, type Fact, isReply } from '../story/describe-calls';
 import { formatSource, isInPackage } from '../render/format-source';
 import { type Marks, marksOf, mishapMark, mishapOf } from '../story/passing-runs';
 import type { Observation } from '../story/select-steps';
@@ -257,10 +257,6 @@ function sourceOf(
   });
   // That function may only dispatch the request.
   return helpers.lineOf(returned && (calleeOf(act.turn, returned) ?? returned)) ?? line;
-}
-
-export function isReply({ name, message }: Act): boolean {
-  return name === 'send' && /^\d/.test(message?.label ?? '');
 }
 
 /** Whether an act begins a server's reply, in HTTP or in a protocol of its own. */

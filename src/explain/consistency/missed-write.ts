@@ -17,7 +17,7 @@ import {
   describeFateCause,
   summarizeFates,
 } from '../network/message-fates';
-import { blamedStep, totalsOf } from '../network/obstacles';
+import { blamedStep, obstacleOf, totalsOf } from '../network/obstacles';
 import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../format/times';
@@ -125,11 +125,14 @@ export class MissedWrite {
       return [{ node: hint.node, earlier: `had a hint for ${node}`, predicate }];
     });
     // Omit the copies that failed for the same reason as the write, or for none.
-    const told = this.describeRequest(node, before, context);
-    const copies = this.transfersTo(node, before).filter((copy) => {
-      const cause = describeFateCause(copy, context);
-      return copy.type === 'copy' && !told.includes(/step ".*"/.exec(cause)?.[0] ?? cause);
-    });
+    const causeOf = (message: TrackedMessage) =>
+      blamedStep(obstacleOf(message, context), context) ?? message.fate;
+    const request = this.requestTo(node, before);
+    const told = request && !hasArrived(request, before) ? causeOf(request) : undefined;
+    const copies = this.transfersTo(node, before).filter(
+      (copy) =>
+        copy.type === 'copy' && describeFateCause(copy, context) !== '' && causeOf(copy) !== told,
+    );
     const predicate: Phrase = (style) => `missed later copies: ${summarizeFates(copies, style)}`;
     return copies.length === 0 ? hints : [...hints, { node, predicate }];
   }
@@ -178,21 +181,14 @@ export class MissedWrite {
     if (result?.outcome === 'fail') return `rejected the write (${describeRejection(result)})`;
     if (result?.outcome === 'ok' && this.version && !covers(result.version, this.version))
       return `had applied only an earlier attempt of the write, with a lower version, at ${timeOf(result.time, context)}`;
-    const requests = operationTrace.attempts.flatMap(({ exchanges }) =>
-      exchanges.map(({ request }) => request),
-    );
-    const own = requests.filter(({ to }) => to === node);
-    const request =
-      own.find(({ fate }) => fate === 'arrived') ??
-      own[0] ??
-      this.transfersTo(node, before).find(({ type }) => type === 'keyAccept');
+    const request = this.requestTo(node, before);
     if (request === undefined) {
       const hint = operationTrace.hints().find(({ home }) => home === node);
-      const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
+      const asked = joinWithAnd([...new Set(this.requests.map(({ to }) => to))]);
       const where = hint === undefined ? asked : `fallback node ${hint.node} instead`;
       return `had not been sent the write${where && `, which went to ${where}`}`;
     }
-    if (request.fate !== 'arrived' || request.fateId > before) {
+    if (!hasArrived(request, before)) {
       const fate = describeFate(request, context);
       // Even a short delay can decide a race.
       const delay = request.fate === 'arrived' ? describeDelay(request, context) : '';
@@ -206,6 +202,22 @@ export class MissedWrite {
     return `had received the write at ${timeOf(request.fateAt, context)} but had not stored it${why}`;
   }
 
+  private get requests(): TrackedMessage[] {
+    return this.operationTrace.attempts.flatMap(({ exchanges }) =>
+      exchanges.map(({ request }) => request),
+    );
+  }
+
+  /** Returns the message that took the write to a node, or was the first to try. */
+  private requestTo(node: string, before: number): TrackedMessage | undefined {
+    const own = this.requests.filter(({ to }) => to === node);
+    return (
+      own.find(({ fate }) => fate === 'arrived') ??
+      own[0] ??
+      this.transfersTo(node, before).find(({ type }) => type === 'keyAccept')
+    );
+  }
+
   /** Returns the messages before an event that did not bring the write's record to a node. */
   private transfersTo(node: string, before: number): TrackedMessage[] {
     const { version } = this;
@@ -217,4 +229,8 @@ export class MissedWrite {
         covers(this.carried.get(message)!, version),
     );
   }
+}
+
+function hasArrived({ fate, fateId }: TrackedMessage, before: number): boolean {
+  return fate === 'arrived' && fateId <= before;
 }

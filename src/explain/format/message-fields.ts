@@ -11,11 +11,17 @@ export function formatMessage(type: string, fields: Readonly<Record<string, unkn
   // The events of an operation already give the contents of its request and its response.
   if (type === 'operation') return 'the request';
   if (type === 'answer') return 'the response';
-  const segment = segmentOf(type, fields);
-  const name = segment ? messageName(segment) : type;
-  const text = segment ? formatContent(segment) : formatValue(fields);
-  if (text === '{}' || text === '') return name;
+  const name = nameOfMessage(type, fields);
+  const text = formatFields(type, fields);
+  if (text === '') return name;
   return `${name} ${text.length > FIELDS_WIDTH_MAX ? `${text.slice(0, FIELDS_WIDTH_MAX)}...}` : text}`;
+}
+
+/** Formats the content of a message, which is empty if it has none. */
+export function formatFields(type: string, fields: object): string {
+  const segment = segmentOf(type, fields);
+  const text = segment ? formatContent(segment) : formatValue(fields);
+  return text === '{}' ? '' : text;
 }
 
 /** Returns the name of a message, which differs from its type for a TCP segment. */

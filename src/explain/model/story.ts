@@ -71,6 +71,8 @@ export interface StoryStep {
   readonly node: string;
   /** Such as `timer`, `vote {term: 2} from n3` or `restart`. */
   readonly input: string;
+  /** For a message of a node, the sender with which the input ends. */
+  readonly sender?: string | undefined;
   /** The input without its content, for a list that also has the step which sent it. */
   readonly briefInput?: string | undefined;
   /** How the input came, such as `a duplicate` or `set in step 2`. Only `explain` shows this. */
@@ -148,6 +150,8 @@ export interface MissingMessages extends Pick<StoryStep, 'event' | 'time'> {
   readonly count: number;
   readonly outcome: 'lost' | 'late' | 'waiting';
   readonly reason: string;
+  /** Whether the reason is that a step or a schedule kept them on their link. */
+  readonly isHeld: boolean;
   /** The longest time that one of them was under way. */
   readonly heldTicks: number;
   /** Whether no later message of this kind arrived on this link. */

@@ -26,6 +26,8 @@ export interface TableRow {
   readonly nodes: readonly string[];
   /** Such as `copy from n1`, `timer` or `crashed`. Empty if the effects say enough. */
   readonly input: string;
+  /** For a lost message, whose name is the input. */
+  readonly receivers: readonly string[];
   /** The part of the message that is about the subject. */
   readonly content?: string | undefined;
   /** The code that sent the message or set the timer. */

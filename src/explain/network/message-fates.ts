@@ -172,9 +172,15 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
 
 /** Names the fault step that held or delayed a message on its link, or returns an empty string. */
 export function describeDelay(message: TrackedMessage, context: ExplainContext): string {
-  const delays = delaysOf(message, context.trace.now);
-  const delay = delays.find(({ place }) => place !== 'pause' && place !== 'cpu');
+  const delay = linkDelayOf(message, context);
   return delay?.steps.length ? describeWait(delay, message, context) : '';
+}
+
+export function linkDelayOf(
+  message: TrackedMessage,
+  { trace }: ExplainContext,
+): Obstacle | undefined {
+  return delaysOf(message, trace.now).find(({ place }) => place !== 'pause' && place !== 'cpu');
 }
 
 export function nameOf({ from, type, to }: TrackedMessage): string {

@@ -243,11 +243,9 @@ function needsTimes(steps: readonly StoryStep[], { schedule }: Scenario): boolea
 }
 
 /** Keeps the end of an input, which names its sender. A payload has been cut already. */
-function inputOf({ input, briefInput }: StoryStep, isCauseShown: boolean): string {
+function inputOf({ input, sender, briefInput }: StoryStep, isCauseShown: boolean): string {
   if (briefInput !== undefined)
     return isCauseShown && input.length > INPUT_COLUMN_MAX ? briefInput : input;
-  const [sender = ''] = / from \w+$/.exec(input) ?? [];
-  return input.length > INPUT_MAX
-    ? `${input.slice(0, INPUT_MAX - sender.length)}...${sender}`
-    : input;
+  const end = sender === undefined ? '' : ` from ${sender}`;
+  return input.length > INPUT_MAX ? `${input.slice(0, INPUT_MAX - end.length)}...${end}` : input;
 }

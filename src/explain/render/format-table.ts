@@ -163,15 +163,16 @@ function labelOf(cell: Cell, labels: Map<string, string>): string {
 
 /** Returns the text of a row in the pieces between which a line may break. */
 export function describeRow(row: TableRow, room = Infinity): string[] {
-  const { kind, nodes, input, content, origin, notes, effects } = row;
+  const { kind, nodes, input, receivers, content, origin, notes, effects } = row;
   if (kind === 'end') return ['the state that failed'];
   const results = effects.flatMap(({ text, stack }, i) => {
     const words = [`${i === 0 && input !== '' ? '⇒ ' : ''}${text}`, ...cite(stack, FRAMES.effect)];
     return i < effects.length - 1 ? words.with(-1, `${words.at(-1)!};`) : words;
   });
   const who = nodes.length > 0 ? `${listNames(nodes, NAMES_MAX)}: ` : '';
+  const to = receivers.length > 0 ? ` to ${receivers.join(', ')}` : '';
   const phrases = [
-    who + input + describeOrigin(row),
+    who + input + to + describeOrigin(row),
     ...cite(origin?.stack ?? [], FRAMES.origin),
     notes.length > 0 ? `[${notes.join('; ')}]` : '',
     ...(content?.split(/(?<=,) /) ?? []),
@@ -186,7 +187,7 @@ export function describeRow(row: TableRow, room = Infinity): string[] {
 /** Names the handler that sent a row's message or set its timer. */
 function describeOrigin({ kind, input, origin }: TableRow): string {
   const { handler = '' } = origin ?? {};
-  if (handler === '' || handler === input || / from c\d+$/.test(input)) return '';
+  if (handler === '' || (kind !== 'lost' && handler === input)) return '';
   return kind === 'lost' || input === 'timer' ? ` from ${handler}` : `'s ${handler}`;
 }
 

@@ -46,7 +46,7 @@ export function formatStuck(stuck: Stuck, ticks: TickLength, nodesMax = ITEMS_MA
     ];
   };
   const describeMessages = (group: MissingMessages[]) => {
-    const { name, outcome, reason, isLast } = group[0]!;
+    const { name, outcome, reason, isHeld, isLast } = group[0]!;
     const count = group.reduce((sum, each) => sum + each.count, 0);
     const largest = (field: 'time' | 'heldTicks') =>
       group.reduce((max, each) => Math.max(max, each[field]), 0);
@@ -55,7 +55,6 @@ export function formatStuck(stuck: Stuck, ticks: TickLength, nodesMax = ITEMS_MA
     );
     const times = count === 1 ? 'at' : `${count} times until`;
     const held = `for ${count > 1 ? 'up to ' : ''}${durationOf(largest('heldTicks'), ticks)}`;
-    const isHeld = /^(held|delayed) by/.test(reason);
     const fate = isHeld
       ? `${reason} ${held}, and ${FATES[outcome]}`
       : `${FATES[outcome]} (${reason})`;

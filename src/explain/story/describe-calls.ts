@@ -172,9 +172,8 @@ export class CallDescriber {
     for (const act of acts) {
       const text = act.args ? this.describeFileCall(act, acts) : this.describeSocketCall(act, acts);
       const last = facts.at(-1);
-      const [, sent, to] = /^(sent .* to )(\S+)$/s.exec(text ?? '') ?? [];
-      if (sent !== undefined && last?.text.startsWith(sent))
-        facts[facts.length - 1] = { ...last, text: `${last.text}, ${to!}` };
+      if (last?.isSend === true && this.isBroadcast(last.act, act))
+        facts[facts.length - 1] = { ...last, text: `${last.text}, ${this.peerOf(act)}` };
       else if (text !== undefined && text !== last?.text)
         facts.push({ act, text, isSend: isSent(act) });
       // An error and a short write speak for themselves.
@@ -268,6 +267,13 @@ export class CallDescriber {
     if (kind === 'short-write') return `had a short write to ${target}`;
     const gerund = { send: 'sending', receive: 'receiving' }[name as string];
     return describeAppEvent(fault!, this.ticks, gerund ? `${gerund} ${it}` : `${name} ${target}`);
+  }
+
+  /** Whether two acts have sent what reads as the same request. */
+  private isBroadcast(first: Act, second: Act): boolean {
+    const wordsOf = ({ message }: Act) =>
+      `${this.payloadOf(message!).name} ${this.contentOf(message!)}`;
+    return isSent(second) && !isReply(second) && wordsOf(first) === wordsOf(second);
   }
 
   private describeSocketCall(act: Act, acts: readonly Act[]): string | undefined {
@@ -369,6 +375,10 @@ export class CallDescriber {
 /** An error is printed in brackets, because it has no stack trace. */
 export function firstLineOf(output: string): string {
   return output.split('\n')[0]!.replace(/\[(\w*Error\b.*)\]( \{)?$/, '$1');
+}
+
+export function isReply({ name, message }: Act): boolean {
+  return name === 'send' && /^\d/.test(message?.label ?? '');
 }
 
 function isSent({ name, message, fault }: Act): boolean {

@@ -73,6 +73,7 @@ export function describeSteps(selection: Selection, context: StepContext): Story
       node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
       input:
         read ?? (input ? `${describe(input)} from ${input.from}` : describeTrigger(call, context)),
+      sender: input?.from,
       briefInput: read,
       circumstances: circumstancesOf(call, shown, context),
       role: isFault(trigger) ? 'fault' : trigger.kind === 'timer' ? 'timer' : undefined,

@@ -12,7 +12,8 @@ import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import { typicalLinkTicks } from '../../simulation/network/delay';
 import { contextOf } from '../model/context';
 import { formatValue } from '../format/message-fields';
-import { describeDelay, describeFateCause } from '../network/message-fates';
+import { describeDelay, describeFateCause, linkDelayOf } from '../network/message-fates';
+import { obstacleOf } from '../network/obstacles';
 import type { PassResult } from '../../run/task';
 import { EventTrace } from '../trace/event-trace';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
@@ -177,7 +178,14 @@ export class StuckWatcher implements PluginSink {
         to,
         isLast,
       };
-      groups.set(key, { ...latest, outcome, reason, count: count + 1, heldTicks });
+      groups.set(key, {
+        ...latest,
+        outcome,
+        reason,
+        isHeld: isHeld(message, context),
+        count: count + 1,
+        heldTicks,
+      });
     }
     const rank = ({ from, to }: MissingMessages) =>
       nodes.findIndex((node) => node === from || node === to) + 1 || nodes.length + 1;
@@ -220,10 +228,23 @@ function routeOf({ type, from, to }: TrackedMessage): string {
   return `${type} ${from} ${to}`;
 }
 
+/** Whether a schedule, or a step that holds or delays messages, is the reason of a missing message. */
+function isHeld(message: TrackedMessage, context: ExplainContext): boolean {
+  const obstacle = (message.fate === 'arrived' ? linkDelayOf : obstacleOf)(message, context);
+  const { place = 'schedule', steps = [] } = obstacle ?? {};
+  if (steps.length > 0) return ['hold', 'order', 'latency', 'zone latency'].includes(place);
+  return place === 'schedule' || place === 'cut' || causeOf(message, context) === '';
+}
+
+function causeOf(message: TrackedMessage, context: ExplainContext): string {
+  return (message.fate === 'arrived' ? describeDelay : describeFateCause)(message, context);
+}
+
 /** Returns an empty string if nothing but the network's usual latency kept the message. */
 function reasonOf(message: TrackedMessage, context: ExplainContext): string {
-  const { fate, sentAt } = message;
+  const { sentAt } = message;
   const { from = Infinity, until = Infinity } = context.scenario.schedule ?? {};
-  const cause = (fate === 'arrived' ? describeDelay : describeFateCause)(message, context);
-  return cause || (sentAt >= from && sentAt <= until ? 'held by the schedule' : '');
+  return (
+    causeOf(message, context) || (sentAt >= from && sentAt <= until ? 'held by the schedule' : '')
+  );
 }

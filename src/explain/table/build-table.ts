@@ -6,7 +6,7 @@ import { replay } from '../../run/replay';
 import type { PassResult, Task } from '../../run/task';
 import type { Scenario } from '../../scenario/model/scenario';
 import { describeFault } from '../format/describe-fault';
-import { formatMessage } from '../format/message-fields';
+import { formatFields } from '../format/message-fields';
 import { cutText, formatChange } from '../format/state-diff';
 import { timeOf } from '../format/times';
 import type { Effect, Table, TableRow } from '../model/table';
@@ -99,10 +99,10 @@ function rowOf(
     return { text, stack: (at === 'change' ? call?.change : lines.stacks.get(at ?? 0)) ?? [] };
   });
   const changes = (call?.changes ?? []).slice(0, CHANGES_MAX).map(formatChange);
-  const fields =
-    message && kind !== 'lost' && (excerptOf(message.fields, name) as typeof message.fields);
   const content =
-    fields && / ([{"].*)/s.exec(formatMessage(draft.input.split(' ')[0]!, fields))?.[1];
+    message &&
+    draft.message &&
+    formatFields(draft.message, excerptOf(message.fields, name) as object);
   const isLate = received !== undefined && time - received.time >= longTicks;
   const timer = draft.setter === undefined ? undefined : call?.timer;
   return {
@@ -113,6 +113,7 @@ function rowOf(
     cells,
     nodes: node === 0 ? [] : [nodeName(node)],
     input: step ? describeFault(step, scenario.tickMicros) : input,
+    receivers: draft.to === undefined ? [] : [nodeName(draft.to)],
     content: content ? cutText(content, CONTENT_WIDTH) : undefined,
     origin: message ? { handler: message.handler, stack: message.stack } : timer,
     notes: [...(isLate ? [`sent at ${timeOf(received.time, scenario)}`] : []), ...draft.notes],
@@ -135,18 +136,13 @@ function mergeRows(rows: readonly TableRow[], longTicks: number): TableRow[] {
 }
 
 function mergePair(first: TableRow | undefined, second: TableRow): TableRow | undefined {
-  const restOf = ({ kind, content, origin, notes, effects, replicas }: TableRow) =>
-    JSON.stringify([kind, content, origin, notes, effects, kind === 'fault' || replicas]);
+  const restOf = ({ kind, input, content, origin, notes, effects, replicas }: TableRow) =>
+    JSON.stringify([kind, input, content, origin, notes, effects, kind === 'fault' || replicas]);
   if (first === undefined || restOf(first) !== restOf(second)) return undefined;
   const both = { ...second, distance: Math.min(first.distance, second.distance) };
   const isSameNode = second.nodes.every((node) => first.nodes.includes(node));
-  if (first.input === second.input)
+  if (first.receivers.join() === second.receivers.join())
     return isSameNode ? undefined : { ...both, nodes: [...first.nodes, ...second.nodes] };
-  const [name, receiver] = second.input.split(' to ');
-  const isSameSend =
-    second.kind === 'lost' &&
-    isSameNode &&
-    first.nodes.length === 1 &&
-    first.input.startsWith(`${name!} to `);
-  return isSameSend ? { ...both, input: `${first.input}, ${receiver!}` } : undefined;
+  const receivers = [...first.receivers, ...second.receivers];
+  return isSameNode && first.nodes.length === 1 ? { ...both, receivers } : undefined;
 }

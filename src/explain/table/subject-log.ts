@@ -21,7 +21,10 @@ export interface Draft extends Pick<TableRow, 'kind' | 'event' | 'lastEvent' | '
   readonly group: Group;
   /** 0 for a fault of the network, and for the end. */
   readonly node: Address;
+  /** The name of the message, and its sender or, if it was lost, its receiver. */
+  readonly message?: string;
   readonly from?: Address;
+  readonly to?: Address;
   /** The event that sent the message, or that of the handler which set the timer. */
   readonly sent?: number | undefined;
   readonly setter?: number | undefined;
@@ -167,6 +170,7 @@ export abstract class SubjectLog implements PluginSink {
       const draft = this.add(group, {
         ...common,
         input,
+        message: name,
         from: trigger.from,
         sent: trigger.cause,
         ...more,
@@ -205,8 +209,9 @@ export abstract class SubjectLog implements PluginSink {
     if (!REPETITIVE.includes(group)) repeats.clear();
     else {
       // Any message from a member is a sign of life, whatever its kind.
-      const input = this.focus.member ? draft.input.replace(/^\S+/, '') : draft.input;
-      const identity = [draft.node, input, ...draft.effects.map(({ text }) => text)].join();
+      const { node, from, to, effects } = draft;
+      const input = this.focus.member && (from ?? to) ? '' : draft.input;
+      const identity = [node, input, from, to, ...effects.map(({ text }) => text)].join();
       const { draft: earlier, count = 0, since = time } = repeats.get(identity) ?? {};
       repeats.set(identity, { draft, count: count + 1, since });
       if (earlier !== undefined && this.drafts.delete(earlier))
@@ -244,9 +249,9 @@ export abstract class SubjectLog implements PluginSink {
     const sent = this.messages.get(event.cause);
     if (sent === undefined) return;
     const text = event.kind === 'lost' ? 'lost' : `lost (${this.reasonOf(event)})`;
-    const input = `${sent.name} to ${nodeName(sent.to)}`;
+    const { name: input, from: node, to } = sent;
     const ids = { event: event.id, lastEvent: event.id, sent: sent.id };
-    const fields = { ...ids, kind: 'lost' as const, node: sent.from, input, effects: [{ text }] };
+    const fields = { ...ids, kind: 'lost' as const, node, input, to, effects: [{ text }] };
     const add = () => {
       this.lookAround();
       this.add(this.groupOfLoss(sent), fields);
