@@ -51,7 +51,7 @@ export function stepSections(finder: CauseFinder, isReduced = false): Section[] 
 }
 
 /** For a check that compares a figure with a limit, gives that figure without each step. */
-export function costSection(finder: CauseFinder): Section {
+function costSection(finder: CauseFinder): Section {
   const { cause } = finder;
   const ids = cause.reduced ? finder.kept : finder.all;
   const isBlamed = (step: string) => Number(!cause.notNeeded.includes(step));

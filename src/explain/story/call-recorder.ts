@@ -8,6 +8,7 @@ import type { CallObserver, LineObserver } from '../../plugins/async/loader';
 import type { HostWithMachine } from '../../plugins/running/plugin-machines';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { formatState, snapshotOf } from '../format/state-diff';
+import { withReadsReported } from '../table/line-finder';
 import type { Call, CallGraph } from '../trace/call-graph';
 import { CallRecord } from './call-record';
 import { isFault } from './select-calls';
@@ -112,13 +113,7 @@ export class CallRecorder implements PluginSink {
         if (this.running?.certainty === 'exact') this.running.settle(sourceOfCaller());
         return result;
       };
-    if (typeof value !== 'object' || value === null || !this.running?.search) return value;
-    const copy = { ...value };
-    for (const name of Object.keys(copy))
-      Object.defineProperty(copy, name, {
-        get: (): unknown => (this.running?.guess(sourceOfCaller), Reflect.get(value, name)),
-        set: (each) => Reflect.set(value, name, each),
-      });
-    return copy;
+    if (!this.running?.search) return value;
+    return withReadsReported(value, () => this.running?.guess(sourceOfCaller));
   };
 }

@@ -292,7 +292,8 @@ function attempt<T>(look: () => T): T | undefined {
   }
 }
 
-function withReadsReported(input: unknown, onRead: () => void): unknown {
+/** Returns a copy of a handler's input that reports each read of a field. */
+export function withReadsReported(input: unknown, onRead: () => void): unknown {
   if (!isCompound(input)) return input;
   const copy = { ...input };
   for (const name of Object.keys(copy))

@@ -1,6 +1,6 @@
 import { CauseFinder } from '../../../src/explain/cause/cause-finder';
 import { failureOfCheck } from '../../../src/explain/cause/check-failure';
-import { causeSection, costSection, stepSections } from '../../../src/explain/cause/describe-cause';
+import { causeSection, stepSections } from '../../../src/explain/cause/describe-cause';
 import { describeStep } from '../../../src/explain/cause/describe-step';
 import { judgeCheck } from '../../../src/explain/trace/judge-check';
 import { replayScenario } from '../../../src/history/replay-scenario';
@@ -46,7 +46,7 @@ test('one step, with what each step costs', () => {
     'Not needed: step "cut".',
   ]);
   expect(finder.innocent).toEqual(new Set(['cut', 'cut heal']));
-  expect(costSection(finder).lines).toEqual([
+  expect(stepSections(finder).at(-1)!.lines).toEqual([
     'Without step "both": 2 of 2 operations were answered.',
     'Without step "cut": 1 of 2 operations were answered.',
   ]);
