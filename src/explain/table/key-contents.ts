@@ -16,11 +16,17 @@ export function isSameCell(a: Cell, b: Cell): boolean {
 
 /** The name may be anywhere in the value, or be the name of a property. */
 export function mentions(value: unknown, name: string): boolean {
-  if (!isCompound(value)) return value === name;
+  if (!isCompound(value)) return typeof value === 'string' && hasWord(value, name);
   if (Array.isArray(value)) return value.some((each) => mentions(each, name));
   return Object.keys(value).some(
     (key) => key !== 'kind' && (key === name || mentions(value[key], name)),
   );
+}
+
+/** A text may encode a whole batch, as JSON or as the bytes of a socket. `user:7` is one word. */
+function hasWord(text: string, word: string): boolean {
+  if (!text.includes(word)) return false;
+  return new RegExp(`(?<!\\w[.:@-]?)${RegExp.escape(word)}(?![.:@-]?\\w)`).test(text);
 }
 
 /** Reduces a message to what it says about the name: of a batch, only the items that mention it. */

@@ -273,6 +273,18 @@ faults: [{ at: 6s, leave: { nodes: n2, restartAfter: 2s } }]`;
   const { lines } = explain(load('store', source, yaml, 'stabilizes'), '1', 'stabilizes');
   expect(unwrap(lines)).toMatch(/Since the write at 7 s, no node has sent n2/);
 
+  const encoding = storeSource({ bug: 'ignores copies', hasDisk: true })
+    .replace(
+      "{ kind: 'copy', key, ...held }",
+      "{ kind: 'copy', key: JSON.stringify([key]), ...held }",
+    )
+    .replace('keep(message);', "if (message.kind === 'copy') return; keep(message);");
+  const told = unwrap(
+    explain(load('store', encoding, yaml, 'stabilizes'), '1', 'stabilizes').lines,
+  );
+  expect(told).toMatch(/n2: copy from n\d's onMembershipChange/);
+  expect(told).not.toContain('no node has sent');
+
   const garbling = storeSource({ bug: 'garbles its disk', isAsync: true, hasDisk: true });
   const { table } = explain(load('store', garbling, yaml, 'stabilizes'), '1', 'stabilizes');
   const { effects } = table.rows.find(({ input }) => input === 'recovered')!;
