@@ -116,6 +116,14 @@ test.each([
   expect(holders.map(modeOf)).toEqual(holders.map(() => 0o600));
 });
 
+test('a saved run omits the names that a program gives to its assertions', async () => {
+  a.here.write('.env', KEY);
+  program(`require('ringsim/check').sometimes(true, fs.readFileSync('.env', 'utf8'));`);
+  await cli('run s.yaml --save saved');
+  expect(leaksIn('saved')).toEqual([]);
+  expect((await cli('replay saved')).stdout).toMatch(/identical/i);
+});
+
 test('a saved run and a saved search still work without their secrets', async () => {
   leakyProgram();
   await cli('run s.yaml --save saved');

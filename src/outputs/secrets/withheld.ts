@@ -13,7 +13,12 @@ export function withholdRun(
   { verdicts, expected, events }: RunResults,
   { scenario, seed }: SeededScenario,
 ): { results: RunResults; log: string } {
-  const withhold = (verdict: Verdict) => ({ ...verdict, reason: WITHHELD });
+  const withhold = (verdict: Verdict) => ({
+    ...verdict,
+    // A program may compute the name of an assertion.
+    ...(verdict.sometimes && { sometimes: [] }),
+    reason: WITHHELD,
+  });
   const { level } = events;
   let log = '';
   const writer = new EventLogWriter(
