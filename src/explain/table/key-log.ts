@@ -57,9 +57,12 @@ export class KeyLog extends SubjectLog {
   private readonly findings = new KeyFindings(this.focus, this.scenario);
   /** Each node's latest record of the key, which a restart may fail to bring back. */
   private readonly held = new Map<Address, Cell>();
-  /** The row of each reply to a read. Only the replies to `lastChanger` stay in the table. */
+  /** The row of each reply to a read. Only the replies to `reverter` stay in the table. */
   private readonly readReplies = new Map<Draft, Attempt>();
-  private lastChanger: Attempt | undefined;
+  /** The operation that has last brought an earlier write back, if no new write has followed. */
+  private reverter: Attempt | undefined;
+  /** For each cell as JSON, the event in which a write first stored it. */
+  private readonly writtenAt = new Map<string, number>();
   private deeds: Deeds = { notes: [] };
   private lastRead: string | undefined;
   private lastViewer: Address = 0;
@@ -68,10 +71,10 @@ export class KeyLog extends SubjectLog {
 
   override finish() {
     const findings = [...super.finish(), ...this.findings.finish()];
-    const { drafts, readReplies, lastChanger } = this;
+    const { drafts, readReplies, reverter } = this;
     const shown = new Set<number>();
     for (const [row, read] of readReplies)
-      if (read === lastChanger) shown.add(row.event);
+      if (read === reverter) shown.add(row.event);
       else drafts.delete(row);
     // The row of the deciding reply has the result too.
     for (const row of drafts) if (row.group === 'read' && shown.has(row.event)) drafts.delete(row);
@@ -158,11 +161,7 @@ export class KeyLog extends SubjectLog {
       const loss = call.isRecovery ? `without the ${held.state}` : 'dropped';
       const text = cell!.state === 'absent' ? loss : 'stored';
       effects.unshift({ text, at: 'change' });
-      this.lastChanger = this.operations.attemptOf(call.event);
-      const isFirst = this.cells.filter((each) => isSameCell(each, cell!)).length === 1;
-      if (isFirst && text === 'stored' && this.isWrite(this.lastChanger))
-        this.findings.onNewValue(this.now);
-      this.isUsed = true;
+      this.onChange(call, held, cell!);
     }
     const input = isNotice && `onMembershipChange ${listNames(viewChanges, NAMES_MAX)}`;
     const draft = this.addCall(group, call, {
@@ -187,6 +186,18 @@ export class KeyLog extends SubjectLog {
   protected replicasSeenBy(node: Address): readonly Address[] {
     if (this.boots.get(node)?.replicas.length) this.lastViewer = node;
     return this.boots.get(this.lastViewer)?.replicas ?? [];
+  }
+
+  private onChange({ event }: Call, before: Cell, cell: Cell): void {
+    const attempt = this.operations.attemptOf(event);
+    const isFirst = this.cells.filter((each) => isSameCell(each, cell)).length === 1;
+    const writtenAt = (each: Cell) => this.writtenAt.get(JSON.stringify(each)) ?? 0;
+    this.isUsed = true;
+    if (isFirst && cell.state !== 'absent' && this.isWrite(attempt)) {
+      this.findings.onNewValue(this.now);
+      this.writtenAt.set(JSON.stringify(cell), event);
+      this.reverter = undefined;
+    } else if (writtenAt(cell) < writtenAt(before)) this.reverter = attempt ?? this.reverter;
   }
 
   private onOperation(
@@ -235,7 +246,7 @@ export class KeyLog extends SubjectLog {
       return isNews ? 'read' : undefined;
     }
     if (ended !== undefined) return 'operation';
-    if (this.isCited(attempt)) {
+    if (this.isCited(attempt) && (attempt!.isOpen || trigger?.kind !== 'timer')) {
       // The row of a reply says what the replica did with the request.
       if (isRequest && sent.length > 0 && effects.length === 0)
         return isRead ? undefined : 'message';

@@ -8,8 +8,8 @@ const WEIGHTS = {
   cited: 0,
   /** A step of a cited operation. */
   step: 0.5,
-  /** A reply to the read whose repair has made the last change. */
-  reply: 0.5,
+  /** A reply to the read whose repair has brought an earlier write back. */
+  reply: 0.25,
   /** A node has come back with something other than it had. */
   recovery: 0.5,
   change: 1,

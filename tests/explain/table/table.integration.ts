@@ -319,7 +319,7 @@ module.exports = keyValueStore({
   },
 });`;
 
-test('the replies of a read are shown if its repair has made the last change', () => {
+test('the replies of a read are shown if its repair has brought an earlier write back', () => {
   const yaml = `duration: 7s
 cluster: { nodes: 3, replication: {} }
 workload:
@@ -340,6 +340,19 @@ faults: [{ at: 4s, link: { loss: 100%, to: n3, messages: [copy], for: 900ms } }]
     table.rows.filter(({ nodes, input }) => nodes.join() === node && /^(held|$)/.test(input));
   // The earlier read has only its result.
   expect([rowsOf('n2').length, rowsOf('n3').length]).toEqual([3, 1]);
+
+  // The timer of a read that has been answered owes no response.
+  const cited = explain(load('store', BACKWARDS, yaml, 'linearizable'), '1', 'linearizable');
+  expect(JSON.stringify(cited.table)).not.toContain('no response');
+
+  // The replies before a sound repair would only take the room of other rows.
+  const forwards = BACKWARDS.replace('values.sort()[0]', 'values.sort().at(-1)');
+  const late = yaml.replace('at: 6s,', 'id: late, at: 6s,');
+  const outcome = 'outcome: { operation: late, is: fail }';
+  const { rows } = explain(load('store', forwards, late, outcome), '1', 'outcome').table;
+  expect(rows.filter(({ nodes, input }) => nodes[0] === 'n2' && input.startsWith('held'))).toEqual(
+    [],
+  );
 });
 
 test('the table of a key has no routine reply about another', () => {
