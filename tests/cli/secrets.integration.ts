@@ -4,8 +4,10 @@ import { chmodSync, globSync, mkdirSync, statSync } from 'node:fs';
 import { saveRun } from '../../src/api/save-run';
 import { runScenario } from '../../src/api/run-scenario';
 import { viewLines } from '../../src/api/view-run';
+import { RunSaver } from '../../src/cli/commands/run/run-saver';
 import { loadScenario } from '../../src/inputs/load-scenario';
 import { tempDirectoryPerTest } from '../support/cli-program';
+import { patchMethod } from '../support/patch-method';
 import { runCli } from '../support/run-cli';
 
 const KEY = 'made-up-key-0123456789';
@@ -122,6 +124,21 @@ test('a saved run omits the names that a program gives to its assertions', async
   await cli('run s.yaml --save saved');
   expect(leaksIn('saved')).toEqual([]);
   expect((await cli('replay saved')).stdout).toMatch(/identical/i);
+});
+
+test('the outputs of a run are private until it is known to have no secret', async () => {
+  program('console.log(1);');
+  const modes: number[] = [];
+  patchMethod(RunSaver, 'flush', (flush) => {
+    return function (this: RunSaver) {
+      modes.push(...globSync('{.,saved}/.*.tmp', { cwd: a.here.at('.') }).map(modeOf));
+      flush.call(this);
+    };
+  });
+  await cli('run s.yaml --save saved --events log.ndjson');
+  expect(new Set(modes)).toEqual(new Set([0o600]));
+  const outputs = ['log.ndjson', 'saved/events.ndjson', 'saved/run.json'];
+  expect(outputs.map(modeOf)).toEqual(outputs.map(() => modeOf('s.yaml')));
 });
 
 test('a saved run and a saved search still work without their secrets', async () => {

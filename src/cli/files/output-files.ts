@@ -23,12 +23,14 @@ import {
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { onExit } from '../../os/exit-hooks';
+import { PRIVATE_FILE } from '../../os/file-modes';
 import { requireUtf8Name, unwritable } from '../../common/system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 import { mayOverwrite, type OutputFormat, requireMayOverwrite } from '../../outputs/overwrite-rule';
 
 /** Number of characters to buffer for each file before writing them to disk. */
 const CHUNK = 1 << 16;
+const PERMISSION_BITS = 0o777;
 
 /** Sets of output files that have been neither committed nor discarded. */
 const unfinished = new Set<OutputFiles>();
@@ -50,6 +52,7 @@ interface OutputFile {
 
 export class OutputFiles {
   private readonly files = new Map<string, OutputFile>();
+  private usualMode: number | undefined;
 
   /**
    * Opens the named files in a directory, creating the directory if needed.
@@ -112,8 +115,15 @@ export class OutputFiles {
     });
   }
 
-  /** Changes the mode of the files, unless it is undefined. */
-  setMode(mode: number | undefined): void {
+  /** Lets only the owner read the files until `setMode`, because they may turn out to hold secrets. */
+  keepPrivate(): void {
+    const [first] = this.files.values();
+    this.usualMode ??= first && fstatSync(first.descriptor).mode & PERMISSION_BITS;
+    this.setMode(PRIVATE_FILE);
+  }
+
+  /** Changes the mode of the files. Without one, they get the mode with which they were created. */
+  setMode(mode = this.usualMode): void {
     if (mode === undefined) return;
     this.attempt(() => {
       for (const { descriptor } of this.files.values()) fchmodSync(descriptor, mode);

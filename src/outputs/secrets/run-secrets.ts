@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { escapeControlCharacters } from '../../common/input-error';
+import { PRIVATE_FILE } from '../../os/file-modes';
 import { importGraphOf } from '../../plugins/loading/compile-module';
 import { resolveModule } from '../../plugins/loading/load-plugin';
 import { bundledPaths } from '../../runtime/compiler/project-files';
@@ -15,7 +16,6 @@ import { secretVariables } from './secret-variables';
 const SECRETS_FLAG = '--include-secrets';
 /** Stands for the flag in tests. */
 export const SECRETS_VARIABLE = 'RINGSIM_INCLUDE_SECRETS';
-const PRIVATE_FILE = 0o600;
 const NAMED_MAX = 10;
 
 /** The real files behind a program or a plug-in. The first of `code` is its entry file. */

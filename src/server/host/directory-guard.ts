@@ -19,7 +19,7 @@ import {
   WATERMARK,
 } from '../../hash-table/storage/file-names';
 import { type DirectoryLock, isSameFile } from './directory-lock';
-import { PRIVATE_FILE } from './file-modes';
+import { PRIVATE_FILE } from '../../os/file-modes';
 import { IDENTITY_FILE, PEER_KEYS_FILE } from './identity-file';
 import type { RocksTable } from './rocks-table';
 

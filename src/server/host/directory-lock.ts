@@ -24,7 +24,7 @@ import {
 import { connect, createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { InputError } from '../../common/input-error';
-import { PRIVATE_DIRECTORY } from './file-modes';
+import { PRIVATE_DIRECTORY } from '../../os/file-modes';
 import { openLocked } from './kernel-lock';
 
 const LOCK = 'lock';

@@ -21,7 +21,7 @@ import { callbackify, promisify } from 'node:util';
 import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../../host/host';
 import { isTableOperation } from '../../host/table';
 import type { DirectoryGuard } from './directory-guard';
-import { PRIVATE_FILE } from './file-modes';
+import { PRIVATE_FILE } from '../../os/file-modes';
 import type { RocksTable } from './rocks-table';
 
 /** Open flags for appending to a file without creating it. */

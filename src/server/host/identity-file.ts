@@ -8,7 +8,7 @@ import { STORAGE_FILES } from '../../hash-table/storage/file-names';
 import { TABLE } from '../../host/table';
 import { InputError } from '../../common/input-error';
 import { firstIdentitySchema, identitySchema } from '../cluster-schemas';
-import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
+import { PRIVATE_DIRECTORY, PRIVATE_FILE } from '../../os/file-modes';
 
 export const IDENTITY_FILE = 'node.json';
 export const PEER_KEYS_FILE = 'peer-keys.json';

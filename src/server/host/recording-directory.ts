@@ -3,7 +3,7 @@
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RECORDING_EXTENSION } from '../../recording/format/blocks';
-import { PRIVATE_DIRECTORY } from './file-modes';
+import { PRIVATE_DIRECTORY } from '../../os/file-modes';
 
 const SEQUENCE_DIGITS = 6;
 const ID_LENGTH_MAX = 200;

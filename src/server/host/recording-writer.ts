@@ -9,7 +9,7 @@ import type { NodeBoundary } from '../../node/cluster/boundary';
 import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import { valueBlock } from '../../recording/format/blocks';
 import { Recorder } from '../../recording/recorder';
-import { PRIVATE_FILE } from './file-modes';
+import { PRIVATE_FILE } from '../../os/file-modes';
 import { RecordingDirectory } from './recording-directory';
 
 const MIB = 1024 * 1024;

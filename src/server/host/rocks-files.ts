@@ -17,7 +17,7 @@ import {
 } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
+import { PRIVATE_DIRECTORY, PRIVATE_FILE } from '../../os/file-modes';
 import { DamagedTable, isEnvironmental } from './rocks-errors';
 import type { RocksBinding, RocksDatabase } from './rocksdb';
 

@@ -10,7 +10,7 @@ import {
 } from '../../../hash-table/storage/stored-records';
 import { isAlive, isExpired, visibleSiblings } from '../../../hash-table/data/record';
 import type { StoredRecord } from '../../../host/stored-record';
-import { PRIVATE_FILE } from '../../../server/host/file-modes';
+import { PRIVATE_FILE } from '../../../os/file-modes';
 import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { withStoredData } from '../../files/stopped-node';

@@ -4,7 +4,7 @@ import { InputError } from '../../../common/input-error';
 import { openRecordings } from '../../../inputs/recording-files';
 import { recorded } from '../../../run/sources/recorded';
 import { formatCommand } from '../../files/scenario-file';
-import { PRIVATE_FILE } from '../../../server/host/file-modes';
+import { PRIVATE_FILE } from '../../../os/file-modes';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { describeHistory, loadHistory } from '../recordings/load-history';

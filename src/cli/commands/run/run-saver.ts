@@ -77,6 +77,8 @@ export class RunSaver {
       ...(save === undefined ? [] : [{ files: directory, name: EVENTS_FILE }]),
       ...(eventsFile === undefined ? [] : [{ files: eventsFile, name: basename(events!) }]),
     ];
+    if (save !== undefined) directory.keepPrivate();
+    for (const file of this.flagFiles) file.keepPrivate();
     if (save !== undefined) this.checks = new RunChecks(seeded.scenario);
     if (this.targets.length > 0) {
       const header = { scenario: seeded.scenario.name, seed: seeded.seed, level };
