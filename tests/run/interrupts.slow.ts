@@ -35,6 +35,7 @@ describe('inside an endless handler', () => {
     ['run x.yaml --seeds 4', 'x: 4 seeds, 1 to 4; no logs are written\n'],
     [`${COMPARE} --jobs 1 --svg x.svg`, ''],
     [`${COMPARE} --jobs 2`, ''],
+    ['conformance --protocol p.js --case join --seeds 4 --json', ''],
   ])('%s says that no run has finished, and leaves no file', (command, stdout) => {
     expect(interrupted(command, 'Interrupted after 0 of 4 runs.\n').stdout).toBe(stdout);
     expect(a.here.list()).toEqual(INPUTS);
@@ -84,6 +85,15 @@ describe('during a later run', () => {
     interruptRun(3);
     const { lastLine } = interrupted('run x.yaml --seeds 9', 'Interrupted after 2 of 9 runs.\n');
     expect(lastLine).toMatch(/^2 of 2 runs failed/);
+  });
+
+  test('conformance reports the finished runs', () => {
+    interruptRun(3);
+    const command = 'conformance --protocol p.js --case join --seeds 9 --json';
+    const { stdout } = interrupted(command, 'Interrupted after 2 of 9 runs.\n');
+    expect(JSON.parse(stdout)).toMatchObject({
+      cases: [{ name: 'join', runs: 2, result: 'fail' }],
+    });
   });
 
   test('run omits the explanation, prints the verdict and starts no other scenario', () => {

@@ -21,11 +21,13 @@ import { loadPlugins } from '../files/plugin-modules';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Plugins } from '../../scenario/builder/plugins';
 import { pluralize } from '../../common/pluralize';
-import { yieldToEventLoop } from '../../os/event-loop';
 import { simulated } from '../../run/sources/simulated';
 import { wholeRun } from '../../run/sources/source';
 import { switchFlag, textFlag } from '../flags/flag-types';
 import { driveCommand } from '../runs/drive-command';
+import { reportInterruption } from '../runs/interruption';
+import { interceptNextSignal, stopIntercepting } from '../../os/exit-hooks';
+import { unlessAborted } from '../../run/async/turns';
 
 export const conformance = command({
   name: 'conformance',
@@ -91,29 +93,36 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
   if (isShown)
     printLine(`Conformance of ${name}: ${pluralize(cases.length, 'case')}, ${span} each`);
   const summaries: CaseSummary[] = [];
-  const progress = new Progress(cases.length * seeds.length, 'runs', isShown);
+  const applicable = cases.filter((each) => reasonToSkip(each, declared) === undefined);
+  const total = applicable.length * seeds.length;
+  const progress = new Progress(total, 'runs', isShown);
+  let done = 0;
   const named = flags.name === undefined ? '' : ` ${flags.name}`;
   const suite = `${CLI_NAME} conformance${named}${formatPluginFlags(flags)}`;
+  const signal = interceptNextSignal();
   try {
     for (const each of cases) {
       const replay = (seed: string) =>
         `${suite} ${formatFlag('case', each.name)} --seeds ${seed}..${seed}`;
       const failing: FailingRun[] = [];
       const skipped = reasonToSkip(each, declared);
-      const tried = skipped === undefined ? seeds : [];
-      for (const [i, seed] of tried.entries()) {
-        const found = await runCase(each, name, protocols, seed);
+      let runs = 0;
+      for (const seed of skipped === undefined ? seeds : []) {
+        const found = await unlessAborted([signal], () => runCase(each, name, protocols, seed));
+        if (found === undefined) break;
+        runs++;
         if (found.result !== 'pass') failing.push({ seed, ...found, replay: replay(seed) });
-        await progress.update(summaries.length * seeds.length + i + 1);
-        await yieldToEventLoop();
+        await progress.update(++done);
       }
-      summaries.push({ ...summarizeCase(each, tried.length, failing), skipped });
+      if (signal.aborted && runs === 0) break;
+      summaries.push({ ...summarizeCase(each, runs, failing), skipped });
       if (!isShown) continue;
       printCase(summaries.at(-1)!);
       // One screen has room for one explanation.
       if (
         summaries.find(({ result }) => result === 'fail') === summaries.at(-1) &&
-        protocols !== PROTOCOLS
+        protocols !== PROTOCOLS &&
+        !signal.aborted
       )
         await printCause(
           each,
@@ -124,13 +133,18 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
     }
   } finally {
     progress.stop();
+    stopIntercepting();
   }
+  const signalCode = reportInterruption(signal, done, total);
+  if (signalCode !== undefined && done === 0) return signalCode;
+  const exitCode = exitCodeOf(summaries.map(({ result }) => result));
   if (flags.json) printLine(formatJson({ protocol: name, seeds: seeds.length, cases: summaries }));
-  else {
+  // Only the whole suite can pass a protocol.
+  else if (signalCode === undefined || exitCode !== 0) {
     const chosen = flags.case === undefined ? '' : ` ${formatFlag('case', flags.case)}`;
     await printVerdict(name, summaries, `${suite}${chosen} --seeds ${flags.seeds}`);
   }
-  return exitCodeOf(summaries.map(({ result }) => result));
+  return signalCode ?? exitCode;
 }
 
 function selectCases(name: string | undefined): readonly ConformanceCase[] {
