@@ -1,6 +1,6 @@
 # The benchmarks. The main Makefile includes this file, so paths are relative to the repository's root.
-BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-restart bench-failover bench-client \
-  bench-page bench-playground search-planted search-protocols search-programs search-mutants search-coverage
+BENCHMARKS := bench bench-growth bench-explorer bench-node bench-cluster bench-overload bench-restart bench-failover \
+  bench-client bench-page bench-playground search-planted search-protocols search-programs search-mutants search-coverage
 .PHONY: $(BENCHMARKS)
 
 # In this directory, make passes its goals to the main Makefile.
@@ -15,6 +15,11 @@ else
 bench: bundles ## Measures the simulator, or compares it with BASE=COMMIT
 	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
 	node .build/bench.js
+
+# CASES='^explain custom' selects rows.
+bench-growth: bundles ## Measures each command and call at two sizes
+	$(BUNDLE) bench/growth/main.ts bench/growth/library.ts --external:ringsim --outdir=.build/growth
+	node .build/growth/main.js
 
 # Accepts BASE, CASES and STEPS.
 bench-explorer: dist/apps/runtime.js $(TEST_PACKAGES)/$(DEPENDENCIES) ## Measures the explorer in Node.js and in Jest

@@ -24,9 +24,11 @@ export function execute(
   cwd: string,
   env: NodeJS.ProcessEnv = {},
   exitCode = 0,
+  input = '',
 ): string {
   const { status, stdout, stderr, error } = spawnSync(command[0]!, command.slice(1), {
     cwd,
+    input,
     env: { ...process.env, ...WITHOUT_MAKE, ...env },
     encoding: 'utf8',
     maxBuffer: 1 << 28,
