@@ -5,7 +5,7 @@ import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { replay } from '../../run/replay';
 import type { Task } from '../../run/task';
-import { watchChanges } from './state-changes';
+import { ChangeWatcher } from './state-changes';
 import { findViolationEnd } from '../trace/violation-end';
 import { PropertyReader } from './property-reader';
 import type { Targets } from './select-calls';
@@ -37,21 +37,19 @@ export function* findEnding(scenario: Scenario, failure: Failure): Task<Ending> 
   const reader = new PropertyReader(cited[0], last);
   /** The last event that changed each part of a state, as in `n1 log[2].term`. */
   const lastWrites = new Map<string, number>();
-  const watching = watchChanges(
-    scenario,
-    last,
-    () => true,
-    (id, changes, node) => {
-      watcher?.onChange(id, node);
-      for (const { path } of changes) lastWrites.set(`${node} ${path}`, id);
-    },
-  );
+  const changeWatcher = new ChangeWatcher(scenario, last, ({ node, changes, event, time }) => {
+    watcher?.onChange(node, { event, time });
+    for (const part of changes.map(({ path }) => `${node} ${path}`))
+      lastWrites.set(part, Math.max(event, lastWrites.get(part) ?? 0));
+  });
+  const watching = changeWatcher.pass(() => true);
   const sinks = [...watching.sinks, reader, ...(watcher ? [watcher] : [])];
   const needsStates = isProperty || watcher !== undefined || isAtEnd;
   const run = needsStates ? yield* replay({ ...watching, sinks }) : undefined;
+  yield* changeWatcher.resolveLatest();
 
   const { source = sourceOfError(thrown), reads, leaves } = reader.finish();
-  const stuck = watcher?.finish(run!, watching.states, suspectsOf(reason, reads));
+  const stuck = watcher?.finish(run!, changeWatcher.states, suspectsOf(reason, reads));
   const { active = [], idle = [] } = stuck ? anchorsOf(stuck) : {};
   const writes = [...lastWrites].sort(([, a], [, b]) => b - a);
   const seen = writesSeen(writes, leaves);

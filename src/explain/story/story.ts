@@ -23,7 +23,7 @@ import { CallDescriber } from './describe-calls';
 import type { Observation } from './select-steps';
 import { marksOf, PassingRuns } from './passing-runs';
 import { isFault, selectCalls, type Selection } from './select-calls';
-import { watchChanges } from './state-changes';
+import { ChangeWatcher } from './state-changes';
 import { withSources } from './stuck';
 import { SystemTrace } from './system-trace';
 import type { Failure, Story } from '../model/story';
@@ -33,6 +33,13 @@ export interface Telling {
   readonly section: Steps;
   readonly graph: CallGraph;
   readonly selection: Selection;
+}
+
+interface RecordedCalls extends Omit<StepContext, 'records'> {
+  readonly seed: string;
+  /** Also true of a call that may have changed a large state. `watcher` can then complete `changesOf`. */
+  readonly hasChanged: (call: Call) => boolean;
+  readonly watcher: ChangeWatcher;
 }
 
 /** @param event ID of the event whose handler threw */
@@ -58,8 +65,7 @@ export function* tell(scenario: Scenario, failure: Failure): Task<Telling> {
   const ending = yield* findEnding(scenario, failure);
   const { headline, source, reads, stuck, last, isBuiltIn } = ending;
   const context = yield* recordCalls(scenario, ending);
-  const { graph, changesOf, actsOf } = context;
-  const hasChanged = (call: Call) => changesOf(call).length > 0;
+  const { graph, hasChanged, watcher, actsOf } = context;
   const sourcesOf = (call: Call) =>
     context.system
       .sourcesOf(actsOf(call), call.input?.fields()['connection'], call.trigger.id)
@@ -71,6 +77,7 @@ export function* tell(scenario: Scenario, failure: Failure): Task<Telling> {
     yield* passing.collect(scenario, context.seed, failure.check);
   const observed = { observations, message: failure.reason, passing };
   const selection = selectCalls(graph, ending, { hasChanged, sourcesOf, ...observed }, scenario);
+  yield* watcher.resolve([...selection.distances.keys()].flatMap(eventsOf));
 
   const exact = failure.isExact
     ? failure.evidence.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
@@ -91,13 +98,13 @@ export function* tell(scenario: Scenario, failure: Failure): Task<Telling> {
 }
 
 /** Returns what the calls of a plug-in with sockets reveal through their system calls. */
-function observe(context: Omit<StepContext, 'records'>): Observation<Call>[] {
-  const { graph, system, actsOf, changesOf } = context;
+function observe(context: RecordedCalls): Observation<Call>[] {
+  const { graph, system, actsOf, hasChanged } = context;
   if (!graph.calls.some((call) => actsOf(call).some(({ name }) => name === 'send'))) return [];
   const describer = new CallDescriber(system, context, nodeName);
   return graph.calls.flatMap((step) => {
     const acts = actsOf(step);
-    const turns = [step.trigger, ...step.effects].flatMap(({ id }) => system.turns.get(id) ?? []);
+    const turns = eventsOf(step).flatMap((id) => system.turns.get(id) ?? []);
     if (turns.length === 0) return [];
     return {
       step,
@@ -105,7 +112,7 @@ function observe(context: Omit<StepContext, 'records'>): Observation<Call>[] {
       hasInput: step.input !== undefined,
       shape: acts.map(({ name, site }) => `${name} ${formatSite(site)}`).join(),
       // The states say what a call did with a value, so one that changed nothing is routine.
-      values: changesOf(step).length > 0 ? describer.valuesOf(acts) : new Set<string>(),
+      values: hasChanged(step) ? describer.valuesOf(acts) : new Set<string>(),
       commits: false,
     };
   });
@@ -115,7 +122,7 @@ function observe(context: Omit<StepContext, 'records'>): Observation<Call>[] {
 function* recordCalls(
   scenario: Scenario,
   { anchors, near, idle, last, eventCount, isBuiltIn }: Ending,
-): Task<Omit<StepContext, 'records'> & { readonly seed: string }> {
+): Task<RecordedCalls> {
   const graph = new CallGraph([...anchors, ...near, ...idle, Math.min(last, eventCount)]);
   const on = (view: EventView) => {
     graph.on(view);
@@ -128,20 +135,16 @@ function* recordCalls(
     if (view.cause === last) graph.on(view);
   };
   const changes = new Map<number, readonly Change[]>();
-  const watching = watchChanges(
-    scenario,
-    last,
-    (id) => graph.isNear(id),
-    (id, own) => changes.set(id, own),
-  );
+  const watcher = new ChangeWatcher(scenario, last, (own) => changes.set(own.event, own.changes));
+  const watching = watcher.pass((id) => graph.isNear(id));
   const later = { kinds: EVENT_LEVELS.messages, on: onLater };
   const system = new SystemTrace((id) => id > last);
   const sinks = [trace, later, ...(isBuiltIn ? [] : [...watching.sinks, system])];
   const run = yield* replay({ sinks, isEnough: () => trace.isComplete });
-  const changesOf = ({ trigger, effects }: Call) =>
-    [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
-  const actsOf = ({ trigger, effects }: Call) =>
-    [trigger, ...effects].flatMap(({ id }) => system.turns.get(id)?.acts ?? []);
+  const changesOf = (call: Call) => eventsOf(call).flatMap((id) => changes.get(id) ?? []);
+  const hasChanged = (call: Call) =>
+    eventsOf(call).some((id) => changes.has(id) || watcher.isUnresolved(id));
+  const actsOf = (call: Call) => eventsOf(call).flatMap((id) => system.turns.get(id)?.acts ?? []);
   return {
     ...contextOf(scenario, run, trace),
     seed: run.seed,
@@ -149,7 +152,13 @@ function* recordCalls(
     isBuiltIn,
     graph,
     changesOf,
+    hasChanged,
+    watcher,
     actsOf,
     system,
   };
+}
+
+function eventsOf({ trigger, effects }: Call): number[] {
+  return [trigger, ...effects].map(({ id }) => id);
 }

@@ -85,8 +85,8 @@ export class StuckWatcher implements PluginSink {
     this.trace.on(event);
   }
 
-  onChange(event: number, node: string): void {
-    this.changes.set(node, { event, time: this.trace.now });
+  onChange(node: string, step: NodeStep): void {
+    if (step.event >= (this.changes.get(node)?.event ?? 0)) this.changes.set(node, step);
   }
 
   watch(monitor: PropertyMonitor): void {

@@ -61,3 +61,32 @@ test.each([
   // The property does not read n3, which matters only if it coordinates the delete.
   expect(text.includes('n3 push')).toBe(text.includes('n3 delete'));
 });
+
+test('handlers share the snapshots of a large state, and the story still has the exact change', () => {
+  const HANDLERS = 1000;
+  let snapshots = 0;
+  const large = keyValueStore({
+    name: 'large',
+    messages: {},
+    settleTime: '1s',
+    eventually: { idle: (states: ReadonlyMap<string, object>) => states.size === 0 },
+    create(host) {
+      const state = { mode: 'old', log: Array<number>(20_000).fill(0) };
+      for (let i = 1; i <= HANDLERS; i++)
+        host.setTimer(i, () => (state.mode = i < 777 ? 'old' : 'new'));
+      const log = {
+        [Symbol.iterator]: () => (snapshots++, state.log.values()),
+      };
+      return {
+        onOperation: () => undefined,
+        onMessage: () => undefined,
+        inspect: () => ({ mode: state.mode, log }),
+      };
+    },
+  });
+  const yaml = 'duration: 2s\ncluster: { nodes: 1, replication: { n: 1 } }\nexpect: [eventually]';
+  const file = readYaml('x.yaml', Buffer.from(yaml), [], createPlugins({ store: large }));
+  const { lines } = explainedCheck(file.scenarioFor('1'), '1', 'eventually')[0]!;
+  expect(unwrap(lines).replace(/ +/g, ' ')).toMatch(/777 ms n1 [^\n]*mode: "old" → "new"/);
+  expect(snapshots).toBeLessThan(HANDLERS / 5);
+});
