@@ -87,7 +87,6 @@ test('matchers', () => {
   expect(run).toHaveEventsInOrder([{ kind: 'started' }, { kind: 'joined' }]);
   expect(run).availability({ atLeast: '99%' });
   expect(run).stabilizes();
-  expect(run.operations.filter(({ operation }) => operation === 'put')).toBeLinearizable();
   for (const { key } of run.operations.filter(({ operation }) => operation === 'put').slice(-3))
     expect(run).toReplicate(key);
 });`;

@@ -62,7 +62,7 @@ export const JOBS: readonly Job[] = [
       call('events'),
       call('saveRun'),
       call('compareScenario'),
-      { name: 'matchers', command: 'jest --config {} --runInBand' },
+      { name: 'matchers', command: 'jest --config {"transform":{}} --runInBand' },
     ],
   },
   {

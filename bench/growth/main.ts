@@ -49,22 +49,26 @@ async function rowsOf(job: Job, store: string | undefined, cases: RegExp): Promi
   });
 }
 
+/** The other jobs still run. */
+function reportFailure(error: unknown): [] {
+  console.error(error instanceof BenchError ? error.message : error);
+  process.exitCode = 1;
+  return [];
+}
+
 async function main(): Promise<void> {
   const cases = new RegExp(process.env['CASES'] ?? '');
   const rows: Row[] = [];
   for (const job of JOBS) {
     for (const store of job.hasStore === true ? [undefined, USER_STORE] : [undefined]) {
-      const measured = await rowsOf(job, store, cases);
+      const measured = await rowsOf(job, store, cases).catch(reportFailure);
       for (const { cells } of measured) console.error(cells.join(' | '));
       rows.push(...measured);
     }
   }
-  if (rows.length === 0) throw new BenchError(`CASES=${cases.source} matches no row.`);
+  if (rows.length === 0) throw new BenchError(`No row was measured for CASES=${cases.source}.`);
   printHeader(['Call', 'Store', 'Usual size', 'CPU time, s', 'Ratio', 'Memory, MB', 'Ratio']);
   for (const { cells } of rows.sort((a, b) => b.worstRatio - a.worstRatio)) printRow(cells);
 }
 
-main().catch((error: unknown) => {
-  console.error(error instanceof BenchError ? error.message : error);
-  process.exitCode = 1;
-});
+main().catch(reportFailure);
