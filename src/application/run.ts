@@ -4,7 +4,7 @@ import type { RunRecord } from '../history/run';
 import type { ExpectationResult, Verdict } from '../history/verdict';
 import type { IdleStep } from './faults/idle-steps';
 import type { Untested } from './untested';
-import { currentReplicas } from '../analysis/state/current-replicas';
+import { finalReplicas } from '../analysis/state/current-replicas';
 import type { NodeName } from '../host/base/address';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
@@ -110,7 +110,7 @@ export class Run implements Observation {
 
   /** Returns the nodes that should store a key at the end of the run. See `Simulation.replicasOf`. */
   replicasOf(key: string): NodeName[] {
-    return currentReplicas(key, this.scenario, this.events);
+    return finalReplicas(key, this.scenario, this.events);
   }
 
   /** Formats the recorded events as dbg.log, the log file that the course's grader reads. */

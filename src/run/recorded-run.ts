@@ -1,6 +1,6 @@
 /** The merged history of a real cluster, as `loadRecording` returns it. */
 
-import { currentReplicas } from '../analysis/state/current-replicas';
+import { finalReplicas } from '../analysis/state/current-replicas';
 import type { NodeName } from '../host/base/address';
 import { type EventList, eventListOf } from '../history/event-list';
 import type { EventLevel } from '../history/history';
@@ -59,7 +59,7 @@ export class RecordedRun implements Observation {
 
   /** Returns the nodes that should store a key in the newest recorded ring, primary first. */
   replicasOf(key: string): NodeName[] {
-    return currentReplicas(key, this.scenario, this.events);
+    return finalReplicas(key, this.scenario, this.events);
   }
 
   /** @internal Returns as much of the run as the viewer can show. */

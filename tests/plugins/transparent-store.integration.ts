@@ -2,6 +2,8 @@ import 'ringsim/jest';
 import { cluster, keyValueStore, loadScenario, runScenario, simulation } from 'ringsim';
 import type { PluginOptions, Simulation, StoreNode, TransparentNode } from 'ringsim';
 import quorumStore from '../../examples/quorum-store';
+import { OwedCopies } from '../../src/analysis/state/owed-copies';
+import { History } from '../../src/history/history';
 import asyncStore from '../support/async-ring-store';
 import { DECLARATIONS, ownPlacement, RingNode, ringStore } from '../support/ring-store';
 import { sweep } from '../support/trials';
@@ -214,6 +216,29 @@ describe('looking', () => {
       return runScenario(busy(store), { seed: 3 }).fingerprint;
     });
     expect(open).toBe(opaque);
+  });
+});
+
+describe('the work of a step', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  test('`settle` examines only the keys that have changed', () => {
+    const sim = withKeys(start(ringStore()));
+    const lacking = jest.spyOn(OwedCopies.prototype, 'lacking');
+    sim.node('n1').put('a', 'a2');
+    sim.settle();
+    expect(new Set(lacking.mock.calls.map(([key]) => key))).toEqual(new Set(['a']));
+  });
+
+  test('`replicasOf` reads the history only once, when the run has finished', () => {
+    const sim = withKeys(start(ringStore(), { duration: '5s' }));
+    const replays = jest.spyOn(History.prototype, 'replayInto');
+    const replicas = KEYS.map((key) => sim.replicasOf(key));
+    expect(replays).not.toHaveBeenCalled();
+    const run = sim.finish();
+    replays.mockClear();
+    expect(KEYS.map((key) => run.replicasOf(key))).toEqual(replicas);
+    expect(replays).toHaveBeenCalledTimes(1);
   });
 });
 

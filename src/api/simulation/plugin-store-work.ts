@@ -5,7 +5,7 @@ import { UnnoticedRestarts } from '../../analysis/state/unnoticed-restarts';
 import type { Application } from '../../application/application';
 import { quoteValue } from '../../common/quote-value';
 import { nodeName } from '../../host/base/address';
-import type { EventSink, ViewFor } from '../../host/base/events';
+import { type EventSink, hasKind, type ViewFor } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
 import { storeBehind } from '../../plugins/running/attached-store';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -16,6 +16,8 @@ export class PluginStoreWork implements EventSink {
   private readonly restarts: UnnoticedRestarts;
   /** When a record, a view or an operation last changed. */
   private lastChange = 0;
+  /** The keys that a replica may lack, so that a wait need not visit the others. Undefined means all. */
+  private doubtful: Set<string> | undefined;
 
   constructor(private readonly scenario: Scenario) {
     this.owed = new OwedCopies(scenario);
@@ -26,6 +28,9 @@ export class PluginStoreWork implements EventSink {
   on(event: ViewFor<OwedCopies>): void {
     this.owed.on(event);
     this.restarts.on(event);
+    if (hasKind(event, ['invoked', 'served', 'completed'])) this.doubtful?.add(event.data.key);
+    else if (event.kind !== 'looked') this.doubtful = undefined;
+    for (const { key } of this.owed.changed) this.doubtful?.add(key);
     if (event.kind !== 'looked' || event.data.changes.length > 0) this.lastChange = event.time;
   }
 
@@ -35,11 +40,15 @@ export class PluginStoreWork implements EventSink {
     for (const node of kernel.upNodes())
       if (observer!.storeAt(node)?.isRecovered === false)
         yield `${nodeName(node)} is reading its disk`;
-    for (const key of owed.writes.keys())
-      for (const node of owed.lacking(key, kernel.now)) {
+    const doubtful = (this.doubtful ??= new Set(owed.writes.keys()));
+    for (const key of doubtful) {
+      const lacking = owed.lacking(key, kernel.now);
+      if (lacking.length === 0) doubtful.delete(key);
+      for (const node of lacking) {
         if (restarts.isUnnoticed(node, owed.holders(key))) continue;
         yield `${nodeName(node)} is a replica of ${quoteValue(key)}, but has not received it`;
       }
+    }
     // A store that keeps repairing may always have a message in flight.
     if (kernel.now > this.lastChange + store!.operationTimeoutTicks) return;
     const { messages } = storeBehind(customStore)!;

@@ -1,7 +1,7 @@
 import { Invariants } from '../../analysis/checks/invariants';
 import { DefaultChecks } from '../../analysis/checks/run-checks';
 import { withKeyValueMeasures } from '../../analysis/measures/replayed-measures';
-import { currentReplicas } from '../../analysis/state/current-replicas';
+import { CurrentReplicas } from '../../analysis/state/current-replicas';
 import { createApplication } from '../../application/create-application';
 import { untestedOf } from '../../application/untested';
 import type { IdleStep } from '../../application/faults/idle-steps';
@@ -133,6 +133,7 @@ export class Simulation implements Observation {
   private readonly assessment: Assessment;
   private readonly failures: Failures;
   private readonly lasting: LastingFaults;
+  private readonly replicas: CurrentReplicas;
   private readonly pluginStore: PluginStoreWork | undefined;
   private readonly nodesByName = new Map<string, SimulatedNode>();
   /** Created by the first wait that needs it. */
@@ -160,6 +161,8 @@ export class Simulation implements Observation {
     const application = createApplication(scenario, seed, sinks);
     this.pluginStore = application.observer && new PluginStoreWork(scenario);
     if (this.pluginStore) application.subscribe(this.pluginStore);
+    this.replicas = new CurrentReplicas(scenario);
+    application.subscribe(this.replicas);
     this.lasting = new LastingFaults(application);
     this.run = new RunState(scenario, seed, application, this.events);
     this.faults = new InjectedFaults(this.run);
@@ -311,7 +314,7 @@ export class Simulation implements Observation {
   replicasOf(key: string): NodeName[] {
     const own =
       typeof key === 'string' ? this.run.application.observer?.replicasOf(key) : undefined;
-    return own?.map(nodeName) ?? currentReplicas(key, this.scenario, this.events);
+    return own?.map(nodeName) ?? this.replicas.of(key);
   }
 
   /**
