@@ -7,6 +7,7 @@ interface Job {
   /** By default, most operations have a key of their own. */
   readonly keys?: number;
   readonly nodes?: number;
+  readonly checks?: readonly string[];
 }
 
 function workload({ operations, keys = operations }: Job) {
@@ -24,7 +25,7 @@ export function passingScenario(job: Job): string {
     cluster: { nodes: job.nodes ?? 5, replication: { n: 3, r: 2, w: 2 } },
     network: { latency: '5ms' },
     ...rest,
-    expect: ['acknowledgedWritesSurvive', 'readsWereWritten'],
+    expect: job.checks ?? ['acknowledgedWritesSurvive', 'readsWereWritten'],
   });
 }
 

@@ -42,6 +42,8 @@ function call(name: string): Step {
 }
 
 const FAILS = { exitCode: 1 };
+/** The example's store has no disk, so generated restarts can lose acknowledged writes. */
+const UNDER_FAULTS = { checks: ['readsWereWritten'] };
 const NODE = 'serve --node-id n1 --data-dir data --port PORT1';
 const SERVED = { servers: [NODE] };
 const LOAD = '--ops SIZE --keys SIZE --clients 32';
@@ -69,7 +71,7 @@ export const JOBS: readonly Job[] = [
     size: 300,
     unit: 'operations',
     hasStore: true,
-    files: (operations) => ({ 'x.yaml': passingScenario({ operations }) }),
+    files: (operations) => ({ 'x.yaml': passingScenario({ operations, ...UNDER_FAULTS }) }),
     steps: [command('search', 'x.yaml --seeds 2 --jobs 1'), call('searchScenario')],
   },
   {
@@ -103,7 +105,7 @@ export const JOBS: readonly Job[] = [
     steps: [call('queries'), call('settle')],
   },
   {
-    size: 10,
+    size: 40,
     unit: 'nodes',
     hasStore: true,
     files: (nodes) => ({
@@ -112,17 +114,17 @@ export const JOBS: readonly Job[] = [
     steps: [command('run', 'x.yaml')],
   },
   {
-    size: 300,
+    size: 2000,
     unit: 'nodes',
     files: (nodes) => ({ 'x.yaml': passingScenario({ operations: 1, nodes }) }),
     steps: [command('ring', 'x.yaml'), call('failureRisks')],
   },
   {
-    size: 10,
+    size: 5,
     unit: 'seeds',
     hasStore: true,
     files: () => ({
-      'x.yaml': passingScenario({ operations: 60, keys: 10 }),
+      'x.yaml': passingScenario({ operations: 60, keys: 10, ...UNDER_FAULTS }),
       'x.conf': 'MAX_NNB: 10\nCRUD_TEST: DELETE\n',
     }),
     steps: [
@@ -130,7 +132,7 @@ export const JOBS: readonly Job[] = [
       command('grade', 'x.conf --seeds SIZE STORE'),
     ],
   },
-  { size: 2, unit: 'seeds', steps: [command('conformance', 'swim --seeds SIZE --case crash')] },
+  { size: 10, unit: 'seeds', steps: [command('conformance', 'swim --seeds SIZE --case crash')] },
   {
     size: 20,
     unit: 'nodes of the course',
