@@ -195,7 +195,7 @@ export const JOBS: readonly Job[] = [
     steps: [
       command('replay', 'recordings'),
       command('check', 'recordings'),
-      command('explain', 'recordings'),
+      command('explain', 'recordings --at 1s'),
       command('view', 'recordings --no-open'),
       call('loadRecording'),
     ],
