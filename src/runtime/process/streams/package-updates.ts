@@ -26,6 +26,7 @@ interface ReadableState extends Record<
   boolean
 > {
   length: number;
+  readonly pipes: readonly Writable[];
   awaitDrainWriters: Set<unknown> | object | null;
   readonly decoder: { end(): string } | null;
   readonly buffer: { first(): Buffer; shift(): Buffer; push(text: string): void };
@@ -45,7 +46,7 @@ const packaged = {
   ...(stream.Writable.prototype as object),
   pipe: Reflect.get(stream.Readable.prototype, 'pipe'),
 } as Record<
-  'read' | 'setEncoding' | 'write' | 'end' | 'pause' | 'resume' | 'pipe' | 'destroy',
+  'read' | 'setEncoding' | 'write' | 'end' | 'pause' | 'resume' | 'pipe' | 'unpipe' | 'destroy',
   AnyFunction
 >;
 
@@ -127,6 +128,18 @@ Object.assign(stream.Readable.prototype, {
     this.off('data', listener as AnyFunction);
     EventEmitter.prototype.on.call(this, 'data', Object.assign(guarded, { listener }));
     return target;
+  },
+  /** The source stops waiting for a target, even for one that has failed and will never drain. */
+  unpipe(this: Readable, target?: Writable): unknown {
+    const state = this._readableState;
+    const removed = new Set(target ? [target] : state.pipes);
+    packaged.unpipe.call(this, target);
+    const writers = state.awaitDrainWriters;
+    const awaited = writers instanceof Set ? writers : new Set([writers]);
+    if (awaited.isDisjointFrom(removed)) return this;
+    for (const each of removed) awaited.delete(each);
+    if (awaited !== writers) state.awaitDrainWriters = null;
+    return awaited.size === 0 && this.listenerCount('data') > 0 ? this.resume() : this;
   },
 });
 const disposeReadable = Reflect.get(stream.Readable.prototype, Symbol.asyncDispose);
