@@ -1,6 +1,5 @@
 import { Simulation } from '../../src/api/simulation/simulation';
-import type { Scenario } from '../../src/scenario/model/scenario';
-import { runSeedSync } from '../support/run-seed';
+import { generateScenario } from '../../src/search/generate/generate-scenario';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
 
 const THREE = 'nodes: 3, replication: {}';
@@ -39,14 +38,9 @@ describe('selfMessages', () => {
     ['selfMessages: network', ['network']],
   ])('a search of the production preset with { %s } tries %j', (network, expected) => {
     const scenario = scenarioOf(file('nodes: 3, preset: production', network, PUTS));
-    const tried = new Set<unknown>();
-    const observe = (each: Scenario) => {
-      tried.add(each.network.selfMessages);
-      return { kinds: [], on: () => undefined };
-    };
-    // The main run of this seed does not draw realistic connections, which are local too.
-    runSeedSync({ scenario, seed: '90' }, 'survivable', { observe });
-    expect([...tried]).toEqual(expected);
+    const seeds = Array.from({ length: 10 }, (_, i) => String(i + 1));
+    const tried = seeds.map((seed) => generateScenario(scenario, seed).network.selfMessages);
+    expect(new Set(tried)).toEqual(new Set(expected));
   });
 });
 
