@@ -33,9 +33,8 @@ export const RUNTIME_BUILD: BuildOptions = {
   entryPoints: ['src/plugins/async/entry.ts'],
   // This platform resolves `buffer`, `events` and the like to the npm packages of those names.
   platform: 'browser',
-  // The main file of readable-stream exports `Readable` where Node.js exports `Stream`.
   alias: {
-    stream: 'readable-stream/lib/stream',
+    stream: './src/runtime/process/streams/package-updates.ts',
     qs: './src/runtime/process/utilities/querystring.ts',
     // For this platform, the main file of ws only throws an error.
     ws: './node_modules/ws/lib/websocket.js',

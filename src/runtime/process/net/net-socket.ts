@@ -23,8 +23,6 @@ import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { type Timeout, timerFunctions } from '../timers';
 import { rejectOptions } from '../unsupported';
-// It corrects the methods of `Duplex`.
-import '../streams/stream';
 import { lookup } from './dns';
 import { isIP } from './ip';
 import { connectAfterLookup, type LookupOptions } from './lookup-option';

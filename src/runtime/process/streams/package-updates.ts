@@ -1,6 +1,7 @@
 /**
  * Gives the package `readable-stream` the behavior of Node.js where the two differ. It changes the
  * package's prototypes, because sockets, files and the program's own streams inherit from those.
+ * In the runtime's bundle, this file is the module `stream`, so no code gets the package without them.
  */
 
 import type * as NodeStream from 'node:stream';
@@ -35,7 +36,8 @@ interface ReadableState extends Record<
 type Readable = NodeStream.Readable & { readonly _readableState: ReadableState };
 type Writable = NodeStream.Writable & { readonly _writableState: { needDrain: boolean } };
 
-const stream = require('stream') as typeof NodeStream;
+// The package's main file exports `Readable` where Node.js exports `Stream`.
+const stream = require('readable-stream/lib/stream') as typeof NodeStream;
 const promises = stream.promises as unknown as Record<string, AnyFunction>;
 const { errorOrDestroy } = require('readable-stream/lib/internal/streams/destroy') as {
   errorOrDestroy: (stream: Readable, error: unknown) => void;
@@ -276,3 +278,5 @@ for (const [name, call] of Object.entries(withCallbacks)) {
   const promisified = { [Symbol.for('nodejs.util.promisify.custom')]: promises[name] };
   Reflect.set(stream, name, Object.assign(call, promisified));
 }
+
+export = stream;

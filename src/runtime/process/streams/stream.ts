@@ -1,7 +1,6 @@
 /** The modules `stream` and `stream/consumers`. */
 
 import { Buffer } from 'buffer';
-import './package-updates';
 
 type Functions = Record<string, (...args: unknown[]) => unknown>;
 
