@@ -22,15 +22,14 @@ test.each([
     .spyOn(process, 'cpuUsage')
     .mockImplementation(() => ({ user: 1000 * cores * now, system: 0 }));
   jest.spyOn(v8, 'setFlagsFromString').mockImplementation((flags) => {
-    if (flags.includes('marking')) changes.push(`fewer collections from ${now}`);
-    else changes.push(`${flags.includes('--no-') ? 'held' : 'freed'} at ${now}`);
+    changes.push(`${flags.includes('--no-') ? 'held' : 'freed'} at ${now}`);
   });
   paceEngine();
   for (const ms of intervals) {
     now += ms;
     jest.advanceTimersToNextTimer();
   }
-  expect(changes).toEqual(['fewer collections from 0', ...expected]);
+  expect(changes).toEqual(expected);
 });
 
 test('a starved process runs TurboFan rarely', () => {
