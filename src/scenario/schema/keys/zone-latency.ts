@@ -16,7 +16,7 @@ import { buildLatency, constantLatency, distributionKeys, latency } from './late
 
 /** Rounding a round trip to ticks causes a warning if it changes the time by more than this share. */
 const ROUNDING_MAX = 0.1;
-const EMPTY_CELL = /^([-–—]*|n\/a)$/i;
+const EMPTY_CELL = /^([-\u2013\u2014]*|n\/a)$/i;
 const MILLISECONDS = /^(\d+(?:\.\d+)?)\s*(?:ms)?$/;
 
 const description =
