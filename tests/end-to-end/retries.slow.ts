@@ -11,10 +11,15 @@ function failed(text: string, seed: string): string[] {
   return expected.flatMap(({ verdict }) => (verdict.verdict === 'fail' ? [verdict.check] : []));
 }
 
+const withWallClocks = `realistic: false\n${shipped.replace('quorum: strict', '$&, clock: wall')}`;
+
 test.each([
-  ['18', 'acknowledgedWritesSurvive'],
-  ['487', 'deletesStayDeleted'],
-])('a retry that gets a new version can overwrite a later write: seed %s, %s', (seed, check) => {
-  expect(failed(shipped.replace('stamp: client', 'stamp: coordinator'), seed)).toContain(check);
-  expect(failed(shipped, seed)).toEqual([]);
-});
+  ['18', 'acknowledgedWritesSurvive', shipped],
+  ['487', 'deletesStayDeleted', withWallClocks],
+])(
+  'a retry that gets a new version can overwrite a later write: seed %s, %s',
+  (seed, check, text) => {
+    expect(failed(text.replace('retries: 5', '$&\n  stamp: coordinator'), seed)).toContain(check);
+    expect(failed(text, seed)).toEqual([]);
+  },
+);

@@ -27,7 +27,7 @@ const linesOf = (output: string) => output.match(/\[n.*/g);
 const runTests = (command: string) =>
   a.here.shell(`NO_COLOR=1 '${ROOT}'/node_modules/.bin/${command} 2>&1`).stdout;
 
-test.each(['', ' --faults'])("run%s prints a plug-in's lines once", (flag) => {
+test.each(['', ' --fault-kinds loss'])("run%s prints a plug-in's lines once", (flag) => {
   const { stdout } = a.here.run(...`run mine.yaml --no-logs${flag}`.split(' '));
   expect(linesOf(stdout)!.filter((line) => line.includes('tick 70]'))).toEqual(LINES);
 });

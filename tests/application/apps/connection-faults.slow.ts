@@ -96,7 +96,7 @@ http.createServer((request, response) => request.url === '/lost' || response.end
       'repeats a failure that was excusable at first',
       NEVER,
       'for (const ms of [0, 20_000]) await sleep(ms).then(check).catch(console.error)',
-      /^fail.*logged/,
+      /^fail.*caught the error of a failed assertion/,
     ],
     ['violates always', 0, `always((await call('front')) === 'ok', 'x')`, /^fail.*always/],
     [

@@ -39,7 +39,7 @@ test.each([
     `require('child_process').spawn('ls')`,
     /no child processes\. .* instead of child_process, list/,
   ],
-  [`new EventSource('http://service.invalid')`, /in the simulation$/],
+  [`new FormData()`, /in the simulation$/],
   [`for (;;);`, /`await`$/],
   [
     `const grpc = require('@grpc/grpc-js');

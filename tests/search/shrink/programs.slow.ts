@@ -129,7 +129,7 @@ test('a partly shrunk scenario needs only the faults without which a run has pas
   ]);
 });
 
-test('a signal ends the shrinking of a search with the scenario so far, after one run', async () => {
+test('a signal ends the shrinking of a search with the scenario so far, without another run', async () => {
   const scenario = counter(2);
   const failure = failureIn(scenario, '1')!;
   const before = workMeter.bootBytes;
@@ -144,7 +144,7 @@ test('a signal ends the shrinking of a search with the scenario so far, after on
     inputs: [],
     linesTaken: 0,
   });
-  expect(workMeter.bootBytes - before).toBe(2 * ofRun);
+  expect(workMeter.bootBytes - before).toBe(ofRun);
   expect(result).toMatchObject({
     isMinimal: false,
     faults: [],
