@@ -233,12 +233,13 @@ function availabilityRows(scenario: Scenario): Row[] {
       settings: { 'workload.retryBudget': '10%' },
       cost: 'clients give up sooner',
     },
+    // Like a budget, this removes a source of load. A shorter queue only sheds it, and can still fail rarely.
+    fixedRing(scenario),
     {
       applies: queue >= 1 && queue < (cluster.cpu!.queue ?? Infinity),
       settings: { 'cluster.cpu.queue': queue },
       cost: 'a busy node drops messages',
     },
-    fixedRing(scenario),
     {
       applies: clients !== undefined && clients.retries < 3,
       settings: { 'workload.retries': 3 },
