@@ -11,11 +11,9 @@ function failed(text: string, seed: string): string[] {
   return expected.flatMap(({ verdict }) => (verdict.verdict === 'fail' ? [verdict.check] : []));
 }
 
-const withWallClocks = `realistic: false\n${shipped.replace('quorum: strict', '$&, clock: wall')}`;
-
 test.each([
   ['18', 'acknowledgedWritesSurvive', shipped],
-  ['487', 'deletesStayDeleted', withWallClocks],
+  ['487', 'deletesStayDeleted', `realistic: false\n${shipped}`],
 ])(
   'a retry that gets a new version can overwrite a later write: seed %s, %s',
   (seed, check, text) => {

@@ -200,7 +200,8 @@ describe('messages', () => {
       messages: { [kind]: { fields: { x: fields.counter } } },
       create: (host) => ({
         onOperation: () => {
-          host.send(2, { kind, x: 7 });
+          // No fault affects a node's messages to itself.
+          if (host.self !== 2) host.send(2, { kind, x: 7 });
         },
         onMessage: (_, message) => received.push(message),
       }),
