@@ -167,7 +167,7 @@ export default tseslint.config(
       'src/jest/**',
       'src/viewer/**',
       'src/lua/binary.ts',
-      'src/simulation/leak-guard.ts',
+      'src/simulation/{leak-guard,loading-machine}.ts',
     ],
     rules: deterministic,
   },

@@ -30,7 +30,9 @@ const CALLS: Readonly<Record<string, (size: number) => unknown>> = {
   saveRun: () => {
     saveRun(runScenario(loadScenario(FILE)), 'saved-by-library');
   },
-  searchScenario: () => searchScenario(loadScenario(FILE), { seeds: 2 }),
+  searchScenario: () => {
+    searchScenario(loadScenario(FILE), { seeds: 2 });
+  },
   compareScenario: () => compareScenario(FILE, { vary: { 'network.loss': ['0%'] }, seeds: 1 }),
   failureRisks: () => failureRisks(loadScenario(FILE)),
   loadRecording: () => loadRecording('recordings'),

@@ -27,7 +27,7 @@ faults: [${faults}]`;
   let removals = 0;
   runToEnd(scenarioOf(text), '1', [
     { kinds: ['sent'], on },
-    { kinds: ['removed'], on: () => void removals++ },
+    { kinds: ['removed'], on: () => removals++ },
   ]);
   return { copies, offers, removals, needed: new Set(copies.map(({ target }) => target)).size };
 }
