@@ -258,7 +258,7 @@ function exchange(
         headers: pairsOf(message.rawHeaders),
       });
       immutableHeaders.add(response.headers);
-      signalsOfResponses.set(response, signal);
+      if (hasBody) signalsOfResponses.set(response, signal);
       // A server may send a status that the constructor rejects.
       resolve(setFields(response, { status, statusText, ok: status < 300 }));
     });

@@ -266,7 +266,8 @@ export class Server extends NetServer {
           req.destroy(failure('ECONNRESET', 'aborted'));
           controllerOf(req).abort();
         }
-        for (const waiting of responses.slice(1)) waiting.destroy(failure('ECONNRESET', 'aborted'));
+        for (const waiting of responses.filter((each) => each.socket === null))
+          waiting.destroy(failure('ECONNRESET', 'aborted'));
       },
     });
     const expire = () => {
