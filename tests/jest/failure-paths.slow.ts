@@ -49,7 +49,7 @@ const MODULES = {
 };
 
 const BUGS = {
-  removal: { keys: '', module: 'hasty', fault: 'partition', cause: /removed n\d/ },
+  removal: { keys: '', module: 'hasty', fault: 'partition', cause: /n\d: timer .{0,20}⇒ removed/ },
   guarded: {
     keys: '',
     module: 'guarded',
@@ -61,7 +61,7 @@ const BUGS = {
     keys: "skipChecks: ['failedRemoved', 'viewsAgree'],",
     module: 'forgetful',
     fault: 'crash',
-    cause: /n\d crash/,
+    cause: /n\d: crashed/,
   },
   stale: {
     keys: `replication: { r: 1, w: 1 }, workload: { operations: [
