@@ -37,8 +37,8 @@ export class DbgLogReader {
   private decoder: InstanceType<typeof TextDecoder> | undefined;
   /** The start of a line that spans several chunks. */
   private partial = '';
-  /** A CRLF may span two chunks. */
-  private isAfterReturn = false;
+  /** The first line decides, because a value in any other line may contain a CR. */
+  private lineEnd: string | undefined;
 
   /** @param onEntry receives each entry */
   constructor(private readonly onEntry: (entry: LogEntry) => void) {}
@@ -46,11 +46,9 @@ export class DbgLogReader {
   /** Consumes the next chunk of the file. The first must hold all of any byte-order mark. */
   add(bytes: Uint8Array): void {
     this.decoder ??= new TextDecoder(encodingOf(bytes));
-    const text = this.decoder.decode(bytes, { stream: true });
-    if (text === '') return;
-    const rest = this.isAfterReturn ? text.replace(/^\n/, '') : text;
-    this.isAfterReturn = text.endsWith('\r');
-    const lines = (this.partial + rest).split(/\r\n|\n|\r/);
+    const text = this.partial + this.decoder.decode(bytes, { stream: true });
+    this.lineEnd ??= /\n|\r(?=[^\r\n])/.exec(text)?.[0];
+    const lines = text.split(this.lineEnd ?? '\n');
     // A longer line will be skipped, so the rest of it does not matter.
     this.partial = lines.pop()!.slice(0, LINE_BYTES_MAX + 1);
     for (const line of lines) this.endLine(line);
@@ -65,7 +63,7 @@ export class DbgLogReader {
   private endLine(line: string): void {
     this.lines++;
     if (utf8Length(line) > LINE_BYTES_MAX) this.tooLong = this.countLine(this.tooLong);
-    else this.read(line);
+    else this.read(line.endsWith('\r') ? line.slice(0, -1) : line);
   }
 
   private read(content: string): void {
