@@ -94,12 +94,16 @@ class Comparison {
   }
 
   #arraysMatch(a: unknown[], b: unknown[]): boolean {
-    // `filter` and `every` skip holes.
+    // `filter` skips holes.
     const itemsOf = (array: unknown[]) => array.filter((_, index) => index in array);
     if (this.mode === 'partial')
       return a.length >= b.length && isSubsequence(itemsOf(a), itemsOf(b), this.matches);
-    if (a.length !== b.length || itemsOf(a).length !== itemsOf(b).length) return false;
-    return b.every((item, index) => index in a && this.matches(a[index], item));
+    if (a.length !== b.length) return false;
+    return b.keys().every((index) => {
+      // A quirk of Node.js 26: in a loose comparison, an expected `null` matches any item.
+      if (this.mode === 'loose' && b[index] === null) return true;
+      return index in a === index in b && this.matches(a[index], b[index]);
+    });
   }
 
   #bytesMatch(a: ArrayBuffer | ArrayBufferView, b: typeof a): boolean {
@@ -124,8 +128,12 @@ class Comparison {
   #itemsMatch(a: Collection, b: Collection): boolean {
     if (this.mode === 'partial' ? a.size < b.size : a.size !== b.size) return false;
     const unpaired = new Map(a.entries());
+    // A quirk of Node.js 26: it compares the keys of such a map by content, so no promise matches itself.
+    const ignoresIdentity = a instanceof Map && a.size > 1 && this.mode !== 'loose';
+    const keysMatch: Matches = (x, y) =>
+      ignoresIdentity && isRecord(x) && isRecord(y) ? this.#objectsMatch(x, y) : this.matches(x, y);
     const pairUp = (key: unknown, [otherKey, value]: [unknown, unknown]) =>
-      this.matches(key, otherKey) &&
+      keysMatch(key, otherKey) &&
       (a instanceof Set || this.matches(unpaired.get(key), value)) &&
       unpaired.delete(key);
     const rest = [...b.entries()].filter(
