@@ -302,8 +302,8 @@ const BENDS: readonly Bend[] = [
     where: 'a joining node skips streaming',
     changes: NEWCOMER,
     bend: skipStreaming,
-    also: ['quorumsKeepAcknowledged'],
-    seed: '3',
+    also: ['quorumsKeepAcknowledged', 'readsAreMonotone'],
+    seed: '2',
   },
   {
     breaks: 'quorumsKeepAcknowledged',
