@@ -85,8 +85,6 @@ export class Connection implements HostSocket, OpenConnection {
   private inbox = '';
   private inboxLabel: string | undefined;
   private last: 'end' | Failure | 'reported' | undefined;
-  /** Node.js reports a reset as an orderly end if it finds it together with the last bytes. */
-  private hidesReset = false;
   private bytesRead = 0;
   /** The bytes that have arrived, and the most that can, once the writer has closed or crashed. */
   private bytesReceived = 0;
@@ -377,9 +375,7 @@ export class Connection implements HostSocket, OpenConnection {
 
   /** Hands over one chunk, so that the jobs which it causes run before the next one. */
   private readonly read = (): void => {
-    const { events, inbox } = this;
-    const last = this.hidesReset ? 'end' : this.last;
-    this.hidesReset = false;
+    const { events, inbox, last } = this;
     if (events === undefined || this.isPaused) return;
     if (inbox === '') {
       if (last === 'end') this.trace('ended');
@@ -398,7 +394,6 @@ export class Connection implements HostSocket, OpenConnection {
       if (this.inbox === '') return undefined;
       if (fault?.kind === 'split-read') length = Math.max(1, length - (length >> 2) - 1);
       this.inbox = inbox.slice(length);
-      this.hidesReset = last === 'ECONNRESET' && this.inbox === '';
       events.data(bytesOf(inbox.slice(0, length)));
       return { count: length, available: inbox.length };
     };
