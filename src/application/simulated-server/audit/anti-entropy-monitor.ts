@@ -2,6 +2,7 @@
 
 import { covers } from '../../../hash-table/data/record';
 import type { KeyList } from '../../../hash-table/messages/store-messages';
+import { SLOW_PERIODS_MAX } from '../../../hash-table/repair/backlog';
 import type { ReplicatedStore } from '../../../hash-table/replicated-store';
 import {
   countPositions,
@@ -30,7 +31,9 @@ export class AntiEntropyMonitor implements Monitor {
   /** The keys that differed from a peer's list, and that this node has yet to offer or request. */
   private readonly unoffered = new Set<string>();
   private readonly unrequested = new Set<string>();
-  private readonly requestedAt = new Map<string, number>();
+  private readonly requests = new Map<string, { readonly of: Address; readonly at: number }>();
+  /** When a copy from each peer last arrived or was stored. */
+  private readonly lastCopyAt = new Map<Address, number>();
 
   constructor(
     private readonly audit: Audit,
@@ -40,6 +43,7 @@ export class AntiEntropyMonitor implements Monitor {
   readonly events: Monitor['events'] = {
     suspected: ({ member }) => this.waits.delete(member),
     removed: ({ member }) => this.waits.delete(member),
+    copied: ({ from }) => this.lastCopyAt.set(from, this.node.context.host.monotonicNow()),
   };
 
   readonly received: Monitor['received'] = {
@@ -47,21 +51,21 @@ export class AntiEntropyMonitor implements Monitor {
       if (!this.isSyncing || this.node.context.ring().current.ownerOf(from) === undefined) return;
       for (const list of lists) this.findDifferences(from, list);
     },
+    copy: (_, from) => this.lastCopyAt.set(from, this.node.context.host.monotonicNow()),
   };
 
   readonly sent: Monitor['sent'] = {
     offer: ({ entries }) => {
       for (const { key } of entries) this.unoffered.delete(key);
     },
-    want: ({ keys }) => {
+    want: ({ keys }, to) => {
       for (const key of keys) {
         this.unrequested.delete(key);
-        this.requestedAt.set(key, this.node.context.host.monotonicNow());
+        this.requests.set(key, { of: to, at: this.node.context.host.monotonicNow() });
       }
       // The first requests for the keys of a list can make the node busy for its other keys.
       if (!this.node.store.repairs.exchange.isBusy) return;
-      for (const key of this.unrequested)
-        if (this.requestedAt.has(key)) this.unrequested.delete(key);
+      for (const key of this.unrequested) if (this.requests.has(key)) this.unrequested.delete(key);
     },
     syncKeys: (_, to) => this.waits.delete(to),
     syncDigests: ({ ranges }, to) => {
@@ -136,16 +140,28 @@ export class AntiEntropyMonitor implements Monitor {
         this.unoffered.add(key);
     }
     if (store.repairs.exchange.isMemoryExhausted) return;
-    // A busy node waits for the records that it has requested, however long ago.
-    const retryAt = store.repairs.exchange.isBusy
-      ? -Infinity
-      : context.host.monotonicNow() - context.options.offerRetryTicks;
     for (const [key, version] of theirs) {
       const own = replica.get(key)?.version;
       if (own !== undefined && covers(own, version)) continue;
       const isShared = [peer, context.host.self].every((node) => guard.isCurrentReplica(node, key));
-      if (isShared && (this.requestedAt.get(key) ?? -Infinity) <= retryAt)
-        this.unrequested.add(key);
+      if (isShared && !this.mayAwait(key, peer)) this.unrequested.add(key);
     }
+  }
+
+  /** Whether the node may wait for a record that it has requested, instead of asking `peer` for it. */
+  private mayAwait(key: string, peer: Address): boolean {
+    const request = this.requests.get(key);
+    if (request === undefined) return false;
+    const { exchange } = this.node.store.repairs;
+    const { host, options } = this.node.context;
+    const now = host.monotonicNow();
+    // A busy node waits however long ago it has asked.
+    if (exchange.isBusy || now - request.at < options.offerRetryTicks) return true;
+    // Behind a throttle or a slow link, it waits for another peer as long as that one keeps delivering.
+    const isSlow = options.streamThroughput !== undefined || exchange.backlog.isSlow;
+    const heardAt = Math.max(request.at, this.lastCopyAt.get(request.of) ?? -Infinity);
+    return (
+      isSlow && request.of !== peer && now - heardAt < SLOW_PERIODS_MAX * options.offerRetryTicks
+    );
   }
 }
