@@ -107,6 +107,8 @@ export interface FaultTargets {
   readonly snapshotsOften: boolean;
   /** The least bandwidth of a node that does not excuse errors, in bytes per 1,000 ticks. */
   readonly healthyBandwidth: number;
+  /** The largest value that `streamThroughput` allows: one that reaches all peers within `offerRetry`. */
+  readonly valueBytesMax: number;
   /** The earliest tick at which a fault may start. */
   readonly firstTick: number;
   /** The tick by which every temporary fault must have ended. */

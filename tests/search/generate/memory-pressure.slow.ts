@@ -28,3 +28,8 @@ test('no run gets a limit that could keep its replicas from converging', () => {
     new Set([undefined]),
   );
 });
+
+test('values stay within the size that a throttle allows', () => {
+  expect(runsOf('streamThroughput: 5kB')).toEqual([]);
+  expect(runsOf('streamThroughput: 25MB')).not.toEqual([]);
+});

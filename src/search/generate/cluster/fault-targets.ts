@@ -165,6 +165,10 @@ export function faultTargetsOf(
     durationTicks: scenario.durationTicks,
     roundTripTicks: roundTripTicksOf(scenario),
     healthyBandwidth: healthyBandwidthOf(cluster),
+    valueBytesMax:
+      store?.streamThroughput === undefined
+        ? Infinity
+        : (store.streamThroughput * store.offerRetryTicks) / (1_000 * (cluster.nodes - 1)),
     spareTicks: {
       contended: Math.max(1, spareRoundTripTicks(scenario, 'contended')),
       uncontended: Math.max(1, spareRoundTripTicks(scenario, 'uncontended')),

@@ -19,8 +19,8 @@ const KEYS_MAX = 100;
 export const memoryPressure: FaultKind = {
   needs: ['load'],
   timing: 'once',
-  appliesTo: ({ isProduction, mayLimitMemory, clients }) =>
-    isProduction && mayLimitMemory && clients.length > 0,
+  appliesTo: ({ isProduction, mayLimitMemory, clients, valueBytesMax }) =>
+    isProduction && mayLimitMemory && clients.length > 0 && VALUE_BYTES <= valueBytesMax,
   conflicts: ({ testsBuiltInNode }) => (testsBuiltInNode ? ['corrupt snapshot'] : []),
   steps: (draw, { id, at, isDue }, { clients, victim, keyOn, lastTick }) => {
     // A run with large values cannot have frequent snapshots, so such runs are kept rare.

@@ -264,6 +264,7 @@ export const SINGLE_FAULTS: FaultKinds = {
   'large values': {
     needs: ['load'],
     timing: 'once',
+    appliesTo: ({ valueBytesMax }) => LARGE_VALUES.valueBytes <= valueBytesMax,
     steps: (draw, { id }, { clients, nodes, firstTick, lastTick, healthyBandwidth }) => {
       const burst = [oneOf(draw, clients)];
       const keys = Array.from({ length: LARGE_VALUES.count }, (_, i) => `large${i + 1}`);
