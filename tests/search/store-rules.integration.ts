@@ -61,7 +61,7 @@ test.each(
     ],
     [
       ['acknowledges after one reply', KEEPS, 'belowQuorum', 1, /reply.*: ok /],
-      ['ignores deletes', KEEPS, 'belowQuorum', 1, /delete: ok /],
+      ['ignores deletes', KEEPS, 'belowQuorum', 1, /delete ⇒ ok /],
       ['hands off at the first confirmation', KEEPS, 'dropped', 1, /confirm.*dropped/, 3],
       ['purges at once', KEEPS, 'replaced', 3, /stored/],
     ],
