@@ -2,10 +2,11 @@
 
 import { formatNodes } from '../../analysis/summary/describe-ring-change';
 import { type Address, nodeName } from '../../host/base/address';
+import { workloadClientsOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { timeOf } from '../format/times';
 import type { Focus } from './focus';
-import type { Attempt } from './operations';
+import { type Attempt, describeStart } from './operations';
 import type { Draft, Finding } from './subject-log';
 
 export class KeyFindings {
@@ -13,6 +14,10 @@ export class KeyFindings {
   /** The first rows of the cited attempts. */
   private readonly starts: (readonly [Attempt, Draft])[] = [];
   private shortPlacement: Finding[] = [];
+  /** The rows of the writes that a client has retried after another write of the key had begun. */
+  private readonly retries: (readonly [Attempt, Draft])[] = [];
+  private lastWrite: Attempt | undefined;
+  private readonly citedValues = new Set<string>();
   private lastTold = -1;
   private lastNewValue = -1;
 
@@ -40,6 +45,15 @@ export class KeyFindings {
     this.shortPlacement = [{ text, evidence: [row] }];
   }
 
+  onWrite(row: Draft, write: Attempt): void {
+    if (write.isRetry && write.request !== this.lastWrite?.request) this.retries.push([write, row]);
+    this.lastWrite = write;
+  }
+
+  onCitedRead(value: string): void {
+    this.citedValues.add(value);
+  }
+
   onCited(row: Draft, began: Attempt | undefined, repeat: string | undefined): void {
     if (began !== undefined && row.replicas.length > 0) this.starts.push([began, row]);
     if (repeat !== undefined) this.repeats.push({ text: repeat, evidence: [row] });
@@ -48,10 +62,21 @@ export class KeyFindings {
   finish(): Finding[] {
     return [
       ...this.repeats.slice(-1),
+      ...this.lateRetry(),
       ...this.shortPlacement,
       ...this.twoPlacements(),
       ...this.silence(),
     ];
+  }
+
+  private lateRetry(): Finding[] {
+    const { scenario, citedValues } = this;
+    const [write, row] =
+      this.retries.find(([{ start }]) => citedValues.has(start.data.value)) ?? [];
+    if (write === undefined || !workloadClientsOf(scenario)?.retries) return [];
+    const { node, time } = write.start;
+    const text = `${nodeName(node)} began a ${describeStart(write, scenario)} at ${timeOf(time, scenario)}, after a later write. Unless the store should detect retries, set \`workload.retries: 0\`.`;
+    return [{ text, evidence: [row!] }];
   }
 
   private twoPlacements(): Finding[] {

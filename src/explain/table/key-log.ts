@@ -170,6 +170,7 @@ export class KeyLog extends SubjectLog {
     });
     const attempt = deeds.began ?? deeds.ended;
     this.findings.onRow(draft, boot.store?.ringVersion().owners.length ?? 0);
+    if (this.isWrite(deeds.began)) this.findings.onWrite(draft, deeds.began!);
     if (this.isCited(attempt)) this.findings.onCited(draft, deeds.began, deeds.repeat);
   }
 
@@ -214,6 +215,8 @@ export class KeyLog extends SubjectLog {
     } else if (event.kind === 'completed') {
       const name = attempt === deeds.began ? '' : `${describeStart(attempt!, scenario)}: `;
       deeds.ended = attempt;
+      if (this.isCited(attempt) && event.data.operation === 'read' && event.data.outcome === 'ok')
+        this.findings.onCitedRead(event.data.value);
       deeds.repeat ??= this.replies.describe(event);
       this.addEffect(name + resultOf(event.data), id);
     } else if (event.kind === 'served') {

@@ -68,8 +68,10 @@ export interface Sent {
   readonly name: string;
   readonly from: Address;
   readonly to: Address;
-  /** Whether it goes back to the sender of the message that its handler received. */
+  /** Whether it goes back to the sender of the message that its handler received, or only controls TCP. */
   readonly isReply: boolean;
+  /** A segment without data. What follows it is the first request of a connection, and no reply. */
+  readonly isControl: boolean;
   deliveries: number;
 }
 
@@ -238,9 +240,12 @@ export abstract class SubjectLog implements PluginSink {
     const { id, node: from, to, data } = event;
     call.hasActed = true;
     if (!this.isAbout(event)) return;
-    const name = data && isSegment(data) ? messageName(data) : nameOf(event);
-    const isReply = call.trigger?.kind === 'delivered' && call.trigger.from === to;
-    const sent = { id, name, from, to, isReply, deliveries: 0 };
+    const segment = data && isSegment(data) ? data : undefined;
+    const name = segment ? messageName(segment) : nameOf(event);
+    const isControl = segment?.data === '';
+    const goesBack = call.trigger?.kind === 'delivered' && call.trigger.from === to;
+    const isReply = isControl || (goesBack && this.inputOf(call)?.isControl !== true);
+    const sent = { id, name, from, to, isReply, isControl, deliveries: 0 };
     this.messages.set(id, sent);
     call.sent.push(sent);
   }
