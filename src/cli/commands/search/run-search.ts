@@ -1,5 +1,6 @@
 /** Runs the seeds of `search` on worker threads, or merges its shards, and saves the results. */
 
+import { pluralize } from '../../../common/pluralize';
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
 import type { SearchResults } from '../../../search/results/outcomes';
 import { defaultFaultMode } from '../../../search/plan/options';
@@ -205,7 +206,7 @@ function formatResumeHint(
     kept === undefined
       ? formatSearchCommand(searched, { first, last: part.last })
       : `${formatCommand('search')} ${formatFlag('resume', kept.path)}`;
-  return `with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
+  return `with ${pluralize(countOf(part) - found.runs, 'seed')} left. To resume: ${next}`;
 }
 
 export async function mergeCommand(
