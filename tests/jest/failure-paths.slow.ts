@@ -49,7 +49,12 @@ const MODULES = {
 };
 
 const BUGS = {
-  removal: { keys: '', module: 'hasty', fault: 'partition', cause: /n\d: timer .{0,20}⇒ removed/ },
+  removal: {
+    keys: '',
+    module: 'hasty',
+    fault: 'partition',
+    cause: /timer .{0,20}⇒ (removals: 0 → \d; )?removed/,
+  },
   guarded: {
     keys: '',
     module: 'guarded',
@@ -61,7 +66,7 @@ const BUGS = {
     keys: "skipChecks: ['failedRemoved', 'viewsAgree'],",
     module: 'forgetful',
     fault: 'crash',
-    cause: /n\d: crashed/,
+    cause: /n\d:? crash/,
   },
   stale: {
     keys: `replication: { r: 1, w: 1 }, workload: { operations: [

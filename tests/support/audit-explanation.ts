@@ -119,6 +119,8 @@ function gaps({ verdict, explanation }: ExplainedVerdict, history: History, scen
   const diagram = sectionOf(explanation, 'diagram');
   // The load of a whole run has no single event, so its explanation is a table.
   if (verdict.check === 'messageLoad') return text.includes('By type') ? [] : ['no table'];
+  // The table of a plug-in's failure has a property test of its own.
+  if (sectionOf(explanation, 'table') !== undefined) return [];
   if (diagram === undefined) return ['no event is explained'];
   const headline = sectionOf(explanation, 'headline')!.text;
   return [

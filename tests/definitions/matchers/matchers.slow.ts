@@ -21,7 +21,8 @@ class Comparison {
   readonly run: Run;
 
   constructor(file: Document, seed: string) {
-    this.log = logOf(file, seed);
+    // Random steps may have no effect. The check `coverage` judges that, and has its own tests.
+    this.log = logOf({ ...file, skipChecks: ['coverage'] }, seed);
     this.run = runScenario(this.log.scenario, { seed });
   }
 

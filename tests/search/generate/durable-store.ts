@@ -30,7 +30,7 @@ export function durableStore(bug?: 'ack before fsync' | 'reused request IDs') {
       'power-failure',
       'slow-disk',
     ],
-    create: (host, { nodes }) => {
+    create: (host, { nodes, timeoutTicks }) => {
       const entries = new Map(host.disk.recovered.map(({ key, entry }) => [key, entry]));
       const pending = new Map<number, (from: Address, entry: Entry) => void>();
       let lastId = bug === 'reused request IDs' ? 0 : host.boot * 10_000;
@@ -49,11 +49,17 @@ export function durableStore(bug?: 'ack before fsync' | 'reused request IDs') {
       };
       return {
         onOperation: ({ type, key, value, client, request }, respond) => {
+          let isAnswered = false;
+          const answer: typeof respond = (...result) => {
+            if (!isAnswered) respond(...result);
+            isAnswered = true;
+          };
+          host.setTimer(timeoutTicks, answer.bind(undefined, 'unknown', undefined));
           askQuorum({ kind: 'query', key }, (found) => {
             const writer = client * 10_000 + request;
             const entry = type === 'read' ? found : { value, time: found.time + 1, writer };
             askQuorum({ kind: 'write', key, entry }, () => {
-              respond(entry.time === 0 ? 'notFound' : 'ok', entry.value);
+              answer(entry.time === 0 ? 'notFound' : 'ok', entry.value);
             });
           });
         },
