@@ -38,6 +38,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'README.md',
     'dist/apps/check.mjs',
     'dist/apps/client.mjs',
+    'dist/apps/node-api.js',
     'dist/apps/runner.cjs',
     'dist/apps/runtime.js',
     'dist/apps/vitest-expect.cjs',
@@ -108,6 +109,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/quorums.yaml',
     'examples/raft-store.ts',
     'examples/raft.yaml',
+    'examples/regions.yaml',
     ...[
       'api.js',
       'client.mjs',

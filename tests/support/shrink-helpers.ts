@@ -52,7 +52,10 @@ export function shrinkUpTo(candidates: number, scenario: Scenario, seed: string)
 export function shrinkFailure(scenario: Scenario, seed: string, written = scenario) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
-  return { failure, smallest: drive(shrink({ scenario, seed }, failure, { written }))!.scenario };
+  const { scenario: smallest, isMinimal } = drive(
+    shrink({ scenario, seed }, failure, { written }),
+  )!;
+  return { failure, smallest, isMinimal };
 }
 
 /** Lists the fault steps, operations and nodes that can be removed without changing the failure. */
