@@ -1,4 +1,4 @@
-/** Earlier releases wrote the files in `stored`. The runs come from `searches/stale-read.yaml`. */
+/** Releases wrote the files in `stored`. The runs come from `searches/stale-read.yaml`. */
 
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,15 +9,22 @@ import { runCli } from '../support/run-cli';
 const a = tempDirectoryPerTest();
 const STORED = join(__dirname, 'stored');
 
-test.each([1, 2, 3, 4, 5, 6, 7, 8])('a saved search of format %d opens whole', async (format) => {
-  cpSync(join(STORED, 'searches'), a.here.at('.'), { recursive: true });
-  const file = `format-${format}.json`;
-  const { code, stdout } = await runCli(a.here, 'search', '--merge', file, '--no-shrink');
-  expect(code).toBe(1);
-  expect(stdout).toMatch(/acknowledgedWritesSurvive[^]*--seed 1\b[^]*2 of 6 runs failed/);
-});
+test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
+  'a saved search of format %d opens whole',
+  async (format) => {
+    cpSync(join(STORED, 'searches'), a.here.at('.'), { recursive: true });
+    const file = `format-${format}.json`;
+    const { code, stdout } = await runCli(a.here, 'search', '--merge', file, '--no-shrink');
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/acknowledgedWritesSurvive[^]*--seed 1\b[^]*2 of 6 runs failed/);
+  },
+);
 
-describe.each([3, 4])('a saved run with events of format %d', (format) => {
+describe.each([
+  [3, 3247],
+  [4, 3247],
+  [5, 3245],
+])('a saved run with events of format %d', (format, time) => {
   const run = join(STORED, `events-${format}`);
 
   test('has readable events', () => {
@@ -27,7 +34,7 @@ describe.each([3, 4])('a saved run with events of format %d', (format) => {
     expect(readHeader('log', header!)).toMatchObject({ version: format, scenario: 'stale-read' });
     const events = lines.flatMap((line) => readEventLine('log', line) ?? []);
     expect(events).toHaveLength(39);
-    expect(events).toContainEqual(expect.objectContaining({ time: 3247, value: 'v0' }));
+    expect(events).toContainEqual(expect.objectContaining({ time, value: 'v0' }));
   });
 
   test('still shows its failure', async () => {
