@@ -124,7 +124,7 @@ dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
 	node .build/licences.js
 
 types: $(DEPENDENCIES) $(SOURCES) tsconfig.json scripts/build/declarations.js
-	node $(V8_FLAGS) scripts/build/declarations.js
+	node scripts/build/declarations.js
 
 # The name has no version, so that the commands that install it stay the same.
 TARBALL := ringsim.tgz
@@ -179,15 +179,8 @@ run: ## Runs testcases/create.conf
 	$(MAKE) -s bundles
 	./Application testcases/create.conf
 
-# Simulations make many short-lived objects, so a larger young generation saves time. Workers inherit it.
-V8_FLAGS := --min-semi-space-size=64 --max-semi-space-size=64
-JEST = node $(V8_FLAGS) node_modules/jest/bin/jest.js --ci
+JEST := node node_modules/jest/bin/jest.js --ci
 
-# Most suites end before eager optimization repays its cost.
-test test-integration: V8_FLAGS += --no-turbo-inlining
-# Suites share bytecode, and no core is free for the garbage collector's threads. The other targets
-# keep the defaults, because they measure the heap.
-test: V8_FLAGS += --no-flush-bytecode --single-threaded-gc --initial-old-space-size=512
 test: bundles ## Runs the fast tests
 	$(JEST)
 
@@ -225,8 +218,8 @@ LINT := lint-eslint lint-types lint-format lint-imports lint-api lint-suites
 .PHONY: $(LINT)
 lint: $(LINT) ## Checks types, style, imports and the tests' budgets
 $(LINT): $(GENERATED)
-# With the default heap, ESLint spends much of its time collecting garbage.
-$(LINT): export NODE_OPTIONS += --max-semi-space-size=128 --max-old-space-size=8192
+# ESLint holds the types of the whole project, which can exceed the default heap.
+$(LINT): export NODE_OPTIONS += --max-old-space-size=8192
 lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
 # TypeScript 7 has no compiler API, so ts-jest, TypeDoc and ESLint use version 6, under the usual name.
@@ -286,7 +279,7 @@ suite-times slow-times: $(DEPENDENCIES)
 # Accepts SEEDS for each setting, and JOBS. Failures are saved in shrunk/.
 test-settings: bundles ## Searches the random ring settings SETTINGS=1..300
 	$(BUNDLE) tests/search/settings/main.ts $(LAZY) --outfile=.build/test-settings.js
-	node $(V8_FLAGS) .build/test-settings.js
+	node .build/test-settings.js
 
 # SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
 test-cluster: bundles ## Injects faults into real nodes for MINUTES=60

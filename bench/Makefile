@@ -81,12 +81,12 @@ search-programs: bundles ## Searches two clusters of programs for their bugs
 # SEEDS=40 limits each search, SAMPLE=2 selects other mutants, and SUBJECT is production or ring.
 search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
 	$(BUNDLE) bench/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
-	node $(V8_FLAGS) .build/search-mutants.js
+	node .build/search-mutants.js
 
 # CPU_SECONDS=60 limits the search.
 search-coverage: $(GENERATED) ## Lists the store's branches that a search rarely reaches
 	$(BUNDLE) bench/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
 	$(BUNDLE) bench/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
-	node $(V8_FLAGS) .build/search-coverage.js
+	node .build/search-coverage.js
 
 endif

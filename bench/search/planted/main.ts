@@ -21,8 +21,6 @@ const BUGS = [PLANTED_BUGS, BLIND_BUGS, SECOND_BLIND_BUGS][Number(process.env['B
 const HERE = 'bench/search/planted';
 /** Every other scenario in this directory is tuned to expose particular bugs. */
 const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
-/** The size that the workers of `search` have. */
-const YOUNG_GENERATION = '--max-semi-space-size=64';
 
 type Row = SearchResult & { readonly isTuned: boolean; readonly bug: PlantedBug };
 
@@ -66,7 +64,7 @@ async function searchesFor(bug: PlantedBug): Promise<Row> {
     plugins: [planted(bug)],
     outfile: program,
   });
-  const args = [YOUNG_GENERATION, program, scenario, bug.check ?? ''];
+  const args = [program, scenario, bug.check ?? ''];
   if (bug.isStore === true) {
     writeFileSync(store, patchedSource(bug));
     args.push(store);
