@@ -78,7 +78,7 @@ faults:
 workload: { ${CLIENT}, libraryClients: 1, cache: { policy: invalidate }, keys: 2, mix: { read: 80%, put: 20% } }
 faults: [{ at: 2s, crash: [c1] }]`,
   hints: `${cluster('antiEntropy: none')}\n${PUTS}\nfaults: [${MISSES}]`,
-  'anti-entropy': `${cluster('hints: none, antiEntropy: { every: 400ms }')}\n${PUTS}\nfaults: [${MISSES}]`,
+  'anti-entropy': `${cluster('hints: none, antiEntropy: { kind: full, every: 400ms }')}\n${PUTS}\nfaults: [${MISSES}]`,
   purges: `${cluster('tombstoneGrace: 3s, tombstoneRetention: 3s, maxClockOffset: 500ms')}
 workload: { ${CLIENT}, keys: 2, mix: { put: 50%, delete: 50% }, ttl: 200ms }`,
   'a removal': `${cluster('', 'nodes: 4, ring: { tokens: 4 }')}\n${KEYS}
@@ -554,6 +554,16 @@ test.each(
         each.id < id && ('key' in each ? each.key : 'member' in each && each.member) === subject,
     );
   expect(cited.map((each) => each.id)).toEqual(expect.arrayContaining(last ? [last.id] : []));
+});
+
+test('a node may wait for the keys that it has requested from a throttled peer', () => {
+  const scenario = pinnedScenarioOf(`
+duration: 12s
+${cluster('hints: none, streamThroughput: 4kB, antiEntropy: { kind: full, every: 400ms }')}
+workload: { clients: 1, from: 1s, to: 3s, thinkTime: 50ms, keys: 100000, valueSize: 4kB, mix: { put: 100% } }
+faults: [{ at: 1s, crash: { nodes: n3, restartAfter: 3s } }]
+expect: [invariants]`);
+  expect(runScenario(scenario, { seed: '1' }).expected[0]!.verdict.verdict).toBe('pass');
 });
 
 test('without the preset, the verdict says what the check needs', () => {
