@@ -10,24 +10,29 @@ const KEYS = 150;
 /** A value of 1 kB with its key and version. */
 const RECORD_BYTES = 1_030;
 
-/** Runs a scenario with preloaded keys, and returns its copies, offered keys and removed members. */
+/** Runs a scenario whose client reads preloaded keys. */
 function measure(cluster: string, faults: string, keys = KEYS) {
+  return measureScenario(`
+duration: 40s
+cluster: { ${cluster} }
+workload: { clients: 1, ratePerClient: 2/s, keys: { count: ${keys}, preload: true }, valueSize: 1kB, mix: { read: 100% } }
+faults: [${faults}]`);
+}
+
+/** Runs a scenario, and returns its copies, offered keys and removed members from a tick on. */
+function measureScenario(text: string, from = 0) {
   const copies: { node: number; time: number; target: string }[] = [];
   const offers: number[] = [];
   const on = ({ node, to, time, data }: EventView<'sent'>) => {
+    if (time < from) return;
     const message = data as StoreMessage;
     if (message.kind === 'copy') copies.push({ node, time, target: `${message.key} to ${to}` });
     if (message.kind === 'offer') offers.push(...message.entries.map(() => time));
   };
-  const text = `
-duration: 40s
-cluster: { ${cluster} }
-workload: { clients: 1, ratePerClient: 2/s, keys: { count: ${keys}, preload: true }, valueSize: 1kB, mix: { read: 100% } }
-faults: [${faults}]`;
   let removals = 0;
   runToEnd(scenarioOf(text), '1', [
     { kinds: ['sent'], on },
-    { kinds: ['removed'], on: () => removals++ },
+    { kinds: ['removed'], on: ({ time }) => (removals += Number(time >= from)) },
   ]);
   return { copies, offers, removals, needed: new Set(copies.map(({ target }) => target)).size };
 }
@@ -99,5 +104,29 @@ test('the first records on a slow link do not delay heartbeats until their sende
     1_200,
   );
   expect(needed).toBeGreaterThan(200);
+  expect(removals).toBe(0);
+});
+
+/** Lets n4 miss about 500 kB of writes, and return on a link of 10 kB per second. */
+function catchUp(replication: string) {
+  const text = `
+duration: 60s
+cluster: { preset: production, nodes: 4, ${RING}, replication: { ${replication} } }
+workload: { clients: 3, ratePerClient: 25/s, from: 2s, to: 8s, mix: { put: 100% }, keys: 100000, valueSize: 2kB }
+faults:
+  - { at: 2s, crash: { nodes: n4, restartAfter: 12s } }
+  - { at: 13s, link: { bandwidth: 10kB } }`;
+  return measureScenario(text, 14_000);
+}
+
+test('hints that wait for a slow link are not sent again', () => {
+  const { copies, needed } = catchUp('');
+  expect(needed).toBeGreaterThan(200);
+  expect(copies.length).toBeLessThan(1.2 * needed);
+});
+
+test('throttled hints do not get live nodes removed', () => {
+  const { needed, removals } = catchUp('streamThroughput: 3kB');
+  expect(needed).toBeGreaterThan(100);
   expect(removals).toBe(0);
 });
