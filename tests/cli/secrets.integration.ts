@@ -6,6 +6,7 @@ import { runScenario } from '../../src/api/run-scenario';
 import { viewLines } from '../../src/api/view-run';
 import { RunSaver } from '../../src/cli/commands/run/run-saver';
 import { loadScenario } from '../../src/inputs/load-scenario';
+import type { SearchResults } from '../../src/search/results/outcomes';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { patchMethod } from '../support/patch-method';
 import { runCli } from '../support/run-cli';
@@ -124,6 +125,58 @@ test('a saved run omits the names that a program gives to its assertions', async
   await cli('run s.yaml --save saved');
   expect(leaksIn('saved')).toEqual([]);
   expect((await cli('replay saved')).stdout).toMatch(/identical/i);
+});
+
+describe('the names of assertions in a saved search', () => {
+  const SEARCH = 'search s.yaml --no-faults';
+  const asserting = (code: string) => {
+    a.here.write('.env', KEY);
+    program(`const { always, sometimes } = require('ringsim/check');
+const key = fs.readFileSync('.env', 'utf8'); always(true, 'ran'); ${code} fetch('http://api/');`);
+    // A run in which no request succeeds would be undecided.
+    a.here.write('api.js', `require('http').createServer((_, reply) => reply.end()).listen(80);`);
+    a.here.write(
+      's.yaml',
+      'apps: [{ name: api, run: ./api.js }, { run: ./main.js, client: true }]',
+    );
+  };
+  const found = async (command: string) => {
+    const { code, stdout } = await cli(`${command} --no-shrink --json`);
+    const { goals, failures } = JSON.parse(stdout) as SearchResults;
+    return { code, goals, failures: failures.map(({ runs }) => runs) };
+  };
+
+  test('are omitted, and the failure can still be shrunk', async () => {
+    asserting('sometimes(true, key); always(false, key);');
+    await cli(`${SEARCH} --seeds 1 --no-shrink --out out`);
+    expect(leaksIn('out')).toEqual([]);
+    expect((await cli('search --merge out/search.json')).stdout).toContain('Minimal scenario');
+  });
+
+  test.each([
+    ['a condition that only the first seed meets', 'sometimes(isFirst, key);', 0],
+    ['a condition that only later seeds meet', 'sometimes(!isFirst, key);', 0],
+    ['a condition that no seed meets', 'sometimes(true, key); sometimes(false, key + 2);', 1],
+    ['two failures', 'always(false, key + isFirst);', 1],
+    ['one failure', 'always(false, key);', 1],
+  ])('still match for %s', async (_, code, exitCode) => {
+    asserting('console.log(`<${Math.random()}>`);');
+    await cli('run s.yaml --seed 1 --events log.ndjson');
+    const [, first] = /<([\d.]+)>/.exec(a.here.read('log.ndjson'))!;
+    asserting(`const isFirst = Math.random() === ${first!}; ${code}`);
+    const whole = await found(`${SEARCH} --seeds 2`);
+    expect(whole.code).toBe(exitCode);
+
+    await found(`${SEARCH} --seeds 2 --shard 1/2 --out one`);
+    await found(`${SEARCH} --seeds 2 --shard 2/2 --out two --include-secrets`);
+    const merged = await found('search --merge one/search.json two/search.json');
+    // The first shard becomes a search that was interrupted after one seed.
+    const saved = JSON.parse(a.here.read('one/search.json')) as object;
+    a.here.write('one/search.json', JSON.stringify({ ...saved, part: { first: 1, last: 2 } }));
+    const resumed = await found('search --resume one/search.json');
+    expect([merged, resumed]).toEqual([whole, whole]);
+    expect(leaksIn('one')).toEqual([]);
+  });
 });
 
 test('the outputs of a run are private until it is known to have no secret', async () => {

@@ -5,6 +5,7 @@ import type { RunResults } from '../../history/saved-run';
 import type { Verdict } from '../../history/verdict';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { FailureGroup, SearchResults } from '../../search/results/outcomes';
+import { withholdGoal, withholdSite } from '../../search/results/withheld-names';
 
 const WITHHELD = 'the reason was not saved, because it may quote a secret';
 
@@ -38,7 +39,7 @@ export function withholdRun(
 
 export function withholdSearch(found: SearchResults): SearchResults {
   const withhold = (group: FailureGroup) => ({
-    ...group,
+    ...withholdSite(group),
     // A thrown string is its own site.
     ...(group.code === 'thrown' && { site: undefined }),
     reason: WITHHELD,
@@ -48,6 +49,7 @@ export function withholdSearch(found: SearchResults): SearchResults {
     failures: found.failures.map(withhold),
     undecided: found.undecided.map(withhold),
     broken: found.broken.map(withhold),
+    goals: found.goals.map(withholdGoal),
     reads: found.reads?.map(({ property, constants }) => ({
       property,
       constants: constants?.map(({ path, value }) => ({

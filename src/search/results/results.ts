@@ -17,6 +17,7 @@ import { type Explored, mergeExplored, NOTHING_EXPLORED } from '../coverage/expl
 import type { FailureGroup, Goal, SearchResults, SeedResult } from './outcomes';
 import { mergeReads, type PropertyReads } from '../coverage/property-reads';
 import { mergeTested, type Tested } from '../coverage/tested';
+import { withholdGoal, withholdSite } from './withheld-names';
 import {
   hasPassed,
   isAlwaysExcused,
@@ -155,6 +156,9 @@ function formatGoal({ kind, node, member, key }: EventPattern): string {
   return `${kind}${on}${of}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
 }
 
+/** Is the same whether or not a saved search has withheld the name of the assertion. */
+const failureKey = (failure: Failure) => identityKey(withholdSite(failure));
+
 /** Accumulates results in seed order. */
 export class ResultAccumulator {
   private runs = 0;
@@ -214,11 +218,17 @@ export class ResultAccumulator {
     this.unknown += unknown;
     this.bounds = mergeBounds(this.bounds, found.bounds ?? { ...NO_BOUNDS, unmeasured: runs });
     this.tested = mergeTested(this.tested, found.tested);
-    addRuns(this.failures, failures, identityKey);
+    addRuns(this.failures, failures, failureKey);
     addRuns(this.undecided, undecided, identityKey);
     addRuns(this.broken, broken, ({ check }) => check);
     addRuns(this.decided, decided, ({ kind }) => kind);
-    addRuns(this.goals, goals, ({ goal }) => goal);
+    for (const each of goals) {
+      const { goal: key } = withholdGoal(each);
+      const known = this.goals.get(key);
+      // The report shows the name as soon as one run has supplied it.
+      const named = each.goal === key ? (known ?? each) : each;
+      this.goals.set(key, { ...named, runs: each.runs + (known?.runs ?? 0) });
+    }
     addRuns(this.caveats, caveats, caveatKey);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.skipped, coverage.skipped ?? [], ({ kind }) => kind);
@@ -242,7 +252,7 @@ export class ResultAccumulator {
 
   /** Returns the runs so far that failed in this way. */
   groupOf(failure: Failure): FailureGroup | undefined {
-    return this.failures.get(identityKey(failure));
+    return this.failures.get(failureKey(failure));
   }
 
   results(): SearchResults {

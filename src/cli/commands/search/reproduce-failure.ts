@@ -9,6 +9,7 @@ import {
 } from '../../../outputs/reproducer';
 import { changeLines } from '../../../search/report/changes';
 import { UNCLASSIFIED } from '../../../search/results/saved-search';
+import { isWithheld } from '../../../search/results/withheld-names';
 import type { FailedRun } from '../../../search/report/search-report';
 import { SEARCH_EFFORT } from '../../../search/shrink/effort';
 import { shrinkAndExplain } from '../../../search/report/explain-shrunk';
@@ -41,8 +42,9 @@ export async function reproduceFailure(
   { signal, jobs, out, inputs, includeSecrets, linesTaken }: ReproduceOptions,
 ): Promise<SearchReproducer | undefined> {
   try {
+    const { code, site } = failed.failure;
     const failure =
-      failed.failure.code === UNCLASSIFIED ? await findFailure(failed) : failed.failure;
+      code === UNCLASSIFIED || isWithheld(site) ? await findFailure(failed) : failed.failure;
     if (failure?.check !== failed.failure.check) return undefined;
     const options = { effortMax: out === undefined ? SEARCH_EFFORT : Infinity, signal };
     const shrunk = await driveCommand(
