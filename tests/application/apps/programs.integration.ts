@@ -187,6 +187,18 @@ test('`during` and withFaults need a client, and calls of withFaults cannot over
 });
 
 describe('an error that a program catches', () => {
+  const HANDLE = `let isWrong = false; const handle = () => { try { assert(!isWrong); } catch {} };`;
+  /** Each listens with `handle`, and defines how to `send` it an event. */
+  const LISTENERS = [
+    `const net = await import('node:net'); net.createServer((peer) => { handle(); peer.end(); }).listen(81).unref();
+send = () => new Promise((resolve) => net.connect(81).on('close', resolve).resume());`,
+    `(await import('node:http')).createServer((_, reply) => { handle(); reply.end(); }).listen(81).on('connection', (peer) => peer.unref()).unref();
+send = () => call('localhost:81');`,
+    `const net = await import('node:net'); net.createServer((peer) => peer.unref().pipe(peer)).listen(81).unref();
+const socket = net.connect(81).on('data', handle).unref(); send = () => { socket.write('x'); return sleep(100); };`,
+    `const socket = (await import('node:dgram')).createSocket('udp4', handle).bind(81).unref();
+send = () => { socket.send('x', 81); return sleep(100); };`,
+  ] as const;
   const CASES: readonly (readonly [string, RegExp])[] = [
     [`try { assert.equal(1, 2); } catch {}`, /^fail: client caught .* \(.*:\d+\): 1 == 2; move/],
     [`await Promise.allSettled([assert.rejects(sleep(1))]);`, /^fail: .*Missing expected rej/],
@@ -209,6 +221,25 @@ await eventually(async () => { await sleep(1); try { assert(++n > 2); } catch (e
 await eventually(() => new Promise((resolve, reject) => { next = () => { try { resolve(assert(++n > 2)); } catch (e) { reject(e); } }; }));`,
       /^pass/,
     ],
+    ...LISTENERS.flatMap((open) => [
+      [
+        `let send; await eventually(async () => { ${open} isWrong = true; await send(); });`,
+        /^pass/,
+      ] as const,
+      [
+        `let send; await eventually(async () => { ${open} await send(); }); isWrong = true; await send();`,
+        /^fail: client caught/,
+      ] as const,
+    ]),
+    [
+      `let send; await eventually(async () => { if (send) return; ${LISTENERS[0]} throw 1; }); isWrong = true; await send();`,
+      /^fail: client caught/,
+    ],
+    [
+      `let n = 0; const check = async (ms) => { const attempt = n; await sleep(ms); assert(attempt > 1); };
+await eventually(() => { n++; return Promise.all([check(1), check(n > 1 ? 1 : 5000)]); }); await sleep(6000);`,
+      /^pass/,
+    ],
     [`await eventually(() => assert.equal(1, 2), 50).catch(() => {});`, /^fail: .*caught.*1 == 2/],
     [`await assert.rejects(eventually(() => assert(0), 50));`, /^pass/],
     [`let n = 0; await eventually(() => eventually(() => assert(++n > 9), 50));`, /^pass/],
@@ -222,7 +253,7 @@ await eventually(() => new Promise((resolve, reject) => { next = () => { try { r
   const source = CASES.map(([code], i) => `if (process.argv[2] === '${i}') { ${code} }`).join('\n');
 
   test.each(CASES.map((each, i) => [...each, i] as const))('%s', (_, verdict, i) => {
-    const app = client(`await call('store');\n${source}`, { args: [String(i)] });
+    const app = client(`await call('store'); ${HANDLE}\n${source}`, { args: [String(i)] });
     expect(verdictOf(runPrograms([server(), app]))).toMatch(verdict);
   });
 });

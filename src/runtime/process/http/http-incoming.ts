@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import { finished, Readable } from 'stream';
 import { bindContext } from '../context';
+import { bindListener } from '../failed-assertions';
 import { type Kind, type Next, Parser } from './http-parser';
 import { nextTick } from '../jobs';
 import { AbortController } from '../utilities/abort';
@@ -197,7 +198,7 @@ export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => 
       socket.resume();
     },
   });
-  const onData = bindContext((bytes: Buffer) => {
+  const onData = bindListener((bytes: Buffer) => {
     const used = parser.read(bytes);
     if (parser.state === 'stopped') return;
     if (parser.error) reader.onError(parser.error);

@@ -10,10 +10,10 @@ import { EventEmitter } from 'events';
 import { UNNAMED_DATAGRAM } from '../../../host/base/segment';
 import { MULTICAST } from '../../machine/addresses';
 import type { DatagramSocket, Endpoint, Receive } from '../../machine/system-calls';
-import { bindContext } from '../context';
 import { host } from '../current-realm';
 import { keepAlive, turn } from '../event-loop';
 import { callHost, execution } from '../execution';
+import { bindListener } from '../failed-assertions';
 import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { systemCall } from '../system-call';
@@ -67,7 +67,7 @@ const alreadyConnected = () => failure('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already
 class Socket extends EventEmitter {
   readonly type: unknown;
   readonly #lookup: typeof lookup;
-  readonly #deliver = bindContext(this.#receive.bind(this));
+  readonly #deliver = bindListener(this.#receive.bind(this));
   readonly #isShared: boolean;
   #local: Peer | undefined;
   #bound: DatagramSocket | undefined;

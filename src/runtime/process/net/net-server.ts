@@ -5,6 +5,7 @@ import type { HostListener, HostSocket, SocketEvents } from '../../machine/syste
 import { active, type Context } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
+import { listenerContext } from '../failed-assertions';
 import { nextTick } from '../jobs';
 import { adopt, Socket, targetOf } from './net-socket';
 import { failure, portOf, systemError } from '../node-errors';
@@ -89,7 +90,7 @@ export class Server extends EventEmitter {
     const socket = new Socket({ ...this.#options, allowHalfOpen: this.allowHalfOpen });
     const events = adopt(socket, connection, site);
     turn(() => {
-      active.context = context;
+      active.context = listenerContext(context);
       if (this.#connections >= (this.maxConnections ?? Infinity)) {
         socket.destroy();
         this.emit('drop', connection.addresses);

@@ -19,6 +19,7 @@ import { active, bindContext, type Context, runInContext } from '../context';
 import { program } from '../current-realm';
 import { keepAlive, turn } from '../event-loop';
 import { callHost, execution, isObject, refuse } from '../execution';
+import { listenerContext } from '../failed-assertions';
 import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { type Timeout, timerFunctions } from '../timers';
@@ -253,7 +254,7 @@ export class Socket extends Duplex {
       turn(() => {
         if (this.#connection !== connection) return;
         this.#idleTimer?.refresh();
-        active.context = this.#context;
+        active.context = listenerContext(this.#context);
         callback();
       }, site);
     };
@@ -393,7 +394,8 @@ export class Socket extends Duplex {
     if (write)
       timerFunctions.setImmediate(write.bind(undefined, systemError('write', 'ECANCELED')));
     const close = () => this.emit('close', error !== null);
-    if (wasOpen) runInContext(this.#context, () => timerFunctions.setImmediate(close));
+    if (wasOpen)
+      runInContext(listenerContext(this.#context), () => timerFunctions.setImmediate(close));
     else nextTick(() => this.emit('close'));
     this.server?._release();
   }
