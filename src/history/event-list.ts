@@ -5,7 +5,7 @@ import type { EventView } from '../host/base/events';
 import type { CompleteHistory } from './complete-history';
 import type { EventKind, EventOf, SimulationEvent } from './event';
 import { containsPattern, type Pattern } from './event-pattern';
-import { EVENT_LEVELS, type EventFilter, type History, type PluginEventFilter } from './history';
+import type { EventFilter, History, PluginEventFilter } from './history';
 
 /** Has one member for each kind, without which TypeScript cannot infer a type guard. */
 type SingleKindEvent = { [K in EventKind]: EventOf<K> }[EventKind];
@@ -130,8 +130,6 @@ export function eventListOf(
     return typeof found === 'object' ? intern(found as SimulationEvent, 1) : found;
   };
   const query = (name: (typeof QUERIES)[number]) => (predicate: Predicate, self?: unknown) => {
-    if (source.kinds !== EVENT_LEVELS.messages)
-      whole().resolveKinds(kindsSoughtBy(predicate, name === 'every' ? '!' : '='));
     const selected = new Set<string>();
     const noting: Predicate = (event, index) => {
       const answer = Boolean(predicate.call(self, event, index, list));
@@ -213,19 +211,6 @@ export function eventListOf(
     preventExtensions: rejectChange,
   }) as unknown as EventList;
   return list;
-}
-
-/**
- * Returns the kinds that a predicate compares an event with, as in `event.kind === 'sent'`. Only its
- * source can show that it looks for a kind that is not recorded, since it never receives one.
- * @param sign the first character of the operator that singles out a kind
- */
-function kindsSoughtBy(predicate: Predicate, sign: '=' | '!'): string[] {
-  const comparisons = String(predicate).matchAll(
-    /(?<![\w$.])(?:[\w$]+\.)?kind\s*([=!])==?\s*['"`](\w+)['"`]/g,
-  );
-  const named = new Set(comparisons.flatMap(([, first, kind]) => (first === sign ? [kind] : [])));
-  return EVENT_LEVELS.messages.filter((kind) => named.has(kind));
 }
 
 function rejectChange(): never {

@@ -1,7 +1,7 @@
 import '../../src/jest';
 import { inspect } from 'node:util';
 import { CompleteHistory } from '../../src/history/complete-history';
-import { type EventList, eventListOf, RETAINED_MAX } from '../../src/history/event-list';
+import { eventListOf, RETAINED_MAX } from '../../src/history/event-list';
 import { History } from '../../src/history/history';
 import { type MemberEvent, runScenario, type SimulationEvent } from '../../src/index';
 import { createView } from '../../src/host/base/events';
@@ -60,21 +60,6 @@ test('predicates narrow the type', () => {
   const removed: MemberEvent[] = events.filter((event) => event.kind === 'removed');
   expect(removed.map(({ member }) => member)).toEqual(['n3', 'n3']);
   expect(events.includes(removed[0] as SimulationEvent)).toBe(true);
-});
-
-test.each<(list: EventList) => unknown>([
-  (list) => list.some((event) => event.kind === 'lost'),
-  (list) => list.filter(({ kind }) => kind === 'crashed' || kind === 'lost'),
-  (list) => list.every((event) => event.kind !== 'lost'),
-])('a predicate cannot look for a kind that is not recorded (%#)', (query) => {
-  expect(() => query(events)).toThrow('"lost" events are not recorded; remove the option');
-  expect(() => query(run.events)).not.toThrow();
-});
-
-test('a predicate can exclude a kind that is not recorded, or compare another `kind`', () => {
-  expect(events.filter(({ kind }) => kind !== 'lost')).toEqual(plain);
-  const other = { data: { kind: 'lost' } };
-  expect(events.some(() => other.data.kind === 'lost')).toBe(true);
 });
 
 test('has every event of the run', () => {
