@@ -78,7 +78,7 @@ faults:
 workload: { ${CLIENT}, libraryClients: 1, cache: { policy: invalidate }, keys: 2, mix: { read: 80%, put: 20% } }
 faults: [{ at: 2s, crash: [c1] }]`,
   hints: `${cluster('antiEntropy: none')}\n${PUTS}\nfaults: [${MISSES}]`,
-  'anti-entropy': `${cluster('hints: none, antiEntropy: { kind: full, every: 400ms }')}\n${PUTS}\nfaults: [${MISSES}]`,
+  'anti-entropy': `${cluster('hints: none, antiEntropy: { every: 400ms }')}\n${PUTS}\nfaults: [${MISSES}]`,
   purges: `${cluster('tombstoneGrace: 3s, tombstoneRetention: 3s, maxClockOffset: 500ms')}
 workload: { ${CLIENT}, keys: 2, mix: { put: 50%, delete: 50% }, ttl: 200ms }`,
   'a removal': `${cluster('', 'nodes: 4, ring: { tokens: 4 }')}\n${KEYS}
