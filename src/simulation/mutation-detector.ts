@@ -6,6 +6,13 @@
 import { Digest } from '../host/base/fields';
 import type { Catalog, Message } from '../host/base/message';
 
+/**
+ * This many messages of a run are checked before and after each handler, which names the handler
+ * that changed one. Later ones are checked only when a receiver's handler returns. That halves the
+ * hashing, and still detects a change that a receiver has seen or made.
+ */
+export const CLOSELY_CHECKED_MESSAGES = 100_000;
+
 /** Returns its argument, to which a subclass therefore adds its private fields. */
 const Extender = function (target: object) {
   return target;
@@ -42,6 +49,7 @@ export class MutationDetector {
   /** The first `heldCount` are the messages that the running handler has received or sent. */
   private readonly held: Message[] = [];
   private heldCount = 0;
+  private sentCount = 0;
 
   constructor(
     private readonly messages: Catalog,
@@ -52,12 +60,13 @@ export class MutationDetector {
   onSend(message: Message, low: number, high: number): void {
     if (Stamp.fits(message)) new Stamp(message, this.run, low ^ high);
     else if (this.firstDigest(message) === undefined) this.unstamped.set(message, low ^ high);
-    this.held[this.heldCount++] = message;
+    this.sentCount++;
+    if (this.checksClosely) this.held[this.heldCount++] = message;
   }
 
   /** Checks a message on delivery. Throws if it has been modified since it was sent. */
   onDeliver(message: Message): void {
-    this.requireUnchanged(message);
+    if (this.checksClosely) this.requireUnchanged(message);
     this.held[this.heldCount++] = message;
   }
 
@@ -71,6 +80,10 @@ export class MutationDetector {
     for (let i = 0; i < heldCount; i++) this.requireUnchanged(held[i]!);
   }
 
+  private get checksClosely(): boolean {
+    return this.sentCount <= CLOSELY_CHECKED_MESSAGES;
+  }
+
   private firstDigest(message: Message): number | undefined {
     return Stamp.read(message, this.run) ?? this.unstamped.get(message);
   }
@@ -78,10 +91,8 @@ export class MutationDetector {
   private requireUnchanged(message: Message): void {
     this.digest.reset();
     this.messages.digest(message, this.digest);
-    if ((this.digest.low ^ this.digest.high) !== this.firstDigest(message)) throw changed(message);
+    if ((this.digest.low ^ this.digest.high) === this.firstDigest(message)) return;
+    const suspects = this.checksClosely ? '' : ', by its sender or a receiver';
+    throw new Error(`a ${message.kind} message was changed after it was sent${suspects}`);
   }
-}
-
-function changed({ kind }: Message): Error {
-  return new Error(`a ${kind} message was changed after it was sent`);
 }

@@ -1,6 +1,6 @@
 import { counter, Digest } from '../../src/host/base/fields';
 import { Catalog } from '../../src/host/base/message';
-import { MutationDetector } from '../../src/simulation/mutation-detector';
+import { CLOSELY_CHECKED_MESSAGES, MutationDetector } from '../../src/simulation/mutation-detector';
 
 interface Word {
   readonly kind: 'word';
@@ -45,6 +45,26 @@ test.each(['sender', 'receiver'])(
     expect(() => {
       sent.release();
     }).toThrow(CHANGED);
+  },
+);
+
+test.each(['sender', 'receiver'])(
+  "late in a run, a message is hashed once more, which detects the %s's mutation",
+  (who) => {
+    const digest = new Digest();
+    const sent = new MutationDetector(words, digest);
+    for (let i = 0; i < CLOSELY_CHECKED_MESSAGES; i++) sendWord(sent, i);
+    sent.release();
+    const hashes = jest.spyOn(digest, 'reset');
+    const message = sendWord(sent, 1);
+    if (who === 'sender') message.value = 2;
+    sent.release();
+    sent.onDeliver(message);
+    if (who === 'receiver') message.value = 2;
+    expect(() => {
+      sent.release();
+    }).toThrow(`${CHANGED}, by its sender or a receiver`);
+    expect(hashes).toHaveBeenCalledTimes(1);
   },
 );
 
